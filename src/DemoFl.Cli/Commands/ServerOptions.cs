@@ -12,6 +12,8 @@ namespace DemoFl.Cli.Commands;
 /// <summary>Address, trust and storage options of the commands that run a server. Each command needs its own instance.</summary>
 internal sealed class ServerOptions
 {
+    public const string TlsClientCa = "--tls-client-ca";
+
     private readonly Option<string> _listen = new(Flags.Listen)
     {
         HelpName = "ADDRESS",
@@ -46,7 +48,7 @@ internal sealed class ServerOptions
     private readonly TlsOptions _tls = new(
         "TLS certificate (PEM), including any intermediate CA certificates. Reloaded when the file changes."
     );
-    private readonly Option<FileInfo?> _tlsClientAuthority = new("--tls-client-ca")
+    private readonly Option<FileInfo?> _tlsClientAuthority = new(TlsClientCa)
     {
         Description = "Require mutual TLS: admit only clients with a certificate from this CA (see `demofl keys node --ca`).",
     };

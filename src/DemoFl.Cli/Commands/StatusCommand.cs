@@ -83,5 +83,10 @@ internal static class StatusCommand
         {
             yield return $"advice    {status.Advice}";
         }
+
+        foreach (string warning in status.Warnings)
+        {
+            yield return $"warning   {warning}";
+        }
     }
 }

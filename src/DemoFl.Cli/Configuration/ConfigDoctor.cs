@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Security.Cryptography.X509Certificates;
 using DemoFl.Cli.Commands;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
@@ -14,8 +13,6 @@ namespace DemoFl.Cli.Configuration;
 internal sealed class ConfigDoctor(CancellationToken cancellation)
 {
     private const string NewKit = "install the newest kit from the organiser.";
-
-    private static readonly TimeSpan RenewalNotice = TimeSpan.FromDays(14);
 
     private readonly List<Finding> _findings = [];
     private ParseResult _parsed = null!;
@@ -38,6 +35,12 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         else if (kind is not null)
         {
             await CheckPartyAsync(isNode: kind == "node");
+        }
+
+        if (kind is not null)
+        {
+            CheckNodeAuthority(Flags.FederationKey);
+            CheckNodeAuthority(ServerOptions.TlsClientCa);
         }
 
         return _findings;
@@ -143,21 +146,35 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             Check("tls", NewKit, () =>
             {
                 using var own = PemFiles.LoadOwnCertificate(certificate, PathOf(Flags.TlsKey) ?? certificate);
-                return Expiry(own.Certificate);
+                return Expiry(CertificateExpiry.OfServer("this server", CertificateList.EndOf(own.Encoded) ?? own.Certificate.NotAfter));
             });
         }
 
         await CheckRoutesAsync([.. roster?.Content.Servers.Select(s => s.Url) ?? []], authority, null, null, roster, needsOne: false);
     }
 
-    private static Finding Expiry(X509Certificate2 certificate)
+    private void CheckNodeAuthority(string option)
     {
-        var left = certificate.NotAfter.ToUniversalTime() - DateTime.UtcNow;
-        string detail = $"this server's certificate is valid until {certificate.NotAfter.ToUniversalTime():u}";
-        return left > RenewalNotice
-            ? Finding.Ok("tls", detail)
-            : new Finding("tls", left > TimeSpan.Zero ? Verdict.Warn : Verdict.Fail, $"{detail}.", "have the organiser issue a new kit.");
+        if (PathOf(option) is { } path)
+        {
+            Check("tls", $"give {option} the CA's certificate.", () =>
+            {
+                var end = new TrustedAuthorities(PemFiles.LoadCertificates(path)).EndOf([]);
+                return Expiry(CertificateExpiry.OfAuthority(option, end!.Value));
+            });
+        }
     }
+
+    private static Finding Expiry(CertificateExpiry expiry)
+    {
+        var now = DateTimeOffset.UtcNow;
+        return expiry.IsDue(now)
+            ? new Finding("tls", now > expiry.End ? Verdict.Fail : Verdict.Warn, $"{expiry.Detail(now)}.", expiry.Fix)
+            : Finding.Ok("tls", expiry.Detail(now));
+    }
+
+    private void WarnOf(IEnumerable<CertificateExpiry?> expiries) =>
+        _findings.AddRange(expiries.OfType<CertificateExpiry>().Distinct().Select(Expiry).Where(finding => finding.Verdict != Verdict.Ok));
 
     /// <summary>Checks that the newest roster on this machine lists the key. Returns that roster if it is signed.</summary>
     private SignedRoster? CheckMembership(string keyPath, string state, string? name)
@@ -226,6 +243,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             });
             var findings = await ServerChecks.RunAsync(connections, needsOne, cancellation);
             _findings.AddRange([.. findings, .. roster is null ? [] : await ServerChecks.CompareAsync(roster, connections, cancellation)]);
+            WarnOf([.. connections.Select(c => c.ServerExpiry), .. connections.SelectMany(c => c.LocalExpiries())]);
             Array.ForEach(connections, connection => connection.Dispose());
             return findings.All(finding => finding.Verdict != Verdict.Fail);
         }

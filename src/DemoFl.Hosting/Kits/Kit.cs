@@ -35,6 +35,19 @@ internal sealed record Kit(int Format, string Name, string Roster, byte[] Author
         return certificate?.PublicKey.ExportSubjectPublicKeyInfo() ?? [];
     }
 
+    public IEnumerable<CertificateExpiry> Expiries()
+    {
+        if (CertificateList.EndOf(Authority) is { } authority)
+        {
+            yield return CertificateExpiry.OfAuthority(Name, authority);
+        }
+
+        if (CertificateList.EndOf(Certificate) is { } own)
+        {
+            yield return CertificateExpiry.OfServer(Name, own);
+        }
+    }
+
     private bool IsValid()
     {
         using var authority = X509CertificateLoader.LoadCertificate(Authority);

@@ -12,7 +12,10 @@ namespace DemoFl.Hosting.Kits;
 /// <param name="Roster">The installed roster.</param>
 /// <param name="Written">The files that are now as the kit has them.</param>
 /// <param name="Kept">Edited files for which the kit has a new text, which is in <c>FILE.new</c>.</param>
-internal sealed record Installation(ParticipantKind Kind, SignedRoster Roster, IReadOnlyList<string> Written, IReadOnlyList<string> Kept);
+internal sealed record Installation(ParticipantKind Kind, SignedRoster Roster, IReadOnlyList<string> Written, IReadOnlyList<string> Kept)
+{
+    public IReadOnlyList<CertificateExpiry> Expiries { get; init; } = [];
+}
 
 /// <summary>A participant's folder: private keys under <c>keys</c>, and the files of an installed kit.</summary>
 internal sealed class KitFolder
@@ -76,6 +79,7 @@ internal sealed class KitFolder
                 $"This kit was not made for the keys of '{_name}' in {_folder}. "
                     + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request."
             );
+        kit = kit with { Authority = LatestRenewalOf(kit.Authority) };
         string rosterPath = Path.Combine(_folder, "roster.txt");
         if (File.Exists(rosterPath) && RefusalOf(kit, roster, SignedRoster.Load(rosterPath)) is { } why)
         {
@@ -110,7 +114,7 @@ internal sealed class KitFolder
 
         roster.Save(rosterPath);
         var (written, kept) = WriteUnedited(files);
-        return new Installation(kind, roster, [rosterPath, .. written], kept);
+        return new Installation(kind, roster, [rosterPath, .. written], kept) { Expiries = [.. kit.Expiries()] };
     }
 
     private static string Pem(byte[] certificate) => PemEncoding.WriteString("CERTIFICATE", certificate) + "\n";
@@ -130,6 +134,23 @@ internal sealed class KitFolder
     /// <summary>A line "HASH NAME" for each file of the last installation.</summary>
     private HashSet<string> Installed() => File.Exists(RecordPath) ? [.. File.ReadAllLines(RecordPath)] : [];
 
+    /// <summary>The certificate that the last installation wrote to a file; null if the file is missing or edited.</summary>
+    private X509Certificate2? InstalledCertificate(string name)
+    {
+        string path = Path.Combine(_folder, name);
+        string text = File.Exists(path) ? File.ReadAllText(path) : "";
+        return Installed().Contains($"{HashOf(text)} {name}") ? X509Certificate2.CreateFromPem(text) : null;
+    }
+
+    /// <summary>Even a new kit has the CA certificate from before a renewal, if the organiser's folder is an older copy.</summary>
+    private byte[] LatestRenewalOf(byte[] authority)
+    {
+        using var present = InstalledCertificate("ca.crt");
+        using var offered = X509CertificateLoader.LoadCertificate(authority);
+        bool isSameAuthority = present?.Subject == offered.Subject && present.GetPublicKeyString() == offered.GetPublicKeyString();
+        return isSameAuthority && present!.NotAfter > offered.NotAfter ? present.RawData : authority;
+    }
+
     /// <summary>A renewal keeps the roster, so kits with the same roster are ordered by their certificates.</summary>
     private string? RefusalOf(Kit kit, SignedRoster roster, SignedRoster installed) =>
         installed.IsSameAs(roster)
@@ -138,14 +159,12 @@ internal sealed class KitFolder
 
     private string? RefusalOf(byte[] certificate, string name)
     {
-        string path = Path.Combine(_folder, name);
-        string text = File.Exists(path) ? File.ReadAllText(path) : "";
-        if (certificate is [] || !Installed().Contains($"{HashOf(text)} {name}"))
+        using var present = InstalledCertificate(name);
+        if (certificate is [] || present is null)
         {
             return null;
         }
 
-        using var present = X509Certificate2.CreateFromPem(text);
         using var offered = X509CertificateLoader.LoadCertificate(certificate);
         var (presentStart, offeredStart) = (present.NotBefore.ToUniversalTime(), offered.NotBefore.ToUniversalTime());
         bool isEarlier = offeredStart < presentStart || (offeredStart == presentStart && offered.NotAfter < present.NotAfter);

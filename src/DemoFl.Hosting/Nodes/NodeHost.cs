@@ -125,6 +125,8 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             await ServerContact.RequireCommonGroundAsync(connections, stop);
             Started();
             Notices?.AtStart(Data.Specs.Keys);
+            var expiries = new ExpiryReminder(() => connections.SelectMany(c => c.LocalExpiries()), Tell, TimeProvider.System);
+            await using var reminders = expiries.Start();
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
             await using var files = FollowFiles(datasets, () => group?.Update(directory.Current));
             return await Task.WhenAll(

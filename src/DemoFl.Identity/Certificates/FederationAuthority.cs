@@ -50,6 +50,26 @@ public static class FederationAuthority
         return certificate.CopyWithPrivateKey(key);
     }
 
+    /// <summary>
+    /// Extends a self-signed authority. Its name, key and start stay, so that either certificate validates everything issued under the
+    /// other, and members can replace theirs in any order. The result has no private key.
+    /// </summary>
+    internal static X509Certificate2 Renew(X509Certificate2 authority, DateTimeOffset end)
+    {
+        RequireIssuer(authority);
+        using ECDsa key = authority.GetECDsaPrivateKey()!;
+        var request = new CertificateRequest(authority.SubjectName, key, HashAlgorithmName.SHA256);
+
+        // An authority key identifier may hold the old serial number.
+        foreach (var extension in authority.Extensions.Where(extension => extension is not X509AuthorityKeyIdentifierExtension))
+        {
+            request.CertificateExtensions.Add(extension);
+        }
+
+        var signer = X509SignatureGenerator.CreateForECDsa(key);
+        return request.Create(authority.SubjectName, signer, authority.NotBefore, end, NewSerialNumber());
+    }
+
     /// <summary>Certifies that a node's key belongs to its name: client authentication, URI urn:demofl:node:NAME.</summary>
     /// <param name="authority">The authority with its private key.</param>
     /// <param name="name">A <see cref="NodeName"/>.</param>

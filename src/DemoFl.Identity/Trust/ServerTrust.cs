@@ -22,7 +22,7 @@ public sealed class ServerTrust
 
     private ServerTrust(Func<TrustedAuthorities> current) => _current = current;
 
-    private TrustedAuthorities Authorities => _current();
+    internal TrustedAuthorities Authorities => _current();
 
     /// <inheritdoc cref="FederationTrust.Follow"/>
     public static ServerTrust Follow(string path, Action<string> complain) => new(TrustedAuthorities.Follow(path, complain));

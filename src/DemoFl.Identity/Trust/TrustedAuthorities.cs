@@ -15,6 +15,7 @@ internal sealed class TrustedAuthorities
 
     // Bytes and not certificate objects: nothing to dispose, nothing shared between threads, and no private key kept by accident.
     private readonly byte[][]? _named;
+    private readonly (string Subject, DateTimeOffset End)[] _ends = [];
 
     /// <param name="certificates">Root or intermediate CA certificates; null for the system store.</param>
     /// <exception cref="ArgumentException">None of the certificates is a CA certificate.</exception>
@@ -33,6 +34,7 @@ internal sealed class TrustedAuthorities
                     "This certificate may not sign others. Use the federation's CA certificate, not a node's or a server's.",
                     nameof(certificates)
                 ).DueToInput();
+        _ends = [.. authorities.Select(authority => (authority.Subject, new DateTimeOffset(authority.NotAfter)))];
         Name = CertificateProfile.NameOf(authorities[0]);
         IssuesOnlyEndCertificates = authorities.All(CertificateProfile.IssuesOnlyEndCertificates);
     }
@@ -82,6 +84,13 @@ internal sealed class TrustedAuthorities
         {
             Array.ForEach([.. steps, .. named], one => one.Dispose());
         }
+    }
+
+    /// <summary>The last expiry among the CAs with these subjects, or among all if none has one. Null for the system store.</summary>
+    public DateTimeOffset? EndOf(IReadOnlyCollection<string> issuers)
+    {
+        var used = Array.FindAll(_ends, authority => issuers.Contains(authority.Subject));
+        return (used is [] ? _ends : used).Max(authority => (DateTimeOffset?)authority.End);
     }
 
     /// <summary>Whether this is one of the configured CA certificates.</summary>

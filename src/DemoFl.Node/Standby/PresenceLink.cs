@@ -16,7 +16,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     private static readonly TimeSpan AfterRejection = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ReportPatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time between two looks at the version and approval of a signed roster.</summary>
+    /// <summary>The time between two looks at the version and approval of a signed roster, and at the CA.</summary>
     private static readonly TimeSpan RosterPace = TimeSpan.FromSeconds(1);
 
     private static readonly string ProgramVersion = typeof(PresenceLink).Assembly.GetName().Version!.ToString(3);
@@ -186,7 +186,8 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         {
             var change = holds.Change;
             sent = await ReportAsync(stream, datasets, sent, stop);
-            await ChangeSignal.AnyAsync([change], sent.Roster is null ? Timeout.InfiniteTimeSpan : RosterPace, TimeProvider.System, stop);
+            bool followsFiles = sent.Roster is not null || sent.AuthorityEndsUnixS > 0;
+            await ChangeSignal.AnyAsync([change], followsFiles ? RosterPace : Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
         }
     }
 
@@ -205,6 +206,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
                 Holds = { holds.ToWire() },
                 Roster = RosterExchange.StandingOf(options.Trust),
                 Version = ProgramVersion,
+                AuthorityEndsUnixS = uint.CreateSaturating(Servers.Min(server => server.AuthorityEnd)?.ToUnixTimeSeconds() ?? 0),
             },
         };
         if (!frame.Report.Equals(sent))

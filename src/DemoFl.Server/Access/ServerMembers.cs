@@ -35,6 +35,9 @@ internal sealed class ServerMembers : IDisposable
     /// <summary>The trust policy without the nodes that an operator has removed.</summary>
     public RemovedNodes Nodes { get; }
 
+    /// <inheritdoc cref="Presence.NodeExpiries"/>
+    public Presence.NodeExpiries Expiries { get; } = new();
+
     /// <summary>Completes at the next version of the signed roster.</summary>
     public Task Change => _change.Next;
 

@@ -153,7 +153,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
         _work.Meet(_loop, _host.Others, _follower, _files, _listener);
         var steering = new MembershipSteering(_settings, _origin, _members, _host, _loop, _observer);
         var adminTokens = new SharedAdminTokens(_settings, _members, _host.Others, _follower);
-        _upkeep = new ClusterUpkeep(_settings, steering, adminTokens, _loop, _host.Others, _follower, _files, _listener.Tokens, _logger);
+        _upkeep = new ClusterUpkeep(_settings, steering, adminTokens, _loop, _host.Others, _follower, _files, _listener, _logger);
         _upkeep.Update();
         var watch = new ClusterWatch(_settings, _loop, _host.Others, _follower, _upkeep, _clock);
         (_host.Others.Agreement, _listener.Current.Servers, _meter) = (

@@ -1,7 +1,7 @@
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
 using DemoFl.Protocol;
-using DemoFl.Relay.Access;
+using DemoFl.Relay.Hosting;
 using DemoFl.V1;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
@@ -17,7 +17,7 @@ internal sealed partial class ClusterUpkeep(
     PeerNetwork others,
     ClusterFollower follower,
     ClusterFiles files,
-    TokenStore tokens,
+    Listener listener,
     ILogger logger
 )
 {
@@ -51,8 +51,14 @@ internal sealed partial class ClusterUpkeep(
     public MembershipTarget? Update()
     {
         var target = steering.Update();
-        tokens.ShareAdminTokens(adminTokens.Accepted);
-        others.View = new ServerView(steering.View()) { HasFiles = files.HasAll(), AdminToken = adminTokens.Own };
+        listener.Tokens.ShareAdminTokens(adminTokens.Accepted);
+        others.View = new ServerView(steering.View())
+        {
+            HasFiles = files.HasAll(),
+            AdminToken = adminTokens.Own,
+            CertificateEndsUnixS = uint.CreateSaturating(listener.Readiness.CertificateEnds?.Invoke().ToUnixTimeSeconds() ?? 0),
+            KeptJobs = (uint)(settings.Server.KeptJobs ?? int.MaxValue),
+        };
         string? advice = steering.Advice ?? adminTokens.Advice;
         if (advice is not null && advice != Advice)
         {

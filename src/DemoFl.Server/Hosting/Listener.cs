@@ -179,7 +179,7 @@ public sealed class Listener : IAsyncDisposable
 
         // For a service that is not named here, gRPC would load a compiler of expressions to make one for each call.
         builder.Services.AddSingleton<CoordinatorCalls>().AddSingleton<HealthService>().AddTransient(provider => provider.GetRequiredService<CurrentRun>().Require().Relay);
-        builder.Services.AddSingleton<Presence.StandByService>();
+        builder.Services.AddSingleton<Presence.StandByService>().AddSingleton<StatusWarnings>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownPatience);
         builder.Logging.AddFilter(ExceptionInterceptor.Category, LogLevel.None);
         builder.Services.AddSingleton<ExceptionInterceptor>().AddGrpc(grpc =>

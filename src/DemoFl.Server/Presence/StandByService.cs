@@ -124,6 +124,7 @@ internal sealed class StandByService(
 
             var report = NodeReports.Checked(requests.Current.Report);
             current.Attendance?.Reported(session.Credentials.Name, report);
+            members.Expiries.NoteAuthority(session.Credentials.Name, report.AuthorityEndsUnixS);
             var news = current.Presence.Report(session, report);
             if (
                 Array.FindLast(news, hold => hold.Kind != HoldKind.Loading) is { } held

@@ -13,6 +13,7 @@ internal sealed class CoordinatorCalls(
     CurrentRun current,
     StandByService standBy,
     ServerMembers members,
+    StatusWarnings warnings,
     ServerSettings settings,
     TimeProvider clock
 ) : V1.Coordinator.CoordinatorBase
@@ -71,6 +72,7 @@ internal sealed class CoordinatorCalls(
         status.Waiting.Add(current.Jobs?.Stalled ?? []);
         status.Queued.Add(current.Jobs?.Queued(clock.GetUtcNow()) ?? []);
         status.Members.Add(current.Attendance?.List() ?? []);
+        status.Warnings.Add(warnings.List());
         return Task.FromResult(status);
     }
 }

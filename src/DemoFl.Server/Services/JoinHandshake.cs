@@ -82,6 +82,7 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
             }
 
             Judge(session, request.Token);
+            Members?.Expiries.NoteCertificate(session.Credentials.Name, session.Credentials.Certificate.Span);
             if (ServerMembers.NewsFor(session, settings.Rosters) is { } news)
             {
                 await responses.WriteInTimeAsync(news, cancellation);

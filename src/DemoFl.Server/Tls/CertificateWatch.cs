@@ -13,7 +13,7 @@ internal sealed class CertificateWatch : IDisposable
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
     /// <summary>Before its end a certificate is said to expire soon.</summary>
-    public static readonly TimeSpan Notice = TimeSpan.FromDays(14);
+    public static readonly TimeSpan Notice = CertificateExpiry.LeafNotice;
 
     private static readonly TimeSpan NoticeEvery = TimeSpan.FromDays(1);
 

@@ -19,6 +19,7 @@ internal static class NodeReports
             Holds = { Field.List(report!.Holds, "report.holds", MaxHolds, hold => Hold(hold.Job, hold.Kind, hold.Reason)) },
             Roster = report.Roster is { } roster ? RosterMessages.Checked(roster) : null,
             Version = Version.TryParse(report.Version, out var version) ? version.ToString() : "",
+            AuthorityEndsUnixS = report.AuthorityEndsUnixS,
         };
 
     /// <summary>Shortens the reason to one line. An unknown kind counts as a refusal.</summary>

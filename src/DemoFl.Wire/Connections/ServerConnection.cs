@@ -134,7 +134,27 @@ public sealed class ServerConnection : IDisposable
         }
     }
 
+    /// <inheritdoc cref="CaCertificateValidator.ServerExpiry"/>
+    internal CertificateExpiry? ServerExpiry => (_validator as CaCertificateValidator)?.ServerExpiry;
+
+    /// <inheritdoc cref="CaCertificateValidator.AuthorityEnd"/>
+    internal DateTimeOffset? AuthorityEnd => (_validator as CaCertificateValidator)?.AuthorityEnd;
+
     private OwnCertificate? Newest => OwnNow is null ? Own : OwnNow();
+
+    /// <summary>The expiries of this end's files: the trusted CA and the client certificate.</summary>
+    internal IEnumerable<CertificateExpiry> LocalExpiries()
+    {
+        if (AuthorityEnd is { } authority)
+        {
+            yield return CertificateExpiry.OfAuthority("this machine", authority);
+        }
+
+        if (CertificateList.EndOf(Newest?.Encoded) is { } own)
+        {
+            yield return CertificateExpiry.OfClient("this machine", own);
+        }
+    }
 
     /// <summary>Reconnects if the client certificate was renewed, which ends existing streams.</summary>
     public void Refresh()

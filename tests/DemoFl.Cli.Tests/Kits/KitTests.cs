@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 namespace DemoFl.Cli.Tests.Kits;
 
 [Collection(nameof(ConsoleCollection))]
-public sealed class KitTests : ConfiguredTests
+public sealed partial class KitTests : ConfiguredTests
 {
     private const string Damaged = "{file} is not an intact {kind} that this release can read. Ask its sender for the file again.";
     private const string OtherKeys =

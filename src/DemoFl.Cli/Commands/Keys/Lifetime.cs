@@ -26,9 +26,15 @@ internal static class Lifetime
         if (left <= TimeSpan.Zero)
             throw new CliException(
                 $"The CA certificate expired on {authority.NotAfter.ToUniversalTime():u}. Make a new one with `demofl keys ca`.");
-        if (days is null) return left < TimeSpan.FromDays(IssuedDays) ? left : TimeSpan.FromDays(IssuedDays);
+        if (days is null && left < TimeSpan.FromDays(IssuedDays))
+        {
+            Console.Error.WriteLine(
+                $"Warning: the certificate lasts {left.Days} days instead of {IssuedDays}, because its CA expires at "
+                + $"{authority.NotAfter.ToUniversalTime():u}. Replace the CA before then, or give --days.");
+            return left;
+        }
 
-        var asked = TimeSpan.FromDays(InRange(days.Value));
+        var asked = TimeSpan.FromDays(InRange(days ?? IssuedDays));
         return asked <= left
             ? asked
             : throw new CliException(

@@ -86,6 +86,12 @@ internal static class KitCommand
             Profiles.MakeDefault(profile);
         }
 
+        var now = DateTimeOffset.UtcNow;
+        foreach (var expiry in done.Expiries.Where(expiry => expiry.IsDue(now)))
+        {
+            parsed.InvocationConfiguration.Error.WriteLine($"Warning: {expiry.Warning(now)}");
+        }
+
         string fingerprint = KitFormat.Fingerprint(done.Roster.Organiser.Span);
         var facts = new JsonObject
         {

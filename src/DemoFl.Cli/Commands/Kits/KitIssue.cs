@@ -31,6 +31,10 @@ internal static class KitIssue
         HelpName = "NAME",
         DefaultValueFactory = _ => [],
     };
+    private static readonly Option<bool> RenewCa = new("--renew-ca")
+    {
+        Description = "Renew the CA certificate for five years now. Default: in its last year. Everyone then needs their new kit.",
+    };
     private static readonly Option<int?> Days = Lifetime.Option(Lifetime.IssuedDays);
     private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
     private static readonly Option<bool> Json = Facts.JsonOption();
@@ -58,6 +62,7 @@ internal static class KitIssue
             DryRun,
             NoPublish,
             AllowUndo,
+            RenewCa,
             Days,
             Proxy,
             Json,
@@ -71,11 +76,13 @@ internal static class KitIssue
         string path = parsed.GetRequiredValue(Federation);
         var organiser = new Organiser(path);
         var published = await FetchAsync(parsed, organiser, cancellation);
+        var folder = new AuthorityFolder(organiser.PrivatePath);
         if (parsed.GetValue(DryRun))
         {
             organiser = new Organiser(path, published);
             Print(parsed, organiser, null);
             Warn(parsed, ObjectionTo(parsed, organiser));
+            Warn(parsed, KitAuthority.Forecast(folder, DateTimeOffset.UtcNow));
             return;
         }
 
@@ -87,14 +94,14 @@ internal static class KitIssue
             throw new CliException(objection);
         }
 
-        var folder = new AuthorityFolder(organiser.PrivatePath);
         if (organiser.Previous is null && !File.Exists(folder.KeyPath))
         {
             folder.Create(organiser.Name, Lifetime.OfAuthority(null)).Dispose();
         }
 
-        using var authority = folder.Load();
         var now = DateTimeOffset.UtcNow;
+        Warn(parsed, KitAuthority.Renew(folder, parsed.GetValue(RenewCa), now));
+        using var authority = folder.Load();
         var roster = organiser.Issue(authority, Lifetime.Under(authority, parsed.GetValue(Days), now), now);
         Print(parsed, organiser, roster);
         foreach (string name in organiser.Readmitted.Except(parsed.GetRequiredValue(AllowUndo)))
@@ -218,6 +225,11 @@ internal static class KitIssue
 
             output.WriteLine($"Wrote the kits for {roster} to {organiser.KitsPath}.");
             output.WriteLine($"The organiser's fingerprint, for participants to confirm: {fingerprint}");
+            if (organiser.Previous is null)
+            {
+                output.WriteLine($"Back up {organiser.PrivatePath}, and keep it off the servers. Without it, the members cannot change.");
+            }
+
             if (organiser.Previous is not null && organiser.Changes.Any(m => m is { Kind: ParticipantKind.Server, Change: not "" }))
             {
                 output.WriteLine("The servers have changed. Send people their new kits, which update their profiles.");

@@ -108,7 +108,7 @@ internal sealed class OperatorOptions
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var calls = servers.Select(server => CallAsync(
             parsed, server, async (invoker, options) => (server, await new V1.Coordinator.CoordinatorClient(invoker).GetStatusAsync(new StatusRequest(), options.WithDeadline(DateTime.UtcNow + StatusPatience))),
-            enough.Token)).ToArray();
+            enough.Token, (answer, connection) => AddLocalWarnings(answer.Item2, connection))).ToArray();
         (Uri Server, FederationStatus Status)? first = null;
         await foreach (var ended in Task.WhenEach(calls))
         {
@@ -130,6 +130,12 @@ internal sealed class OperatorOptions
         return first ?? await calls[0];
     }
 
+    private static void AddLocalWarnings(FederationStatus status, ServerConnection connection)
+    {
+        var now = DateTimeOffset.UtcNow;
+        status.Warnings.Add(connection.LocalExpiries().Where(expiry => expiry.IsDue(now)).Select(expiry => expiry.Warning(now)));
+    }
+
     /// <summary>Found out before anything is asked of it: whoever submits a job to one after another may do so twice.</summary>
     private async Task<Uri> CoordinatorAsync(ParseResult parsed, CancellationToken cancellation)
     {
@@ -149,7 +155,9 @@ internal sealed class OperatorOptions
         return servers[0];
     }
 
-    private async Task<T> CallAsync<T>(ParseResult parsed, Uri server, Func<CallInvoker, CallOptions, Task<T>> call, CancellationToken cancellation)
+    private async Task<T> CallAsync<T>(
+        ParseResult parsed, Uri server, Func<CallInvoker, CallOptions, Task<T>> call, CancellationToken cancellation,
+        Action<T, ServerConnection>? answered = null)
     {
         var authority = parsed.GetValue(_authority) is { } file ? PemFiles.LoadCertificates(file.FullName) : null;
         var headers = TokenFor(server, parsed) is { } token ? new Metadata { { "authorization", $"Bearer {token}" } } : [];
@@ -157,7 +165,9 @@ internal sealed class OperatorOptions
         using var connection = new ServerConnection(server, tlsAuthority: null) { Authorities = authority, Own = own, Proxy = parsed.GetValue(_proxy)! };
         try
         {
-            return await call(new GuardedInvoker(connection.Control), new CallOptions(headers, cancellationToken: cancellation));
+            var answer = await call(new GuardedInvoker(connection.Control), new CallOptions(headers, cancellationToken: cancellation));
+            answered?.Invoke(answer, connection);
+            return answer;
         }
         catch (RpcException e) when (cancellation.IsCancellationRequested)
         {
