@@ -30,6 +30,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
     private TimeSpan _patience;
     private int _attempt;
 
+    private volatile JobOffer? _joined;
     private volatile string? _absence = $"{options.Name} has not joined a server yet.";
 
     /// <summary>
@@ -37,6 +38,9 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
     /// </summary>
     public string? Absence =>
         options.Jobs?.Refusal ?? (options.Servers is { HasNoRun: true } || options.Jobs is { IsStandingBy: true } ? null : _absence);
+
+    /// <summary>The job that the node has joined, or null. Thread-safe.</summary>
+    internal JobOffer? Joined => _joined;
 
     /// <summary>Runs until the server says that the run is over.</summary>
     /// <inheritdoc cref="RunAsync(RunMemories, CancellationToken)" path="/exception"/>
@@ -250,12 +254,14 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
         using var loop = new NodeLoop(here, session, earlier, memories.Training, new NodeSignals(observer), _clock, logger);
         try
         {
+            _joined = options.Jobs?.Offer;
             var outcome = await loop.RunAsync(cancellation);
             await (outcome is null ? Task.CompletedTask : memories.Training.CancelAsync(session.Run));
             return outcome;
         }
         finally
         {
+            _joined = null;
             memories.Keep(session.Run, loop.Recollection);
             _absence = $"{options.Name} is not connected to {here.Server} any more.";
             (_lastSeen, _lost) = (_clock.GetTimestamp(), loop.RejoinsBecause);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
+using DemoFl.Cli.OwnerPage;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
@@ -125,9 +126,11 @@ internal static class NodeCommand
         Data.AddTo(command);
         Trust.AddTo(command);
         NodeOwner.AddTo(command);
+        PageOptions.AddTo(command);
         command.Add(NodePolicyCommand.Create());
         command.Add(NodeApproveCommand.Create());
         command.Add(NodeLogCommand.Create());
+        command.Add(NodeStewardCommand.Create());
         command.SetAction((parsed, _) => RunAsync(parsed, clock));
         return command;
     }
@@ -168,6 +171,7 @@ internal static class NodeCommand
             Stays = parsed.GetValue(Stay), RequiresApproval = parsed.GetValue(RequireApproval), KeepsModels = parsed.GetValue(KeepModel),
             KeepsTrying = parsed.GetValue(KeepTrying), Clock = clock, Dither = parsed.GetValue(Dither),
             ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(Repeatable),
+            OpenPage = PageOptions.Read(parsed),
             Started = () =>
             {
                 TrustWarning.Write(trust);

@@ -16,6 +16,7 @@ internal static class RecordText
         LogKind.Joined => $"run {line.Text(LogField.Run)} of server '{line.Text(LogField.Name)}', key {Short(line, LogField.Key)}"
             + (line.Text(LogField.Where) is { Length: > 0 } filter ? $", rows where {filter}" : ""),
         LogKind.Refused => line.Text(LogField.Reason),
+        LogKind.Decision => $"{line.Text(LogField.Outcome)} by {line.Text(LogField.By)}: {line.Text(LogField.Name)} ({line.Text(LogField.Id)})",
         LogKind.Offer => $"term {line.Text(LogField.Term)}: a public key for slot {line.Text(LogField.Slot)}, for every node",
         LogKind.Answer => $"term {line.Text(LogField.Term)}: a public key to {Receiver(line)}, slot {line.Text(LogField.Slot)}",
         LogKind.Announcement => $"round {line.Text(LogField.Round)}: a sealed nonce to {Receiver(line)}, slot {line.Text(LogField.Slot)}",

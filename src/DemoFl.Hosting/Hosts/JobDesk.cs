@@ -56,6 +56,21 @@ internal sealed class JobDesk : IJobDesk
     TreeOutline? IJobDesk.Tree(IReadOnlyDictionary<string, string> settings, string folder, int index) =>
         Release2Submission.TaskOf(settings).TreesIn(folder) is { } trees ? TreeOutlines.Of(trees, index) : null;
 
+    PlanRow? IJobDesk.Plan(IReadOnlyDictionary<string, string> settings)
+    {
+        try
+        {
+            var values = ValuesOf(settings);
+            QuestionRow[] questions = [.. QuestionsKey.In(values).Select(question => new QuestionRow(question.Name, question.Keys))];
+            return questions is [] ? null : new PlanRow(values.Task.SitesOf(values), questions);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            // A job of another release is still listed.
+            return null;
+        }
+    }
+
     public IRunObserver Observe(TextWriter events) => new EventLines(events);
 
     public void Conclude(TextWriter events, JobOutcome outcome) =>

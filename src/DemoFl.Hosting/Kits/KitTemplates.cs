@@ -32,6 +32,7 @@ internal static class KitTemplates
             roster: roster.txt
             tls-ca: ca.crt
             stay: true
+            # page: 7080               # the owner's page; `demofl node steward NAME --config node.yaml` makes a sign-in key
             # require-approval: true   # join a job only after `demofl approve`
             # approve-roster: true     # trust new members only after `demofl approve`
             # proxy: http://proxy.example:3128

@@ -54,6 +54,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
     /// <summary>The folder of the newest signed roster.</summary>
     public string Rosters => InState(Identity.RosterStore.FolderName);
 
+    /// <summary>The node logs that are open now.</summary>
+    public OwnerRecord[] OpenRecords() => [.. _open.OfType<OwnerRecord>()];
+
     public string ModelsOf(string node) => Path.Combine(State, "models", node);
 
     /// <summary>The disclosure log of a trainer's data. No node name contains '+'.</summary>

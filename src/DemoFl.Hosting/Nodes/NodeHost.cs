@@ -56,6 +56,9 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <summary>Called once all input has been validated.</summary>
     public Action Started { get; init; } = () => { };
 
+    /// <summary>Starts the owner's page, which lasts as long as the parties; null for none.</summary>
+    public Func<RunningNode, Task<IAsyncDisposable>>? OpenPage { get; init; }
+
     /// <summary>Called with the party's name and the file.</summary>
     public Action<string, string> ModelSaved { get; init; } = (_, _) => { };
 
@@ -122,6 +125,8 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             using var export = new OtlpExport("demofl-node", Name);
             var absences = parties.Select(party => party.Node.Absence).OfType<string>();
             await using var metrics = await MetricsPort.OpenAsync(Metrics, Events, absences.FirstOrDefault);
+            await using var decisions = new DecisionLog(this);
+            await using var page = OpenPage is null ? null : await OpenPage(new RunningNode(this, parties, decisions));
             await ServerContact.RequireCommonGroundAsync(connections, stop);
             Started();
             Notices?.AtStart(Data.Specs.Keys);
@@ -157,6 +162,12 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             keys.ForEach(key => key.Dispose());
         }
     }
+
+    /// <summary>Whether an <see cref="ApprovalPlace"/> of this name concerns this process. Other nodes may share the state folder.</summary>
+    public bool Owns(string place) =>
+        Enumerable.Range(0, Count).Any(party => NameOf(party) == place)
+        || Data.Specs.Values.Any(spec => Learning.Datasets.PlaceOf(spec) is { } path && Path.GetFullPath(path) == place)
+        || place == Path.Combine(Owner.State, RosterStore.FolderName);
 
     /// <summary>Writes a message that may quote the server.</summary>
     public void Tell(string message) => Messages.WriteLine(string.Join('\n', message.Split('\n').Select(TextTable.Printable)));
@@ -269,3 +280,6 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         return IdentityKey.LoadOrCreate(path);
     }
 }
+
+/// <summary>A host with its running parties, for the owner's page.</summary>
+internal sealed record RunningNode(NodeHost Host, IReadOnlyList<(Node.Node Node, JobAttendance Jobs)> Parties, DecisionLog Decisions);

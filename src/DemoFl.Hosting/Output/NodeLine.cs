@@ -27,6 +27,9 @@ internal abstract record NodeLine : EventLine
     /// <summary>The address of <c>--metrics-port</c>.</summary>
     public sealed record Metrics(string Address) : NodeLine;
 
+    /// <summary>The address of <c>--page</c>.</summary>
+    public sealed record Page(string Address) : NodeLine;
+
     public sealed record Joined(string Node, string Server, string? Left, string? Reason) : NodeLine;
 
     public sealed record SlotTaken(string Node, ulong Term, int Slot) : NodeLine;
@@ -58,6 +61,7 @@ internal abstract record NodeLine : EventLine
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(NodeLine.Started))]
 [JsonSerializable(typeof(NodeLine.Metrics))]
+[JsonSerializable(typeof(NodeLine.Page))]
 [JsonSerializable(typeof(NodeLine.Joined))]
 [JsonSerializable(typeof(NodeLine.SlotTaken))]
 [JsonSerializable(typeof(NodeLine.KeysEstablished))]

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Marketplace;
 
-/// <summary>Web host setup shared by the market's server and a member's pages.</summary>
+/// <summary>Web host setup shared by the market's server, a member's pages and a node's page for its owner.</summary>
 internal static class WebHost
 {
     /// <summary>Request body limit. A validator's residuals take 0.5 MiB, and a trainer's updates for 100 models a few MiB.</summary>
@@ -27,34 +27,8 @@ internal static class WebHost
         params IJsonTypeInfoResolver[] forms
     )
     {
-        var builder = BareHost.CreateBuilder();
+        var builder = Listening(address, port, certificate is null ? null : () => certificate, MostBytes);
         logging(builder.Logging);
-        builder
-            .WebHost.UseKestrelHttpsConfiguration()
-            .ConfigureKestrel(kestrel =>
-            {
-                kestrel.AddServerHeader = false;
-                kestrel.Limits.MaxRequestBodySize = MostBytes;
-                kestrel.Listen(address, port, listen =>
-                {
-                    if (certificate is not null)
-                    {
-                        listen.UseHttps(
-                            new TlsHandshakeCallbackOptions
-                            {
-                                HandshakeTimeout = HandshakePatience,
-                                OnConnection = _ =>
-                                    ValueTask.FromResult(
-                                        new System.Net.Security.SslServerAuthenticationOptions
-                                        {
-                                            ServerCertificateContext = certificate.Context,
-                                        }
-                                    ),
-                            }
-                        );
-                    }
-                });
-            });
         builder.Services.ConfigureHttpJsonOptions(json =>
         {
             foreach (var form in forms)
@@ -67,6 +41,39 @@ internal static class WebHost
             json.SerializerOptions.AllowOutOfOrderMetadataProperties = true;
         });
         builder.Services.AddOpenApi();
+        return builder;
+    }
+
+    /// <summary>A host with one port. Each TLS connection asks for the present certificate; without one, the port has plain HTTP.</summary>
+    public static WebApplicationBuilder Listening(IPAddress address, int port, Func<OwnCertificate>? certificate, int maxBodyBytes)
+    {
+        var builder = BareHost.CreateBuilder();
+        builder
+            .WebHost.UseKestrelHttpsConfiguration()
+            .ConfigureKestrel(kestrel =>
+            {
+                kestrel.AddServerHeader = false;
+                kestrel.Limits.MaxRequestBodySize = maxBodyBytes;
+                kestrel.Listen(address, port, listen =>
+                {
+                    if (certificate is not null)
+                    {
+                        listen.UseHttps(
+                            new TlsHandshakeCallbackOptions
+                            {
+                                HandshakeTimeout = HandshakePatience,
+                                OnConnection = _ =>
+                                    ValueTask.FromResult(
+                                        new System.Net.Security.SslServerAuthenticationOptions
+                                        {
+                                            ServerCertificateContext = certificate().Context,
+                                        }
+                                    ),
+                            }
+                        );
+                    }
+                });
+            });
         return builder;
     }
 

@@ -5,7 +5,9 @@ internal static class LogField
 {
     public const string As = "as";
     public const string Attempt = "attempt";
+    public const string By = "by";
     public const string Bytes = "bytes";
+    public const string Decided = "decided";
     public const string Id = "id";
     public const string Key = "key";
     public const string Layout = "layout";

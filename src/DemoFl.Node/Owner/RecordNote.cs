@@ -38,6 +38,14 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
     /// <summary>The owner does not accept the server or its job.</summary>
     public static RecordNote Refused(string reason) => new(LogKind.Refused, [(LogField.Reason, Short(reason))]);
 
+    /// <summary>The owner has approved or denied a request, or revoked a decision.</summary>
+    public static RecordNote Decision(string id, string title, string outcome, string by, string note, DateTimeOffset decided) =>
+        new(LogKind.Decision,
+        [
+            (LogField.Id, id), (LogField.Name, Short(title)), (LogField.Outcome, outcome), (LogField.By, Short(by)),
+            (LogField.Told, Short(note)), (LogField.Decided, decided),
+        ]);
+
     /// <summary>A public key for the slot this node took, for every node to answer.</summary>
     public static RecordNote Offer(LeaderSet leaders, Slot slot) =>
         new(LogKind.Offer, [(LogField.Term, Number(leaders.Term.Value)), (LogField.Slot, slot.Index), (LogField.To, Coordinator)]);

@@ -50,6 +50,9 @@ internal sealed class JobAttendance : IAsyncDisposable
     /// <inheritdoc cref="PresenceLink.Refusal"/>
     public string? Refusal => _link.Refusal;
 
+    /// <inheritdoc cref="JobHolds.Refusals"/>
+    public IEnumerable<string> RefusedJobs => _holds.Refusals;
+
     /// <summary>The trainer for the previewed job, or null.</summary>
     public ITrainer? Trainer => _previewed is { } run ? _jobs.DataOf(run)?.Trainer : null;
 

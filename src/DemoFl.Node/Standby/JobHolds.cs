@@ -15,6 +15,9 @@ internal sealed class JobHolds
 
     public JobHold[] ToWire() => [.. Snapshot().Select(e => NodeReports.Hold(e.Job, e.Holdup.Kind, e.Holdup.Told))];
 
+    /// <summary>The owner's message for each refused job.</summary>
+    public IEnumerable<string> Refusals => Snapshot().Where(e => e.Holdup.Kind == HoldKind.Refused).Select(e => e.Message);
+
     public bool Has(RunId run) => Snapshot().Any(e => e.Run == run);
 
     /// <summary>Whether another look at this run would end in the same way.</summary>

@@ -1,10 +1,12 @@
 // The page of one job (#job=3), or of two side by side (#job=3,5).
 
+import { card } from './cards.js'
 import { drawChart } from './chart.js'
 import { html, set, svg } from './draw.js'
-import { card, downloads, resultCards, resumption, table } from './job-parts.js'
+import { downloads, resultCards, resumption, table } from './job-parts.js'
 import { clock, kindOf, metricText, progressText } from './jobs.js'
-import { request } from './session.js'
+import { planCard, stateOf } from './plans.js'
+import { request, session } from './session.js'
 import { treeCard } from './tree.js'
 import { progressOf } from './words.js'
 
@@ -52,6 +54,8 @@ async function load(numbers, wanted) {
 
 const nameOf = ({ job }) => `Job ${job.number}: ${job.name}`
 
+const ownersOf = ({ number }) => session.results?.jobs.find(job => job.number === number)?.plan?.owners ?? []
+
 const union = lists => [...new Set(lists.flat())]
 
 function partsOf(jobs) {
@@ -59,6 +63,7 @@ function partsOf(jobs) {
   const column = detail => html('div', { class: 'stack' },
     ...(two ? [html('h2', { text: nameOf(detail) })] : []),
     ...(['failed', 'stopped'].includes(detail.job.state) ? [resumption(detail)] : []),
+    ...(detail.summary.plan ? [planCard('Study plan', { ...detail.summary.plan, owners: ownersOf(detail.job) })] : []),
     ...resultCards(detail),
     ...(detail.files.some(file => file.name === 'model.json') ? [treeCard(detail.job.number)] : []),
     downloads(detail))
@@ -76,7 +81,7 @@ function partsOf(jobs) {
 function summary(jobs) {
   const metrics = union(jobs.map(d => Object.keys(d.summary.metrics)))
   const rows = [
-    ['state', d => [d.job.state, d.summary.waiting || d.job.reason].filter(Boolean).join(': ')],
+    ['state', d => [stateOf(d.job, d.summary), d.summary.waiting || d.job.reason].filter(Boolean).join(': ')],
     ['task or model', d => kindOf(d.job)],
     ['progress', d => progressText(d.job)],
     ['purpose', d => d.summary.purpose],

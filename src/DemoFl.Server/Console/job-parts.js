@@ -1,5 +1,6 @@
 // Parts of a job's page: tables, a query's result and the downloads.
 
+import { card, scrolling } from './cards.js'
 import { html, set } from './draw.js'
 import { drawBars } from './plot.js'
 import { askForToken, request, session } from './session.js'
@@ -11,16 +12,6 @@ const SAVE = 60_000
 const INDENT = '  '
 const FIGURE = /^[<>=~ ]*-?(\d|Inf\b|$)/
 const PLAIN_NUMBER = /^[<>=~]*-?\d[\d,]*((?:\.\d+)?)$/
-
-export const card = (title, ...children) => html('section', { class: 'card' }, html('h2', { text: title }), ...children)
-
-/** The first cell of each row is its heading. */
-function scrolling(label, columns, rows, cell) {
-  const head = columns.length > 0 ? [html('thead', {}, html('tr', {}, ...columns.map((name, i) => cell(name, i, 'col'))))] : []
-  const body = html('tbody')
-  for (const row of rows) body.append(html('tr', {}, ...row.map((value, i) => cell(value, i, i === 0 ? 'row' : null))))
-  return html('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': label }, html('table', {}, ...head, body))
-}
 
 /** Null is a value that is undefined or suppressed. */
 export function table(label, columns, rows) {

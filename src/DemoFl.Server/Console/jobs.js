@@ -1,6 +1,7 @@
 // The job list: running, queued and finished jobs.
 
 import { html, keyed, set } from './draw.js'
+import { stateOf } from './plans.js'
 import { count, figure, percent, progressOf } from './words.js'
 
 const ORDER = { runs: 0, waits: 1 }
@@ -49,13 +50,14 @@ function makeRow({ number }, redraw) {
 
 function drawRow(row, job, summary) {
   const [name, kind, state, progress, metrics, author, when] = row.children
-  const reason = summary?.waiting || (job.state === 'done' ? '' : job.reason)
+  const shown = stateOf(job, summary)
+  const reason = summary?.waiting || (shown === 'done' ? '' : job.reason)
   const measured = Object.entries(summary?.metrics ?? {}).slice(0, METRICS_SHOWN)
-  set(row, { 'data-state': job.state, 'aria-current': job.state === 'runs' ? 'true' : null })
+  set(row, { 'data-state': shown, 'aria-current': job.state === 'runs' ? 'true' : null })
   name.firstChild.checked = selected.includes(job.number)
   set(name.lastChild, { text: `${job.number} ${job.name}` })
   set(kind, { text: kindOf(job) })
-  set(state.firstChild, { text: job.state })
+  set(state.firstChild, { text: shown })
   set(state.lastChild, { text: reason ? `: ${reason}` : '' })
   set(progress, { text: progressText(job) })
   set(metrics, { text: measured.map(([metric, value]) => `${metric} ${metricText(metric, value)}`).join('\n') })

@@ -10,13 +10,14 @@ import { drawMap } from './map.js'
 import { drawNodes } from './nodes.js'
 import { drawOnline } from './online.js'
 import { drawOperations, listen, remove } from './operate.js'
+import { awaitedOwners, drawPlans } from './plans.js'
 import { drawPlot } from './plot.js'
 import { drawReasons } from './reasons.js'
 import { drawRounds } from './rounds.js'
 import { drawServers } from './servers.js'
 import { drawSession, listenToSession, session } from './session.js'
 import { drawLoad } from './traffic.js'
-import { count, headline, openRound, REPAIR, stageOf, STEPS, progressOf } from './words.js'
+import { count, headline, isPlan, openRound, REPAIR, stageOf, STEPS, progressOf } from './words.js'
 
 const LINKS = { live: 'live', asking: 'every 5 seconds', waiting: 'connecting', lost: 'no connection' }
 
@@ -35,7 +36,8 @@ let spoken = { text: '', at: 0 }
 function draw() {
   due = false
   const now = Date.now() + state.offset
-  const [title, detail] = state.heard === 0 ? ['Connecting to the server', ''] : headline(state, now)
+  const awaited = awaitedOwners(state, session.results)
+  const [title, detail] = state.heard === 0 ? ['Connecting to the server', ''] : awaited ?? headline(state, now)
   const { run, link } = state
   set($('link'), { text: LINKS[link], 'data-state': link })
   set($('headline'), { text: title })
@@ -48,6 +50,8 @@ function draw() {
   }
   speak(title)
   drawServers(state)
+  drawPlans(state.jobs, session.results)
+  set($('main'), { 'data-plan': isPlan(run) && (awaited ? 'waits' : 'runs') })
   drawJobs(state.jobs, session.results, schedule)
   drawOnline(state, session.results)
   set($('run'), { hidden: !run })

@@ -1,7 +1,7 @@
 // A boosted tree as an outline, which stays readable at any depth and on any screen.
 
+import { card } from './cards.js'
 import { html, set } from './draw.js'
-import { card } from './job-parts.js'
 import { request } from './session.js'
 import { figure } from './words.js'
 

@@ -20,6 +20,9 @@ export function percent(share) {
 /** The progress of a run or job in its task's own unit, or else in protocol rounds. */
 export const progressOf = run => run.progress ?? { done: run.committed, total: run.wanted, unit: 'round' }
 
+/** Whether a run or job is a study plan. */
+export const isPlan = run => run?.progress?.unit === 'question'
+
 export function time(seconds) {
   if (seconds >= 90) return `${Math.floor(seconds / 60)} min ${Math.round(seconds % 60)} s`
   return `${seconds.toFixed(seconds < 10 ? 2 : 0)} s`
@@ -60,6 +63,7 @@ export function headline(state, now) {
   const { run } = state
   if (!run) return betweenJobs(state) ?? elsewhere(state.servers) ?? ['No run is coordinated here', 'Another institution is the coordinator, and its page shows the run. This page shows it if this institution takes over.']
   const { done, total, unit } = progressOf(run)
+  if (run.outcome?.succeeded && isPlan(run)) return ['The plan has ended', `${run.outcome.reason}.`]
   if (run.outcome) return [run.outcome.succeeded ? `Done: ${count(done, unit)} committed` : 'The run has ended early', `${run.outcome.reason}.`]
   const nodes = [...state.nodes.values()].filter(n => n.present)
   const keyed = nodes.filter(n => n.keyed).length
@@ -97,7 +101,8 @@ function inRound({ run, rounds, nodes }, now) {
   const round = openRound({ rounds })
   const { done, total, unit } = progressOf(run)
   const trains = run.progress || [...rounds.values()].every(r => ['Training', 'Calibration', 'Evaluation', 'Means', 'Variances'].includes(r.kind))
-  const title = `${trains ? 'Learning' : 'Counting'}: ${done} of ${total} ${unit}s done`
+  const activity = trains ? 'Learning' : 'Counting'
+  const title = isPlan(run) ? `Asking question ${Math.min(done + 1, total)} of ${total}` : `${activity}: ${done} of ${total} ${unit}s done`
   if (!round) return [title, 'The next round opens.']
   const stage = stageOf(round)
   const late = [...nodes.values()].filter(n => doing(n, round, now) === 'late').map(n => n.name)
@@ -110,7 +115,7 @@ function inRound({ run, rounds, nodes }, now) {
   return [title, `Round ${round.number}: the updates of ${round.intersection ?? round.in} of ${round.selected} parties are being aggregated.`]
 }
 
-const list = names => (names.length > 3 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more` : names.join(', '))
+export const list = names => (names.length > 3 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more` : names.join(', '))
 
 /** A round in a sentence or two. */
 export function describe(round, now, nameOf) {

@@ -26,6 +26,9 @@ public interface IJobDesk
     /// <exception cref="IOException">The folder has no tree model.</exception>
     internal Pages.TreeOutline? Tree(IReadOnlyDictionary<string, string> settings, string folder, int index) => null;
 
+    /// <summary>The sites and questions of a job; null unless its settings are those of a study plan.</summary>
+    internal Pages.PlanRow? Plan(IReadOnlyDictionary<string, string> settings) => null;
+
     /// <summary>Writes what happens in a run as JSON objects, one a line, each at once.</summary>
     IRunObserver Observe(TextWriter events);
 
@@ -38,7 +41,10 @@ public interface IJobDesk
 /// <param name="ServerResources">The keys, apart from inputs, that make the server open a path or an address, with their paths.</param>
 /// <param name="Make">Makes the job for a run folder.</param>
 internal sealed record ParsedJob(
-    IReadOnlyDictionary<string, string> Settings, Func<IReadOnlyList<(string Key, string? Path)>> ServerResources, Func<string, Job> Make)
+    IReadOnlyDictionary<string, string> Settings,
+    Func<IReadOnlyList<(string Key, string? Path)>> ServerResources,
+    Func<string, Job> Make
+)
 {
     /// <summary>The settings for a cluster with a server of release 3, which rejects newer keys even at their defaults.</summary>
     public IReadOnlyDictionary<string, string> ReleasedSettings { get; init; } = Settings;

@@ -23,10 +23,10 @@ internal sealed class JobDetails
     public JobSummary SummaryOf(JobsView jobs, JobEntry job)
     {
         string folder = jobs.Store.FolderOf(job.Number);
-        var written = File.GetLastWriteTimeUtc(Path.Combine(folder, RunReport.FileName));
+        var written = ((string[])[RunReport.FileName, ResultFile]).Max(name => File.GetLastWriteTimeUtc(Path.Combine(folder, name)));
         if (!_summaries.TryGetValue(job, out var cached) || cached.Written != written)
         {
-            cached = new CachedSummary(written, Summarise(job, JobCurves.Of(ReportOf(jobs, job).Content ?? new RunReport())));
+            cached = new CachedSummary(written, Summarise(jobs, job, JobCurves.Of(ReportOf(jobs, job).Content ?? new RunReport())));
             _summaries.AddOrUpdate(job, cached);
         }
 
@@ -36,13 +36,13 @@ internal sealed class JobDetails
     public static JobDetail Of(JobsView jobs, JobEntry job)
     {
         string folder = jobs.Store.FolderOf(job.Number);
-        var (report, result) = (ReportOf(jobs, job), Read(jobs, job, ResultFile, bytes => JsonNode.Parse(bytes)));
+        var (report, result) = (ReportOf(jobs, job), ResultOf(jobs, job));
         var (curves, files) = (JobCurves.Of(report.Content ?? new RunReport()), jobs.Store.FilesOf(job));
         var figure = FigureOf(jobs, job, result.Content as JsonObject);
         var missing = files.FirstOrDefault(file => !File.Exists(Path.Combine(folder, file.Name)));
         return new JobDetail(
             jobs.RowOf(job),
-            Summarise(job, curves),
+            Summarise(jobs, job, curves),
             job.Settings,
             [.. job.Settings.Where(s => jobs.Desk?.IsDefault(s.Key, s.Value) == true).Select(s => s.Key)],
             curves,
@@ -71,8 +71,14 @@ internal sealed class JobDetails
         return (earlier is { Figure: not "" } ? FigureFile.Of(earlier.Figure) : null, problem);
     }
 
-    private static JobSummary Summarise(JobEntry job, IReadOnlyList<JobCurve> curves) =>
-        new(job.Number, job.Author, job.Purpose, job.Waiting, curves.ToDictionary(curve => curve.Name, curve => curve.Points[^1][1]));
+    private static JobSummary Summarise(JobsView jobs, JobEntry job, IReadOnlyList<JobCurve> curves) =>
+        new(job.Number, job.Author, job.Purpose, job.Waiting, curves.ToDictionary(curve => curve.Name, curve => curve.Points[^1][1]))
+        {
+            Plan = job.HasModel ? null : jobs.Desk?.Plan(job.Settings)?.WithResult(ResultOf(jobs, job).Content),
+        };
+
+    private static (JsonNode? Content, string? Problem) ResultOf(JobsView jobs, JobEntry job) =>
+        Read(jobs, job, ResultFile, bytes => JsonNode.Parse(bytes));
 
     private static (RunReport? Content, string? Problem) ReportOf(JobsView jobs, JobEntry job) =>
         Read(jobs, job, RunReport.FileName, bytes => RunReport.Parse(bytes));

@@ -81,11 +81,15 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
             [.. (current.Attendance?.List() ?? []).Select(m => new MemberRow(m.Name, m.Online, m.LastSeenUnixMs, m.Version, m.Reasons))]
         );
 
-    private JobSummary SummaryOf(JobsView jobs, JobEntry job) =>
-        _details.SummaryOf(jobs, job) with
+    private JobSummary SummaryOf(JobsView jobs, JobEntry job)
+    {
+        var summary = _details.SummaryOf(jobs, job);
+        return summary with
         {
+            Plan = summary.Plan?.InOverview(job, current),
             Waiting = jobs.Store.WithPlaceInQueue(job, clock.GetUtcNow()).Waiting,
         };
+    }
 
     private async Task JobAsync(HttpContext http, string[] route, Caller? caller)
     {

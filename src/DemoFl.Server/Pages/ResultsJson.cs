@@ -38,7 +38,11 @@ internal sealed record OnlineRow(
 );
 
 /// <summary>A job's origin, and the last value of each curve.</summary>
-internal sealed record JobSummary(uint Number, string Author, string Purpose, string Waiting, IReadOnlyDictionary<string, double> Metrics);
+internal sealed record JobSummary(uint Number, string Author, string Purpose, string Waiting, IReadOnlyDictionary<string, double> Metrics)
+{
+    /// <summary>Null unless the job is a study plan.</summary>
+    public PlanRow? Plan { get; init; }
+}
 
 /// <summary>A job's page. <paramref name="Problem"/> names a file that could not be read.</summary>
 internal sealed record JobDetail(

@@ -57,6 +57,14 @@ internal static class CasesOfRuns
             f => [.. ServerLine(f), "--listen", "192.0.2.7", "--insecure"],
         ["Plaintext on {address} would show sessions to the network. Give --tls-cert and --tls-key, or say --insecure."] =
             f => [.. ServerLine(f), "--listen", "0.0.0.0"],
+        ["TLS for the owner's page needs both --page and --page-tls-cert. Add the missing option."] =
+            f => [.. NodeLine(f), "--page-tls-cert", f["page.crt"]],
+        ["--page {address} is open to other machines, so it needs TLS. Add --page-tls-cert, or give only a port."] =
+            f => [.. NodeLine(f), "--page", "0.0.0.0:0"],
+        ["There is no steward '{name}' in {folder}. `demofl node steward` lists them."] =
+            f => ["node", "steward", "maria", "--remove", "--state", f.Path],
+        ["The steward's name is not valid; use {rule}."] =
+            f => ["node", "steward", "../maria", "--state", f["state"]],
         ["--tls-cert and --tls-key go together."] =
             f => [.. ServerLine(f), "--tls-cert", "a"],
         ["The memory budget for vectors is {n} bytes; it must be 0 or more."] =

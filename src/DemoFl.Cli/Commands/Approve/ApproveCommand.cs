@@ -30,8 +30,8 @@ internal static class ApproveCommand
         Description = "Only the requests of this dataset. Default: all jobs and datasets of the state folder's nodes.",
     };
     private static readonly Option<string?> Name = new("--name") { Description = "Only this node's jobs, and no dataset's requests." };
-    private static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
-    private static readonly Option<string?> Config = new(Flags.Config)
+    public static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
+    public static readonly Option<string?> Config = new(Flags.Config)
     {
         HelpName = "FILE",
         Description = "The configuration file of the node or institution, which names its state folder.",
@@ -159,7 +159,8 @@ internal static class ApproveCommand
         return DenialNote.ObjectionTo(note) is { } objection ? throw new CliException(objection) : note;
     }
 
-    private static string StateOf(ParseResult parsed)
+    /// <summary>The state folder that <see cref="State"/> or <see cref="Config"/> names.</summary>
+    public static string StateOf(ParseResult parsed)
     {
         if (parsed.GetValue(Config) is not { } path || parsed.GetResult(State) is { Implicit: false })
         {

@@ -10,6 +10,12 @@ namespace DemoFl.Cli.Commands;
 /// <param name="Number">See <see cref="RequestNumbers"/>; null if the state folder cannot store one.</param>
 internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, int? Number)
 {
+    /// <summary>The state folder whose node logs a decision.</summary>
+    public required string StateFolder { get; init; }
+
+    /// <summary>The person whom the node log names for a decision.</summary>
+    public string Decider { get; init; } = $"{Environment.UserName} (command line)";
+
     /// <summary>Identifies the place and the content, whatever the decision.</summary>
     public string Digest => RequestNumbers.KeyOf(Place.Name, Request);
 
@@ -32,7 +38,10 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     {
         ShownRequest[] all =
         [
-            .. places.SelectMany(place => place.Approvals.All, (place, request) => new ShownRequest(place, request, null)),
+            .. places.SelectMany(
+                place => place.Approvals.All,
+                (place, request) => new ShownRequest(place, request, null) { StateFolder = state }
+            ),
         ];
         string[] keys = Array.ConvertAll(all, shown => shown.Digest);
         var numbers = new RequestNumbers(state).Assign(keys);
@@ -47,6 +56,20 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
 
     /// <summary>The request with the decision; null, and nothing is decided, if it has since changed or gone.</summary>
     /// <exception cref="FormatException">The note cannot be sent.</exception>
-    public ShownRequest? Decide(RequestState state, string note = "") =>
-        Place.Approvals.Decide(Request, state, note) ? this with { Request = Request with { State = state } } : null;
+    public ShownRequest? Decide(RequestState state, string note = "")
+    {
+        if (!Place.Approvals.Decide(Request, state, note))
+        {
+            return null;
+        }
+
+        var decided = this with { Request = Request with { State = state } };
+        string subject = Request.Job is { Name: not "" } job ? $"{job.Title}, {job.Name}" : Request.Title;
+        string title = RequestWords.Plain(
+            $"Request {(Number is null ? Request.Id : Number)} for {Path.GetFileName(Place.Name)}: {subject}"
+        );
+        string outcome = decided.IsPending ? "revoked" : decided.StateName;
+        DecisionLog.Post(StateFolder, new(Place.Name, Request.Id, title, outcome, Decider, note, TimeProvider.System.GetUtcNow()));
+        return decided;
+    }
 }

@@ -80,6 +80,7 @@ internal static class DataCheck
         }
 
         Acceptance.Record(parsed, table, schema, check.Mapping, warns: true);
+        Acceptance.Keep(parsed, table, StoredCheck.Of(table.Path, parsed.GetRequiredValue(Schema), check));
         string? written = path ?? (check.Proposals.IsEmpty ? given : null);
         Facts.Write(parsed, Json, FactsOf(check), output => Write(output, table, schema, check, written));
         return check.Fits ? ExitCode.Success : ExitCode.Failed;

@@ -74,6 +74,15 @@ internal sealed class SchemaAcceptance
         }
     }
 
+    /// <summary>Keeps the findings about an accepted schema for the owner's page.</summary>
+    public void Keep(ParseResult parsed, OwnTable table, StoredCheck check)
+    {
+        if (!parsed.GetValue(_skip))
+        {
+            TryWrite(PlaceOf(parsed, table), check.Write);
+        }
+    }
+
     private static IGrouping<int, string>[] ConcernsIn(SchemaRows rows, int[] fields)
     {
         try

@@ -60,7 +60,8 @@ internal static class PrivacyBook
         string book = Path.Exists(table) ? OwnerTableSource.BookOf(table, parts: 1, part: 0) : $"{table}.book";
         string state = parsed.GetValue(State)!.FullName;
         string? log = new DisclosureLogPlace(book, state).Newest();
-        var (contents, inherited) = WithPredecessors(log, table, state);
+        string[] predecessors = Path.Exists(table) ? new DatasetLog(table, state, Datasets.ReaderOf(table)).Predecessors() : [];
+        var (contents, inherited) = WithPredecessors(log, predecessors);
         log ??= inherited.FirstOrDefault();
         double epsilon = contents is null ? 0 : PrivacyLoss.Of(contents.Spent).EpsilonAt(delta);
         var questions = log is null ? [] : QuestionLog.Read(log);
@@ -93,11 +94,11 @@ internal static class PrivacyBook
     }
 
     /// <summary>The log's contents once a node has added the earlier logs of the same data, and the paths of those.</summary>
-    private static (DisclosureLogFile? Contents, List<string> Inherited) WithPredecessors(string? log, string table, string state)
+    public static (DisclosureLogFile? Contents, List<string> Inherited) WithPredecessors(string? log, string[] predecessors)
     {
         var contents = log is null ? null : DisclosureLogFile.Read(log);
         List<string> inherited = [];
-        foreach (string earlier in Path.Exists(table) ? new DatasetLog(table, state, Datasets.ReaderOf(table)).Predecessors() : [])
+        foreach (string earlier in predecessors)
         {
             if (LogAccount.Merge(contents, DisclosureLogFile.Read(earlier)) is { } merged)
             {

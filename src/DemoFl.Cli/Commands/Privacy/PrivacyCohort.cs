@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -51,8 +52,9 @@ internal static class PrivacyCohort
             ? OwnerTableSource.BookOf(table, parts: 1, part: 0)
             : throw new CliException($"There is no {table}. Give the path of a node's dataset.");
         var approvals = Approvals.OfDataset(new DisclosureLogPlace(book, parsed.GetValue(State)!.FullName).InUse());
-        Decide(approvals, parsed.GetValue(Approve), RequestState.Approved);
-        Decide(approvals, parsed.GetValue(Revoke), RequestState.Pending);
+        var place = new ApprovalPlace(table, approvals);
+        Decide(parsed, place, parsed.GetValue(Approve), RequestState.Approved);
+        Decide(parsed, place, parsed.GetValue(Revoke), RequestState.Pending);
 
         var cohorts = approvals.OfKind(RequestKind.Cohort).ToList();
         var listed = cohorts.Select(c => new JsonObject
@@ -69,7 +71,7 @@ internal static class PrivacyCohort
         );
     }
 
-    private static void Decide(Approvals approvals, string? cohort, RequestState state)
+    private static void Decide(ParseResult parsed, ApprovalPlace place, string? cohort, RequestState state)
     {
         if (cohort is null)
         {
@@ -81,12 +83,12 @@ internal static class PrivacyCohort
             string terms = new CohortFile(cohort).Terms()
                 ?? throw new CliException($"{cohort} has no filter or derived column. Ask without an approval.");
             var inAdvance = OwnerRequest.OfCohort(terms);
-            approvals.Submit(inAdvance);
+            place.Approvals.Submit(inAdvance);
             cohort = inAdvance.Id;
         }
 
-        var request = approvals.OfKind(RequestKind.Cohort).FirstOrDefault(known => known.Id == cohort)
+        var request = place.Approvals.OfKind(RequestKind.Cohort).FirstOrDefault(known => known.Id == cohort)
             ?? throw new CliException($"There is no cohort or file {cohort}. Run the command without options to list the cohorts.");
-        approvals.Decide(request, state);
+        new ShownRequest(place, request, Number: null) { StateFolder = parsed.GetValue(State)!.FullName }.Decide(state);
     }
 }

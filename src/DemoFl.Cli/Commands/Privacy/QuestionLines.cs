@@ -94,7 +94,7 @@ internal static class QuestionLines
         }
     }
 
-    private static string TextOf(DifferencingFlag flag, int number)
+    public static string TextOf(DifferencingFlag flag, int number)
     {
         (int Count, string Unit)[] differences = [(flag.Rows, "row"), (flag.Persons, "person"), (flag.Sites, "site")];
         string by = string.Join(" and ", differences.Where(d => d.Count > 0).Select(d => Count(d.Count, d.Unit)));

@@ -8,11 +8,13 @@ namespace DemoFl.Cli.Commands;
 internal static class MetricsOption
 {
     public static Option<IPEndPoint?> Create() =>
-        new("--metrics-port")
+        Port("--metrics-port", "Port for Prometheus (/metrics) and a node's probes (/healthz, /readyz).", example: 9464);
+
+    /// <summary>An option of the same form.</summary>
+    public static Option<IPEndPoint?> Port(string name, string purpose, int example) =>
+        new(name)
         {
-            Description =
-                "Port for Prometheus (/metrics) and a node's probes (/healthz, /readyz). "
-                + "Loopback only, unless given as ADDRESS:PORT. Default: disabled.",
+            Description = $"{purpose} Loopback only, unless given as ADDRESS:PORT. Default: disabled.",
             HelpName = "[ADDRESS:]PORT",
             CustomParser = result =>
             {
@@ -27,7 +29,7 @@ internal static class MetricsOption
                     return place;
                 }
 
-                result.AddError($"--metrics-port {text} is neither a port nor an address with one, such as 9464 or 0.0.0.0:9464.");
+                result.AddError($"{name} {text} is neither a port nor an address with one, such as {example} or 0.0.0.0:{example}.");
                 return null;
             },
         };

@@ -1,4 +1,7 @@
-// Client of the member's local REST API.
+// Client of the local REST API of a market's member, or of a node's page for its owner.
+
+/** The headers of every call, and the message for a call that gets no answer. */
+export const client = { headers: {}, away: 'The program that shows these pages does not answer. Start it again by: demofl market join' }
 
 export class Refusal extends Error {
   constructor(message, status) {
@@ -10,15 +13,16 @@ export class Refusal extends Error {
 /** Sends an object as JSON, or a file unchanged. Throws a Refusal with the reason on failure. */
 export async function call(method, path, content) {
   const isFile = content instanceof Blob
+  const type = content === undefined ? {} : { 'Content-Type': isFile ? 'application/octet-stream' : 'application/json' }
   let answer
   try {
     answer = await fetch(path, {
       method,
-      headers: content === undefined ? {} : { 'Content-Type': isFile ? 'application/octet-stream' : 'application/json' },
+      headers: { ...client.headers, ...type },
       body: content === undefined || isFile ? content : JSON.stringify(content),
     })
   } catch {
-    throw new Refusal('The program that shows these pages does not answer. Start it again by: demofl market join', 0)
+    throw new Refusal(client.away, 0)
   }
   const text = await answer.text()
   const said = text ? JSON.parse(text) : null

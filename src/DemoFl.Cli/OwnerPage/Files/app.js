@@ -1,0 +1,107 @@
+// The owner's page: signing in, routing, and polling the node. The session stays in this tab, and is sent only in a header.
+
+import { set } from '../console/draw.js'
+import { call, client, onSubmit, Refusal } from '../pages/api.js'
+import { drawFacts, drawNotes } from '../pages/parts.js'
+import { panelOf } from './panels.js'
+import { closeRequest, drawList, drawRequest, listenToDecisions } from './requests.js'
+
+const POLL = 2000
+const SESSION = 'DemoFl-Session'
+
+/** The titles of the sections with panels, which are read when the section is opened. */
+const TITLES = new Map([['decisions', 'Past decisions'], ['sent', 'What has left your site'], ['data', 'Your data'], ['policy', 'Your policy']])
+
+const $ = id => document.getElementById(id)
+
+let latest = 0
+let timer = null
+let drawnHash = null
+
+function waitingText(count) {
+  if (count === 0) return 'Nothing waits for your decision'
+  return count === 1 ? '1 request waits for your decision' : `${count} requests wait for your decision`
+}
+
+function drawStatus({ absence, job, refusals }) {
+  set($('link'), { text: absence ? 'Not connected' : 'Connected', 'data-kind': absence ? 'bad' : 'good' })
+  set($('absence'), { text: absence ?? 'Your node is connected to the federation’s server.' })
+  set($('idle'), { hidden: Boolean(job) })
+  drawFacts($('job'), [['Job', job?.number], ['Name', job?.name], ['Task', job?.task], ['Analyst', job?.author], ['Purpose', job?.purpose]])
+  drawNotes($('refusals'), refusals)
+}
+
+function draw(node, section, digest) {
+  const waiting = node.requests.filter(request => request.state === 'pending')
+  document.title = `${waiting.length > 0 ? `(${waiting.length}) ` : ''}${node.name} · DemoFl`
+  for (const id of ['nav', 'account', 'content']) set($(id), { hidden: false })
+  for (const link of $('nav').children) set(link, { 'aria-current': link.hash === `#/${section}` ? 'page' : null })
+  set($('site'), { text: node.name })
+  set($('steward'), { text: node.steward })
+  set($('waiting'), { hidden: waiting.length === 0, text: waiting.length })
+  set($('problem'), { text: node.problems.join(' ') })
+  set($('readers'), { text: node.noteReaders })
+  set($('note'), { maxlength: node.noteLength })
+  set($('status'), { hidden: section !== 'requests' })
+  drawStatus(node)
+  if (section === 'request') {
+    set($('title'), { text: drawRequest(digest, node.requests) })
+    return
+  }
+  closeRequest()
+  const decided = node.requests.filter(request => request.state !== 'pending').sort((a, b) => b.number - a.number)
+  drawList({ requests: waiting, decisions: decided }[section] ?? [])
+  set($('title'), { text: TITLES.get(section) ?? waitingText(waiting.length) })
+}
+
+async function refresh() {
+  if (!client.headers[SESSION]) return
+  const [turn, hash] = [++latest, location.hash]
+  const [, named, digest = ''] = hash.split('/')
+  const section = named === 'request' || TITLES.has(named) ? named : 'requests'
+  const isOpened = hash !== drawnHash
+  clearTimeout(timer)
+  try {
+    const node = await call('GET', `api/state?open=${encodeURIComponent(digest)}`)
+    const panels = isOpened && TITLES.has(section) ? await call('GET', `api/${section}`) : []
+    if (turn !== latest) return
+    draw(node, section, digest)
+    if (isOpened) {
+      drawnHash = hash
+      $('confirm').close()
+      $('panels').replaceChildren(...panels.map(panelOf))
+      $('title').focus()
+    }
+  } catch (refusal) {
+    if (!(refusal instanceof Refusal)) throw refusal
+    if (refusal.status === 401) forget()
+    set($('problem'), { text: refusal.message })
+    set($('status'), { hidden: true })
+  }
+  if (turn === latest) timer = setTimeout(refresh, POLL)
+}
+
+/** Reloading leaves nothing of the site in the page. */
+function forget() {
+  sessionStorage.removeItem(SESSION)
+  location.reload()
+}
+
+function begin() {
+  const token = sessionStorage.getItem(SESSION)
+  client.headers = token ? { [SESSION]: token } : {}
+  set($('sign-in'), { hidden: Boolean(token) })
+  if (token) refresh()
+  else $('key').focus()
+}
+
+client.away = 'Your node does not answer, so this page may be out of date. If that lasts, tell the person who runs the node.'
+onSubmit($('sign-in'), async form => {
+  sessionStorage.setItem(SESSION, await call('POST', 'api/session', { key: $('key').value }))
+  form.reset()
+  begin()
+})
+$('sign-out').addEventListener('click', () => call('DELETE', 'api/session').then(forget, forget))
+listenToDecisions(refresh)
+addEventListener('hashchange', refresh)
+begin()

@@ -1,0 +1,109 @@
+// Lists of requests, one request in full, and deciding. A request's address has its digest, so its text never changes under the reader.
+
+import { card } from '../console/cards.js'
+import { html, keyed, set } from '../console/draw.js'
+import { call, onSubmit } from '../pages/api.js'
+import { drawFacts } from '../pages/parts.js'
+import { timeText } from './panels.js'
+
+const CHIPS = {
+  Low: ['good', 'Low risk'],
+  Medium: ['go', 'Medium risk'],
+  High: ['bad', 'High risk'],
+  pending: ['ask', 'Waits for you'],
+  approved: ['good', 'Approved'],
+  denied: ['bad', 'Denied'],
+}
+
+const KINDS = { plan: 'a study plan', sites: 'a changed set of sites', reading: 'a reading of your columns', roster: 'new members' }
+
+const ACTIONS = {
+  approve: { label: 'Approve', consequence: 'Your node may act on it at once. An answer that has left your site cannot be taken back.' },
+  deny: { label: 'Deny', consequence: 'Your node refuses this request. You can change your decision later.' },
+  revoke: { label: 'Revoke', consequence: 'The request then waits for a decision again. Answers that were sent stay with the analyst.' },
+}
+
+const $ = id => document.getElementById(id)
+
+/** The request that was last shown in full. */
+let read = null
+
+/** The decision that the dialog asks to confirm. */
+let intended = null
+
+export const nameOf = ({ number, kind }) => `Request${number ? ` ${number}` : ''}: ${KINDS[kind] ?? `a ${kind}`}`
+
+const addressOf = request => `#/request/${request.digest}`
+
+const keyOf = request => request.digest + request.state
+
+const originOf = ({ place, time }) => `For ${place.split(/[\\/]/).at(-1)}${new Date(time) > 0 ? `, asked on ${timeText(time)}` : ''}`
+
+function chipsOf({ text, state }) {
+  const chips = [CHIPS[text.risk], CHIPS[state]].filter(Boolean)
+  return html('span', { class: 'chips' }, ...chips.map(([kind, label]) => html('span', { class: 'chip', 'data-kind': kind, text: label })))
+}
+
+function linkTo(request) {
+  return html('li', {}, html('a', { class: 'card choice', href: addressOf(request), 'data-risk': request.text.risk },
+    html('div', { class: 'head' }, html('h2', { text: nameOf(request) }), chipsOf(request)),
+    html('div', { class: 'what', text: request.title }),
+    html('p', { class: 'about', text: originOf(request) + (request.author ? `, from ${request.author}` : '') }),
+    html('p', { class: 'next', text: request.state === 'pending' ? 'Read and decide →' : 'Read or revoke →' })))
+}
+
+export const drawList = requests => keyed($('list'), requests, keyOf, linkTo, () => {})
+
+function buttonFor(request, action) {
+  const { label, consequence } = ACTIONS[action]
+  const button = html('button', { type: 'button', text: label })
+  button.addEventListener('click', () => {
+    intended = { digest: request.digest, state: request.state, action }
+    $('decide').reset()
+    set($('decide').querySelector('.wrong'), { text: '' })
+    set($('question'), { text: action === 'revoke' ? 'Revoke this decision?' : `${label} this request?` })
+    set($('consequence'), { text: (action === 'approve' && request.text.risk === 'High' ? 'Its risk is high. ' : '') + consequence })
+    set($('note-field'), { hidden: action !== 'deny' || !request.takesNote })
+    set($('yes'), { text: `Yes, ${action}` })
+    $('confirm').showModal()
+  })
+  return button
+}
+
+function inFull(request) {
+  const { risk, summary, details } = request.text
+  const facts = html('dl', { class: 'terms' })
+  drawFacts(facts, [...summary.map(line => [line.label, line.text]), ['Your note', request.note]])
+  const actions = request.state === 'pending' ? ['approve', 'deny'] : ['revoke']
+  return html('article', {},
+    html('section', { class: 'card', 'data-risk': risk },
+      html('div', { class: 'head' }, chipsOf(request), html('span', { class: 'about', text: originOf(request) })),
+      facts,
+      html('p', { class: 'buttons' }, ...actions.map(action => buttonFor(request, action)))),
+    card('Details', ...details.map(({ heading, lines }) => html('details', { class: 'entry' },
+      html('summary', { text: heading }),
+      html('ul', {}, ...lines.map(text => html('li', { text })))))))
+}
+
+/** Draws the request with this digest, or else a link to its new version. Returns the page's title. */
+export function drawRequest(digest, requests) {
+  const request = requests.find(other => other.digest === digest)
+  keyed($('request'), request ? [request] : [], keyOf, inFull, () => {})
+  read = request ?? read
+  const isSuccessor = other => !request && read?.digest === digest && other.id === read.id && other.place === read.place
+  const successors = requests.filter(isSuccessor)
+  drawList(successors)
+  if (request) return nameOf(request)
+  return successors.length > 0 ? 'This request has changed. Read it again.' : 'This request is no longer open'
+}
+
+export const closeRequest = () => keyed($('request'), [])
+
+export function listenToDecisions(refresh) {
+  $('cancel').addEventListener('click', () => $('confirm').close())
+  onSubmit($('decide'), async () => {
+    await call('POST', 'api/decisions', { ...intended, note: $('note').value.trim() }).finally(refresh)
+    $('confirm').close()
+    $('title').focus()
+  })
+}

@@ -1,0 +1,108 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Node.Owner;
+using DemoFl.Storage;
+
+namespace DemoFl.Cli.OwnerPage;
+
+/// <summary>The panels that summarise the node log. A file is read again only if it has grown. Thread-safe.</summary>
+internal sealed class LogPanels(NodeHost host)
+{
+    private readonly ConcurrentDictionary<string, FileSummary> _files = new();
+    private readonly bool _isLogged = host.Owner.OpenRecords() is not [];
+
+    /// <summary>Every party's log has all decisions of the process.</summary>
+    public Panel Decisions() =>
+        Read("History", "The node log keeps each decision, also after its job has ended.", () =>
+            FilesOf(party: 0).SelectMany(file => file.Decisions)
+        );
+
+    public Panel Transmissions() =>
+        Read(
+            "Answers sent, by job",
+            "The node log has the size of each answer, but not its content. A masked answer is revealed only in a sum with other sites.",
+            () => Total(Enumerable.Range(0, host.Count).SelectMany(FilesOf).SelectMany(file => file.Answers)).Select(EntryOf)
+        );
+
+    private Panel Read(string title, string about, Func<IEnumerable<PanelEntry>> read) =>
+        _isLogged
+            ? Panel.Read(title, about, () => read().Concat(Damage()).OrderByDescending(entry => entry.Time ?? DateTimeOffset.MaxValue))
+            : new Panel(title, about, [new PanelEntry("This is not recorded, because the node runs with --no-log.")]);
+
+    private IEnumerable<PanelEntry> Damage() =>
+        _files
+            .Where(file => file.Value.IsDamaged)
+            .Select(file => new PanelEntry("This list may be incomplete.")
+            {
+                Warnings = [$"{file.Key} has damaged lines. The node's operator can find them with `demofl node log --verify`."],
+            });
+
+    private IEnumerable<FileSummary> FilesOf(int party)
+    {
+        foreach (string path in RecordFiles.In(OwnerFolder.PathOf(host.Owner.State, host.NameOf(party))))
+        {
+            long length = new FileInfo(path).Length;
+            if (_files.GetValueOrDefault(path)?.Length != length)
+            {
+                _files[path] = Summarise(path, length);
+            }
+
+            yield return _files[path];
+        }
+    }
+
+    private static FileSummary Summarise(string path, long length)
+    {
+        List<PanelEntry> decisions = [];
+        List<Answers> answers = [];
+        bool isDamaged = false;
+        foreach (var bytes in LineFile.Read(path).Lines)
+        {
+            var line = RecordLine.Parse(bytes.Span);
+            if (line is null)
+            {
+                isDamaged = true;
+            }
+            else if (line.Event == LogKind.Decision)
+            {
+                decisions.Add(EntryOf(line));
+            }
+            else if (line.Event is LogKind.Vector or LogKind.Calibration)
+            {
+                bool isMasked = line.Text(LogField.Layout) is not ("plain" or "ledger");
+                answers.Add(
+                    new Answers(line.Text(LogField.Run), line.Text(LogField.Task), isMasked, 1, line.Count(LogField.Length), line.At)
+                );
+            }
+        }
+
+        return new FileSummary(length, decisions, [.. Total(answers)], isDamaged);
+    }
+
+    private static IEnumerable<Answers> Total(IEnumerable<Answers> answers) =>
+        answers
+            .GroupBy(sent => (sent.Run, sent.IsMasked))
+            .Select(run => run.Last() with { Count = run.Sum(sent => sent.Count), Size = run.Sum(sent => sent.Size) });
+
+    private static PanelEntry EntryOf(RecordLine decision)
+    {
+        string title = $"{Prose.Capitalised(decision.Text(LogField.Outcome))} by {decision.Text(LogField.By)}";
+        string[] note = decision.Text(LogField.Told) is not "" and var told ? [$"Note: {told}"] : [];
+        return new PanelEntry(title, [decision.Text(LogField.Name), .. note])
+        {
+            Time = DateTimeOffset.Parse(decision.Text(LogField.Decided), CultureInfo.InvariantCulture),
+        };
+    }
+
+    private static PanelEntry EntryOf(Answers sent)
+    {
+        string answers = $"{sent.Count:N0} {(sent.IsMasked ? "masked" : "unmasked")} {(sent.Count == 1 ? "answer" : "answers")}";
+        string task = sent.Task is "" ? "Training" : Prose.Capitalised(sent.Task);
+        return new PanelEntry($"{task}: {answers}, {Bytes.Show(sent.Size)}", $"Run {sent.Run}") { Time = sent.Time };
+    }
+
+    private sealed record FileSummary(long Length, List<PanelEntry> Decisions, Answers[] Answers, bool IsDamaged);
+
+    private sealed record Answers(string Run, string Task, bool IsMasked, long Count, long Size, DateTimeOffset Time);
+}

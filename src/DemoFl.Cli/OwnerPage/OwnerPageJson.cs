@@ -1,0 +1,120 @@
+using System.Text.Json.Serialization;
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Cli.Commands;
+using DemoFl.Privacy;
+
+namespace DemoFl.Cli.OwnerPage;
+
+/// <summary>The JSON between the owner's page and its node. Every string is plain text.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(NodeView))]
+[JsonSerializable(typeof(Panel[]))]
+[JsonSerializable(typeof(SignInCall))]
+[JsonSerializable(typeof(DecisionCall))]
+[JsonSerializable(typeof(Marketplace.Complaint))]
+internal sealed partial class OwnerPageJson : JsonSerializerContext;
+
+/// <summary>A class, so that no <c>ToString</c> has the key.</summary>
+internal sealed class SignInCall
+{
+    public required string Key { get; init; }
+}
+
+/// <summary>A decision, with the digest and the state of the request that the steward saw.</summary>
+internal sealed record DecisionCall(string Digest, string State, string Action, string Note = "");
+
+/// <summary>The polled part of the page. <paramref name="Absence"/> is null while the node is connected.</summary>
+internal sealed record NodeView(
+    string Name,
+    string Steward,
+    string? Absence,
+    JobView? Job,
+    string[] Refusals,
+    RequestView[] Requests,
+    List<string> Problems
+)
+{
+    public string NoteReaders { get; } = DenialNote.Readers;
+
+    public int NoteLength { get; } = DenialNote.MaxLength;
+}
+
+internal sealed record JobView(uint Number, string Name, string Task, string Author, string Purpose);
+
+/// <summary>A <see cref="ShownRequest"/>. All versions of a request have the same <paramref name="Place"/> and ID.</summary>
+internal sealed record RequestView(
+    string Digest,
+    string Place,
+    string Id,
+    int? Number,
+    string Kind,
+    string Title,
+    string Author,
+    DateTimeOffset Time,
+    string State,
+    string Note,
+    bool TakesNote,
+    RequestText Text
+)
+{
+    public static RequestView Of(ShownRequest shown, bool withDetails)
+    {
+        var request = shown.Request;
+        var text = withDetails ? shown.Text : shown.Text with { Details = [] };
+        return new(
+            shown.Digest,
+            shown.Place.Name,
+            request.Id,
+            shown.Number,
+            request.Kind,
+            RequestWords.Plain(
+                request.Purpose is null or "" ? request.Title : $"Purpose: \"{RequestWords.Clipped(request.Purpose, words: 30)}\""
+            ),
+            RequestWords.Plain(request.Author),
+            request.Time,
+            shown.StateName,
+            shown.Note,
+            shown.TakesNote,
+            text
+        );
+    }
+}
+
+/// <summary>A card that only informs.</summary>
+internal sealed record Panel(string Title, string About, PanelEntry[] Entries)
+{
+    private const int MaxEntries = 200;
+
+    /// <summary>Reads the entries, newest first. A file that cannot be read spoils only its own panel.</summary>
+    public static Panel Read(string title, string about, Func<IEnumerable<PanelEntry>> read)
+    {
+        try
+        {
+            PanelEntry[] entries = [.. read()];
+            string limit = entries.Length > MaxEntries ? $" These are the newest {MaxEntries} of {entries.Length:N0}." : "";
+            return new Panel(title, about + limit, [.. entries.Take(MaxEntries)]);
+        }
+        catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
+        {
+            return new Panel(title, about, [new PanelEntry("The node cannot read this.") { Warnings = [Refusals.Line(e)] }]);
+        }
+    }
+}
+
+internal sealed record PanelEntry(string Title, params string[] Lines)
+{
+    public DateTimeOffset? Time { get; init; }
+
+    public string[] Warnings { get; init; } = [];
+
+    /// <summary>A share from 0 to 1, drawn as a bar.</summary>
+    public double? Share { get; init; }
+
+    /// <summary>The headings, and then the rows.</summary>
+    public string[][]? Table { get; init; }
+}

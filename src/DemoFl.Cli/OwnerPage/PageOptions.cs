@@ -1,0 +1,57 @@
+using System.CommandLine;
+using System.Net;
+using DemoFl.Cli.Commands;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Identity;
+
+namespace DemoFl.Cli.OwnerPage;
+
+/// <summary><c>--page</c>, <c>--page-tls-cert</c> and <c>--page-tls-key</c>.</summary>
+internal static class PageOptions
+{
+    public static readonly Option<IPEndPoint?> Place = MetricsOption.Port(
+        "--page",
+        "Port of the owner's page, where stewards (see `demofl node steward`) decide requests.",
+        example: 7080
+    );
+
+    private static readonly Option<FileInfo?> Certificate = new("--page-tls-cert")
+    {
+        Description = "TLS certificate (PEM) of the owner's page, required beyond loopback. The page answers only to its host names.",
+    };
+
+    private static readonly Option<FileInfo?> Key = new("--page-tls-key")
+    {
+        Description = "Private key (PEM) for --page-tls-cert. Default: read from the certificate file.",
+    };
+
+    public static void AddTo(Command command) => Array.ForEach<Option>([Place, Certificate, Key], command.Options.Add);
+
+    /// <summary>The function that starts the page; null if the owner has not enabled it.</summary>
+    /// <exception cref="CliException">The options do not fit together.</exception>
+    public static Func<RunningNode, Task<IAsyncDisposable>>? Read(ParseResult parsed)
+    {
+        var place = parsed.GetValue(Place);
+        string? path = parsed.GetValue(Certificate)?.FullName;
+        string? key = parsed.GetValue(Key)?.FullName ?? path;
+        if (key is not null && (place is null || path is null))
+        {
+            throw new CliException("TLS for the owner's page needs both --page and --page-tls-cert. Add the missing option.");
+        }
+
+        if (place is null)
+        {
+            return null;
+        }
+
+        if (path is null && !IPAddress.IsLoopback(place.Address))
+        {
+            throw new CliException($"--page {place} is open to other machines, so it needs TLS. Add --page-tls-cert, or give only a port.");
+        }
+
+        var certificate = path is null ? null : new FollowedFile<OwnCertificate>(path, Load, Console.Error.WriteLine);
+        return node => PageHost.StartAsync(node, place, certificate);
+
+        OwnCertificate Load(string file) => PemFiles.LoadOwnCertificate(file, key!);
+    }
+}

@@ -1,0 +1,162 @@
+using System.Text.Json;
+using DemoFl.Cli.Commands;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Marketplace;
+using DemoFl.Privacy;
+using Microsoft.AspNetCore.Http;
+
+namespace DemoFl.Cli.OwnerPage;
+
+/// <summary>The calls of the owner's page. All but signing in need a session. Thread-safe.</summary>
+internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
+{
+    public const string Session = "/api/session";
+
+    private readonly LogPanels _log = new(node.Host);
+
+    private static OwnerPageJson Json => OwnerPageJson.Default;
+
+    public static Task RefuseAsync(HttpContext http, int status, string reason)
+    {
+        http.Response.StatusCode = status;
+        return http.Response.WriteAsJsonAsync(new Complaint(reason), Json.Complaint);
+    }
+
+    public async Task AnswerAsync(HttpContext http)
+    {
+        http.Response.Headers.CacheControl = "no-store";
+        http.Response.Headers.XContentTypeOptions = "nosniff";
+        string? steward = null;
+        try
+        {
+            string token = http.Request.Headers[PageSessions.Header].ToString();
+            steward = sessions.StewardOf(token);
+            await RouteAsync(http, token, steward);
+        }
+        catch (Exception e) when (e is JsonException or BadHttpRequestException)
+        {
+            await RefuseAsync(http, StatusCodes.Status400BadRequest, "The call is malformed. Reload the page.");
+        }
+        catch (Exception e) when (!http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
+        {
+            string line = Refusals.Line(e);
+            node.Host.Tell($"The owner's page cannot answer: {line}");
+            await RefuseAsync(
+                http,
+                StatusCodes.Status500InternalServerError,
+                steward is null ? "See the node's output for an error." : line
+            );
+        }
+    }
+
+    private Task RouteAsync(HttpContext http, string token, string? steward)
+    {
+        var route = (http.Request.Method, http.Request.Path.Value);
+        if (route is ("POST", Session))
+        {
+            return SignInAsync(http);
+        }
+
+        if (steward is null)
+        {
+            return RefuseAsync(http, StatusCodes.Status401Unauthorized, "Your session has ended. Sign in again.");
+        }
+
+        if (route is ("DELETE", Session))
+        {
+            sessions.SignOut(token);
+            return Task.CompletedTask;
+        }
+
+        var datasets = DatasetPanels.Of(node.Host);
+        return route switch
+        {
+            ("GET", "/api/state") => http.Response.WriteAsJsonAsync(StateFor(steward, http.Request.Query["open"]), Json.NodeView),
+            ("POST", "/api/decisions") => DecideAsync(http, steward),
+            ("GET", "/api/decisions") => WriteAsync([_log.Decisions()]),
+            ("GET", "/api/sent") => WriteAsync([.. datasets.Select(dataset => dataset.Questions()).OfType<Panel>(), _log.Transmissions()]),
+            ("GET", "/api/data") => WriteAsync([.. datasets.SelectMany(dataset => dataset.Overview())]),
+            ("GET", "/api/policy") => WriteAsync(PolicyPanels.Of(node.Host)),
+            _ => RefuseAsync(http, StatusCodes.Status404NotFound, "Not found."),
+        };
+
+        Task WriteAsync(Panel[] panels) => http.Response.WriteAsJsonAsync(panels, Json.PanelArray);
+    }
+
+    private async Task SignInAsync(HttpContext http)
+    {
+        var call = await JsonSerializer.DeserializeAsync(http.Request.Body, Json.SignInCall, http.RequestAborted);
+        await (
+            sessions.SignIn(call?.Key ?? "") is { } token
+                ? http.Response.WriteAsJsonAsync(token, Json.String)
+                : RefuseAsync(
+                    http,
+                    StatusCodes.Status401Unauthorized,
+                    "This key is wrong, or it has been replaced. Check it and try again."
+                )
+        );
+    }
+
+    private async Task DecideAsync(HttpContext http, string steward)
+    {
+        var call = await JsonSerializer.DeserializeAsync(http.Request.Body, Json.DecisionCall, http.RequestAborted)
+            ?? throw new JsonException();
+        if (DenialNote.ObjectionTo(call.Note) is { } objection)
+        {
+            await RefuseAsync(http, StatusCodes.Status400BadRequest, objection);
+            return;
+        }
+
+        var shown = Requests(problems: []).Find(request => request.Digest == call.Digest && request.StateName == call.State);
+        shown = shown is null ? null : shown with { Decider = steward };
+        var decided = call.Action switch
+        {
+            "approve" => shown?.Approve(),
+            "deny" => shown?.Deny(call.Note),
+            "revoke" => shown?.Revoke(),
+            _ => throw new JsonException(),
+        };
+        node.Decisions.Collect();
+        if (decided is null)
+        {
+            await RefuseAsync(http, StatusCodes.Status409Conflict, "Nothing was decided, because the request has changed. Read it again.");
+        }
+    }
+
+    private NodeView StateFor(string steward, string? open)
+    {
+        List<string> problems = [];
+        RequestView[] requests = [.. Requests(problems).Select(shown => RequestView.Of(shown, withDetails: shown.Digest == open))];
+        string? absence = node.Parties.Select(party => party.Node.Absence).OfType<string>().FirstOrDefault();
+        var job = node.Parties.Select(party => party.Node.Joined?.Brief).FirstOrDefault(brief => brief is not null);
+        return new NodeView(
+            node.Host.Name,
+            steward,
+            absence,
+            job is null ? null : new JobView(job.Number, job.Name, job.Task, job.Author, job.Purpose),
+            [.. node.Parties.SelectMany(party => party.Jobs.RefusedJobs)],
+            requests,
+            problems
+        );
+    }
+
+    /// <summary>A damaged request hides only those of its own place.</summary>
+    private List<ShownRequest> Requests(List<string> problems)
+    {
+        string state = node.Host.Owner.State;
+        List<ShownRequest> requests = [];
+        foreach (var place in new ApprovalPlaces(state).All().Where(place => node.Host.Owns(place.Name)))
+        {
+            try
+            {
+                requests.AddRange(ShownRequest.In(state, [place]));
+            }
+            catch (Exception e) when (Refusals.IsExpected(e))
+            {
+                problems.Add(Refusals.Line(e));
+            }
+        }
+
+        return requests;
+    }
+}

@@ -1,0 +1,101 @@
+using DemoFl.Hosting.Nodes;
+using DemoFl.Jobs;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Cli.OwnerPage;
+
+/// <summary>The policy in force and the node's options, in sentences.</summary>
+internal static class PolicyPanels
+{
+    public static Panel[] Of(NodeHost host)
+    {
+        var policy = host.Owner.Policy ?? new OwnerPolicy();
+        string source = host.Owner.PolicyFile is { } file
+            ? $"These rules come from {file} and the node's options."
+            : "The node has no policy file, so these rules come from its options.";
+        PanelEntry[] entries =
+        [
+            new("Your approval", [.. Consent(host, policy)]),
+            new("Protection of answers", [.. Protection(host, policy)]),
+            new("Secure aggregation", [.. Aggregation(host.FloorsNow, policy)]),
+            new("Limits", [.. Limits(policy).OfType<string>()]),
+        ];
+        return [new Panel("Rules for the next job", $"{source} The node's operator can change them.", entries)];
+    }
+
+    private static IEnumerable<string> Consent(NodeHost host, OwnerPolicy policy)
+    {
+        yield return host.RequiresApproval
+            ? "Every job waits for your approval."
+            : "Training and the allowed tasks start without asking you.";
+        string[] tasks = [.. (policy.Subjects ?? host.Allowed).Except(["training"])];
+        yield return tasks is [] ? "Outside study plans, only training is allowed." : $"Besides training, you allow {Prose.List(tasks)}.";
+        yield return policy switch
+        {
+            _ when !policy.Plans || host.Data.Specs.Keys.All(name => LevelOf(policy, name) == ProtectionLevel.Dp) =>
+                "Study plans are refused.",
+            _ when !host.KeepsBook => "Study plans of allowed tasks are answered, and others are refused.",
+            _ when !host.RequiresApproval && host.Data.Specs.Keys.Any(name => policy.LevelOf(name) == ProtectionLevel.Audited) =>
+                "A study plan needs your approval, unless it asks only allowed tasks of a dataset at level audited.",
+            _ => "A study plan needs your approval. Its answers are then exact, also where they single out rows.",
+        };
+    }
+
+    private static ProtectionLevel? LevelOf(OwnerPolicy policy, string dataset) =>
+        policy.MaxEpsilon is null ? policy.LevelOf(dataset) : ProtectionLevel.Dp;
+
+    private static IEnumerable<string> Protection(NodeHost host, OwnerPolicy policy)
+    {
+        foreach (string name in host.Data.Specs.Keys)
+        {
+            string rule = LevelOf(policy, name) switch
+            {
+                ProtectionLevel.Dp => "has level dp: it answers only with noise (differential privacy).",
+                ProtectionLevel.Audited => "has level audited: queries that could single out rows are answered and logged.",
+                ProtectionLevel.Strict => "has level strict: queries that could single out rows need your approval.",
+                _ => "has no level set: it answers at level strict, and also some weaker rounds.",
+            };
+            yield return $"{(name == DataSettings.Unnamed ? "Your data" : $"The dataset '{name}'")} {rule}";
+        }
+
+        yield return "Only level dp also covers training, trees and histograms.";
+        yield return $"An exact statistic needs at least {host.MinRows} rows over all sites.";
+        yield return host.KeepsBook
+            ? $"The privacy budget is epsilon {NumberText.Trimmed(policy.Budget.Epsilon)}, at delta {NumberText.Trimmed(policy.Budget.Delta)}."
+            : "The node keeps no disclosure log, so it compares no query with earlier ones and counts no privacy budget.";
+    }
+
+    private static IEnumerable<string> Aggregation(NodePolicy floors, OwnerPolicy policy)
+    {
+        bool allowsPlain = policy.Layouts?.Any(layout => !Delivery.Of(layout).HasLeaders) ?? floors.AllowPlain;
+        yield return allowsPlain ? "The server may ask for your answers unmasked." : "Your answers are masked before they leave.";
+        yield return $"Every sum has at least {Math.Max(floors.MinKMin, policy.MinKMin ?? 0)} sites.";
+        yield return $"The masks are divided among at least {Math.Max(floors.MinLeaders, policy.MinLeaders ?? 0)} nodes, the leaders.";
+        yield return policy.Leads ? "Your node may be a leader." : "Your node is never a leader.";
+        if (policy.HybridKeys)
+        {
+            yield return "Keys must be agreed with post-quantum cryptography.";
+        }
+    }
+
+    private static string?[] Limits(OwnerPolicy policy) =>
+        [
+            Only("columns", policy.Columns) ?? "All columns may be read.",
+            Only("servers", policy.Servers),
+            Only("runs", policy.Runs),
+            Only("models", policy.Models),
+            Only("leaders", policy.Leaders),
+            Only("aggregation modes", policy.Layouts?.Select(layout => Delivery.Of(layout).Name)),
+            policy.DataShare is { } share ? $"Training uses at most {NumberText.Trimmed(100 * share)} % of your examples." : null,
+            policy.MaxEpochs is { } epochs ? $"A round may pass over your data at most {epochs} times." : null,
+            policy.MaxRounds is { } rounds ? $"Your node answers at most {rounds:N0} rounds in all." : null,
+            policy.MaxRoundsADay is { } daily ? $"Your node answers at most {daily:N0} rounds a day." : null,
+            policy.MinUploadDeadline is { } time ? $"A round must give your node at least {DurationText.Show(time)} to answer." : null,
+            policy.Standardize ? null : "Training may not ask for the means and variances of your columns.",
+        ];
+
+    private static string? Only(string kind, IEnumerable<string>? names) =>
+        names is null ? null : $"Only these {kind} are allowed: {Prose.List(names)}.";
+}

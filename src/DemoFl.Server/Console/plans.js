@@ -1,0 +1,60 @@
+// Study plans: the owners that a plan waits for, and its questions.
+
+import { card } from './cards.js'
+import { html, keyed, set } from './draw.js'
+import { count, isPlan, list } from './words.js'
+
+const OWNERS = {
+  deciding: 'has not decided yet',
+  loading: 'its node checks the plan against its table',
+  joined: 'takes part',
+  online: 'is online',
+  offline: 'is offline',
+}
+
+/** A job's state. A plan is done only if every question is known to have an answer. */
+export function stateOf(job, summary) {
+  if (job.state !== 'done' || !(summary?.plan || isPlan(job))) return job.state
+  if (!summary?.plan?.failures) return 'ended'
+  return Object.keys(summary.plan.failures).length > 0 ? 'incomplete' : 'done'
+}
+
+function openPlans(jobs, results) {
+  return (results?.jobs ?? []).filter(summary => summary.plan?.questions.length > 0)
+    .map(({ number, plan }) => ({ job: jobs.get(number), plan }))
+    .filter(({ job }) => job && !job.ended)
+}
+
+/** The heading and the line under it while owners hold up the running plan, or the next one; otherwise null. */
+export function awaitedOwners({ run, jobs }, results) {
+  const { job, plan } = openPlans(jobs, results).find(open => !run || open.job.state === 'runs') ?? {}
+  const named = state => (plan?.owners ?? []).filter(owner => owner.state === state).map(owner => owner.name)
+  const [deciding, refused] = [named('deciding'), named('refused')]
+  if (deciding.length + refused.length === 0 || (run && !['Gathering', 'Awaiting'].includes(run.phase))) return null
+  const lines = [refused.length > 0 && `Refused by ${list(refused)}.`, deciding.length > 0 && `No decision yet from ${list(deciding)}.`]
+  return [`Job ${job.number} waits for ${count(deciding.length + refused.length, 'owner')}`, lines.filter(Boolean).join(' ')]
+}
+
+const item = (state, name, ...lines) =>
+  html('li', { 'data-state': state }, html('strong', { text: name }), ...lines.filter(Boolean).map(text => html('span', { text })))
+
+function questionItem({ name, keys }, failures) {
+  const text = Object.entries(keys).map(([key, value]) => `${key}: ${value}`).join('; ')
+  if (!failures) return item('open', name, text)
+  return Object.hasOwn(failures, name) ? item('failed', name, text, `Failed: ${failures[name]}.`) : item('answered', name, text, 'Answered.')
+}
+
+function partsOf({ owners, questions, failures }) {
+  const part = (title, items) => (items.length > 0 ? [html('h3', { text: title }), html('ul', { class: 'tiles' }, ...items)] : [])
+  return [
+    ...part('Owners', owners.map(({ name, state, reason }) => item(state, name, reason ?? OWNERS[state]))),
+    ...part('Questions', questions.map(question => questionItem(question, failures))),
+  ]
+}
+
+export const planCard = (title, plan) => set(card(title, ...partsOf(plan)), { class: 'card plan' })
+
+export function drawPlans(jobs, results) {
+  const make = ({ job, plan }) => planCard(`Job ${job.number}: ${job.name}`, plan)
+  keyed(document.getElementById('plans'), openPlans(jobs, results), ({ job, plan }) => JSON.stringify([job.number, plan]), make, () => {})
+}

@@ -1,0 +1,125 @@
+using System.Net;
+using System.Net.Http.Json;
+using DemoFl.Cli.OwnerPage;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Policies;
+using DemoFl.Identity;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Time.Testing;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+/// <summary>The guards and sessions of the owner's page, without a browser.</summary>
+public sealed class OwnerPageAccessTests : FolderTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Decision_WithoutSessionOrFromAnotherOriginOrHost_ChangesNothing(bool hasTls)
+    {
+        using var owner = new DataOwner(policy: null, Folder.Path);
+        owner.Open("alice");
+        var host = HostOf(owner) with { Events = new EventLines(TextWriter.Null) };
+        var own = Submit("alice");
+        var neighbours = Submit("bob");
+        string key = new Stewards(Folder.Path).Add("maria");
+        var tls = hasTls ? new FollowedFile<OwnCertificate>(Folder["page.crt"], _ => new(TestTls.Certificate), _ => { }) : null;
+        await using var decisions = new DecisionLog(host);
+        await using var page = (WebApplication)await PageHost.StartAsync(new(host, [], decisions), new(IPAddress.Loopback, 0), tls);
+        using var http = new HttpClient(TestTls.Handler()) { BaseAddress = new Uri(page.Urls.Single()) };
+        using var signedIn = await http.PostAsJsonAsync("api/session", new { key });
+        var session = (PageSessions.Header, (await signedIn.Content.ReadFromJsonAsync<string>())!);
+
+        foreach (string route in new[] { "state", "decisions", "sent", "data", "policy" })
+        {
+            Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync($"api/{route}")).StatusCode);
+        }
+
+        Assert.Equal(401, await ApproveAsync(own));
+        Assert.Equal(401, await ApproveAsync(own, (PageSessions.Header, key)));
+        Assert.Equal(403, await ApproveAsync(own, session, ("Origin", "https://other.example")));
+        Assert.Equal(403, await ApproveAsync(own, session, ("Origin", "http://127.0.0.1:1")));
+        Assert.Equal(403, await ApproveAsync(own, session, ("Origin", "null")));
+        Assert.Equal(403, await ApproveAsync(own, session, ("Host", "other.example"), ("Origin", "https://other.example")));
+        Assert.Equal(409, await ApproveAsync(neighbours, session));
+        Assert.All(Requests(), shown => Assert.True(shown.IsPending));
+
+        // A colleague decides in a shell, after the page has shown the request.
+        var denied = own.Deny("")!;
+        neighbours.Deny("");
+        Assert.Equal(409, await ApproveAsync(own, session));
+        Assert.Equal(200, await ApproveAsync(denied, session, ("Origin", page.Urls.Single())));
+        Assert.Equal(["approved", "denied"], Requests().Select(shown => shown.StateName));
+        Assert.Equal(
+            [$"denied {Environment.UserName} (command line)", "approved maria"],
+            from line in RecordReader.Read(OwnerFolder.PathOf(Folder.Path, "alice")).Lines
+            where line.Event == LogKind.Decision
+            select $"{line.Text(LogField.Outcome)} {line.Text(LogField.By)}"
+        );
+
+        await File.WriteAllTextAsync(Folder[OwnerFolder.Root, "alice", "000002.jsonl"], "damaged\n");
+        Assert.Equal(
+            ["This list may be incomplete.", "Approved by maria"],
+            new LogPanels(host).Decisions().Entries[..2].Select(entry => entry.Title)
+        );
+
+        async Task<int> ApproveAsync(ShownRequest shown, params (string Name, string Value)[] headers)
+        {
+            using var call = new HttpRequestMessage(HttpMethod.Post, "api/decisions");
+            call.Content = JsonContent.Create(new DecisionCall(shown.Digest, shown.StateName, "approve"));
+            Array.ForEach(headers, header => call.Headers.Add(header.Name, header.Value));
+            using var answer = await http.SendAsync(call);
+            return (int)answer.StatusCode;
+        }
+    }
+
+    [Fact]
+    public void Session_SignedOutExpiredOrOfAReplacedKey_HasEnded()
+    {
+        var clock = new FakeTimeProvider();
+        var stewards = new Stewards(Folder.Path);
+        var sessions = new PageSessions(stewards, clock);
+        string key = stewards.Add("maria");
+        Action<string>[] endings = [sessions.SignOut, _ => clock.Advance(PageSessions.Lifetime), _ => stewards.Add("maria")];
+        foreach (var end in endings)
+        {
+            string token = sessions.SignIn($" {key.ToUpperInvariant()}")!;
+            Assert.Equal("maria", sessions.StewardOf(token));
+            end(token);
+            Assert.Null(sessions.StewardOf(token));
+        }
+
+        Assert.Null(sessions.SignIn(key));
+    }
+
+    [Fact]
+    public void Policy_EveryKey_ChangesItsWords()
+    {
+        string[] values = ["7", "0.005", "7s", "true", "false", "masked", "dp", new('a', 32)];
+        string unlimited = WordsOf(new OwnerPolicy());
+        Assert.All(PolicySettings.All, setting =>
+            Assert.Contains(values, value => setting.Apply(new OwnerPolicy(), [value]) is { } policy && WordsOf(policy) != unlimited)
+        );
+
+        string WordsOf(OwnerPolicy policy)
+        {
+            using var owner = new DataOwner(policy, Folder.Path);
+            return string.Concat(PolicyPanels.Of(HostOf(owner))[0].Entries.SelectMany(entry => entry.Lines));
+        }
+    }
+
+    private static NodeHost HostOf(DataOwner owner) =>
+        new([], "alice", owner, DataSettings.Empty.WithNamed(["trial=generated"], []), new FirstUseTrust(), Observer: null!);
+
+    private ShownRequest[] Requests() => ShownRequest.In(Folder.Path, new ApprovalPlaces(Folder.Path).All());
+
+    private ShownRequest Submit(string node)
+    {
+        new ApprovalPlaces(Folder.Path)
+            .OfJobs(node)
+            .Submit(OwnerRequest.OfJob(new("0123", "run", 1, "", "training", "ana", "", "", [], [], [])));
+        return Requests().Single(shown => shown.Place.Name == node);
+    }
+}
