@@ -60,6 +60,8 @@ internal sealed class CurrentRun
     /// <summary>Set when the server starts; null without a roster.</summary>
     public RosterAttendance? Attendance { get; set; }
 
+    public Telemetry.ServerTraffic Traffic { get; } = new();
+
     /// <inheritdoc cref="OnlineNodes"/>
     public IReadOnlyList<OnlineNode> Nodes => OnlineNodes.Of(this);
 

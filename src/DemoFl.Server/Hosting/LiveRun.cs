@@ -147,6 +147,7 @@ internal sealed class LiveRun : IDisposable
         }
 
         _meter.Watch(_run);
+        listener.Current.Traffic.Follow(traffic);
     }
 
     public MemberWatch Members { get; }

@@ -198,6 +198,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             {
                 HoldKind.Approval => JobWait.Approval,
                 HoldKind.Loading => JobWait.Loading,
+                null when current.Attendance?.Excludes(name) == true => JobWait.Roster,
                 null when !_refusals.ContainsKey(name) => online.Contains(name) ? JobWait.NotJoined : JobWait.Offline,
                 _ => JobWait.Refused,
             };

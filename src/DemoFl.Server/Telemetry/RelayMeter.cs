@@ -105,33 +105,9 @@ internal sealed class RelayMeter(Meter meter) : IDisposable
             "{message}",
             "Messages queued in the fullest node mailbox."
         );
-        meter.CreateObservableCounter(
-            "demofl.relay.io",
-            () => Accounts(run.Traffic.Reading),
-            "By",
-            "Bytes of gRPC messages, by traffic category and direction."
-        );
     }
 
     public void Dispose() => meter.Dispose();
-
-    private static Measurement<long>[] Accounts(TrafficCount bytes) =>
-        [
-            Account(bytes.VectorsUp, "vectors", "receive"),
-            Account(bytes.SumsUp, "sums", "receive"),
-            Account(bytes.RelayUp, "relay", "receive"),
-            Account(bytes.ControlUp, "control", "receive"),
-            Account(bytes.ModelsDown, "models", "transmit"),
-            Account(bytes.RelayDown, "relay", "transmit"),
-            Account(bytes.ControlDown, "control", "transmit"),
-        ];
-
-    private static Measurement<long> Account(long bytes, string account, string direction) =>
-        new(
-            bytes,
-            new KeyValuePair<string, object?>("demofl.account", account),
-            new KeyValuePair<string, object?>("network.io.direction", direction)
-        );
 
     private static Measurement<T> Of<T>(T value, string key, string state)
         where T : struct => new(value, new KeyValuePair<string, object?>(key, state));

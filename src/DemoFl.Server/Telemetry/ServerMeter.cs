@@ -55,6 +55,12 @@ internal sealed class ServerMeter : IDisposable
             "{node}",
             "Nodes connected to this server, in a run or waiting for a job."
         );
+        _meter.CreateObservableCounter(
+            "demofl.relay.io",
+            current.Traffic.Measure,
+            "By",
+            "Bytes of gRPC messages, by traffic category and direction."
+        );
         if (certificateEnds is not null)
         {
             _meter.CreateObservableGauge(

@@ -11,10 +11,11 @@ internal static class MetricsPage
         [Monitoring](../operate/monitoring.md) shows how to collect these. In Prometheus, dots become underscores, and the unit and (for
         counters) `total` are appended: `demofl.round.duration` is `demofl_round_duration_seconds`.
 
-        - Servers emit the meter `DemoFl.Relay`. Disk, certificate and online nodes are always reported, jobs by every server of a service,
-          and `demofl.server.*` and `demofl.servers` by every server of a cluster. The rest needs a run that is coordinated there.
+        - Servers emit the meter `DemoFl.Relay`. Disk, certificate, traffic and online nodes are always reported, jobs by every server of a
+          service, and `demofl.server.*` and `demofl.servers` by every server of a cluster. The rest needs a run that is coordinated there.
         - Nodes and institutions emit the meter `DemoFl.Node`, for all parties of the process together.
         - `demofl.model.*` is measured on the server's held-out data or, without any, by the parties.
+        - `demofl.relay.io` omits the direct links between servers or institutions.
         - `demofl.tls.certificate.expiry` exists only with TLS.
 
         """;
