@@ -34,6 +34,22 @@ public sealed class SqliteTests : FolderTests
         Assert.Equal(["id|dose", "1|1.234"], Cells.Of(Folder.Write("patients.SQL", text)));
     }
 
+    /// <summary>A folder in the log's place keeps even root from creating it, as a read-only volume does.</summary>
+    [Fact]
+    public void Read_WalModeWhereNoLogCanBeMade_WorksUnlessTheFileChanges()
+    {
+        string database = SqliteFile.Write(Folder, "clinic.db", $"PRAGMA journal_mode=WAL; {Visits}");
+        File.CreateSymbolicLink(Folder["link.db"], database);
+        Directory.CreateDirectory($"{database}-wal");
+        string path = Folder.Write("patients.sql", "-- connection: Data Source=link.db\nSELECT id FROM visits");
+        Assert.Equal(["id", "1", "2", "3"], Cells.Of(path));
+
+        using var rows = new QueryRows(path, CancellationToken.None);
+        File.SetLastWriteTimeUtc(database, DateTime.UnixEpoch);
+        var refusal = Assert.Throws<InvalidDataException>(() => Enumerable.Range(0, 5).All(_ => rows.Read(new Row())));
+        Assert.Contains("somebody is writing to it", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Read_ThatWouldWrite_ChangesNothing()
     {

@@ -27,6 +27,11 @@ internal abstract class QuerySession(QueryFile query, CancellationToken cancella
                 AddCell(row, answer, i);
             }
 
+            if (!hasRow)
+            {
+                RequireConsistent();
+            }
+
             return hasRow;
         });
 
@@ -50,6 +55,9 @@ internal abstract class QuerySession(QueryFile query, CancellationToken cancella
     public abstract void Dispose();
 
     protected abstract DbDataReader Execute();
+
+    /// <summary>Checks, after the last row, that all rows came from one state of the database.</summary>
+    protected virtual void RequireConsistent() { }
 
     protected virtual void AddCell(Row row, DbDataReader answer, int column) =>
         CellValue.Add(

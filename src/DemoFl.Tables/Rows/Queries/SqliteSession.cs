@@ -14,6 +14,9 @@ internal sealed class SqliteSession : QuerySession
     private readonly SqliteConnection _connection;
     private SqliteCommand? _command;
 
+    /// <summary>The file and its modification time, if it is read without locks.</summary>
+    private (string Path, DateTime Written)? _unlocked;
+
     /// <param name="query">The query.</param>
     /// <param name="connection">Its connection.</param>
     /// <param name="folder">Base folder for a relative database path.</param>
@@ -37,12 +40,36 @@ internal sealed class SqliteSession : QuerySession
     protected override DbDataReader Execute()
     {
         _connection.Open();
-        var database = _connection.Handle!;
-        raw.sqlite3_progress_handler(database, InstructionsPerCancellationCheck, _ => Cancellation.IsCancellationRequested ? 1 : 0, null);
-        RequireOneReadingStatement(database);
-        _command = _connection.CreateCommand();
-        _command.CommandText = Query.Sql;
-        return _command.ExecuteReader();
+        string path = _connection.DataSource;
+        try
+        {
+            return Run();
+        }
+        catch (SqliteException e) when (e.SqliteErrorCode is raw.SQLITE_CANTOPEN or raw.SQLITE_READONLY && File.Exists(path))
+        {
+            // A reader in WAL mode cannot create its lock files in a read-only folder. Without a log, the file has every commit.
+            _unlocked = (path, File.GetLastWriteTimeUtc(path));
+            if (File.Exists($"{path}-wal") || File.Exists($"{path}-journal"))
+            {
+                throw;
+            }
+
+            _connection.Close();
+            _connection.ConnectionString = new SqliteConnectionStringBuilder(_connection.ConnectionString)
+            {
+                DataSource = $"file:{Uri.EscapeDataString(path)}?immutable=1",
+            }.ConnectionString;
+            _connection.Open();
+            return Run();
+        }
+    }
+
+    protected override void RequireConsistent()
+    {
+        if (_unlocked is { } file && File.GetLastWriteTimeUtc(file.Path) != file.Written)
+        {
+            throw Busy("somebody is writing to it");
+        }
     }
 
     protected override InvalidDataException Explained(Exception e) =>
@@ -55,6 +82,16 @@ internal sealed class SqliteSession : QuerySession
             raw.SQLITE_BUSY => Busy("somebody is writing to it"),
             _ => Failed(SqliteErrors.OwnWords(e.Message)),
         };
+
+    private SqliteDataReader Run()
+    {
+        var database = _connection.Handle!;
+        raw.sqlite3_progress_handler(database, InstructionsPerCancellationCheck, _ => Cancellation.IsCancellationRequested ? 1 : 0, null);
+        RequireOneReadingStatement(database);
+        _command = _connection.CreateCommand();
+        _command.CommandText = Query.Sql;
+        return _command.ExecuteReader();
+    }
 
     /// <summary>Checks the query before it runs: a read-only connection protects its own file, but VACUUM INTO writes another.</summary>
     private void RequireOneReadingStatement(sqlite3 database)
