@@ -27,28 +27,43 @@ internal static class BackupCommand
     {
         var (folder, file) = (FolderOf("RUN_DIR", "Run folder, or the folder of a --service server. The server may be running."), FileOf("Backup file to create; must not exist."));
         var json = Facts.JsonOption();
+        var keep = new Option<int?>("--keep")
+        {
+            Description = "Treat FILE as a folder: add a backup that is named by its time, then delete all but the newest N.",
+            HelpName = "N",
+        };
         var command = new Command("create", """
             Back up a run's committed state. The server may be running.
 
             Example:
               demofl backup create runs/server backups/2026-11-20.tar
-            """) { folder, file, json };
+            """) { folder, file, keep, json };
         command.SetRefusingAction((parsed, _) =>
         {
             var (from, path) = (parsed.GetRequiredValue(folder).FullName, parsed.GetRequiredValue(file).FullName);
+            var series = parsed.GetValue(keep) switch
+            {
+                null => null,
+                < 1 => throw new CliException("--keep would leave no backup. Give 1 or more."),
+                int count => new BackupSeries(path, count),
+            };
+            path = series?.Next ?? path;
+            (string, string)[] named = series is null ? [] : [("file", path)];
             if (ServiceBackup.IsOf(from))
             {
                 var jobs = Checked(
                     from, () => ServiceBackup.Create(from, path),
                     why => $"The jobs in {from} cannot be backed up: {why}. Replace the file with an intact copy, or delete its job.");
-                Write(parsed, json, jobs, $"Backed up {Text(jobs)} in {path}.");
+                Write(parsed, json, jobs, $"Backed up {Text(jobs)} in {path}.", named);
+                series?.Prune();
                 return;
             }
 
             var facts = Checked(
                 from, () => RunBackup.Create(from, path),
                 reason => $"The run in {from} cannot be backed up: {reason}. Restore an earlier backup, or start another run.");
-            Write(parsed, json, facts, $"Backed up {Text(facts)} in {path}, {Bytes.Show(facts.Files.Sum(f => f.Bytes))}.");
+            Write(parsed, json, facts, $"Backed up {Text(facts)} in {path}, {Bytes.Show(facts.Files.Sum(f => f.Bytes))}.", named);
+            series?.Prune();
         });
         return command;
     }

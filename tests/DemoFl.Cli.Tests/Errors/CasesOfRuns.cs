@@ -73,6 +73,7 @@ internal static class CasesOfRuns
             f => [.. ServerLine(f, Begun(f, journal: "garbage")), "--resume"],
         ["There is no run in {folder}. Name a run folder, which has a file journal."] =
             f => ["backup", "create", f.Path, f["backup.tar"]],
+        ["--keep would leave no backup. Give 1 or more."] = f => ["backup", "create", Begun(f), f["backups"], "--keep", "0"],
         ["{file} exists already, and no backup is written over another. Name a new file."] =
             f => ["backup", "create", Begun(f), f.Write("backup.tar", "")],
         ["The run in {folder} cannot be backed up: {reason}. Restore an earlier backup, or start another run."] =
