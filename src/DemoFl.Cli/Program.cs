@@ -1,5 +1,7 @@
 using DemoFl.Cli;
+using DemoFl.Cli.Output;
 
+RedirectedOutput.UseUtf8();
 EmbeddedLibrary.Offer();
 using var reading = new ReadingMonitor();
 return await CommandLine.InvokeAsync(args);

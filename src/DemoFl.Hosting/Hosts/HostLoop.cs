@@ -23,6 +23,7 @@ internal static class HostLoop
             if (outdated is null)
             {
                 TrustWarning.Write(settings.Trust);
+                TrustWarning.WriteIfPlaintext(hosted.Address, settings);
             }
 
             try

@@ -92,6 +92,12 @@ internal static class KitTemplates
         string common = shipped.ReadToEnd().ReplaceLineEndings("\n");
         string[] line = [.. ChildProcess.Program, command, Flags.Config, Path.Combine(folder, $"{command}.yaml")];
 
+        // SELinux lets systemd start env, but no program in a home folder. env would take a path with '=' for a variable.
+        if (!line[0].Contains('=', StringComparison.Ordinal))
+        {
+            line = ["/usr/bin/env", .. line];
+        }
+
         // The folder may be in a home folder, which ProtectHome=yes would hide.
         common = common[common.IndexOf(CommonPart, StringComparison.Ordinal)..]
             .Replace("ProtectHome=yes", "ProtectHome=read-only", StringComparison.Ordinal);
@@ -105,6 +111,7 @@ internal static class KitTemplates
             [Service]
             User={Environment.UserName}
             ExecStart={string.Join(' ', line.Select(word => Quote(word).Replace("$", "$$", StringComparison.Ordinal)))}
+            SyslogIdentifier=demofl
             ReadWritePaths={Quote(folder)}
 
             {common}

@@ -1,8 +1,10 @@
+using System.Net;
 using DemoFl.Identity;
+using DemoFl.Relay;
 
 namespace DemoFl.Hosting.Output;
 
-/// <summary>Warns that keys are trusted on first use.</summary>
+/// <summary>Warns that keys are trusted on first use, or that a server has no TLS.</summary>
 internal static class TrustWarning
 {
     public static void Write(ITrustPolicy policy)
@@ -14,5 +16,20 @@ internal static class TrustWarning
                     + "This protects against a curious server, but not against one that forges keys."
             );
         }
+    }
+
+    public static void WriteIfPlaintext(Uri address, ServerSettings settings)
+    {
+        if (address.Scheme == Uri.UriSchemeHttps || IPAddress.IsLoopback(settings.Address))
+        {
+            return;
+        }
+
+        bool admitsAnyone = !settings.Trust.VouchesForKeys && settings.Tokens is null;
+        Console.Error.WriteLine(
+            $"Warning: with --insecure, tokens and models cross the network unencrypted on port {address.Port}"
+                + (admitsAnyone ? ", and anyone who reaches it can join" : "")
+                + ". For real data, set up TLS and a roster with `demofl kit`."
+        );
     }
 }

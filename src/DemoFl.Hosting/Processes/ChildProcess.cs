@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 
 namespace DemoFl.Hosting.Processes;
 
@@ -54,6 +55,7 @@ internal sealed class ChildProcess : IDisposable
     public static ChildProcess Start(string name, ProcessStartInfo start, Action<string> onLine, Action<string>? onError = null)
     {
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        start.StandardOutputEncoding = start.StandardErrorEncoding = Encoding.UTF8;
         var child = new ChildProcess(name, Process.Start(start) ?? throw new IOException($"Cannot start {start.FileName}."));
         child.Completion = child.RunAsync(onLine, onError);
         return child;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Nodes;
@@ -75,7 +74,6 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
     {
         var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
         var python = new ProcessStartInfo(Interpreter(), ["-u", "-m", "demofl._party", party.Trainer!, start ?? ""]);
-        python.StandardOutputEncoding = python.StandardErrorEncoding = Encoding.UTF8;
 
         // Windows would encode the pipes in its ANSI code page, in which printing a progress bar raises an exception.
         python.Environment["PYTHONIOENCODING"] = "utf-8:backslashreplace";

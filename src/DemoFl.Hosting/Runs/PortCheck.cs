@@ -42,6 +42,14 @@ internal static class PortCheck
                 Passes: false
             );
         }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.AccessDenied && port < 1024 && OperatingSystem.IsLinux())
+        {
+            return new PortProblem(
+                $"Cannot listen on {address}:{port}: a port below 1024 needs the capability CAP_NET_BIND_SERVICE. "
+                    + $"Grant it, as the server's systemd unit does, or name a higher port by {option}.",
+                Passes: false
+            );
+        }
         catch (SocketException e)
         {
             return new PortProblem(

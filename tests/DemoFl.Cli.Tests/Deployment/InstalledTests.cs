@@ -43,7 +43,7 @@ public sealed partial class InstalledTests : FolderTests
             .Create()
             .RunAsync("node", "--name", "alice", "--ca", Folder["ca"], "--out", Path.Combine(root, "var", "lib", "demofl-node"));
         File.Copy(Folder["ca", "ca.crt"], Path.Combine(own, "ca.crt"));
-        File.WriteAllText(Path.Combine(own, "server.env"), "DEMOFL_OPTIONS=--http-port=0 --json\n");
+        File.WriteAllText(Path.Combine(own, "server.env"), "DEMOFL_OPTIONS=--port=0 --http-port=0 --json\n");
         using var server = new UnitFile(root, "demofl-server.service").Start(guide.Environment);
         var address = new Uri((await server.EventAsync("listening")).Text("address"));
 
@@ -59,6 +59,7 @@ public sealed partial class InstalledTests : FolderTests
         // systemd counts both as a success.
         server.Signal("TERM");
         Assert.Equal(ExitCode.Success, (await server.EndAsync()).ExitCode);
+        Assert.DoesNotContain("--insecure", server.Text, StringComparison.Ordinal);
         node.Signal("TERM");
         Assert.Equal(ExitCode.Interrupted, (await node.EndAsync()).ExitCode);
 
@@ -84,6 +85,16 @@ public sealed partial class InstalledTests : FolderTests
         var address = new UriBuilder((await server.EventAsync("listening")).Text("address")) { Host = "127.0.0.1" }.Uri;
         Assert.Equal("health", commands[0][1]);
         await Demofl.RunAsync([.. commands[0][1..], "--server", address.ToString()]).SucceededAsync();
+        await server.ErrorLineAsync(line => line.Contains("anyone who reaches it can join", StringComparison.Ordinal));
+    }
+
+    /// <summary>The locale stands in for a code page of Windows.</summary>
+    [LinuxFact]
+    public async Task Output_ToAPipeUnderAnotherEncoding_IsUtf8()
+    {
+        var latin = new Dictionary<string, string> { ["LC_ALL"] = "en_US.ISO-8859-1" };
+        using var request = Demofl.Start(latin, "kit request site north --folder", Folder["Łódź"]);
+        Assert.Contains("Łódź", await request.EndAsync().SucceededAsync(), StringComparison.Ordinal);
     }
 
     /// <summary>Matches the root of a system path in a command.</summary>

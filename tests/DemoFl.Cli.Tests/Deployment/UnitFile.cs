@@ -15,7 +15,7 @@ internal sealed partial class UnitFile(string root, string name)
             .Replace("%i", _instance, StringComparison.Ordinal)
             .Split('\n');
 
-    /// <summary>Runs the unit's command as systemd would, except for the user and the port.</summary>
+    /// <summary>Runs the unit's command as systemd would, except for the user.</summary>
     /// <param name="environment">Environment variables in addition to the unit's.</param>
     public Demofl Start(IReadOnlyDictionary<string, string> environment)
     {
@@ -34,7 +34,7 @@ internal sealed partial class UnitFile(string root, string name)
                         ? variables[w[1..]].Split(' ', StringSplitOptions.RemoveEmptyEntries)
                         : [Variable().Replace(w, v => variables[v.Groups[1].Value])]
                 )
-                .Select(w => Here(w).Replace("--port=7070", "--port=0", StringComparison.Ordinal)),
+                .Select(Here),
         ];
         return Demofl.StartProgram(words[0], words[1..], environment);
     }
