@@ -45,8 +45,9 @@ public static class IdentityPublicKey
             key.ImportSubjectPublicKeyInfo(publicKey, out _);
             return key;
         }
-        catch (CryptographicException)
+        catch (Exception e) when (e is CryptographicException or PlatformNotSupportedException)
         {
+            // Windows reports a point that is not on the curve as an unsupported curve.
             key.Dispose();
             return null;
         }

@@ -69,7 +69,7 @@ public sealed class LedgerFolder(string path)
         {
             string hash = Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(FileOf(end))));
             Directory.CreateDirectory(ForksFolder);
-            File.Move(
+            FileRename.Move(
                 FileOf(end),
                 Path.Combine(ForksFolder, string.Create(CultureInfo.InvariantCulture, $"{end:D8}-{hash[..8]}{Ending}")),
                 overwrite: true

@@ -64,15 +64,7 @@ public static partial class DurableFile
 
     private static void Write(string path, string temporary, Action<Stream> write, UnixFileMode? mode, bool overwrite)
     {
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None };
-        if (mode is not null && !OperatingSystem.IsWindows())
-        {
-            // Only a file that is made gets a mode.
-            File.Delete(temporary);
-            options.UnixCreateMode = mode;
-        }
-
-        var stream = new FileStream(temporary, options);
+        var stream = Create(temporary, mode);
         try
         {
             using (stream)
@@ -92,6 +84,26 @@ public static partial class DurableFile
         SyncDirectory(FolderOf(path));
     }
 
+    private static FileStream Create(string path, UnixFileMode? mode)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None };
+        if (mode is not null)
+        {
+            // Only a file that is made gets a mode.
+            File.Delete(path);
+            if (!OperatingSystem.IsWindows())
+            {
+                options.UnixCreateMode = mode;
+            }
+            else if (mode == (UnixFileMode.UserRead | UnixFileMode.UserWrite))
+            {
+                return WindowsPrivateFile.Create(path);
+            }
+        }
+
+        return new FileStream(path, options);
+    }
+
     private static void GiveName(string temporary, string path, bool overwrite)
     {
         // On Unix, File.Move looks first and renames then: of two that make one file at once, the later would replace the earlier's.
@@ -102,7 +114,7 @@ public static partial class DurableFile
         }
 
         // Also where the file exists, which it says, and on file systems without hard links.
-        File.Move(temporary, path, overwrite);
+        FileRename.Move(temporary, path, overwrite);
     }
 
     private static string FolderOf(string path) => Path.GetDirectoryName(Path.GetFullPath(path))!;

@@ -38,9 +38,9 @@ internal sealed class PlatformCurveKey(ECDiffieHellman key) : CurveKey
                 }
             );
         }
-        catch (CryptographicException)
+        catch (Exception e) when (e is CryptographicException or PlatformNotSupportedException)
         {
-            // Not on the curve.
+            // Windows reports a point that is not on the curve as an unsupported curve.
             return null;
         }
     }

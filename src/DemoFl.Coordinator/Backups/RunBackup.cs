@@ -125,7 +125,7 @@ public static class RunBackup
     {
         string path = Path.Combine(partial.Path, "backup");
         write(path);
-        File.Move(path, file);
+        FileRename.Move(path, file);
         DurableFile.SyncDirectory(Path.GetDirectoryName(partial.Path)!);
     }
 

@@ -1,3 +1,5 @@
+using DemoFl.Storage;
+
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>Reads a run's report, and writes it at a limited rate. A failed write never fails the run. Thread-safe.</summary>
@@ -23,7 +25,7 @@ internal sealed class ReportDisk(string path, TimeProvider clock)
         catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
         {
             // Keep the unreadable file for inspection.
-            Try(() => File.Move(path, $"{path}.unreadable", overwrite: true));
+            Try(() => FileRename.Move(path, $"{path}.unreadable", overwrite: true));
             return new RunReport().WithNotices([$"{RunReport.FileName} is damaged or unreadable, so earlier rounds are missing."]);
         }
     }

@@ -1,4 +1,5 @@
 using DemoFl.Hosting.Runs;
+using DemoFl.Storage;
 
 namespace DemoFl.Hosting;
 
@@ -20,7 +21,7 @@ internal static class WholeFile
         try
         {
             using (var file = new FileStream(part, FileMode.CreateNew, FileAccess.Write)) write(file);
-            File.Move(part, path, overwrite: true);
+            FileRename.Move(part, path, overwrite: true);
         }
         finally
         {

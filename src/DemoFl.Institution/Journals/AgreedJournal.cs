@@ -5,6 +5,7 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Protocol;
 using DemoFl.Relay.Members;
+using DemoFl.Storage;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Microsoft.Extensions.Logging;
@@ -223,7 +224,7 @@ public sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
     void IAgreementListener.Skipped(ConsensusSnapshot to)
     {
         // The gap is permanent. Move the file aside so that the next start also asks for a copy.
-        File.Move(NotesPath, $"{NotesPath}.behind", overwrite: true);
+        FileRename.Move(NotesPath, $"{NotesPath}.behind", overwrite: true);
         _broken.TrySetException(Behind());
     }
 

@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Security.Cryptography;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -66,7 +67,7 @@ public sealed class DatasetDownload
                     continue;
                 }
 
-                if (file.Members.IsEmpty) File.Move(part, target, overwrite: true);
+                if (file.Members.IsEmpty) FileRename.Move(part, target, overwrite: true);
                 else await UnpackAsync(file, part, directory, ct);
                 return;
             }
@@ -172,7 +173,7 @@ public sealed class DatasetDownload
             var target = Path.Combine(directory, name);
             var part = $"{target}.{Environment.ProcessId}.part";
             await entry.ExtractToFileAsync(part, overwrite: true, ct);
-            File.Move(part, target, overwrite: true);
+            FileRename.Move(part, target, overwrite: true);
         }
 
         if (missing.Count > 0) throw new IOException($"{file.FileName} has no {string.Join(", ", missing.Order(StringComparer.Ordinal))}.");

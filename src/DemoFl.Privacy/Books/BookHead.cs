@@ -35,8 +35,9 @@ public sealed record BookHead(ReadOnlyMemory<byte> Book, int Entries, ulong Mark
             key.ImportSubjectPublicKeyInfo(Book.Span, out int read);
             return read == BookBytes && key.VerifyData(Statement(Entries, Mark), Signature.Span, HashAlgorithmName.SHA256);
         }
-        catch (CryptographicException)
+        catch (Exception e) when (e is CryptographicException or PlatformNotSupportedException)
         {
+            // Windows reports a point that is not on the curve as an unsupported curve.
             return false;
         }
     }

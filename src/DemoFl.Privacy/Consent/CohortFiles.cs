@@ -54,7 +54,7 @@ internal sealed class CohortFiles(string folder) : IRequestFiles
     {
         foreach (var cohort in All.Where(cohort => cohort.Id == request.Id && cohort.State != state).ToList())
         {
-            File.Move(PathOf(cohort.Id, cohort.State), PathOf(cohort.Id, state), overwrite: true);
+            FileRename.Move(PathOf(cohort.Id, cohort.State), PathOf(cohort.Id, state), overwrite: true);
             DurableFile.SyncDirectory(folder);
         }
 

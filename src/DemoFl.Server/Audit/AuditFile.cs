@@ -1,3 +1,5 @@
+using DemoFl.Storage;
+
 namespace DemoFl.Relay.Audit;
 
 /// <summary>
@@ -30,7 +32,7 @@ internal sealed class AuditFile(string path, long maxBytes) : IDisposable
         if (stream.Length > 0 && stream.Length + line.Length > maxBytes)
         {
             Dispose();
-            File.Move(path, Previous, overwrite: true);
+            FileRename.Move(path, Previous, overwrite: true);
             stream = _stream = Open();
         }
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Protocol;
+using DemoFl.Storage;
 using DemoFl.V1;
 using Microsoft.Extensions.Logging;
 
@@ -111,7 +112,7 @@ internal sealed class RunReplica : IDisposable
         catch (InvalidDataException)
         {
             Log.Repairing(logger, path);
-            File.Move(path, $"{path}.damaged", overwrite: true);
+            FileRename.Move(path, $"{path}.damaged", overwrite: true);
         }
     }
 

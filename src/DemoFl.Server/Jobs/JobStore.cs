@@ -267,7 +267,7 @@ internal sealed partial class JobStore
         if (source != path)
         {
             string folder = Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName;
-            File.Move(source, path, overwrite: true);
+            FileRename.Move(source, path, overwrite: true);
             DurableFile.SyncDirectory(folder);
         }
     }
