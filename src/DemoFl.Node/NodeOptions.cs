@@ -66,6 +66,9 @@ public sealed record NodeOptions
     /// <summary>The name of the dataset behind <see cref="Trainer"/> and <see cref="Subjects"/>; null if it has none.</summary>
     internal string? Dataset { get; init; }
 
+    /// <inheritdoc cref="Standby.JobData.BeforeAnswer"/>
+    internal Action? BeforeAnswer { get; init; }
+
     /// <summary>The dataset's privacy budget, for every task; null for the trainer's.</summary>
     internal SpendingRule? Spending { get; init; }
 

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
@@ -33,11 +34,15 @@ internal sealed class ColumnReadings
     }
 
     /// <summary>A line for the owner on each field: its reading, or the difference from the pinned one. Nothing is recorded.</summary>
-    public static string[] Describe(OwnerTableSource source, TableSchema schema, IReadOnlyList<int> fields)
+    /// <returns>The lines, and the columns whose reading could select rows.</returns>
+    public static (string[] Lines, string[] Doubtful) Describe(OwnerTableSource source, TableSchema schema, IReadOnlyList<int> fields)
     {
         using var rows = source.Open(schema, fields);
         var (readings, pins) = (new ColumnReadings(source, rows, fields, default), ReadingPins.Read(ReadingPins.PinnedOf(source.Book)));
-        return [.. readings._asked.Select(asked => readings.LineOf(pins, asked)).Distinct()];
+        return (
+            [.. readings._asked.Select(asked => readings.LineOf(pins, asked)).Distinct()],
+            [.. readings._asked.Where(asked => readings.IsDoubtful(pins, asked.Field, asked.Reading)).Select(asked => asked.Reading.Column)]
+        );
     }
 
     /// <summary>Records that the owner accepts how the schema reads these fields.</summary>
@@ -83,6 +88,7 @@ internal sealed class ColumnReadings
         // The terms name the schema's fields and not the file's columns, so that the ID is the same at every site.
         var terms = _asked.Select(a => $"{_schema.Fields[a.Field].Name}: {a.Reading.Describe()}\n").Order(StringComparer.Ordinal);
         var request = new OwnerRequest(RequestKind.Reading, string.Concat(terms), Title: "");
+        List<string> unreviewed = [];
         var open = new List<(string Column, string Line)>();
         foreach (var (field, reading) in _asked)
         {
@@ -94,11 +100,13 @@ internal sealed class ColumnReadings
             }
             else if (isFirst && !_concerns.Contains(field) && !reading.Properties.ContainsKey(ColumnReading.BypassesMapping))
             {
+                unreviewed.Add(reading.Column);
                 pins.Add(new ReadingPin(reading));
             }
             else if (!pins.Pins.Exists(pin => pin.Reading.Column == reading.Column) && Array.Exists(_accepted, reading.Widens))
             {
                 // Only once, because a series of wider bounds could find a value that has been added since.
+                unreviewed.Add(reading.Column);
                 pins.Add(new ReadingPin(reading));
             }
             else if (Holds(request.Id))
@@ -116,12 +124,21 @@ internal sealed class ColumnReadings
             pins.KeysOf(reading.Column, _schema.Fields[field]);
         }
 
+        if (unreviewed is not [] && _source.AsksOwner && !_source.IsOwnJob)
+        {
+            _source.Tell(
+                $"Note: a schema that you have not checked now fixes the bounds and categories of {FieldDraft.Quoted(unreviewed)}. "
+                    + "The analyst learns whether your values fit them. Review a schema with `demofl data check`."
+            );
+        }
+
         return open is []
             ? null
             : request with
             {
                 Title = $"A schema's reading of {FieldDraft.Quoted(open.Select(o => o.Column).Distinct())}",
                 Details = [.. open.Select(o => o.Line).Distinct()],
+                Summary = RequestRatings.OfReading([.. open.Select(o => o.Column)], [.. _asked.Select(a => a.Reading.Column)]),
             };
     }
 
@@ -135,6 +152,11 @@ internal sealed class ColumnReadings
 
         return holds;
     }
+
+    private bool IsDoubtful(ReadingPins pins, int field, ColumnReading reading) =>
+        InForce(pins, reading) is [_, ..] inForce
+            ? !Array.Exists(inForce, other => reading.IsSameAs(other) || reading.Widens(other))
+            : _concerns.Contains(field) || reading.Properties.ContainsKey(ColumnReading.BypassesMapping);
 
     private bool IsFirst(ReadingPins pins, ColumnReading reading) =>
         !_accepted.Concat(pins.Pins.Select(pin => pin.Reading)).Any(other => other.Column == reading.Column);
@@ -150,7 +172,7 @@ internal sealed class ColumnReadings
         var (field, reading) = asked;
         string[]? changes = InForce(pins, reading).Select(other => reading.ChangesFrom(other).ToArray()).MinBy(list => list.Length);
         return changes is null or []
-            ? string.Join(' ', _concerns[field].Prepend($"'{reading.Column}' is read with {reading.Describe()}."))
+            ? string.Join(' ', _concerns[field].Prepend($"'{reading.Column}' is read as {reading.InWords()}."))
             : $"'{reading.Column}' is read differently: {string.Join("; ", changes)}.";
     }
 }

@@ -15,11 +15,11 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         $"at level strict a filter needs approval, and must not single out rows; {RequestOf(filter).HowToApprove}";
 
     /// <summary>Requires approval of the filters and derived columns of a question at level strict.</summary>
-    public void RequireCohort(string terms)
+    public void RequireCohort(string terms, Func<OwnerRequest, OwnerRequest> describe)
     {
         if (source.KeepsBook)
         {
-            var request = OwnerRequest.OfCohort(terms);
+            var request = DescribedIfNew(OwnerRequest.OfCohort(terms), describe);
             string pending = $"at level strict its owner must approve the cohort; {request.HowToApprove}";
             Refuse(RefusalOf(request, pending, denied: "its owner has denied the cohort"));
         }
@@ -60,7 +60,7 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     /// <param name="reading">The request for the readings of columns that the owner has not accepted, or null.</param>
     /// <param name="filter">The filter of training or trees, or null.</param>
     /// <param name="describe">Describes a new filter for the owner.</param>
-    public void RequireReading(OwnerRequest? reading, RowFilter? filter, Func<RowFilter, string[]> describe)
+    public void RequireReading(OwnerRequest? reading, RowFilter? filter, Func<OwnerRequest, OwnerRequest> describe)
     {
         string? ofReading = null;
         if (reading is not null)
@@ -72,12 +72,7 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         string? ofFilter = null;
         if (filter is not null && !source.IsOwnJob)
         {
-            var request = RequestOf(filter);
-            if (source.Approvals.Find(request) is null)
-            {
-                request = request with { Details = describe(filter) };
-            }
-
+            var request = DescribedIfNew(RequestOf(filter), describe);
             ofFilter = RefusalOf(request, Unapproved(filter), denied: "its owner has denied the filter");
         }
 
@@ -109,8 +104,11 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         }
     }
 
+    private OwnerRequest DescribedIfNew(OwnerRequest request, Func<OwnerRequest, OwnerRequest> describe) =>
+        source.Approvals.Find(request) is null ? describe(request) : request;
+
     private string? RefusalOf(OwnerRequest request, string pending, string denied) =>
-        source.Approvals.Submit(request with { Author = source.Author }) switch
+        source.Approvals.Submit(request with { Author = source.Author, Purpose = source.Purpose }) switch
         {
             RequestState.Approved => null,
             RequestState.Denied => DenialNote.AddTo(denied, source.Approvals.NoteOf(request)),

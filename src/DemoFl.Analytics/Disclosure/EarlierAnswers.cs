@@ -18,7 +18,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     private (string Weights, int Entries, string? Objection)? _tested;
 
     /// <summary>The same for what the owner is told.</summary>
-    private (int Entries, string[] Sentences)? _previewed;
+    private (int Entries, DisclosureFinding[] Findings)? _previewed;
 
     /// <summary>The schema that the job reads with.</summary>
     public string Schema { get; set; } = "";
@@ -42,6 +42,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         do
         {
             earlier = WeightLog.Read(source);
+            source.RecheckPlan?.Invoke();
             book.Enter(EntryOf(order, query), isApproved: Check(order, query, null, earlier));
         } while (WeightsOf(query) is { } weights && !book.TryEnterWeights(weights.ToJson(), earlier.Length));
     }
@@ -63,11 +64,12 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         {
             Version = $"{query.Fields.Aggregate(0UL, (digest, field) => Mixing.Of(digest ^ query.Table.DigestOf(field))):x16}",
         };
-        string[] disclosures = Disclosures(query);
+        var findings = Findings(query);
         request = request with
         {
-            Details = [$"It is asked of {order.Participants.Length} sites, and was refused: {reason}.", .. disclosures],
-            Disclosures = disclosures,
+            Details = [$"It is asked of {order.Participants.Length} sites, and was refused: {reason}.", .. FindingWords.Sections(findings)],
+            Disclosures = DisclosureFinding.KeysOf(findings),
+            Summary = RequestRatings.OfQuestion(query, findings),
         };
         source.Consent.RequireQuestion(request, reason);
     }
@@ -159,7 +161,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     /// <summary>
     /// All that the question reveals, whichever rule it has failed: one approval waives every rule. It is nothing new once it is answered.
     /// </summary>
-    private string[] Disclosures(TableQuery query)
+    private DisclosureFinding[] Findings(TableQuery query)
     {
         var earlier = WeightLog.Read(source);
         if (Located(query.Provisional, query) is not { } weights || Array.Exists(earlier, weights.IsOfSameQuestion))
@@ -169,10 +171,9 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
 
         if (_previewed?.Entries != earlier.Length)
         {
-            var (test, all) = _weights.Test(earlier, [weights], query.Table, Cancellation);
-            _previewed = (earlier.Length, DisclosurePreview.Of(test, all, all.Length - 1, query.MinRows));
+            _previewed = (earlier.Length, new LinearFindings(_weights, earlier, [weights], query.Table, Cancellation).Find(query.MinRows));
         }
 
-        return _previewed.Value.Sentences;
+        return _previewed.Value.Findings;
     }
 }

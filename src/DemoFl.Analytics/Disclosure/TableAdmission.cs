@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Tables;
@@ -89,7 +90,7 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
         var reading = ColumnReadings.Pin(source, rows, fields, cancellation);
         if (asksOwner)
         {
-            source.Consent.RequireReading(reading, filter, asked => Describe(asked, rows, cancellation));
+            source.Consent.RequireReading(reading, filter, request => Describe(request, filter!, rows, fields, cancellation));
         }
 
         new AskedQuestion($"{run}", source.Author, text, rows.Schema.ToJson()) { ChangedReadings = reading?.Details ?? [] }.AppendTo(
@@ -97,7 +98,13 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
         );
     }
 
-    private static string[] Describe(RowFilter filter, SchemaRows rows, CancellationToken cancellation)
+    private static OwnerRequest Describe(
+        OwnerRequest request,
+        RowFilter filter,
+        SchemaRows rows,
+        IEnumerable<int> fields,
+        CancellationToken cancellation
+    )
     {
         rows.Filter = filter;
         rows.Warns = false;
@@ -106,11 +113,13 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
             cancellation.ThrowIfCancellationRequested();
         }
 
-        return
+        string[] details =
         [
             $"It keeps {rows.Filtered.Kept} of your rows and leaves out {rows.Filtered.Dropped}.",
             "Do not approve a filter that is aimed at a person. Whether the node then takes part would tell a fact about them.",
         ];
+        string[] columns = [.. fields.Select(field => rows.Schema.Fields[field].Name)];
+        return request with { Details = details, Summary = RequestRatings.OfFilter(rows.Filtered.Kept, rows.Filtered.Dropped, columns) };
     }
 
     /// <summary>Such a run has answers in the log, and no entry of its admission.</summary>

@@ -141,6 +141,11 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         };
         var question = _question?.Name == planned.Name ? _question : Open(planned);
         _question = question;
+        if (Offer.NeedsApproval && source().Consent.ApprovedVersionOf(Offer.Request) is null)
+        {
+            throw new UnapprovedException("its owner has not approved the plan");
+        }
+
         if (await HeavyWork.OnThreadOfItsOwn(() => ObjectionAfterOtherAnswers(isStart: false, cancellation)) is { } objection)
         {
             throw new UnapprovedException(objection);
@@ -170,11 +175,20 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         return new ExactAnswer(words) { Book = answer.Book, Exemption = answer.Exemption };
     }
 
+    /// <summary>Another node on this table may have answered since the round began.</summary>
+    private void Recheck()
+    {
+        if (ObjectionAfterOtherAnswers(isStart: false, CancellationToken.None) is { } objection)
+        {
+            throw new UnapprovedException(objection);
+        }
+    }
+
     private OpenQuestion Open(PlannedQuestion planned)
     {
         var question = new OpenQuestion(
             planned.Name,
-            new StudyParty(source, minRows) { IsForPlan = true, Runner = Runner },
+            new StudyParty(() => source() with { RecheckPlan = Recheck }, minRows) { IsForPlan = true, Runner = Runner },
             UncheckedVersion: null
         );
         if (!Offer.NeedsApproval)

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -19,23 +20,60 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     {
         var version = TableVersion.Of(offer, source, cancellation);
         var known = source.Approvals.Find(offer.Request);
-        if (known?.Version == version.Digest)
+        if (known?.Version == version.Digest && !known.AwaitsRating)
         {
             return WithNewDisclosures(known, version) ?? known;
         }
 
         var earlier = SketchOfApproval(known) is "" ? source.Approvals.OfKind(RequestKind.Plan).LastOrDefault(IsAmended) : known;
+        var evaluation = Evaluate(offer, version);
+        var (readings, doubtful) = Readings(_plan, version);
+        var findings = WithReadings(evaluation.Findings, doubtful);
+        string[] failures = evaluation.LikelyFailures();
         string[] lines =
         [
-            .. earlier is null ? Whole(version) : Changes(version, earlier),
             .. Section("Your table does not fit, so the questions that use these columns will fail:", version.Problems),
+            .. Section("Likely to fail, if the other sites' data resembles yours:", failures),
+        ];
+        if (earlier is null)
+        {
+            lines = [.. FindingWords.Sections(findings), .. lines, .. Whole(version, readings)];
+        }
+        else
+        {
+            var amended = AmendedBy(earlier, version);
+            if (amended.ChangedRows > 0 && amended.ChangedRows < _plan.MinRows)
+            {
+                findings =
+                [
+                    .. findings,
+                    new(FindingKind.ChangedRows, ["the answers for the approved version"], [], (int)amended.ChangedRows),
+                ];
+            }
+
+            lines = [.. Changes(version, amended, findings, readings), .. lines];
+        }
+
+        int failing = failures.Length + evaluation.Unreadable;
+        string[] also =
+        [
+            FindingWords.Others(findings),
+            failing == 0 ? "" : $"{PlanWords.Count(failing, "question")} will probably fail.",
+            earlier is null ? "" : "You approved an earlier version.",
         ];
         return offer.Request with
         {
             Version = version.Digest,
             Author = source.Author,
             Details = Array.ConvertAll(lines, TextTable.Printable),
-            Disclosures = Disclosures(offer, version, skipsAnswered: true),
+            Purpose = _plan.Purpose,
+            Summary = new RequestSummary(FindingWords.Worst(findings) ?? FindingWords.None, evaluation.Persons, evaluation.Columns)
+            {
+                Answers =
+                    $"The analyst, the server's users and all {_plan.Sites.Length} sites get exact totals for {PlanWords.Count(offer.Own.Count(), "question")}.",
+                Also = string.Join(' ', also.Where(sentence => sentence is not "")),
+            },
+            Disclosures = DisclosureFinding.KeysOf(Evaluate(offer, version, skipsAnswered: true).Findings),
             Sketch = version.Sketch,
             ApprovedSketch = SketchOfApproval(known),
         };
@@ -51,16 +89,38 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
     private OwnerRequest? WithNewDisclosures(OwnerRequest known, TableVersion version)
     {
-        string[] added = [.. Disclosures(offer, version, skipsAnswered: true).Except(known.Disclosures ?? [])];
-        var lines = StoredPlanDetails.WithoutHarmless(known).Concat(Section("New, after other answers:", added));
-        return added is []
-            ? null
-            : known with
+        var evaluation = Evaluate(offer, version, skipsAnswered: true);
+        var added = Array.FindAll(evaluation.Findings, found => found.Key is { } key && known.Disclosures?.Contains(key) != true);
+        if (FindingWords.Worst(added) is not { } worst)
+        {
+            return null;
+        }
+
+        var summary = known.Summary ?? new RequestSummary(FindingWords.Worst(evaluation.Findings)!, evaluation.Persons, evaluation.Columns);
+        bool isWorse = worst.Risk == Risk.High || summary.Worst.Risk is Risk.Low or Risk.Medium;
+        var lines = FindingWords.Sections(added, "New finding").Concat(StoredPlanDetails.WithoutHarmless(known));
+        return known with
+        {
+            Purpose = _plan.Purpose,
+            Summary = summary with
             {
-                Details = [.. lines.Select(TextTable.Printable)],
-                Disclosures = [.. known.Disclosures ?? [], .. added],
-            };
+                Worst = isWorse ? worst : summary.Worst,
+                Also = "After other answers, this plan reveals more than before.",
+            },
+            Details = [.. lines.Select(TextTable.Printable)],
+            Disclosures = [.. known.Disclosures ?? [], .. DisclosureFinding.KeysOf(added)],
+        };
     }
+
+    /// <summary>A doubtful reading can make a value missing or rare, so neither then counts as chance.</summary>
+    private static DisclosureFinding[] WithReadings(DisclosureFinding[] findings, string[] doubtful) =>
+        doubtful is []
+            ? findings
+            :
+            [
+                .. findings.Select(found => found.Rows is [] ? found : found with { Kind = FindingKind.SinglePerson }),
+                new(FindingKind.DoubtfulReading, ["the schema"], doubtful),
+            ];
 
     /// <summary>The sketch of the table for which a request was last approved; empty if it never was, or is denied.</summary>
     private static string SketchOfApproval(OwnerRequest? request) =>
@@ -87,24 +147,28 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             || other.Questions.Select(PlanWords.Of).Intersect(_plan.Questions.Select(PlanWords.Of)).Any()
         );
 
-    private string[] Whole(TableVersion version) =>
+    private string[] Whole(TableVersion version, string[] readings) =>
         [
             .. Section("Questions:", _plan.Questions.Select(PlanWords.Of)),
-            .. Section("The schema reads your columns like this:", Readings(_plan, version)),
+            .. Section("The schema reads your columns like this:", readings),
             .. Section(
                 $"The answers are exact, and cells under {_plan.MinRows} {(version.HasRepeats ? "persons" : "rows")} are suppressed:",
                 PlanWords.Results(offer.Own)
             ),
             "Every site of the plan receives the sums of all questions. Any analyst can run it again until you revoke your approval.",
-            .. Section("Together, and with your earlier answers:", Disclosures(offer, version).DefaultIfEmpty(StoredPlanDetails.Harmless)),
         ];
 
-    private string[] Changes(TableVersion version, OwnerRequest earlier)
+    private Amended AmendedBy(OwnerRequest earlier, TableVersion version)
     {
         var before = offer with { Plan = StudyPlan.Find(earlier.Terms)! };
-        var (old, now) = (before.Plan.Questions.Select(PlanWords.Of).ToArray(), _plan.Questions.Select(PlanWords.Of).ToArray());
         var versionBefore = earlier.Terms == _plan.Text ? version : TableVersion.Of(before, source, cancellation);
-        long rows = versionBefore.RowsChangedSince(SketchOfApproval(earlier));
+        return new Amended(earlier, before, versionBefore, versionBefore.RowsChangedSince(SketchOfApproval(earlier)));
+    }
+
+    private string[] Changes(TableVersion version, Amended amended, DisclosureFinding[] findings, string[] readings)
+    {
+        var (earlier, before, versionBefore, rows) = amended;
+        var (old, now) = (before.Plan.Questions.Select(PlanWords.Of).ToArray(), _plan.Questions.Select(PlanWords.Of).ToArray());
         string?[] summary =
         [
             earlier.Terms == _plan.Text
@@ -112,7 +176,6 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
                 : $"This amends the plan {earlier.Id}, which you have approved. "
                     + $"Unchanged: {PlanWords.Count(now.Intersect(old).Count(), "question")}.",
             rows > 0 ? $"Your table differs from the approved version in at least {PlanWords.Count(rows, "row")}." : null,
-            rows > 0 && rows < _plan.MinRows ? "Comparing the new answers with the earlier ones can reveal those rows." : null,
             rows >= _plan.MinRows && version.HasRepeats ? "If those rows are of only a few persons, the answers can reveal them." : null,
             before.Plan.Purpose != _plan.Purpose ? $"The purpose was: {before.Plan.Purpose}" : null,
             before.Plan.MinRows != _plan.MinRows ? $"min-rows was {before.Plan.MinRows}, and is now {_plan.MinRows}." : null,
@@ -120,53 +183,34 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             before.Plan.Schema != _plan.Schema ? "The schema has changed." : null,
             NotesOf(before.Plan) != NotesOf(_plan) ? "The schema's labels or orders of categories have changed." : null,
         ];
-        string[] known = rows > 0 ? [] : [.. Disclosures(before, versionBefore).Intersect(earlier.Disclosures ?? [])];
+        string[] known =
+            rows > 0 ? [] : [.. DisclosureFinding.KeysOf(Evaluate(before, versionBefore).Findings).Intersect(earlier.Disclosures ?? [])];
         return
         [
             .. summary.OfType<string>(),
+            .. FindingWords.Sections(findings.Where(found => found.Key is null || !known.Contains(found.Key))),
             .. Section("Questions that are new or changed:", now.Except(old)),
             .. Section("Questions that these replace, or that are dropped:", old.Except(now)),
-            .. Section(
-                "The schema now reads your columns like this:",
-                Readings(_plan, version).Except(Readings(before.Plan, versionBefore))
-            ),
+            .. Section("The schema now reads your columns like this:", readings.Except(Readings(before.Plan, versionBefore).Lines)),
             .. Section("New kinds of exact answer:", PlanWords.Results(offer.Own).Except(PlanWords.Results(before.Own))),
-            .. Section("Together, and with your earlier answers:", Disclosures(offer, version).Except(known)),
         ];
     }
 
-    private string[] Readings(StudyPlan plan, TableVersion version) =>
-        OrProblem(() => ColumnReadings.Describe(source, SchemaOf(plan), version.Fields));
+    private PlanEvaluation Evaluate(PlanOffer of, TableVersion version, bool skipsAnswered = false) =>
+        new(of, version, source, skipsAnswered, cancellation);
 
-    /// <summary>A question that cannot be read will reveal nothing, and must not hide what the others do.</summary>
-    private string[] Disclosures(PlanOffer of, TableVersion version, bool skipsAnswered = false)
-    {
-        var readable = of.Own.ToArray();
-        if (version.Problems is not [])
-        {
-            readable = Array.FindAll(readable, question =>
-                TableVersion.Of(of with { Plan = of.Plan with { Questions = [question] } }, source, cancellation).Problems is []
-            );
-        }
-
-        return
-        [
-            .. OrProblem(() =>
-                DisclosurePreview.Of(source, [.. readable.Select(q => (q.Name, of.Plan.QuestionOf(q)))], cancellation, skipsAnswered)
-            ),
-            .. PlanWords.SiteDifferences(of),
-        ];
-    }
-
-    private static string[] OrProblem(Func<string[]> describe)
+    private (string[] Lines, string[] Doubtful) Readings(StudyPlan plan, TableVersion version)
     {
         try
         {
-            return describe();
+            return ColumnReadings.Describe(source, SchemaOf(plan), version.Fields);
         }
-        catch (Exception e) when (e is NoAnswerException || TableVersion.IsUnreadable(e))
+        catch (Exception e) when (DisclosurePreview.IsFailure(e))
         {
-            return [$"This could not be determined: {e.Message.ReplaceLineEndings(" ")}"];
+            return ([DisclosureKeys.Undetermined(e)], []);
         }
     }
+
+    /// <summary>The approved request that a plan amends, with today's table as that plan reads it.</summary>
+    private sealed record Amended(OwnerRequest Request, PlanOffer Offer, TableVersion Version, long ChangedRows);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 
 namespace DemoFl.Analytics.Plans;
@@ -38,9 +39,9 @@ internal static class PlanWords
         select $"{declared.Title}: the analyst gets {declared.Result}. The server learns {declared.Server}.";
 
     /// <summary>
-    /// One sentence for each question that has this site, while another on some of the same columns has only the other sites.
+    /// One finding for each question that has this site, while another on some of the same columns has only the other sites.
     /// </summary>
-    public static IEnumerable<string> SiteDifferences(PlanOffer offer) =>
+    public static IEnumerable<DisclosureFinding> SiteDifferences(PlanOffer offer) =>
         from with in offer.Own
         let fields = offer.Plan.FieldsOf(with)
         let without = offer
@@ -49,8 +50,10 @@ internal static class PlanWords
             .Select(other => $"'{other.Name}'")
             .ToArray()
         where without is not []
-        select $"'{with.Name}' differs from {string.Join(", ", without)} by your site alone; "
-            + "together they can reveal your site's own figures.";
+        select new DisclosureFinding(FindingKind.SiteTotals, [$"'{with.Name}'", .. without], [])
+        {
+            Key = DisclosureKeys.SiteTotals(with.Name, without),
+        };
 
     private static string PhraseOf(KeyValuePair<string, JsonNode?> key) =>
         (key.Key, Value: key.Value is JsonValue ? $"{key.Value}" : key.Value!.ToJsonString()) switch

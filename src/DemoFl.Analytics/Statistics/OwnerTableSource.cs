@@ -24,6 +24,12 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>The job's author, for the log; empty if unknown.</summary>
     internal string Author { get; init; } = "";
 
+    /// <summary>The job's purpose, for requests; empty if it has none.</summary>
+    internal string Purpose { get; init; } = "";
+
+    /// <summary>Throws if a plan now reveals more than was approved. An answer is logged only if no other was since this call.</summary>
+    internal Action? RecheckPlan { get; init; }
+
     /// <summary>False if one user owns all parties' data, so that queries are neither logged nor restricted by earlier ones.</summary>
     internal bool KeepsBook { get; init; } = true;
 

@@ -46,6 +46,9 @@ internal abstract class Analysis
     /// <summary>The variables without which a row is left out.</summary>
     public virtual IEnumerable<RowExpression> Required => Variables;
 
+    /// <summary>The variables that must have at least two values.</summary>
+    public virtual IEnumerable<RowExpression> Compared => [];
+
     /// <summary>Weights and offsets. They can single out a row even if they are plain columns.</summary>
     public virtual IEnumerable<RowExpression> Multipliers => [];
 

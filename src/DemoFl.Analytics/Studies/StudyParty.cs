@@ -120,7 +120,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         var log = new QueryLog(dataset);
         if (question.IsStrict && Cohort.TermsOf(question) is { } terms)
         {
-            dataset.Consent.RequireCohort(terms);
+            dataset.Consent.RequireCohort(terms, request => RequestRatings.WithRating(request, dataset, question, cancellation));
         }
 
         return new Snapshot(question, log, log.Read(order, $"{question}", study.Analysis.Schema, cohort.Fields, cancellation), null);

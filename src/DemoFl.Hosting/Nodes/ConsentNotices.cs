@@ -29,6 +29,13 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
             );
         }
 
+        if (owner.Policy?.DataShare < 1 && Allowed.Except([Declarations.Training]).Any())
+        {
+            TellOnce(
+                "WARNING: data-share limits only training. The queries that you allow read all rows; offer a smaller table to limit them."
+            );
+        }
+
         string[] open = [.. Allowed.Intersect(TreeDeclarations.All.Select(declared => declared.Task)).Except([TreeDeclarations.Sealed])];
         if (Allowed.Contains(TreeDeclarations.Sealed) && open is not [])
         {
@@ -60,6 +67,30 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
             TellOnce(
                 $"Note: {(dataset is null ? "your data" : $"the dataset '{dataset}'")} answers with an epsilon, and may also answer "
                     + $"{Prose.List(Allowed)} without one. No epsilon covers those answers. To refuse them, set `level: dp` in a policy."
+            );
+        }
+    }
+
+    /// <summary>Reviews training on a table without an epsilon.</summary>
+    public void AtExactTraining(string? dataset)
+    {
+        if (IsStrict(dataset) && !Allowed.Contains(Declarations.Training))
+        {
+            TellOnce(
+                "Note: level strict does not cover training. Its sums are exact, and can show the count of a rare category by class. "
+                    + "To decide on each job, pass --require-approval; to accept them all, pass --allow training."
+            );
+        }
+    }
+
+    /// <summary>Reviews <c>--no-book</c>, which suits only a user who owns all parties' data.</summary>
+    public void WithoutLog(IEnumerable<Uri> servers)
+    {
+        if (servers.Any(server => !server.IsLoopback))
+        {
+            TellOnce(
+                "WARNING: with --no-book, a remote server can compare answers to expose single rows, and no privacy budget is kept. "
+                    + "Leave the option out, unless you own all parties' data."
             );
         }
     }

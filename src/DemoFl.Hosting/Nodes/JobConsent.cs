@@ -87,6 +87,18 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
         }
     }
 
+    /// <summary>Returns unless the owner has denied or revoked a job that the party has joined. A plan checks that itself.</summary>
+    /// <exception cref="NoAnswerException">The approval is withdrawn.</exception>
+    public void RequireStillApproved(JobOffer job, PartyDataset view)
+    {
+        string id = JobRequests.IdOf(job);
+        if (host.RequiresApproval && view.Plan is not { NeedsApproval: true } && _jobs.StateOf(id) != RequestState.Approved)
+        {
+            string note = _jobs.NoteOf(OwnerRequest.OfJob(JobRequests.Of(job)));
+            throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the job's approval", note));
+        }
+    }
+
     /// <summary>Deletes the requests of the jobs that have ended, by run and number.</summary>
     public void Forget(Func<string, uint, bool> hasEnded) => _jobs.RemoveAll(request => hasEnded(request.Job!.Run, request.Job.Job));
 

@@ -13,6 +13,8 @@ internal static class JobRequests
     private static readonly string[] ShownElsewhere = [TaskRegistry.Key, QueueKeys.Purpose, QueueKeys.Dataset, "processes"];
     private static readonly string[] AlwaysShown = ["parties", "layout", "k-min"];
 
+    public static string IdOf(JobOffer offer) => offer.Digest.ToString()[..IdLength];
+
     public static JobRequest Of(JobOffer offer)
     {
         var (brief, texts) = (offer.Brief, new SortedDictionary<string, string>(StringComparer.Ordinal));
@@ -28,8 +30,9 @@ internal static class JobRequests
         }
 
         var hidden = JobSettings.All.Where(s => s.IsDefaultIn(texts)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
+        string[] columns = [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []];
         return new JobRequest(
-            offer.Digest.ToString()[..IdLength],
+            IdOf(offer),
             offer.Run.ToString(),
             brief.Number,
             brief.Name,
@@ -37,10 +40,53 @@ internal static class JobRequests
             brief.Author,
             brief.Purpose,
             brief.Dataset,
-            [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []],
+            columns,
             [.. texts.Keys.Except(hidden).Select(key => $"{key}={texts[key]}")],
             [.. DeclarationsOf(offer).Select(d => $"{d.Title}. {d.Consent(offer.Terms.Layout)}")]
-        );
+        )
+        {
+            Summary = new RequestSummary(WorstOf(offer), "Up to all persons in the dataset, which is not read before you approve", columns)
+            {
+                Answers = offer.Declaration.SumsStaySecret
+                    ? "The sums stay secret. The details say who gets the model."
+                    : "The analyst, the server's users and the other sites get the results.",
+            },
+        };
+    }
+
+    /// <summary>Rates a job by the terms that the node enforces.</summary>
+    private static RequestFinding WorstOf(JobOffer offer)
+    {
+        const string IfPermitted = "Approve if your data may be used for this purpose.";
+        if (!offer.Terms.Delivery.HasLeaders)
+        {
+            return new(
+                Risk.High,
+                "The job has no secure aggregation. The server sees your site's own contribution, from which records can be reconstructed.",
+                "Deny, unless you may disclose individual records to the server's operator."
+            );
+        }
+
+        return offer.Declaration switch
+        {
+            { Protection: Protection.Dp } => new(
+                Risk.Low,
+                "The answers have noise (differential privacy), which limits what they reveal about any one row. The job uses up some of "
+                    + "your privacy budget.",
+                IfPermitted
+            ),
+            { Protection: Protection.Strict, ShowsSingleRows: false, TrainsWeights: false } => new(
+                Risk.Low,
+                "The answers are totals over all sites. Your node tests them first, and asks you again if they set apart a few persons.",
+                IfPermitted
+            ),
+            _ => new(
+                Risk.Medium,
+                "Your part is hidden in totals over all sites, but these have no noise. A rare category, or a comparison with other jobs, "
+                    + "can expose one person.",
+                "Approve if you trust the recipients, or deny and ask for differential privacy."
+            ),
+        };
     }
 
     private static IEnumerable<Declaration> DeclarationsOf(JobOffer offer)

@@ -132,6 +132,11 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Notices?.AtStart(Data.Specs.Keys);
             var expiries = new ExpiryReminder(() => connections.SelectMany(c => c.LocalExpiries()), Tell, TimeProvider.System);
             await using var reminders = expiries.Start();
+            if (!KeepsBook && !Data.IsEmpty)
+            {
+                new ConsentNotices(Owner, NameOf(0), Allowed, Messages.WriteLine).WithoutLog(connections.Select(server => server.Address));
+            }
+
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
             await using var files = FollowFiles(datasets, () => group?.Update(directory.Current));
             return await Task.WhenAll(

@@ -46,10 +46,14 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             );
         var (written, budget) = (dataset.LastWrite(), host.Owner.Budget);
         var view = ViewOf(dataset, offer);
-        var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author);
+        var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
+        {
+            Purpose = offer.Brief.Purpose,
+        };
         var trainer = dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
         var decidedByJob = TaskRegistry.All.Where(task => task.HasOwnApproval(view)).Select(task => task.Name);
         SpendingRule? spending = null;
+        bool hasToldOfChange = false;
         return new JobData(
             host.Owner.RulesOf(_name),
             host.FloorsNow,
@@ -57,7 +61,25 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             TaskRegistry.HandlersFor([.. host.Owner.Subjects, .. host.Allowed, .. decidedByJob], view),
             () => spending ??= dataset.SpendingOf(party, host.KeepsBook ? budget : null),
             () => dataset.LastWrite() != written
-        );
+        )
+        {
+            BeforeAnswer = BeforeAnswer,
+        };
+
+        void BeforeAnswer(JobOffer current)
+        {
+            Consent.RequireStillApproved(current, view);
+
+            // A plan reads the table for each question, and asks again if it has changed.
+            if (host.KeepsBook && view.Plan is null && !hasToldOfChange && dataset.LastWrite() != written)
+            {
+                hasToldOfChange = true;
+                Tell(
+                    $"WARNING: {_name}'s dataset has changed, but the running job keeps the rows that it has read. "
+                        + "To apply a correction or a withdrawal now, restart the node."
+                );
+            }
+        }
     }
 
     public void RequireApproval(JobOffer offer)
@@ -67,6 +89,10 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         if (party == 0)
         {
             host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon: offer.Terms.Noise is not null);
+            if (offer.Declaration.TrainsWeights && offer.Terms is { Table: not null, Noise: null })
+            {
+                host.Notices?.AtExactTraining(offer.Dataset);
+            }
         }
     }
 
@@ -97,6 +123,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         dataset.ViewFor(party, host.MinRows, host.KeepsBook) with
         {
             Author = offer.Brief.Author,
+            Purpose = offer.Brief.Purpose,
             Filter = offer.Terms.Filter,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),

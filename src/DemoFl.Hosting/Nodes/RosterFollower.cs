@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Identity;
 using DemoFl.Privacy;
 
@@ -66,6 +67,18 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
         return entry.IsServer ? "" : $"; its request's fingerprint is {request.Fingerprint()}";
     }
 
+    private static RequestSummary SummaryOf(SignedRoster approved, SignedRoster roster)
+    {
+        var names = roster.Content.Members.Entries.Except(approved.Content.Members.Entries).Select(entry => entry.Name);
+        var finding = new RequestFinding(
+            Risk.Medium,
+            $"Your node would trust {RequestWords.List(names.DefaultIfEmpty("a new address"), words: 6)}. False members that work together "
+                + "with the server could read your site's own contribution to a total.",
+            "Confirm each addition below with its owner, by phone for example, before you approve."
+        );
+        return new RequestSummary(finding, "None now", [], "New members can take part in later jobs, and get their results.");
+    }
+
     private bool IsApproved(SignedRoster approved, SignedRoster roster)
     {
         string[] additions = [.. Additions(approved, roster).Select(a => $"adds {a}")];
@@ -81,6 +94,8 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
         )
         {
             Author = "the organiser",
+            Purpose = "A change of members",
+            Summary = SummaryOf(approved, roster),
             Details = [.. additions, .. Removals(approved, roster).Select(r => $"removes {r}, which applies already")],
         };
         var approvals = new ApprovalPlaces(owner.State).OfRosters(Announce);

@@ -11,6 +11,9 @@ internal sealed class PolicyWatch
     private readonly Action<OwnerPolicy> _apply;
     private readonly Action<string> _tell;
 
+    /// <summary>The values of the policy in force, by key.</summary>
+    private Dictionary<string, string> _values;
+
     /// <param name="path">The file.</param>
     /// <param name="written">Its time of writing when the policy in force was read, or null if that is its present content.</param>
     /// <param name="apply">Puts a policy in force, or throws if it does not fit the node.</param>
@@ -18,6 +21,7 @@ internal sealed class PolicyWatch
     public PolicyWatch(string path, DateTime? written, Action<OwnerPolicy> apply, Action<string> tell)
     {
         (_apply, _tell) = (apply, tell);
+        _values = ValuesIn(path);
         _file = new FollowedFile<bool>(path, Reload, tell, _ => written is null || written == WrittenAt(path) || Reload(path));
     }
 
@@ -41,7 +45,9 @@ internal sealed class PolicyWatch
             }
 
             _apply(policy);
-            _tell($"Reloaded the policy {path}. It applies from the next job on.");
+            var values = keys.ToDictionary(key => key.Setting.Key, key => key.Value);
+            _tell(TextTable.Printable($"Reloaded the policy {path}. It applies from the next job on.{ChangesTo(values)}"));
+            _values = values;
             return true;
         }
         catch (Exception e) when (e is SettingsException or CliException || Refusals.IsExpected(e))
@@ -49,5 +55,27 @@ internal sealed class PolicyWatch
             _tell($"The changed policy {path} cannot be used, so the earlier policy stays in force. {Refusals.Line(e)}");
             return false;
         }
+    }
+
+    private static Dictionary<string, string> ValuesIn(string path)
+    {
+        try
+        {
+            var (_, keys) = PolicyReader.ReadAll(path);
+            return keys.ToDictionary(key => key.Setting.Key, key => key.Value);
+        }
+        catch (Exception e) when (e is SettingsException or CliException || Refusals.IsExpected(e))
+        {
+            return [];
+        }
+    }
+
+    /// <summary>A file that is cut short can be valid, and lack limits or the end of a value.</summary>
+    private string ChangesTo(Dictionary<string, string> values)
+    {
+        var changed = _values.Where(old => values.GetValueOrDefault(old.Key, old.Value) != old.Value);
+        string changes = string.Concat(changed.Select(old => $" {old.Key} was {old.Value}, and is now {values[old.Key]}."));
+        string[] removed = [.. _values.Keys.Except(values.Keys)];
+        return removed is [] ? changes : $"{changes} WARNING: it no longer sets {Prose.List(removed)}. Check that the file is complete.";
     }
 }

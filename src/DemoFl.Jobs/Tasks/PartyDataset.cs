@@ -13,6 +13,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <summary>The job's author; empty if unknown.</summary>
     public string Author { get; init; } = "";
 
+    /// <inheritdoc cref="OwnerTableSource.Purpose"/>
+    public string Purpose { get; init; } = "";
+
     /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
     public Func<string, string?> NameOfSite { get; init; } = _ => null;
 
@@ -21,6 +24,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         Source() with
         {
             Author = Author,
+            Purpose = Purpose,
             KeepsBook = KeepsBook,
             IsOwnJob = IsOwnJob,
             NameOfSite = NameOfSite,

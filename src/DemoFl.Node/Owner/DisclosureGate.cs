@@ -23,6 +23,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     private string? Dataset { get; init; }
 
+    private Action? BeforeAnswer { get; init; }
+
     private ITrustPolicy? Trust { get; init; }
 
     private NodePolicy Floors { get; init; } = new();
@@ -46,6 +48,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         {
             Self = new NodeId(new Hash256(options.Key.Id.Span)),
             Dataset = options.Dataset,
+            BeforeAnswer = options.BeforeAnswer,
             Trust = options.Trust,
             Floors = options.Policy,
             IsEmbedded = options.Jobs is null,
@@ -132,9 +135,10 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     /// <summary>Checks that an answer is logged and charges the privacy budget, before it is announced. There are no refunds.</summary>
     /// <returns>The disclosure log that has the answer, or null.</returns>
-    /// <exception cref="NoAnswerException">The answer is not logged, or the budget does not cover the rest of the job.</exception>
+    /// <exception cref="NoAnswerException">The owner has withdrawn, the answer is not logged, or the budget is too small.</exception>
     public OwnerBook? Charge(RoundOrder order, PartyAnswer answer)
     {
+        BeforeAnswer?.Invoke();
         RequireEntry(Declarations.Of(order), answer);
         if (order.Noise is not { } noise || spending is null)
         {

@@ -51,4 +51,8 @@ internal sealed record JobData(
     IReadOnlyDictionary<string, IPartySubject> Subjects,
     Func<SpendingRule?> Spending,
     Func<bool> HasChanged
-);
+)
+{
+    /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn from the job.</summary>
+    public Action<JobOffer> BeforeAnswer { get; init; } = _ => { };
+}

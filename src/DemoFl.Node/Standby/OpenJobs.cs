@@ -35,7 +35,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         Drop(_jobs.Keys.Where(run => !HasBegun(run)).SkipLast(MaxUnbegun - 1));
         _jobs[offer.Run] = (offer, data);
         node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects };
-        node = node with { Owner = data.Rules, Policy = data.Floors };
+        node = node with { Owner = data.Rules, Policy = data.Floors, BeforeAnswer = () => data.BeforeAnswer(offer) };
         return owner.ApprovesJobs ? Confined(node, offer) : node;
     }
 

@@ -64,6 +64,10 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     /// <summary>The first screen; null if the request has not been rated.</summary>
     public RequestSummary? Summary { get; init; }
 
+    /// <summary>Whether it waits without a first screen, and may therefore be replaced by the same request with one.</summary>
+    [JsonIgnore]
+    public bool AwaitsRating => State == RequestState.Pending && Summary is null;
+
     /// <summary>Identifies all that the owner is shown and that an approval covers.</summary>
     [JsonIgnore]
     public string Digest =>
@@ -72,7 +76,7 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     /// <summary>What the owner reads before deciding. It may describe their rows, and never leaves the site.</summary>
     public string[] Details { get; init; } = [];
 
-    /// <summary>What the owner is told that the answers reveal. An approval does not cover more.</summary>
+    /// <summary>The keys of the findings that the owner is told. An approval does not cover more.</summary>
     public string[]? Disclosures { get; init; }
 
     /// <summary>Sentences on collusion and on a lost leader, or null. They are no part of the terms or the ID.</summary>

@@ -21,7 +21,7 @@ internal sealed class RequestFiles(string folder) : IRequestFiles
     public (RequestState State, bool IsNew) Submit(OwnerRequest request)
     {
         using var fileLock = OwnerBook.AcquireLock(folder);
-        if (Find(request.Id) is { } known && known.Covers(request))
+        if (Find(request.Id) is { } known && known.Covers(request) && !(known.AwaitsRating && request.Summary is not null))
         {
             return (known.State, IsNew: false);
         }

@@ -76,6 +76,11 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
         _parsed ??= desk.Read(request.Settings);
         TakeServerFiles(_parsed);
         var job = _parsed.Make(_scratch.Path);
+        if (job.Description.Objection is { } flaw)
+        {
+            throw new JobRefusedException(flaw);
+        }
+
         var entry = new JobEntry
         {
             Name = request.Name,

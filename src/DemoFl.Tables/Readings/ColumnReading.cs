@@ -50,6 +50,28 @@ internal sealed record ColumnReading(string Column, Dictionary<string, string[]>
     /// <summary>The properties in one line.</summary>
     public string Describe() => string.Join("; ", Properties.Select(p => $"{p.Key} {Shown(p.Value)}"));
 
+    /// <summary>The same for a reader who does not know schemas. It is no part of a request's terms.</summary>
+    public string InWords() =>
+        string.Join(
+            "; ",
+            Properties
+                .OrderBy(p => p.Key != "type")
+                .Select(p =>
+                    (p.Key, p.Value) switch
+                    {
+                        ("type", ["boolean"]) => "yes or no",
+                        ("type", ["string"]) => "text",
+                        ("type", [var type]) => type,
+                        ("trueValues", var values) => $"yes is {Shown(values)}",
+                        ("falseValues", var values) => $"no is {Shown(values)}",
+                        ("missingValues", var values) => $"missing is {Shown(values)}",
+                        ("minimum", [var bound]) => $"at least {bound}",
+                        ("maximum", [var bound]) => $"at most {bound}",
+                        var (name, values) => $"{name} {Shown(values)}",
+                    }
+                )
+        );
+
     /// <summary>One phrase for each property that differs.</summary>
     public IEnumerable<string> ChangesFrom(ColumnReading earlier) =>
         from name in earlier.Properties.Keys.Union(Properties.Keys)

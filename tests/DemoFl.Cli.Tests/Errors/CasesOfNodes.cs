@@ -29,6 +29,10 @@ internal static class CasesOfNodes
             f => ["node", "approve", "1", "--state", With(f, "approvals/alice")],
         ["Give the ID of a request, and at most one of --show, --deny and --revoke. Without them, requests are listed."] =
             f => ["approve", "--revoke"],
+        ["A note is sent only with the denial of an analyst's request. Add --deny, or leave --note out."] =
+            f => ["approve", "1", "--note", "no", "--state", f.Path],
+        ["A note is one line of at most 200 characters. Shorten it."] =
+            f => ["approve", "1", "--deny", "--note", "a\nb", "--state", f.Path],
         ["There is no request {id} in {folder}. Pass the node's --state or --keys, or name the --table."] =
             f => ["approve", "1", "--state", f.Path],
         ["The disclosure logs {file} and {file} each have entries that the other lacks. Remove one, and lower max-epsilon by its spending."] =

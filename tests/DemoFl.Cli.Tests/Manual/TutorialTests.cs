@@ -58,7 +58,9 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
             tutorial.Quote("SMD"),
             tutorial.Quote("hazard ratio"),
             "arm[T.drug]:sex[T.male]",
-            tutorial.Quote("of your rows"),
+            tutorial.Quote("Finding"),
+            "Risk      HIGH",
+            "a plan is denied",
             "This amends the plan",
             "exactly: 7",
         ];

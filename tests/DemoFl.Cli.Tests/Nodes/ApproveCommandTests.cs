@@ -63,6 +63,44 @@ public sealed class ApproveCommandTests : FolderTests
         Assert.Equal([RequestState.Pending, RequestState.Approved], sources.Select(source => source.Approvals.Submit(Plan)));
     }
 
+    [Fact]
+    public async Task Approve_RequestChangedAfterItWasShown_DecidesNothing()
+    {
+        var source = SourceOf("t.csv");
+        source.Approvals.Submit(Plan);
+        Assert.Equal(1, Assert.Single(await ApproveAsync()).Number("number"));
+        source.Approvals.Submit(Plan with { Version = "2" });
+
+        foreach (string name in (string[])["1", Plan.Id])
+        {
+            await ApproveCommand.Create().RefusesAsync([name, "--state", State], ExitCode.Usage, "has changed or ended since it was shown");
+        }
+
+        Assert.False(source.Approvals.Decide(Plan, RequestState.Approved));
+        Assert.Equal("pending", Assert.Single(await ApproveAsync("2", "--show")).Text("state"));
+        Assert.Equal("approved", Assert.Single(await ApproveAsync(Plan.Id)).Text("state"));
+        source.Approvals.RemoveAll(_ => true);
+        source.Approvals.Submit(Plan with { Terms = "other" });
+        Assert.Equal(3, Assert.Single(await ApproveAsync()).Number("number"));
+    }
+
+    [Theory]
+    [InlineData("keys: state")]
+    [InlineData("keys: other\nstate: state")]
+    public async Task Deny_WithConfigAndNote_TellsTheAnalyst(string folders)
+    {
+        var source = SourceOf("t.csv");
+        source.Approvals.Submit(Plan);
+        string config = Folder.Write("node.yaml", $"name: north\ndata: t.csv\n{folders}\n");
+
+        await ApproveCommand.Create().RunAsync("1", "--config", config, "--deny", "--note", "Too narrow.");
+        Assert.EndsWith("denied the question, with the note \"Too narrow.\"", Refusal(), StringComparison.Ordinal);
+        await ApproveAsync("1", "--deny");
+        Assert.EndsWith("denied the question", Refusal(), StringComparison.Ordinal);
+
+        string Refusal() => Assert.Throws<NoAnswerException>(() => source.Consent.RequireQuestion(Plan, "a rule")).Message;
+    }
+
     [Theory]
     [InlineData("describe", "--out", true)]
     [InlineData("check", "--schema", true)]

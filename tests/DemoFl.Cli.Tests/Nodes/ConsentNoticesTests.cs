@@ -10,6 +10,8 @@ public sealed class ConsentNoticesTests : FolderTests
     [InlineData("trees", "level: strict", "allowing trees includes exact")]
     [InlineData("cox", "subjects: histogram", "allowing histogram includes exact")]
     [InlineData("sealed-trees joint-trees", "level: audited", "same model openly")]
+    [InlineData("cox", "data-share: 0.5", "data-share limits only training")]
+    [InlineData("training", "data-share: 0.5", null)]
     [InlineData("trees histogram", "level: dp", null)]
     [InlineData("trees histogram", "level: audited", null)]
     [InlineData("sealed-trees cox statistics", "min-k: 3", null)]
@@ -31,6 +33,30 @@ public sealed class ConsentNoticesTests : FolderTests
         EpsilonLatch.In(OwnerFolder.PathOf(Folder.Path, "north")).Set("trial");
 
         AssertTold("cox", "min-k: 3", "'trial' answers with an epsilon", notices => notices.AtJob("trial", "", hasEpsilon: false));
+    }
+
+    [Theory]
+    [InlineData("", "level: strict", "does not cover training")]
+    [InlineData("training", "level: strict", null)]
+    [InlineData("", "level: audited", null)]
+    public void AtExactTraining_WithoutConsent_TellsOnce(string allowed, string policy, string? expected) =>
+        AssertTold(allowed, policy, expected, notices => notices.AtExactTraining(dataset: null));
+
+    [Theory]
+    [InlineData("https://fl.example", "with --no-book")]
+    [InlineData("http://localhost", null)]
+    public void WithoutLog_RemoteServer_WarnsOnce(string server, string? expected) =>
+        AssertTold("", "min-k: 3", expected, notices => notices.WithoutLog([new Uri(server)]));
+
+    [Fact]
+    public void Reload_PolicyCutShort_NamesTheLostLimits()
+    {
+        List<string> told = [];
+        var watch = new PolicyWatch(Folder.Write("policy.yaml", "min-k: 10\nlevel: dp\n"), written: null, _ => { }, told.Add);
+
+        watch.Reload(Folder.Write("policy.yaml", "min-k: 1"));
+
+        Assert.Contains("min-k was 10, and is now 1. WARNING: it no longer sets level.", Assert.Single(told), StringComparison.Ordinal);
     }
 
     private void AssertTold(string allowed, string policy, string? expected, Action<ConsentNotices> act)

@@ -36,7 +36,7 @@ public sealed class PersonOptionTests : FolderTests
         new PersonFile("badge").Write(source.Book);
         string schema = """{"fields": [{"name": "illness", "type": "string", "categories": ["flu", "mumps"], "rareAs": "flu"}]}""";
 
-        string[] lines = ColumnReadings.Describe(source, TableSchema.Read(Folder.Write("s.json", schema)), [0]);
+        string[] lines = ColumnReadings.Describe(source, TableSchema.Read(Folder.Write("s.json", schema)), [0]).Lines;
 
         Assert.Contains("It puts 2 of your values into the class 'flu'", Assert.Single(lines), StringComparison.Ordinal);
     }

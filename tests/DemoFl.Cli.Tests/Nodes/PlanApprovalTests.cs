@@ -52,6 +52,10 @@ public sealed class PlanApprovalTests : FolderTests
         Requests.Decide(request, RequestState.Denied);
 
         Assert.Equal("its owner has denied the plan", await federation.HoldAsync(1, HoldKind.Refused));
+        Requests.Decide(request, RequestState.Denied, "Ask in May.");
+        await federation.UntilAsync(presence =>
+            presence.HoldsOf(1).Any(held => held.Hold.Reason.Contains("Ask in May.", StringComparison.Ordinal))
+        );
         federation.Suspend();
         await job;
     }

@@ -124,8 +124,16 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
         return hold!.Reason;
     }
 
+    /// <summary>Called with each event of alice's node, before that node continues.</summary>
+    public Action<NodeEvent> AtAlice { get; set; } = _ => { };
+
     public void On(string node, NodeEvent happened)
     {
+        if (node == Names[0])
+        {
+            AtAlice(happened);
+        }
+
         if (SuspendAfter > 0 && happened is NodeEvent.RoundEnded ended && ended.Round.Value == SuspendAfter)
         {
             Suspend();

@@ -1,5 +1,6 @@
 using DemoFl.Node;
 using DemoFl.Node.Owner;
+using DemoFl.Protocol;
 using HoldKind = DemoFl.V1.HoldKind;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -129,6 +130,48 @@ public sealed class StandingNodeTests : FolderTests
         Assert.Equal(twin.Text("id"), Assert.Single(await ApproveAsync()).Text("id"));
         federation.Suspend();
         await denied;
+    }
+
+    [Fact]
+    public async Task Job_TableChangedAndThenDeniedWhileItRuns_WarnsAndAnswersNoFurtherRound()
+    {
+        using var messages = new StringWriter();
+        await using var federation = await StartAsync();
+        _ = federation.Start("alice", host =>
+            host with
+            {
+                RequiresApproval = true,
+                KeepsBook = true,
+                Messages = TextWriter.Synchronized(messages),
+            }
+        );
+        Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name));
+        var approvals = new Hosting.Nodes.ApprovalPlaces(Folder["state"]).OfJobs("alice");
+        NodeEvent.Declined? declined = null;
+        federation.AtAlice = happened =>
+        {
+            switch (happened)
+            {
+                case NodeEvent.RoundEnded { Round.Value: 1 }:
+                    federation.WriteTables("trial", -1);
+                    break;
+                case NodeEvent.RoundEnded { Round.Value: 3 }:
+                    approvals.Decide(approvals.All.Single(), DemoFl.Privacy.RequestState.Denied, "Consent withdrawn.");
+                    break;
+                case NodeEvent.Declined refusal:
+                    declined ??= refusal;
+                    federation.Suspend();
+                    break;
+            }
+        };
+        var job = federation.RunAsync(1, Trial);
+        await federation.HoldAsync(1, HoldKind.Approval);
+        await ApproveAsync("1");
+
+        Assert.Null(await job);
+        Assert.Equal(4UL, declined?.Round.Value);
+        Assert.Contains("Consent withdrawn.", declined!.Reason, StringComparison.Ordinal);
+        Assert.Equal(1, $"{messages}".AsSpan().Count("dataset has changed"));
     }
 
     private async Task<StandingFederation> StartAsync()

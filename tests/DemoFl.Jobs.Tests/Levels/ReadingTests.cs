@@ -153,12 +153,12 @@ public sealed class ReadingTests : FolderTests
     {
         var source = Sites.SourceOf(0);
         var keyed = Parse($$"""{"primaryKey": "load", "fields": [{{Bounded(120)}}, {{Load}}]}""");
-        Assert.Equal(["'age' is read with type 'integer'; maximum '120'."], ColumnReadings.Describe(source, keyed, [0]));
+        Assert.Equal(["'age' is read as integer; at most 120."], ColumnReadings.Describe(source, keyed, [0]).Lines);
         ColumnReadings.Accept(source, keyed, [0, 1]);
 
         Assert.Equal(
             ["'load' is read differently: primaryKey was 'true' and is now not set."],
-            ColumnReadings.Describe(source, Use(Bounded(120), Load), [1])
+            ColumnReadings.Describe(source, Use(Bounded(120), Load), [1]).Lines
         );
         await Sites.AskAsync(Ages);
         Assert.Contains(Request, await Sites.RefusalAsync("table-one columns=load"), StringComparison.Ordinal);

@@ -19,7 +19,7 @@ public sealed class CombinedPlanTests : FolderTests
         await Sites.RunAsync(AllRows);
 
         Assert.Contains("needs approval again", await Sites.RefusalAsync(YoungRows), StringComparison.Ordinal);
-        Assert.Contains("of 1 of your rows", Sites.Request(YoungRows, site: 0).Details[^1], StringComparison.Ordinal);
+        Assert.Contains("singles out one person", Sites.Request(YoungRows, site: 0).Summary!.Worst.Text, StringComparison.Ordinal);
         Sites.Decide(YoungRows, only: 0);
         await Sites.RunAsync(YoungRows);
         await Sites.RunAsync(AllRows);
@@ -58,7 +58,7 @@ public sealed class CombinedPlanTests : FolderTests
         string[] details = Sites.Request($"purpose: Young\nmin-rows: 11\n{YoungRows}", site: 0).Details;
 
         Assert.StartsWith("This amends the plan", details[0], StringComparison.Ordinal);
-        Assert.Contains(details, line => line.Contains("of 1 of your rows", StringComparison.Ordinal));
+        Assert.Contains(details, line => line.Contains("singles out one person", StringComparison.Ordinal));
     }
 
     private static void AddOldPatient(params PlannedSites[] all) => Array.ForEach(all, s => s.Hospitals.Rows[0].Add("99,,cook,f,50"));

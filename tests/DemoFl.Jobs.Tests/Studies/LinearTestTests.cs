@@ -80,7 +80,7 @@ public sealed class LinearTestTests : FolderTests
         }
 
         Assert.Contains("together with earlier answers", await Sites.RefusalAsync(questions[^1]), StringComparison.Ordinal);
-        Assert.Contains("of your rows", Approve(site: 1).Details[1], StringComparison.Ordinal);
+        Assert.Contains("of your rows", Approve(site: 1).Disclosures![0], StringComparison.Ordinal);
         await Sites.AskAsync(questions[^1]);
         await Sites.AskAsync("table-one | by=rural | columns=load,sex");
     }
@@ -139,7 +139,11 @@ public sealed class LinearTestTests : FolderTests
         Approve(site: 0);
 
         Assert.Contains("--min-rows 20", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
-        Assert.Contains("singles out 1 of your rows", Assert.Single(Sites.SourceOf(1).Approvals.All).Details[^1], StringComparison.Ordinal);
+        Assert.Contains(
+            "singles out 1 of your rows",
+            Assert.Single(Sites.SourceOf(1).Approvals.All).Disclosures![^1],
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -156,7 +160,7 @@ public sealed class LinearTestTests : FolderTests
         await Sites.AskAsync("table-one | by=infected | columns=load | min-rows=20");
         await Sites.RefusalAsync(Question);
 
-        Assert.Contains("reveal load of 1 of your rows", Approve(site: 1).Details[1], StringComparison.Ordinal);
+        Assert.Contains("reveal load of 1 of your rows", Approve(site: 1).Disclosures![0], StringComparison.Ordinal);
         await Sites.AskAsync(Question);
     }
 
@@ -208,7 +212,7 @@ public sealed class LinearTestTests : FolderTests
 
         Assert.Equal(
             ["'baseline' and 'adjusted' together reveal sex and rural of 1 of your rows."],
-            DisclosurePreview.Of(Sites.SourceOf(0), plan, default).Take(1)
+            DisclosureFinding.KeysOf(new DisclosurePreview(Sites.SourceOf(0), plan, default).Findings()).Take(1)
         );
     }
 

@@ -98,7 +98,7 @@ public sealed class PlanTests : FolderTests
         Sites.Decide(Plan);
         await Sites.RunAsync(Plan);
         var changed = Tables.TableSchema.Parse(Encoding.UTF8.GetBytes(Hospitals.Schema.Replace("120", "130", StringComparison.Ordinal)));
-        string Line() => Learning.ColumnReadings.Describe(Sites.Hospitals.SourceOf(0), changed, [0])[0];
+        string Line() => Learning.ColumnReadings.Describe(Sites.Hospitals.SourceOf(0), changed, [0]).Lines[0];
 
         Assert.Contains("is read differently", Line(), StringComparison.Ordinal);
         Sites.Decide(Plan, RequestState.Denied);
@@ -211,9 +211,10 @@ public sealed class PlanTests : FolderTests
         Assert.Contains("  'model': Regression by formula of y ~ age; only rows where age >= 25; at east, north, south.", north.Details);
         Assert.Contains(north.Details, line => line.Contains("mayor", StringComparison.Ordinal));
         Assert.Contains(
-            "  'all' differs from 'jobs', 'model' by your site alone; together they can reveal your site's own figures.",
-            west.Details
+            "'all' differs from 'jobs', 'model' by your site alone; together they can reveal your site's own figures.",
+            west.Disclosures!
         );
+        Assert.Contains(west.Details, line => line.Contains("your site alone", StringComparison.Ordinal));
         Assert.DoesNotContain(north.Details, line => line.Contains("your site alone", StringComparison.Ordinal));
     }
 

@@ -76,8 +76,8 @@ public sealed partial class ValidationLimitTests : FolderTests
 
         string details = string.Join('\n', sites.Request(plan, 0).Details);
         Assert.Contains("; score-type link;", details, StringComparison.Ordinal);
-        Assert.Contains("'external' validates a fitted model, whose scores were not tested", details, StringComparison.Ordinal);
-        Assert.DoesNotContain("No single row", details, StringComparison.Ordinal);
+        Assert.Contains("supplies a fitted model, which your node cannot test", details, StringComparison.Ordinal);
+        Assert.Equal(Privacy.Risk.Medium, sites.Request(plan, 0).Summary!.Worst.Risk);
     }
 
     /// <summary>A plan's questions have the same text if they differ only in their sites or family.</summary>

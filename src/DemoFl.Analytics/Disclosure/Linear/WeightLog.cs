@@ -22,12 +22,14 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
     /// <param name="asked">The new questions.</param>
     /// <param name="table">The snapshot that they read. Further columns are read from the file.</param>
     /// <param name="cancellation">Ends the work.</param>
+    /// <param name="change">Replaces the values of a column, given its name; null to test them as they are.</param>
     /// <returns>The test, and the questions that its indices refer to.</returns>
     public (LinearTest? Test, QuestionWeights[] Questions) Test(
         QuestionWeights[] earlier,
         QuestionWeights[] asked,
         OwnerTable table,
-        CancellationToken cancellation
+        CancellationToken cancellation,
+        Func<string, double[], double[]>? change = null
     )
     {
         var columns = asked.SelectMany(question => question.Columns.Values).ToHashSet();
@@ -41,7 +43,16 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
                 throw new NoAnswerException("its dataset has changed during the question; ask again");
             }
 
-            return field => (isOwn && table.Has(field) ? table : others)?[field];
+            var values = new Dictionary<int, double[]>();
+            foreach (int field in fields)
+            {
+                if ((isOwn && table.Has(field) ? table : others) is { } holder)
+                {
+                    values[field] = change?.Invoke(holder.NameOf(field), holder[field]) ?? holder[field];
+                }
+            }
+
+            return field => values.GetValueOrDefault(field);
         });
         int firstNew = all.Length - asked.Length;
         return (vectors.Count > LinearTest.MaxVectors ? null : new LinearTest(vectors, firstNew, table.ByPerson, cancellation), all);

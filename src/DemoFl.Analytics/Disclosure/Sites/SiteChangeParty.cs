@@ -73,7 +73,7 @@ internal sealed class SiteChangeParty(OwnerTableSource source, QueryLog log, Sit
         {
             // The owner gets the requests for the set and for the question at once.
             bool isAdopted = log.Book.AdoptedGroup == _group;
-            source.Consent.RequireSites(isAdopted ? null : _history.AdoptionRequest(), RefusalAfterAdoption(self));
+            source.Consent.RequireSites(isAdopted ? null : _history.AdoptionRequest(query), RefusalAfterAdoption(self));
         }
 
         long[] words = new long[Change.Parties.Length * SiteChange.SignatureWords];
@@ -137,7 +137,7 @@ internal sealed class SiteChangeParty(OwnerTableSource source, QueryLog log, Sit
     {
         if (source.KeepsBook && log.Book.AdoptedGroup != _group)
         {
-            var request = _history.AdoptionRequest();
+            var request = _history.AdoptionRequest(query);
             source.Consent.RequireSites(request, ofQuestion: null);
             source.Consent.RetireSitesExcept(request);
             ExactGroup.Enter(() => log.Book.Adopt(_group));

@@ -72,13 +72,14 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
             var request = new OwnerRequest(RequestKind.Question, $"question: {TextTable.Printable(title)}\nsites: {_group}\n", title)
             {
                 Details = [$"It was refused: {rule}."],
+                Summary = RequestRatings.OfTrees([.. columns.Order(StringComparer.Ordinal)]),
             };
             source.Consent.RequireQuestion(request, rule);
         }
     }
 
     /// <summary>The request to adopt the round's parties. It has the same ID at every site.</summary>
-    public OwnerRequest AdoptionRequest()
+    public OwnerRequest AdoptionRequest(TableQuery query)
     {
         string[] before = Answers.LastOrDefault(answer => !IsCurrent(answer) && answer.Text is not null)?.Parties ?? _parties;
         string[] joined = [.. _parties.Except(before)];
@@ -99,7 +100,10 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         return new OwnerRequest(RequestKind.Sites, $"sites: {_group}\n", $"A changed set of {_parties.Length} sites for exact answers")
         {
             Details = [.. details],
+            Summary = RequestRatings.OfSites(Array.ConvertAll(joined, ShortName), Array.ConvertAll(left, ShortName), query),
         };
+
+        string ShortName(string party) => NameOf(party) ?? party[..KeyDigits];
     }
 
     private static HashSet<string> ColumnsOf(ExactAnswers entry) => [.. entry.Columns.Keys.Select(SketchKeys.ColumnOf).OfType<string>()];

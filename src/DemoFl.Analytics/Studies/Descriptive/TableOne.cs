@@ -35,6 +35,8 @@ internal sealed class TableOne : Analysis
 
     public override string? AdviceOnRepeats => _by is [] ? null : base.AdviceOnRepeats;
 
+    public override IEnumerable<RowExpression> Compared => _by;
+
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
     /// <summary>

@@ -28,6 +28,13 @@ internal abstract class ModelAnalysis : Analysis
 
     public override IEnumerable<RowExpression> Multipliers => Formula.Offsets.Append(_weights).OfType<RowExpression>();
 
+    public override IEnumerable<RowExpression> Compared =>
+        Formula
+            .Variables.Where(
+                (variable, index) => variable.HasLevels || Array.Exists(Formula.Terms, term => term is [var only] && only == index)
+            )
+            .Concat(Survival is null ? [Outcome] : []);
+
     public override RowExpression? Unit => Formula.Groups.Unit;
 
     public override string AdviceOnRepeats =>

@@ -42,6 +42,8 @@ internal sealed class SurvivalAnalysis : Analysis
 
     public override SurvivalOutcome Survival => _outcome;
 
+    public override IEnumerable<RowExpression> Compared => _by;
+
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
     /// <summary>Two sets, since no pooled test covers the groups and the event together.</summary>

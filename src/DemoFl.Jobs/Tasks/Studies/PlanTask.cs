@@ -86,7 +86,7 @@ internal sealed class PlanTask : QueryTask
         return plan.Text.Length <= StudyPlan.MaxLength
             ? JobFactory.Make(values, new PlanRun(), PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts) with
             {
-                Description = new() { Plan = plan.Text },
+                Description = new() { Plan = plan.Text, Objection = PlanCheck.ObjectionTo(plan) },
             }
             : throw new SettingsException("The plan and its schema are larger than 1 MiB. Remove unused columns from the schema.");
     }

@@ -15,6 +15,9 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     /// <summary>Whether a filter chose the rows. Level strict then adds noise: its exact sums are only over approved cohorts.</summary>
     public bool IsFiltered { get; init; }
 
+    /// <inheritdoc cref="OwnerTableSource.Purpose"/>
+    public string Purpose { get; init; } = "";
+
     public ExactAnswer Answer(RoundOrder order, TablePreparation preparation, Dataset rows, CancellationToken cancellation)
     {
         bool isAudited = QueryLevels.Of(order) == Protection.Audited;
@@ -45,7 +48,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     /// <exception cref="NoAnswerException">An approval is missing, or the filter singles out rows.</exception>
     public TrainTest ReadAdmitted(OwnerTableSource dataset, RunId run, TableTask task, Func<TrainTest> read)
     {
-        var source = dataset with { Author = Author };
+        var source = dataset with { Author = Author, Purpose = Purpose };
         string text = task.Filter is null ? "training" : $"training where {task.FilterText}";
         new TableAdmission(source, run, text).AdmitModel(task.Schema, task.Filter, CancellationToken.None);
         TrainTest? rows = null;

@@ -1,0 +1,37 @@
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>
+/// The keys by which a stored approval lists the findings that it covers. They are the sentences that release 4 showed. Changing one
+/// would void stored approvals, or let them cover more.
+/// </summary>
+internal static class DisclosureKeys
+{
+    public const string TooLarge = "There are too many groups and columns to check what the answers reveal about single rows.";
+
+    public static string Combined(DisclosureFinding found, string unit) =>
+        $"{Listed(found.Sources)} {(found.Sources is [_] ? "reveals" : "together reveal")} "
+        + $"{Listed(found.Columns)} of {found.Persons} of your {unit}.";
+
+    public static string CloseGroups(DisclosureFinding found, string unit) =>
+        $"{Listed(found.Sources)} {(found.Sources is [_] ? "has" : "have")} groups that differ by as few as "
+        + $"{found.Persons} of your {unit}. That reveals the totals of {Listed(found.Columns)} over them.";
+
+    public static string Alone(DisclosureFinding found, string unit) =>
+        $"{Listed(found.Sources)} singles out {found.Persons} of your {unit}. That reveals their {Listed(found.Columns)}, "
+        + "unless other sites have similar rows or a rare category is merged.";
+
+    public static string Source(string question, bool isEarlier) => $"{(isEarlier ? "the earlier answer to " : "")}'{question}'";
+
+    public static string RandomIntercept(string question) =>
+        $"'{question}' has a random intercept. That reveals a group's totals if no other group has as many rows.";
+
+    public static string FittedModel(string question) =>
+        $"'{question}' validates a fitted model, whose scores were not tested. Approve it only if you trust its source.";
+
+    public static string SiteTotals(string question, string[] others) =>
+        $"'{question}' differs from {string.Join(", ", others)} by your site alone; together they can reveal your site's own figures.";
+
+    public static string Undetermined(Exception cause) => $"This could not be determined: {cause.Message.ReplaceLineEndings(" ")}";
+
+    private static string Listed(string[] items) => items is [_, .., var last] ? $"{string.Join(", ", items[..^1])} and {last}" : items[0];
+}

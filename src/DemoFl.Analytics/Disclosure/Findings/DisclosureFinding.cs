@@ -1,0 +1,46 @@
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>The kinds of <see cref="DisclosureFinding"/>, worst first.</summary>
+internal enum FindingKind
+{
+    /// <summary>The questions themselves set one person apart.</summary>
+    SinglePerson,
+
+    /// <summary>A computed column tests for something that sets one person apart.</summary>
+    PersonalCondition,
+
+    /// <summary>The table differs from an approved version in a few rows.</summary>
+    ChangedRows,
+
+    /// <summary>The linear test could not run, so anything above may have been missed.</summary>
+    Untested,
+
+    /// <summary>A person is set apart only because they lack a value.</summary>
+    MissingValue,
+
+    /// <summary>A person is set apart within one question, by a rare category or an extreme value.</summary>
+    RareValue,
+    SmallDifference,
+    RareCondition,
+    DoubtfulReading,
+    FittedModel,
+    CombinedColumns,
+    SiteTotals,
+    RandomIntercept,
+}
+
+/// <summary>Something that questions would reveal about an owner's rows.</summary>
+/// <param name="Kind">Its kind.</param>
+/// <param name="Sources">The questions or expressions that reveal it, quoted.</param>
+/// <param name="Columns">The columns whose values it concerns.</param>
+/// <param name="Persons">The number of persons; 0 if it is not about a number of them.</param>
+internal sealed record DisclosureFinding(FindingKind Kind, string[] Sources, string[] Columns, int Persons = 0)
+{
+    /// <summary>Its entry of <see cref="DisclosureKeys"/>; null if it follows from the terms and the table's version alone.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>The first row of each single person.</summary>
+    public int[] Rows { get; init; } = [];
+
+    public static string[] KeysOf(IEnumerable<DisclosureFinding> findings) => [.. findings.Select(f => f.Key).OfType<string>().Distinct()];
+}

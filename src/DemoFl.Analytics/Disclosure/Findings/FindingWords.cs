@@ -1,0 +1,126 @@
+using DemoFl.Privacy;
+
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>Groups findings by kind, ranks them, and says in plain words what an analyst would learn.</summary>
+internal static class FindingWords
+{
+    private const string ToWhom = "to anyone who knows the other sites' part, and to everyone if those sites have no such persons";
+    private const string SamePersons = "Approve if you trust the recipients, or deny and ask for the same persons in every question.";
+    private const string Refuse = "Deny, unless you may disclose individual records to the recipients.";
+    private const string AskWhy = "Approve if the purpose explains it. Otherwise deny, and ask why it is needed.";
+
+    public static RequestFinding None { get; } =
+        new(
+            Risk.Low,
+            "Your node's tests found no answer, or difference between answers, that sets apart one person or a few.",
+            "Approve if your data may be used for this purpose."
+        );
+
+    public static RequestFinding? Worst(IEnumerable<DisclosureFinding> findings) => Ranked(findings).Select(Of).FirstOrDefault();
+
+    /// <summary>Counts the findings besides the worst; empty if there are none.</summary>
+    public static string Others(IEnumerable<DisclosureFinding> findings) =>
+        Ranked(findings).Count() - 1 is > 0 and int others ? $"{others} lesser finding{(others == 1 ? "" : "s")}." : "";
+
+    /// <summary>A section of a request's details for each kind of finding.</summary>
+    public static IEnumerable<string> Sections(IEnumerable<DisclosureFinding> findings, string heading = "Finding")
+    {
+        foreach (var (index, group) in Ranked(findings).Index())
+        {
+            var words = Of(group);
+            string risk = words.Risk == Risk.Unrated ? "not rated" : $"{words.Risk} risk".ToLowerInvariant();
+            yield return $"{heading} {index + 1}, {risk}:";
+            yield return $"  {words.Text}";
+            yield return $"  From: {string.Join("; ", group.SelectMany(found => found.Sources).Distinct())}.";
+            if (group.SelectMany(found => found.Columns).Distinct().ToArray() is [_, ..] columns)
+            {
+                yield return $"  Columns: {Prose.List(columns)}.";
+            }
+        }
+    }
+
+    private static IEnumerable<DisclosureFinding[]> Ranked(IEnumerable<DisclosureFinding> findings) =>
+        findings.OrderBy(found => found.Kind).ThenBy(found => found.Persons).GroupBy(found => found.Kind, (_, group) => group.ToArray());
+
+    private static RequestFinding Of(DisclosureFinding[] group)
+    {
+        string columns = RequestWords.List(group.SelectMany(found => found.Columns), words: 4);
+        int fewest = group[0].Persons;
+        int singles = group.SelectMany(found => found.Rows).Distinct().Count();
+        string who = singles == 1 ? "one person" : $"{singles} single persons";
+        return group[0].Kind switch
+        {
+            FindingKind.SinglePerson => new(
+                Risk.High,
+                $"The analyst's choice of groups singles out {who} here. That exposes their own values of {columns} {ToWhom}.",
+                Refuse
+            ),
+            FindingKind.PersonalCondition => new(
+                Risk.High,
+                $"The analyst's condition on {columns} singles out one person here. That can expose their own values {ToWhom}.",
+                Refuse
+            ),
+            FindingKind.ChangedRows => new(
+                Risk.High,
+                $"Your table has changed in as few as {fewest} of its rows since your approval. Comparing old and new answers exposes "
+                    + "those rows, unless other sites' data has changed too.",
+                "If the earlier version was answered, deny until more rows have changed."
+            ),
+            FindingKind.Untested => new(
+                Risk.Unrated,
+                "Your node could not test what the answers reveal about single persons.",
+                "Read the cause below. Deny, unless you trust the recipients with individual records."
+            ),
+            FindingKind.MissingValue => new(
+                Risk.Medium,
+                $"Missing values happen to set apart {who} here. That exposes their {columns}, without names, {ToWhom}.",
+                SamePersons
+            ),
+            FindingKind.RareValue => new(
+                Risk.Medium,
+                $"Rare or extreme values set apart {who} here. That can expose their {columns} {ToWhom}.",
+                "Approve if such values are common elsewhere, or deny and ask for broader categories."
+            ),
+            FindingKind.SmallDifference => new(
+                Risk.Medium,
+                $"Some groups differ by only {fewest} persons here. That exposes their combined totals of {columns} {ToWhom}.",
+                SamePersons
+            ),
+            FindingKind.RareCondition => new(
+                Risk.Medium,
+                $"A condition on {columns} sets apart only {fewest} persons here. That can expose their combined totals {ToWhom}.",
+                AskWhy
+            ),
+            FindingKind.DoubtfulReading => new(
+                Risk.Medium,
+                $"The analyst's schema reads {columns} in a way that you have not accepted. Regrouping values, dropping them or reading "
+                    + "identifiers can single out a person.",
+                AskWhy
+            ),
+            FindingKind.FittedModel => new(
+                Risk.Medium,
+                "The analyst supplies a fitted model, which your node cannot test. A model that is made to single out persons can expose "
+                    + "their outcomes.",
+                "Approve only if you trust the model's source."
+            ),
+            FindingKind.CombinedColumns => new(
+                Risk.Medium,
+                $"The analyst computes a value from {columns}, which your node cannot fully test. An unusual formula can hide one person's "
+                    + "value in a total.",
+                "Approve if you recognise the formula below. Otherwise deny, and ask what it means."
+            ),
+            FindingKind.SiteTotals => new(
+                Risk.Medium,
+                "Two questions differ by your site alone, so all recipients can work out your site's own totals.",
+                "Approve if those totals may be known, or deny and ask for the same sites in every question."
+            ),
+            _ => new(
+                Risk.Medium,
+                "A model has a random intercept for each group, such as a ward or a person. That exposes a group's totals if no other "
+                    + "group has as many rows.",
+                "Approve if you trust the recipients, or deny and ask for a model without it."
+            ),
+        };
+    }
+}

@@ -1,0 +1,138 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Studies;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+using MathNet.Numerics.LinearAlgebra;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>
+/// Finds questions that fail whatever the rows are, so that no owner is asked about them. Binding a question to its schema has already
+/// checked names, types and options.
+/// </summary>
+internal sealed class PlanCheck(Analysis analysis)
+{
+    private const int MaxValues = 10_000;
+    private const int SampleRows = 200;
+    private const double SampleRange = 1_000;
+
+    private readonly RowExpression? _filter = new Cohort(analysis).Filter;
+
+    /// <summary>The refusal that lists every such question; null if there is none.</summary>
+    public static string? ObjectionTo(StudyPlan plan)
+    {
+        string[] flaws =
+        [
+            .. from question in plan.Questions
+            let flaw = new PlanCheck(Analysis.Of(plan.QuestionOf(question))).Flaw()
+            where flaw is not null
+            select $"Question '{question.Name}': {flaw}.",
+        ];
+        return flaws is [] ? null : $"The plan would fail on any data, so no owner was asked. {string.Join(' ', flaws)}";
+    }
+
+    private string? Flaw()
+    {
+        foreach (int field in _filter?.Fields ?? [])
+        {
+            if (RowsPassing(field) is [])
+            {
+                return $"no value of '{analysis.Schema.Fields[field].Name}' within the schema passes the filter; correct the filter";
+            }
+        }
+
+        if (analysis.Compared.FirstOrDefault(IsConstant) is { } constant)
+        {
+            return $"the filter and the schema leave '{constant.Name}' only one value; leave it out or widen the filter";
+        }
+
+        return analysis is ModelAnalysis model ? FlawOf(model.Formula) : null;
+    }
+
+    private string? FlawOf(ModelFormula formula)
+    {
+        if (formula.Terms is [] && (analysis.Survival is not null || !formula.HasIntercept))
+        {
+            return "the model has no coefficient; add a term";
+        }
+
+        var numbers = formula.Terms.Where(term => term is [_]).Select(term => formula.Variables[term[0]]).Where(IsSmooth);
+        double[][] sample = Sample();
+        List<Vector<double>> basis = formula.HasIntercept ? [CreateVector.Dense(SampleRows, 1.0).Normalize(2)] : [];
+        foreach (var number in numbers)
+        {
+            var column = CreateVector.Dense(Array.ConvertAll(sample, row => number.Evaluate(row)));
+            if (column.Exists(double.IsNaN) || column.Distinct().Count() < SampleRows)
+            {
+                continue;
+            }
+
+            var rest = basis.Aggregate(column, (left, known) => left - (left.DotProduct(known) * known));
+            if (rest.L2Norm() < 1e-13 * column.L2Norm())
+            {
+                return $"'{number.Name}' follows from the terms before it; leave it out";
+            }
+
+            basis.Add(rest.Normalize(2));
+        }
+
+        return null;
+    }
+
+    /// <summary>A condition may hold only for rare values, which a sample would miss.</summary>
+    private bool IsSmooth(RowExpression variable) =>
+        variable.Fields.All(field => analysis.Schema.Fields[field].Type is FieldType.Number or FieldType.Integer)
+        && !Array.Exists(analysis.Scope.Conditions, condition => ExpressionFindings.IsPartOf(variable, condition));
+
+    /// <summary>Synthetic numbers within the schema's bounds, the same every time.</summary>
+    private double[][] Sample()
+    {
+        double[][] rows = new double[SampleRows][];
+        for (int row = 0; row < SampleRows; row++)
+        {
+            ulong seed = Privacy.Mixing.Of((ulong)row + 1);
+            var shares = analysis.Schema.Fields.Select((_, field) => (double)Privacy.Mixing.Of(seed ^ (ulong)field) / ulong.MaxValue);
+            rows[row] = [.. shares.Zip(analysis.Schema.Fields, ValueAt)];
+        }
+
+        return rows;
+
+        static double ValueAt(double share, SchemaField field)
+        {
+            double lowest = field.Minimum ?? -SampleRange;
+            return lowest + (share * ((field.Maximum ?? lowest + (2 * SampleRange)) - lowest));
+        }
+    }
+
+    private bool IsConstant(RowExpression variable) =>
+        variable.Fields is [var field]
+        && double.IsNaN(variable.Evaluate(RowWith(field, double.NaN)))
+        && RowsPassing(field) is { } rows
+        && rows.Select(variable.Evaluate).Where(value => !double.IsNaN(value)).Distinct().Count() < 2;
+
+    /// <summary>
+    /// A row for each value of a field that the filter may keep; null if they cannot be listed. All other fields are missing, so in
+    /// three-valued logic a filter that is false is false whatever they hold, unless it asks whether they are missing.
+    /// </summary>
+    private double[][]? RowsPassing(int field)
+    {
+        double[] unknown = RowWith(field, double.NaN);
+        if (Array.Exists(analysis.Scope.Conditions, condition => !double.IsNaN(condition.Evaluate(unknown))))
+        {
+            return null;
+        }
+
+        var values = analysis.Schema.Fields[field] switch
+        {
+            { HasLevels: true } column => Enumerable.Range(0, column.Levels.Length).Select(level => (double)level),
+            { Type: FieldType.Integer, Minimum: { } low, Maximum: { } high } when high - low is >= 0 and < MaxValues => Enumerable
+                .Range(0, 1 + (int)(high - low))
+                .Select(step => Math.Ceiling(low) + step),
+            _ => null,
+        };
+        return values?.Select(value => RowWith(field, value)).Where(row => _filter?.Evaluate(row) != 0).ToArray();
+    }
+
+    private double[] RowWith(int field, double value) =>
+        [.. analysis.Schema.Fields.Select((_, index) => index == field ? value : double.NaN)];
+}

@@ -1,0 +1,106 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>A plan's questions on one owner's table. One that cannot be read will reveal nothing, and must not hide what the others do.</summary>
+internal sealed class PlanEvaluation
+{
+    /// <summary>Minimum counts are tested in a question's first rounds. The later ones fit its model, which depends on all sites.</summary>
+    private const int RehearsedRounds = 12;
+
+    private readonly StudyPlan _plan;
+    private readonly PlannedQuestion[] _questions;
+    private readonly DisclosurePreview? _preview;
+
+    /// <param name="offer">The plan.</param>
+    /// <param name="version">The table's version for it.</param>
+    /// <param name="source">The dataset.</param>
+    /// <param name="skipsAnswered">Whether to leave out the questions that have been answered, which reveal nothing new.</param>
+    /// <param name="cancellation">Ends the work.</param>
+    public PlanEvaluation(
+        PlanOffer offer,
+        TableVersion version,
+        OwnerTableSource source,
+        bool skipsAnswered,
+        CancellationToken cancellation
+    )
+    {
+        _plan = offer.Plan;
+        _questions = [.. offer.Own.Where(IsReadable)];
+        Unreadable = offer.Own.Count() - _questions.Length;
+        try
+        {
+            var answered = skipsAnswered ? WeightLog.Read(source) : [];
+            _questions = Array.FindAll(_questions, question => !Array.Exists(answered, entry => entry.IsOf(_plan.QuestionOf(question))));
+            _preview = _questions is []
+                ? null
+                : new DisclosurePreview(source, _questions.Select(q => (q.Name, _plan.QuestionOf(q))), cancellation);
+            Findings = _preview?.Findings() ?? [];
+        }
+        catch (Exception e) when (DisclosurePreview.IsFailure(e))
+        {
+            Findings = [DisclosurePreview.Untested(e)];
+        }
+
+        Findings = [.. Findings, .. PlanWords.SiteDifferences(offer)];
+
+        bool IsReadable(PlannedQuestion question) =>
+            version.Problems is []
+            || TableVersion.Of(offer with { Plan = offer.Plan with { Questions = [question] } }, source, cancellation).Problems is [];
+    }
+
+    public DisclosureFinding[] Findings { get; }
+
+    /// <summary>The number of questions that the table does not fit.</summary>
+    public int Unreadable { get; }
+
+    public string Persons => _preview?.Persons ?? DisclosurePreview.Uncounted;
+
+    public string[] Columns => _preview?.Columns ?? [];
+
+    /// <summary>A line for each question that would fail if every site had this site's rows. A supplied model is not run unapproved.</summary>
+    public string[] LikelyFailures() =>
+        [
+            .. from question in _questions
+            where _preview is not null && question.Keys.Fitted is null
+            let failure = Rehearse(question, _preview!)
+            where failure is not null
+            select $"'{question.Name}': {failure}.",
+        ];
+
+    private string? Rehearse(PlannedQuestion question, DisclosurePreview preview)
+    {
+        var state = PlanState.Of(_plan) with { Parties = _plan.Sites, Revision = StudyState.CurrentRevision };
+        try
+        {
+            var study = new Study(state.StateOf(question, []));
+            if (study.Analysis.CountsOwnRows || question.Sites is [])
+            {
+                return null;
+            }
+
+            var rows = preview.RowsOf(study);
+            rows.Supplier = variable => study.SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows);
+            while (study.Next is { } round && study.State.Sums.Length < RehearsedRounds)
+            {
+                long[] words = round.Answer(rows);
+                if (round.SignalsPersons)
+                {
+                    words[0] = PersonSignal.AddTo(words[0], rows.Table);
+                }
+
+                long[] sum = Array.ConvertAll(words, word => unchecked(word * question.Sites.Length));
+                study = new Study(state.StateOf(question, study.SumsAfter(sum)));
+            }
+
+            return study.Refusal;
+        }
+        catch (Exception e) when (DisclosurePreview.IsFailure(e) || e is ArithmeticException or ArgumentException)
+        {
+            // No value in the rows may keep the request from being filed, because the server would see that.
+            return e.Message.TrimEnd('.');
+        }
+    }
+}
