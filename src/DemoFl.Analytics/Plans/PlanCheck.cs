@@ -7,7 +7,7 @@ using MathNet.Numerics.LinearAlgebra;
 namespace DemoFl.Analytics.Plans;
 
 /// <summary>
-/// Finds questions that fail whatever the rows are, so that no owner is asked about them. Binding a question to its schema has already
+/// Finds questions that fail whatever the rows are, so that the analyst hears of them first. Binding a question to its schema has already
 /// checked names, types and options.
 /// </summary>
 internal sealed class PlanCheck(Analysis analysis)
@@ -18,24 +18,23 @@ internal sealed class PlanCheck(Analysis analysis)
 
     private readonly RowExpression? _filter = new Cohort(analysis).Filter;
 
-    /// <summary>The refusal that lists every such question; null if there is none.</summary>
-    public static string? ObjectionTo(StudyPlan plan)
-    {
-        string[] flaws =
+    /// <summary>A sentence for each such question.</summary>
+    public static string[] FlawsOf(StudyPlan plan) =>
         [
             .. from question in plan.Questions
             let flaw = new PlanCheck(Analysis.Of(plan.QuestionOf(question))).Flaw()
             where flaw is not null
-            select $"Question '{question.Name}': {flaw}.",
+            select $"Question '{question.Name}' will fail on any data: {flaw}.",
         ];
-        return flaws is [] ? null : $"The plan would fail on any data, so no owner was asked. {string.Join(' ', flaws)}";
-    }
+
+    private static IEnumerable<Syntax> ConjunctsOf(Syntax condition) =>
+        condition is { Kind: SyntaxKind.Operator, Value: "and" } ? condition.Operands.SelectMany(ConjunctsOf) : [condition];
 
     private string? Flaw()
     {
         foreach (int field in _filter?.Fields ?? [])
         {
-            if (RowsPassing(field) is [])
+            if (RowsPassing(field) is [] || HasEmptyRange(field))
             {
                 return $"no value of '{analysis.Schema.Fields[field].Name}' within the schema passes the filter; correct the filter";
             }
@@ -47,6 +46,33 @@ internal sealed class PlanCheck(Analysis analysis)
         }
 
         return analysis is ModelAnalysis model ? FlawOf(model.Formula) : null;
+    }
+
+    /// <summary>Whether the filter's comparisons of a field with numbers contradict each other or the schema's bounds.</summary>
+    private bool HasEmptyRange(int field)
+    {
+        var column = analysis.Schema.Fields[field];
+        if (column.Type is not (FieldType.Number or FieldType.Integer))
+        {
+            return false;
+        }
+
+        Syntax[] comparisons =
+        [
+            .. ConjunctsOf(ExpressionParser.Parse(analysis.Question.Where!))
+                .Where(part =>
+                    part
+                        is { Value: "<" or "<=" or ">" or ">=" or "==", Operands: [{ Kind: SyntaxKind.Name }, { Kind: SyntaxKind.Number }] }
+                )
+                .Where(part => part.Operands[0].Value == column.Name),
+        ];
+        var tests = Array.ConvertAll(comparisons, analysis.Scope.Bind);
+        double lowest = column.Minimum ?? double.MinValue;
+        double highest = column.Maximum ?? double.MaxValue;
+        var limits = comparisons.Select(part => analysis.Scope.Constant(part.Operands[1]));
+        double[] edges = [lowest, .. limits.Where(limit => limit > lowest && limit < highest).Order(), highest];
+        var values = edges.Concat(edges.Zip(edges.Skip(1), (below, above) => (below / 2) + (above / 2)));
+        return !values.Any(value => Array.TrueForAll(tests, test => test.Evaluate(RowWith(field, value)) == 1));
     }
 
     private string? FlawOf(ModelFormula formula)

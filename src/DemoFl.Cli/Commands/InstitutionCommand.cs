@@ -136,7 +136,7 @@ internal static class InstitutionCommand
         }
 
         var (succeeded, reason) = await institution.Completion;
-        var end = new RunEnd(values.Task, succeeded, reason, institution.NewestCheckpoint);
+        var end = new RunEnd(values.Task, succeeded, reason, institution.NewestCheckpoint) { IsReplicated = true };
         return (end with { Best = institution.Best, LastCommit = institution.LastCommit }).Conclude(events);
     }
 

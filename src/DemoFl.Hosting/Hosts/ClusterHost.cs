@@ -67,6 +67,7 @@ internal static class ClusterHost
             ? null
             : new RunEnd(task, succeeded, reason, server.NewestCheckpoint)
             {
+                IsReplicated = true,
                 IsInterrupted = leaves || server.IsStopped,
                 Best = server.Best,
             };

@@ -13,6 +13,9 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
     /// <summary>The last commit of a run that has no journal in its folder.</summary>
     public V1.RoundCommittedRecord? LastCommit { get; init; }
 
+    /// <summary>Whether the run's folder is a replica, from which a failed query's sums cannot be removed.</summary>
+    public bool IsReplicated { get; init; }
+
     /// <summary>Writes the result files, reports them as events or else as text, and returns the exit code.</summary>
     public int Conclude(EventLines? events)
     {
@@ -34,6 +37,11 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
             }
 
             events.Write(new RunLine.Finished(Succeeded, Reason, file, Best?.Path, Best?.Round.Value));
+        }
+
+        if (IsReplicated && !Succeeded && !IsInterrupted && !Task.HasModel && Checkpoint is not null)
+        {
+            Console.Error.WriteLine("WARNING: the failed query's sums, which can hold small counts, remain in the run folder. Delete it.");
         }
 
         return Succeeded ? ExitCode.Success

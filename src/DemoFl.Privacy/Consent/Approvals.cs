@@ -75,18 +75,12 @@ internal sealed class Approvals
             throw new FormatException(objection);
         }
 
-        if (Find(request) is null)
+        if (Find(request) is null || !FilesOf(request.Kind).Decide(request, state))
         {
             return false;
         }
 
-        // The note comes first, because the node may report the denial at once.
         WriteBeside(request, NoteExtension, state == RequestState.Denied ? note.Trim() : "");
-        if (!FilesOf(request.Kind).Decide(request, state))
-        {
-            return false;
-        }
-
         WriteBeside(request, ShownExtension, "");
         return true;
     }

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace DemoFl.Privacy;
 
 /// <summary>An owner's reason for a denial. The owner types it, and the node never adds anything from its rows.</summary>
@@ -10,7 +12,12 @@ internal static class DenialNote
 
     /// <summary>Why a note cannot be sent, or null.</summary>
     public static string? ObjectionTo(string note) =>
-        note.Length > MaxLength || note.Any(char.IsControl) ? $"A note is one line of at most {MaxLength} characters. Shorten it." : null;
+        note.Length > MaxLength || note.Any(BreaksLine) ? $"A note is one line of at most {MaxLength} characters. Shorten it." : null;
+
+    /// <summary>Whether a character could end a line or reorder it.</summary>
+    public static bool BreaksLine(char letter) =>
+        char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator
+        || letter is (>= '\u202A' and <= '\u202E') or (>= '\u2066' and <= '\u2069');
 
     /// <summary>A refusal with the note, if there is one.</summary>
     public static string AddTo(string refusal, string note) => note is "" ? refusal : $"{refusal}, with the note \"{note}\"";

@@ -174,7 +174,7 @@ public sealed class LinearTestTests : FolderTests
         Sites.Rows[1].AddRange(Sites.Rows[0].Take(50));
 
         Assert.Contains("demofl approve", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
-        Sites.SourceOf(1).Approvals.Decide(request, RequestState.Denied);
+        Sites.SourceOf(1).Approvals.Decide(Sites.SourceOf(1).Approvals.Find(request)!, RequestState.Denied);
         Assert.Contains("has denied", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
     }
 

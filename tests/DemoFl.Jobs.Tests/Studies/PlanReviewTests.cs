@@ -14,6 +14,9 @@ public sealed class PlanReviewTests : FolderTests
     [Theory]
     [InlineData("y ~ age + sex", "sex == 'f' and age > 30", "leave 'sex' only one value")]
     [InlineData("y ~ age", "job == 'cook' and job == 'nurse'", "no value of 'job'")]
+    [InlineData("y ~ age", "age > 60 and age <= 60", "no value of 'age'")]
+    [InlineData("y ~ age", "age > 120", "no value of 'age'")]
+    [InlineData("y ~ age", "age > 30 and age < 60", null)]
     [InlineData("y ~ age + I(age / 10 - 5)", "none", "follows from the terms before it")]
     [InlineData("y ~ age + sex", "sex == 'f' or age > 30", null)]
     [InlineData("y ~ sex", "sex == 'f' or not missing(age)", null)]
@@ -22,9 +25,12 @@ public sealed class PlanReviewTests : FolderTests
     {
         string plan = $"{Head}{{task: regression, formula: \"{formula}\", where: \"{where}\"}}";
 
-        string? objection = JobFactory.Make(Sites.ValuesOf(plan)).Description.Objection;
+        var described = JobFactory.Make(Sites.ValuesOf(plan)).Description;
+        var alone = JobFactory.Make(Sites.ValuesOf(plan.Replace("all: ", "# ", StringComparison.Ordinal))).Description;
 
-        Assert.Contains(flaw ?? "accepted", objection ?? "accepted", StringComparison.Ordinal);
+        Assert.Contains(flaw ?? "accepted", described.Warnings.SingleOrDefault("accepted"), StringComparison.Ordinal);
+        Assert.Null(described.Objection);
+        Assert.Equal(flaw is not null, alone.Objection is not null);
         Assert.Equal(flaw is not null, await FailsAsync(plan));
     }
 

@@ -1,4 +1,4 @@
-using System.Globalization;
+using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Disclosure;
 
@@ -8,7 +8,7 @@ internal static class RequestWords
     private const int LettersPerWord = 12;
 
     /// <summary>Replaces the characters that could break a line or reorder it.</summary>
-    public static string Plain(string text) => string.Concat(text.Select(letter => IsUnsafe(letter) ? '\uFFFD' : letter));
+    public static string Plain(string text) => string.Concat(text.Select(letter => DenialNote.BreaksLine(letter) ? '\uFFFD' : letter));
 
     /// <summary>The first words of a text, with an ellipsis if there are more.</summary>
     public static string Clipped(string text, int words)
@@ -26,7 +26,8 @@ internal static class RequestWords
         foreach (string name in all)
         {
             words -= name.Split(' ').Length;
-            if (words < 0)
+            bool isShorterThanCount = shown.Count == all.Length - 1 && words >= -2;
+            if (words < 0 && !isShorterThanCount)
             {
                 shown.Add($"{all.Length - shown.Count} more");
                 break;
@@ -37,8 +38,4 @@ internal static class RequestWords
 
         return Prose.List(shown);
     }
-
-    private static bool IsUnsafe(char letter) =>
-        char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator
-        || letter is (>= '\u202A' and <= '\u202E') or (>= '\u2066' and <= '\u2069');
 }

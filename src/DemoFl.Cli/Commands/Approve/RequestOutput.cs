@@ -82,11 +82,7 @@ internal static class RequestOutput
     private static JsonObject ToJson(ShownRequest shown)
     {
         var (request, text) = (shown.Request, shown.Text);
-        var facts = request.Job is { } job
-            ? JsonSerializer.SerializeToNode(job, JobRequestJson.Default.JobRequest)!.AsObject()
-            : FactsOf(request);
-        facts["kind"] = request.Kind;
-        facts[request.Job is null ? "table" : "node"] = shown.Place.Name;
+        var facts = request.Job is { } job ? FactsOf(job, shown.Place.Name) : FactsOf(request, shown.Place.Name);
         facts["state"] = shown.StateName;
         facts["number"] = shown.Number;
         facts["risk"] = $"{text.Risk}".ToLowerInvariant();
@@ -95,11 +91,21 @@ internal static class RequestOutput
         return facts;
     }
 
-    private static JsonObject FactsOf(OwnerRequest request)
+    private static JsonObject FactsOf(JobRequest job, string node)
+    {
+        var facts = JsonSerializer.SerializeToNode(job with { Summary = null }, JobRequestJson.Default.JobRequest)!.AsObject();
+        facts["kind"] = RequestKind.Job;
+        facts["node"] = node;
+        return facts;
+    }
+
+    private static JsonObject FactsOf(OwnerRequest request, string table)
     {
         var facts = new JsonObject
         {
             ["id"] = request.Id,
+            ["kind"] = request.Kind,
+            ["table"] = table,
             ["title"] = request.Title,
             ["author"] = request.Author,
             ["time"] = request.Time,

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Analytics.Plans;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
 
@@ -35,7 +36,24 @@ internal static class JobSubmit
         var values = JobFile.Read(file?.FullName, parsed.GetValue(ForTrainers) ? WithExternalModel(file?.FullName, set) : set);
         string name = parsed.GetValue(Name) ?? (file is null ? "job" : Path.GetFileNameWithoutExtension(file.Name));
         var client = Server.Connect(parsed, cancellation);
-        return await new JobOutput(parsed, client, parsed.GetValue(Json)).SubmittedAsync(await client.SubmitAsync(values, name), parsed.GetValue(Wait));
+        var job = await client.SubmitAsync(values, name);
+
+        // A command that waits gets these warnings from the server.
+        TablePredictions.Warn(parsed, parsed.GetValue(Wait) ? [] : FlawsOf(values));
+        return await new JobOutput(parsed, client, parsed.GetValue(Json)).SubmittedAsync(job, parsed.GetValue(Wait));
+    }
+
+    private static string[] FlawsOf(JobValues values)
+    {
+        try
+        {
+            return values.Task.PlanOf(values) is { } plan ? PlanCheck.FlawsOf(plan) : [];
+        }
+        catch (Exception e) when (e is SettingsException || Refusals.IsExpected(e))
+        {
+            // The schema is a file on the server, whose log of the job has the warnings.
+            return [];
+        }
     }
 
     /// <summary>A job without a model keeps the default one if it names data or a schema, or its start fits that model.</summary>
