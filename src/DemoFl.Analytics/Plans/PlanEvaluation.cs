@@ -4,7 +4,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Plans;
 
-/// <summary>A plan's questions on one owner's table. One that cannot be read will reveal nothing, and must not hide what the others do.</summary>
+/// <summary>A plan's questions on one owner's table. One that cannot be read must not hide what the others reveal.</summary>
 internal sealed class PlanEvaluation
 {
     /// <summary>Minimum counts are tested in a question's first rounds. The later ones fit its model, which depends on all sites.</summary>
@@ -60,7 +60,7 @@ internal sealed class PlanEvaluation
 
     public string[] Columns => _preview?.Columns ?? [];
 
-    /// <summary>A line for each question that would fail if every site had this site's rows. A supplied model is not run unapproved.</summary>
+    /// <summary>A line for each question that would fail if every site had this site's rows. No supplied model is run.</summary>
     public string[] LikelyFailures() =>
         [
             .. from question in _questions

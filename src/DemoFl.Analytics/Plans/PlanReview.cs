@@ -70,7 +70,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             Summary = new RequestSummary(FindingWords.Worst(findings) ?? FindingWords.None, evaluation.Persons, evaluation.Columns)
             {
                 Answers =
-                    $"The analyst, the server's users and all {_plan.Sites.Length} sites get exact totals for {PlanWords.Count(offer.Own.Count(), "question")}.",
+                    $"The analyst, the server's users and all {_plan.Sites.Length} sites get exact totals "
+                    + $"for {PlanWords.Count(offer.Own.Count(), "question")}.",
                 Also = string.Join(' ', also.Where(sentence => sentence is not "")),
             },
             Disclosures = DisclosureFinding.KeysOf(Evaluate(offer, version, skipsAnswered: true).Findings),

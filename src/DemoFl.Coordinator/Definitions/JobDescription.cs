@@ -30,7 +30,7 @@ internal sealed record JobDescription
     /// <summary>Sentences about the job's settings, which the coordinator reports as the run begins.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>Why a queue does not take the job, which is valid but cannot succeed; or null. A job that is already queued still runs.</summary>
+    /// <summary>Why a queue does not take the job, which is valid but cannot succeed; or null. A queued job still runs.</summary>
     public string? Objection { get; init; }
 }
 

@@ -53,6 +53,6 @@ internal sealed record JobData(
     Func<bool> HasChanged
 )
 {
-    /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn from the job.</summary>
+    /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn.</summary>
     public Action<JobOffer> BeforeAnswer { get; init; } = _ => { };
 }

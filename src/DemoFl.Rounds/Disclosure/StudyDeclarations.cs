@@ -28,7 +28,8 @@ internal static class StudyDeclarations
             "glm",
             "regression",
             "Regression by formula",
-            "totals and moments, gradients and weighted cross products of the columns at each step, and for strata or groups their number, sizes and heterogeneity",
+            "totals and moments, gradients and weighted cross products of the columns at each step, "
+                + "and for strata or groups their number, sizes and heterogeneity",
             Fit,
             Forgery
         ),

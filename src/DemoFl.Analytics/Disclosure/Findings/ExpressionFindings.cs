@@ -4,7 +4,7 @@ using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Disclosure;
 
-/// <summary>Looks inside computed columns, as the linear test does not: the mean of <c>a + (b == 51) * c</c> can give one person's c.</summary>
+/// <summary>Looks inside computed columns, unlike the linear test: the mean of <c>a + (b == 51) * c</c> can give one person's c.</summary>
 internal static class ExpressionFindings
 {
     public static IEnumerable<DisclosureFinding> Of(string name, Study study, OwnerTable table)
