@@ -66,6 +66,12 @@ public sealed record Job(
 
     internal Submission Submission { get; init; } = new();
 
+    /// <summary>Whether the schema gives a field a unit of time other than seconds.</summary>
+    internal bool ConvertsDurations { get; init; }
+
+    /// <summary>Whether <see cref="HeldOut"/> is read from a path, which may hold other examples after a restart.</summary>
+    internal bool HasTestFile { get; init; }
+
     /// <inheritdoc cref="TableRun.Level"/>
     internal Privacy.ProtectionLevel? PreparationLevel { get; init; }
 

@@ -20,6 +20,8 @@ public static class JobFactory
         return job with
         {
             Settings = values.Texts,
+            HasTestFile = job.HeldOut is not null && task.ServerResources(values).Any(resource => resource.Path is not null),
+            ConvertsDurations = values.HasSchema && values.ReadSchema(values.Schema).ConvertsDurations,
             Submission = new() { GivenKeys = [.. values.Given.Keys] },
             Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds),
             Description = QueueKeys.Apply(job.Description, values) with

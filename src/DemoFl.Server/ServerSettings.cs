@@ -85,6 +85,9 @@ public sealed record ServerSettings
     /// <summary>Finished jobs that a service keeps, at least 1; null keeps every one.</summary>
     internal int? KeptJobs { get; init; }
 
+    /// <summary>Whether the HTTP port asks callers on this machine for a token too.</summary>
+    internal bool HttpRequiresToken { get; init; }
+
     /// <summary>Whether the server belongs to a local run, which does not wait for a faulty party.</summary>
     internal bool IsLocalRun { get; init; }
 

@@ -30,7 +30,7 @@ internal sealed class RegressionFallback(StudyQuestion question, ProtectionLevel
         }
 
         var dryRun = QueryLevels.DryRun(TargetRegression.Name, level, state, Release3Regression.In(state.Content).Round.Words, []);
-        return new NextStep.Ask(Release3Study.Offer(dryRun, "the regression runs on the earlier engine"));
+        return new NextStep.Ask(Release3Study.Offer(dryRun, "the regression runs on the earlier engine, without the linear test"));
     }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum) =>

@@ -30,7 +30,8 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
         }
 
         var asked = QueryLevels.Question(Name, state, round.Words, study.State.Parties);
-        return new NextStep.Ask(study.State.Sums is [] ? Release3Study.Offer(asked, "the question is answered by earlier methods") : asked);
+        const string Drawback = "the question is answered by earlier methods, without the linear test";
+        return new NextStep.Ask(study.State.Sums is [] ? Release3Study.Offer(asked, Drawback) : asked);
     }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)

@@ -49,6 +49,7 @@ internal static class InstitutionCommand
         DefaultValueFactory = _ => SmallestCount.Usual,
     };
 
+    private static readonly Option<bool> HttpTrusted = HostWarnings.HttpTrusted();
     private static readonly ConfigOption Config = new();
     private static readonly OwnData Data = new();
 
@@ -65,7 +66,7 @@ internal static class InstitutionCommand
             """)
         {
             JobPath, Set, Peers, Proxy, Name, Keys, Listen, Port, HttpPort, Folder, MinLeaders, MinKMin, BeginWithMajority, Stay, KeepCheckpoints, Metrics, Json, Level, ExitWithInput, AllowLedger,
-            Allow, MinRows,
+            Allow, MinRows, HttpTrusted,
         };
         command.Options.Insert(0, Config);
         Data.AddTo(command);
@@ -82,6 +83,11 @@ internal static class InstitutionCommand
         string name = parsed.GetValue(Name)!;
         var (address, port) = PlaceOf(parsed, peers, name);
         var stay = DurationText.TryParse(parsed.GetValue(Stay)!, out var time) ? time : throw new CliException($"--stay {parsed.GetValue(Stay)} is not a time, such as 30s or 10m.");
+        if (!parsed.GetValue(HttpTrusted))
+        {
+            HostWarnings.Write(parsed, HostWarnings.OfInstitutionConsole(address, parsed.GetValue(HttpPort)));
+        }
+
         if (LedgerAmong(peers, parsed) is { } ledger)
         {
             return await RunAsync(ledger, peers, name, (address, port), stay, parsed);
@@ -114,6 +120,9 @@ internal static class InstitutionCommand
         }
 
         RunPlace.MakePrivate(settings.Folder);
+        JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
+        HostWarnings.Write(parsed, HostWarnings.OfFolder(folder));
+        HostWarnings.Write(parsed, settings.BeginsWithMajority ? InstitutionNotes.OfMajorityStart(folder) : null);
         if (!StoredJob.HasRun(folder))
         {
             JobRecord.Write(folder, values);
@@ -128,6 +137,11 @@ internal static class InstitutionCommand
         await using var institution = await Institution.Institution.StartAsync(settings, job, observer, ConsoleLog.At(parsed.GetValue(Level)));
         Data.WarnIfSynthetic(parsed);
         Announce(institution, events);
+        foreach (string note in events is null ? InstitutionNotes.Of(values, job) : [])
+        {
+            Console.WriteLine(note);
+        }
+
         var interrupted = new TaskCompletionSource();
         await using var registration = stop.Token.Register(() => interrupted.TrySetResult());
         if (await Task.WhenAny(institution.Completion, interrupted.Task) == interrupted.Task)

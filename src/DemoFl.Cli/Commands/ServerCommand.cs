@@ -81,6 +81,7 @@ internal static class ServerCommand
         }
 
         var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
+        Hosting.Runs.JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
         string[]? givenKeys = parsed.GetValue(GivenKeys)?.Split(',', StringSplitOptions.RemoveEmptyEntries);
         using var heap = SmallHeap.Keep();
         return await Server.RunAsync(parsed, service, async ready =>

@@ -33,6 +33,11 @@ internal sealed class ServerOptions
     {
         Description = "Serve the HTTP port over TLS, with the certificate of --tls-cert.",
     };
+    private readonly Option<bool> _httpTrusted = HostWarnings.HttpTrusted();
+    private readonly Option<bool> _httpRequireToken = new("--http-require-token")
+    {
+        Description = "Show results in the console only with a token, also on this machine. Use it behind a local reverse proxy.",
+    };
     private readonly Option<DirectoryInfo> _folder = new(Flags.Folder)
     {
         Description = "Run folder: journal and checkpoints.",
@@ -96,6 +101,8 @@ internal sealed class ServerOptions
             _port,
             _httpPort,
             _httpTls,
+            _httpTrusted,
+            _httpRequireToken,
             _folder,
             _resume,
             _startOrResume,
@@ -148,7 +155,8 @@ internal sealed class ServerOptions
         RunPlace.MakePrivate(folder);
         using var key = IdentityKey.LoadOrCreate(parsed.GetValue(_key)?.FullName ?? Path.Combine(folder, "server.key"));
         var events = parsed.GetValue(_json) ? new EventLines(Console.Out) : null;
-        string? token = parsed.GetValue(_adminTokenFile)?.FullName ?? (hasOperators ? Path.Combine(folder, "admin.token") : null);
+        bool needsToken = hasOperators || parsed.GetValue(_httpRequireToken);
+        string? token = parsed.GetValue(_adminTokenFile)?.FullName ?? (needsToken ? Path.Combine(folder, "admin.token") : null);
         var settings = Settings(parsed, key, folder, token) with { OnCertificate = events is null ? null : events.On };
         if (settings.Errors() is { Count: > 0 } errors)
         {
@@ -160,7 +168,22 @@ internal sealed class ServerOptions
             settings.Address,
             [(Flags.Port, settings.Port), .. settings.HttpPort is { } pages ? [(Flags.HttpPort, pages)] : Array.Empty<(string, int)>()]
         );
+        WarnOfExposure(parsed, settings);
         return await run(new ReadyServer(settings, token, events, parsed.GetValue(_level), parsed.GetValue(_exitWithInput)));
+    }
+
+    private void WarnOfExposure(ParseResult parsed, ServerSettings settings)
+    {
+        var files = ServingOptions.Concat(_tls.Options).OfType<Option<FileInfo?>>().Select(option => parsed.GetValue(option));
+        var folders = files.Select(file => file?.DirectoryName).OfType<string>().Append(settings.Folder);
+        HostWarnings.Write(parsed, parsed.GetValue(_httpTrusted) ? [] : HostWarnings.OfConsole(settings));
+        HostWarnings.Write(parsed, HostWarnings.OfSigningKeys(settings.Address, folders));
+
+        // A parent process has chosen the folder of a local run.
+        if (!parsed.GetValue(_exitWithInput))
+        {
+            HostWarnings.Write(parsed, HostWarnings.OfFolder(settings.Folder));
+        }
     }
 
     private ServerSettings Settings(ParseResult parsed, IdentityKey key, string folder, string? token) =>
@@ -172,6 +195,7 @@ internal sealed class ServerOptions
             Port = parsed.GetValue(_port),
             HttpPort = parsed.GetValue(_httpPort),
             HttpTls = parsed.GetValue(_httpTls),
+            HttpRequiresToken = parsed.GetValue(_httpRequireToken),
             Chain = _tls.Files(parsed)?.LoadChain(),
             CertificateFiles = _tls.Files(parsed),
             ClientAuthority = parsed.GetValue(_tlsClientAuthority) is { } clients

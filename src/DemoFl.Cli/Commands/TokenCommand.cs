@@ -44,7 +44,7 @@ internal static class TokenCommand
         )
         {
             With(new("create", "Create a named token in a file. The server stores its hash.") { Name, Role, Out, Valid }, CreateAsync),
-            With(new("list", "List the named tokens and their roles."), ListAsync),
+            With(new("list", "List the named tokens and the signed roster's people, with their roles."), ListAsync),
             With(new("revoke", "Revoke a token on every server and abort its open calls. Its jobs continue.") { Name }, RevokeAsync),
         };
 
@@ -89,8 +89,37 @@ internal static class TokenCommand
     private static async Task RevokeAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var request = new AccessTokenName { Name = parsed.GetRequiredValue(Name) };
+
+        // Asked first, because the caller may revoke its own token.
+        var list = await AskAsync(parsed, (tokens, call) => tokens.ListAsync(new AccessTokenListRequest(), call), cancellation);
+        uint[] open = await OpenJobsAsync(parsed, request.Name, cancellation);
         var token = await AskAsync(parsed, (tokens, call) => tokens.RevokeAsync(request, call), cancellation);
         Print(parsed, token, $"Revoked the token '{request.Name}'.");
+        if (list.People.Any(person => person.Name == request.Name))
+        {
+            HostWarnings.Write(parsed, $"the signed roster still admits {request.Name}. Ask the organiser to remove the name there.");
+        }
+
+        if (open is not [] && !parsed.GetValue(Json))
+        {
+            await parsed.InvocationConfiguration.Output.WriteLineAsync(
+                $"Its unfinished jobs continue: {string.Join(", ", open)}. `demofl job stop` ends one."
+            );
+        }
+    }
+
+    private static async Task<uint[]> OpenJobsAsync(ParseResult parsed, string author, CancellationToken cancellation)
+    {
+        try
+        {
+            var jobs = await Server.Connect(parsed, cancellation).ListAsync();
+            return [.. jobs.Where(job => job.Author == author && !Relay.Jobs.JobStore.IsOver(job)).Select(job => job.Number)];
+        }
+        catch (CliException)
+        {
+            // A server with one job has no queue, and no other failure may hold up a revocation.
+            return [];
+        }
     }
 
     private static async Task ListAsync(ParseResult parsed, CancellationToken cancellation)
@@ -100,8 +129,14 @@ internal static class TokenCommand
         if (parsed.GetValue(Json))
         {
             await output.WriteAsync(string.Concat(list.Tokens.Select(token => JsonOf(token) + Environment.NewLine)));
+            if (list.People.Count > 0)
+            {
+                // Scripts take each line of the output for a token that they can revoke.
+                string people = string.Join(", ", list.People.Select(person => $"{person.Name} ({person.Role.Name()})"));
+                await parsed.InvocationConfiguration.Error.WriteLineAsync(TextTable.Printable($"The signed roster also admits {people}."));
+            }
         }
-        else if (list.Tokens.Count == 0)
+        else if (list.Tokens.Count + list.People.Count == 0)
         {
             await output.WriteLineAsync("There are no named tokens. Create one with `demofl token create NAME --role analyst`.");
         }
@@ -111,6 +146,11 @@ internal static class TokenCommand
             foreach (var t in list.Tokens)
             {
                 table.Add(t.Name, t.Role.Name(), JobText.Time(t.CreatedUnixMs), t.CreatedBy, JobText.Time(t.ExpiresUnixMs));
+            }
+
+            foreach (var person in list.People)
+            {
+                table.Add(person.Name, person.Role.Name(), "", "the signed roster", "");
             }
 
             table.Write(output);

@@ -146,7 +146,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             Check("tls", NewKit, () =>
             {
                 using var own = PemFiles.LoadOwnCertificate(certificate, PathOf(Flags.TlsKey) ?? certificate);
-                return Expiry(CertificateExpiry.OfServer("this server", CertificateList.EndOf(own.Encoded) ?? own.Certificate.NotAfter));
+                return Expiry(CertificateExpiry.OfServer("this server", CertificateExpiry.EndOf(own.Encoded) ?? own.Certificate.NotAfter));
             });
         }
 
@@ -159,7 +159,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         {
             Check("tls", $"give {option} the CA's certificate.", () =>
             {
-                var end = new TrustedAuthorities(PemFiles.LoadCertificates(path)).EndOf([]);
+                var end = new ServerTrust(PemFiles.LoadCertificates(path)).AuthorityEnd([]);
                 return Expiry(CertificateExpiry.OfAuthority(option, end!.Value));
             });
         }

@@ -29,8 +29,28 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
     /// <summary>Receives each round's additions, for replication to the run's other servers.</summary>
     public Action<RunReport>? Tell { get; set; }
 
+    /// <summary>Counts the run's committed rounds at a cluster's server, which has no rows for those that it missed.</summary>
+    internal Func<int>? CommittedRounds { get; init; }
+
     /// <summary>Chains another observer after this one.</summary>
     public IRunObserver And(IRunObserver next) => new ObserverPair(this, next);
+
+    /// <summary>The same, and warns both if the job's test set is not that of the earlier rounds.</summary>
+    internal IRunObserver And(IRunObserver next, Job run) =>
+        run is { HasTestFile: true, HeldOut: { } examples } ? new TestSetWatch(examples, this, And(next)) : And(next);
+
+    /// <summary>Records the digest of the test set, and returns the one before, if any.</summary>
+    internal string? ExchangeTestSet(string digest)
+    {
+        string? earlier;
+        lock (_gate)
+        {
+            earlier = Known().TestSet;
+        }
+
+        Share(new RunReport { TestSet = digest });
+        return earlier;
+    }
 
     public void On(CoordinatorEvent happened)
     {
@@ -135,6 +155,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
                 KeySeconds = news.KeySeconds,
                 Guarantee = news.Guarantee ?? known.Guarantee,
                 Sites = news.Sites ?? known.Sites,
+                TestSet = news.TestSet ?? known.TestSet,
                 Evaluations = [.. known.Evaluations.UnionBy(news.Evaluations, e => e.Round)],
                 Reorganisations =
                 [
@@ -193,6 +214,11 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
                 Best = models.Best.Path,
                 BestRound = models.Best.Round?.Value,
             };
+            if (succeeded && models.Best.Path is not null && CommittedRounds?.Invoke() is { } all && all > _rounds.Count)
+            {
+                string notice = $"this server missed the metrics of {all - _rounds.Count} of {all} rounds, which may have the best model.";
+                _report = _report.WithNotices([notice]);
+            }
         }
 
         _disk.Write(Snapshot);

@@ -72,6 +72,12 @@ public sealed record RunReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal ModelSites? Sites { get; init; }
 
+    /// <summary>The SHA-256 of the examples on which the server evaluated the last round; null if they are not from a file.</summary>
+    [JsonInclude]
+    [JsonPropertyName("testSet")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? TestSet { get; init; }
+
     /// <summary>The parties that rounds ended without: a row for each party and reason.</summary>
     [JsonInclude]
     [JsonPropertyName("dropped")]

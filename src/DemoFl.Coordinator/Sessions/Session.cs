@@ -102,9 +102,10 @@ public sealed partial class Session
     /// <summary>Whether it asks for the final model.</summary>
     internal bool KeepsModel { get; init; }
 
-    /// <summary>The version of its signed roster when it joined; 0 without one.</summary>
+    /// <summary>The version of its signed roster; 0 without one.</summary>
     internal ulong RosterVersion
     {
+        get => Volatile.Read(ref _rosterVersion);
         init => _rosterVersion = value;
     }
 

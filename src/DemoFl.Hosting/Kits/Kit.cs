@@ -37,12 +37,12 @@ internal sealed record Kit(int Format, string Name, string Roster, byte[] Author
 
     public IEnumerable<CertificateExpiry> Expiries()
     {
-        if (CertificateList.EndOf(Authority) is { } authority)
+        if (CertificateExpiry.EndOf(Authority) is { } authority)
         {
             yield return CertificateExpiry.OfAuthority(Name, authority);
         }
 
-        if (CertificateList.EndOf(Certificate) is { } own)
+        if (CertificateExpiry.EndOf(Certificate) is { } own)
         {
             yield return CertificateExpiry.OfServer(Name, own);
         }

@@ -52,12 +52,5 @@ internal sealed class CertificateList : IDisposable
         }
     }
 
-    /// <summary>The earliest expiry in a list; null if it is empty or malformed.</summary>
-    public static DateTimeOffset? EndOf(ReadOnlySpan<byte> encoded)
-    {
-        using var list = Read(encoded, encoded.Length);
-        return list?._all.Min(one => new DateTimeOffset(one.NotAfter));
-    }
-
     public void Dispose() => Array.ForEach(_all, one => one.Dispose());
 }

@@ -50,11 +50,14 @@ public static class FederationAuthority
         return certificate.CopyWithPrivateKey(key);
     }
 
+    /// <summary>Whether an authority is self-signed, which <see cref="Renew"/> needs.</summary>
+    public static bool CanRenew(X509Certificate2 authority) => CertificateProfile.IsRoot(authority);
+
     /// <summary>
     /// Extends a self-signed authority. Its name, key and start stay, so that either certificate validates everything issued under the
     /// other, and members can replace theirs in any order. The result has no private key.
     /// </summary>
-    internal static X509Certificate2 Renew(X509Certificate2 authority, DateTimeOffset end)
+    public static X509Certificate2 Renew(X509Certificate2 authority, DateTimeOffset end)
     {
         RequireIssuer(authority);
         using ECDsa key = authority.GetECDsaPrivateKey()!;

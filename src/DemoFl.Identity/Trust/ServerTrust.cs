@@ -22,12 +22,15 @@ public sealed class ServerTrust
 
     private ServerTrust(Func<TrustedAuthorities> current) => _current = current;
 
-    internal TrustedAuthorities Authorities => _current();
+    private TrustedAuthorities Authorities => _current();
 
     /// <inheritdoc cref="FederationTrust.Follow"/>
     public static ServerTrust Follow(string path, Action<string> complain) => new(TrustedAuthorities.Follow(path, complain));
 
     internal static ServerTrust Of(TrustedAuthorities authorities) => new(authorities);
+
+    /// <summary>The last expiry among the CAs with these subjects, or among all if none has one. Null for the system store.</summary>
+    public DateTimeOffset? AuthorityEnd(IReadOnlyCollection<string> issuers) => Authorities.EndOf(issuers);
 
     /// <summary>Validates the certificates that a server presented.</summary>
     /// <param name="certificate">The leaf certificate.</param>

@@ -44,6 +44,9 @@ internal sealed class ServerMembers : IDisposable
     /// <summary>The version of the signed roster; 0 without one.</summary>
     public ulong Version => (ulong)(_store?.Current.Version ?? 0);
 
+    /// <summary>The names and roles of the signed roster's people.</summary>
+    public IEnumerable<AccessToken> People => _people.Select(person => new AccessToken { Name = person.Entry.Name, Role = person.Role });
+
     /// <summary>The frame that brings a node up to date, or null. The caller must send it.</summary>
     public static ServerFrame? NewsFor(Session session, RosterStore? store) =>
         store?.Current is { } roster && session.AdvanceRoster((ulong)roster.Version) ? new ServerFrame { Roster = roster.Text } : null;
@@ -66,7 +69,7 @@ internal sealed class ServerMembers : IDisposable
     {
         byte[] hash = Encoding.ASCII.GetBytes(JoinTokens.HashOf(token));
         var found = Array.Find(_people, p => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(p.Entry.TokenHash), hash));
-        return found is null ? null : (found.Entry.Name, Enum.Parse<AccessRole>($"{found.Entry.Role}"), found.Removal.Token);
+        return found is null ? null : (found.Entry.Name, found.Role, found.Removal.Token);
     }
 
     public void Dispose()
@@ -94,5 +97,8 @@ internal sealed class ServerMembers : IDisposable
         }
     }
 
-    private sealed record Person(RosterPerson Entry, CancellationTokenSource Removal);
+    private sealed record Person(RosterPerson Entry, CancellationTokenSource Removal)
+    {
+        public AccessRole Role => Enum.Parse<AccessRole>($"{Entry.Role}");
+    }
 }

@@ -7,7 +7,7 @@ namespace DemoFl.Relay.Access;
 
 /// <summary>Creates, lists and revokes named tokens. Only administrators get here.</summary>
 [BindServiceMethod(typeof(TokenService), nameof(Bind))]
-internal sealed class TokenService(TokenStore store, TimeProvider clock) : AccessTokens.AccessTokensBase
+internal sealed class TokenService(TokenStore store, ServerMembers members, TimeProvider clock) : AccessTokens.AccessTokensBase
 {
     /// <summary>Called by the gRPC host, which finds it by its signature.</summary>
     public static void Bind(ServiceBinderBase binder, AccessTokens.AccessTokensBase? service) =>
@@ -41,7 +41,7 @@ internal sealed class TokenService(TokenStore store, TimeProvider clock) : Acces
     public override Task<AccessTokenList> List(AccessTokenListRequest request, ServerCallContext context)
     {
         store.RequireCoordinator();
-        return Task.FromResult(new AccessTokenList { Tokens = { store.All.Select(WithoutHash) } });
+        return Task.FromResult(new AccessTokenList { Tokens = { store.All.Select(WithoutHash) }, People = { members.People } });
     }
 
     public override async Task<AccessToken> Revoke(AccessTokenName request, ServerCallContext context)
@@ -50,6 +50,11 @@ internal sealed class TokenService(TokenStore store, TimeProvider clock) : Acces
         if (request.Name == Caller.Admin)
         {
             throw Refused(StatusCode.InvalidArgument, "The admin token cannot be revoked. Replace its file and restart the server.");
+        }
+
+        if (store.All.All(t => t.Name != request.Name) && members.People.Any(person => person.Name == request.Name))
+        {
+            throw Refused(StatusCode.NotFound, "That person is in the signed roster. Ask the organiser to remove the name there.");
         }
 
         var token = store.All.FirstOrDefault(t => t.Name == request.Name)

@@ -26,6 +26,8 @@ internal sealed partial class ClusterUpkeep(
     /// <summary>The state of a membership change, or a warning about the list or the tokens; from any thread.</summary>
     public string? Advice { get; private set; }
 
+    public ClusterWarnings Warnings { get; } = new(settings, others, follower);
+
     /// <summary>Runs until this server is removed from the cluster.</summary>
     /// <exception cref="OperationCanceledException">The server stops.</exception>
     public async Task RunAsync(TimeProvider clock, CancellationToken stop)
@@ -63,6 +65,11 @@ internal sealed partial class ClusterUpkeep(
         if (advice is not null && advice != Advice)
         {
             Say(logger, advice);
+        }
+
+        foreach (string warning in Warnings.Update())
+        {
+            Say(logger, warning);
         }
 
         Advice = advice;

@@ -30,12 +30,7 @@ internal sealed class ClusterWatch(
     private long _led = clock.GetTimestamp();
     private long _expected;
 
-    /// <summary>The latest announcement of each wanted server, including this one.</summary>
-    public IEnumerable<(string Name, ServerView View)> Views =>
-        from server in follower.Members.Current.Wanted
-        let view = server.Id == settings.Self!.Id ? others.View : others.ViewOf(server.Id)
-        where view is not null
-        select (server.Name, view);
+    public ClusterWarnings Warnings => upkeep.Warnings;
 
     /// <summary>The committed voters and the servers that join them, in the order of their list.</summary>
     public IReadOnlyList<ServerRow> Look()

@@ -101,7 +101,7 @@ internal sealed class CoordinatorHost(
             held,
             durable,
             loaded,
-            job.Report.And(observer),
+            job.Report.And(observer, job.Job),
             listener,
             clock,
             facts

@@ -13,7 +13,7 @@ internal sealed class ReplicatedJob
     public ReplicatedJob(uint number, Job job, string folder, TimeProvider clock)
     {
         (Number, Job, Folder, Start, Contents) = (number, job, folder, ModelSnapshot.StartOf(job), new RunContents(folder, job));
-        Report = new ReportFile(folder, job.Settings, clock);
+        Report = new ReportFile(folder, job.Settings, clock) { CommittedRounds = () => JobFolder.ProgressIn(folder)?.CommittedRounds ?? 0 };
         Directory.CreateDirectory(folder);
         Contents.Prepare();
     }

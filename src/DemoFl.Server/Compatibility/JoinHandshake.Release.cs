@@ -20,6 +20,9 @@ internal sealed partial class JoinHandshake
     /// <summary>Whether the model applies a center and scale of its schema.</summary>
     public bool HasFixedScales { get; init; }
 
+    /// <inheritdoc cref="Job.ConvertsDurations"/>
+    public bool ConvertsDurations { get; init; }
+
     /// <summary>Whether the job announces a study plan.</summary>
     public bool HasPlan { get; init; }
 
@@ -105,6 +108,14 @@ internal sealed partial class JoinHandshake
         if (HybridKeys is not null && !request.Hybrid && !request.Looks)
         {
             Name(session.Node, new CoordinatorEvent.ClassicalKeys(session.Node, name));
+        }
+
+        if (ConvertsDurations && ReleaseOf(request) < NodeRelease.Current && !request.Looks)
+        {
+            string warning =
+                $"{name} is older than version 0.4, and reads typed durations as seconds instead of in the schema's unit. "
+                + "If its table has such a column, upgrade it and start a new run";
+            Name(session.Node, new CoordinatorEvent.Warning(warning));
         }
     }
 

@@ -31,7 +31,7 @@ export function follow(changed) {
     for (const number of state.jobs.keys()) {
       if (frame.listed?.includes(number) === false) state.jobs.delete(number)
     }
-    Object.assign(state, { listed: frame.listed, locked: frame.locked || hasToken })
+    Object.assign(state, { listed: frame.listed, hasMembers: frame.hasMembers, locked: frame.locked || hasToken })
     Object.assign(state, { link, run: frame.run ?? null, load: frame.load ?? null, takesJobs: frame.jobs !== undefined, servers: frame.servers ?? [], advice: frame.advice ?? null, offset: frame.now - Date.now(), heard: Date.now() })
     changed(state)
   }

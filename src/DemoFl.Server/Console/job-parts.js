@@ -81,7 +81,7 @@ export function downloads({ job, files }) {
 }
 
 export function resumption({ job }) {
-  const status = html('p', { class: 'about', role: 'status', text: 'The job continues from its last committed round.' })
+  const status = html('p', { class: 'about', role: 'status', text: 'The job continues from its last committed round. Its results are withdrawn until it ends.' })
   const button = html('button', { type: 'button', text: `Resume job ${job.number}` })
   button.addEventListener('click', async () => {
     if (!['analyst', 'administrator'].includes(session.results?.role)) {

@@ -77,8 +77,8 @@ export function listenToSession(redraw) {
 }
 
 /** Also refreshes the results when they are due. A hidden page is not drawn, so it does not poll. */
-export function drawSession({ locked, listed, link }) {
-  if ((locked ? token : listed) && link !== 'lost' && !polling && Date.now() - polled >= POLL) poll()
+export function drawSession({ locked, listed, hasMembers, link }) {
+  if ((locked ? token : listed || hasMembers) && link !== 'lost' && !polling && Date.now() - polled >= POLL) poll()
   const { user, role } = session.results ?? {}
   set($('sign-in'), { hidden: !(prompt || (locked && !token)) })
   set($('sign-in-reason'), { text: prompt })

@@ -82,7 +82,7 @@ export function headline(state, now) {
     case 'BackingOff':
       return ['Waiting after an aborted round', 'The next round opens after a pause. The event log says which parties failed, and why.']
     case 'Held':
-      return ['Paused', `${done} of ${total} ${unit}s are done. No new round opens until an operator resumes the run.`]
+      return ['Paused', `${done} of ${total} ${unit}s are done. No new round opens until an operator resumes the run${state.servers.length === 0 ? ', or this server restarts' : ''}.`]
     default:
       return inRound(state, now)
   }

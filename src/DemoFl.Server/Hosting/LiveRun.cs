@@ -95,6 +95,7 @@ internal sealed class LiveRun : IDisposable
                 Lacks = Obstacles.Rejected,
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
                 HasFixedScales = job.Table is { HasFixedScales: true },
+                ConvertsDurations = job.ConvertsDurations,
                 Dataset = job.Description.Dataset,
                 HasPlan = job.Description.Plan.Length > 0,
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,

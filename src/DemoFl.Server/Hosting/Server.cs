@@ -64,7 +64,8 @@ public sealed class Server : IAsyncDisposable
             var time = clock ?? TimeProvider.System;
             var listener = await Listener.StartAsync(settings, folder.AuditPath, logging, time);
             var report = new ReportFile(settings.Folder, job.Settings, time);
-            var live = new LiveRun(settings, run, new JournaledRun(folder, run), progress, report.And(observer), listener, time);
+            var observers = settings.IsLocalRun ? report.And(observer) : report.And(observer, job);
+            var live = new LiveRun(settings, run, new JournaledRun(folder, run), progress, observers, listener, time);
             return new Server(listener, folder, live, report, job.Definition.Task.HasModel);
         }
         catch

@@ -53,7 +53,7 @@ internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store,
                 begun,
                 durable,
                 progress,
-                report.And(observer),
+                report.And(observer, job),
                 listener,
                 clock,
                 _facts[job.Submission.Number]

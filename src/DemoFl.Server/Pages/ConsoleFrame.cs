@@ -24,6 +24,10 @@ internal sealed record ConsoleFrame(
     /// <summary>The numbers of all listed jobs, so that a client can drop deleted ones; null as <see cref="Jobs"/> is.</summary>
     public IReadOnlyList<uint>? Listed { get; init; }
 
+    /// <summary>Whether a server with one job has a roster, whose members are in results.json.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasMembers { get; init; }
+
     /// <summary>True if results and reasons are withheld because the request has no valid token; otherwise null.</summary>
     public bool? Locked { get; init; }
 

@@ -99,6 +99,10 @@ internal sealed class LiveUpdates(
             var (rows, last) = jobs.Since(change);
             frame = frame with { Cursor = CursorOf(frame.Cursor, last), Jobs = rows, Listed = [.. jobs.Listed.Select(j => j.Number)] };
         }
+        else if (current.Attendance is not null)
+        {
+            frame = frame with { HasMembers = true };
+        }
 
         return current.Servers?.Look() is { } servers
             ? frame with { Servers = servers, Advice = current.Servers.AdviceFor(servers) }

@@ -52,5 +52,5 @@ internal sealed class PageAccess(ServerSettings settings, Authenticator users, A
     }
 
     /// <summary>A server without an admin token has no tokens to ask for.</summary>
-    private bool IsOpenTo(HttpContext http) => settings.AdminToken is null || IsLocal(http);
+    private bool IsOpenTo(HttpContext http) => settings.AdminToken is null || (IsLocal(http) && !settings.HttpRequiresToken);
 }

@@ -13,7 +13,7 @@ internal sealed class NodeExpiries
     private readonly ConcurrentDictionary<string, DateTimeOffset> _certificates = new();
     private readonly ConcurrentDictionary<string, DateTimeOffset> _authorities = new();
 
-    public void NoteCertificate(string node, ReadOnlySpan<byte> chain) => Note(_certificates, node, CertificateList.EndOf(chain));
+    public void NoteCertificate(string node, ReadOnlySpan<byte> chain) => Note(_certificates, node, CertificateExpiry.EndOf(chain));
 
     public void NoteAuthority(string node, uint endUnixSeconds) =>
         Note(_authorities, node, endUnixSeconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(endUnixSeconds));

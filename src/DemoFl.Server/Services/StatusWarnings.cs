@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Reports;
 using DemoFl.Identity;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
@@ -17,6 +18,24 @@ internal sealed class StatusWarnings(CurrentRun current, ServerMembers members, 
         {
             yield return expiry.Warning(now);
         }
+
+        foreach (string warning in current.Servers?.Warnings.Current ?? [])
+        {
+            yield return warning;
+        }
+
+        if (members.Version > 0 && WithoutSignedRoster() is [_, ..] names)
+        {
+            yield return $"removals do not reach nodes that follow no signed roster ({Participation.Listed(names)}); "
+                + "upgrade them and give them the signed --roster, or copy each version over their file.";
+        }
+    }
+
+    private string[] WithoutSignedRoster()
+    {
+        var standing = current.Presence.All.Where(node => node is { Left: false, Roster: null }).Select(node => node.Name);
+        var inRun = (current.Run?.Sessions.All ?? []).Where(s => s.RosterVersion == 0).Select(s => s.Credentials.Name);
+        return [.. standing.Union(inRun).Order(StringComparer.Ordinal)];
     }
 
     private IEnumerable<CertificateExpiry> ServerExpiries()
@@ -26,7 +45,7 @@ internal sealed class StatusWarnings(CurrentRun current, ServerMembers members, 
             return readiness.CertificateEnds is { } end ? [CertificateExpiry.OfServer("the server", end())] : [];
         }
 
-        return from server in cluster.Views
+        return from server in cluster.Warnings.Views
             where server.View.CertificateEndsUnixS > 0
             select CertificateExpiry.OfServer(server.Name, DateTimeOffset.FromUnixTimeSeconds(server.View.CertificateEndsUnixS));
     }

@@ -13,7 +13,7 @@ internal sealed class CaCertificateValidator(Uri server, ServerTrust trust) : IS
     public CertificateExpiry? ServerExpiry => _serverExpiry;
 
     /// <summary>The expiry of the configured CA that the server depends on; null for the system trust store.</summary>
-    public DateTimeOffset? AuthorityEnd => trust.Authorities.EndOf(_issuers);
+    public DateTimeOffset? AuthorityEnd => trust.AuthorityEnd(_issuers);
 
     public TrustDecision.Refused? ComplaintAbout(X509Certificate2 certificate, IEnumerable<X509Certificate2> shown)
     {

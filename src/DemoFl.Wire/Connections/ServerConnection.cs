@@ -150,7 +150,7 @@ public sealed class ServerConnection : IDisposable
             yield return CertificateExpiry.OfAuthority("this machine", authority);
         }
 
-        if (CertificateList.EndOf(Newest?.Encoded) is { } own)
+        if (CertificateExpiry.EndOf(Newest?.Encoded) is { } own)
         {
             yield return CertificateExpiry.OfClient("this machine", own);
         }

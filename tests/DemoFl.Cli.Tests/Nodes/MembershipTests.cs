@@ -73,6 +73,9 @@ public sealed class MembershipTests : FolderTests
         Start(federation, "dave", Signed("dave", all));
         _ = federation.Start("erin", policy: new OwnerPolicy { Servers = ["another"] });
         await UntilAsync(() => federation.Current.Presence.HoldsOf(1).Any() && StatusOf(federation).Contains("does not list dave"));
+        using var server = new Node.Connections.ServerConnection(federation.Address, null);
+        var status = await new V1.Coordinator.CoordinatorClient(server.Control).GetStatusAsync(new V1.StatusRequest());
+        Assert.Contains("no signed roster (alice, erin)", Assert.Single(status.Warnings), StringComparison.Ordinal);
         int before = federation.Current.Run!.Rounds.Committed;
         await UntilAsync(() => federation.Current.Run.Rounds.Committed > before + 2);
         federation.Suspend();

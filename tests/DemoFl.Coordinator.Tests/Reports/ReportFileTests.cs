@@ -32,6 +32,40 @@ public sealed class ReportFileTests : FolderTests
         Assert.Equal([1ul, 2, 3, 4], report.Rounds.Select(r => r.Round));
     }
 
+    [Theory]
+    [InlineData(1f, 0)]
+    [InlineData(2f, 1)]
+    public void Report_AfterAFailover_WarnsOfAnotherTestSet(float feature, int notices)
+    {
+        using var other = new TemporaryFolder();
+        var (before, after) = (new ReportFile(other.Path, Job, TimeProvider.System), New());
+        before.Tell = news => after.Take(RunReport.Parse(news.ToJson()));
+        Commit(Watch(before, 1f), 1, 2);
+        Commit(Watch(after, feature), 3, 4);
+        before.Flush();
+        after.Flush();
+
+        Assert.Equal(notices, Read().Notices.Count);
+        Assert.All(Read().Notices, notice => Assert.Matches("differs from round 3 on", notice));
+
+        static TestSetWatch Watch(ReportFile file, float value) => new(new(new Learning.InputShape(1, 1, 1), 2, [value], [0]), file, file);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(5, "this server missed the metrics of 3 of 5 rounds, which may have the best model.")]
+    public void Report_OfAServerThatMissedRounds_SaysSo(int committed, params string[] notices)
+    {
+        using var folder = RunFolder.Create(Folder.Path, Some.Job(), Entries.Start, 0.5);
+        folder.Best.Consider(new Round(1), Some.Job(), ModelSnapshot.StartOf(Some.Job()), new Judgement(0.25, 0.75));
+        var file = new ReportFile(Folder.Path, Job, TimeProvider.System) { CommittedRounds = () => committed };
+        Commit(file, 1, 5);
+
+        file.End(succeeded: true, "done", folder);
+
+        Assert.Equal(notices, Read().Notices);
+    }
+
     [Fact]
     public void Report_DroppedParty_KeepsItsRoundsThroughFailoverAndRestore()
     {
@@ -140,7 +174,7 @@ public sealed class ReportFileTests : FolderTests
         Assert.Equal([1ul, 2], Read().Rounds.Select(r => r.Round));
     }
 
-    private static void Commit(ReportFile file, params ulong[] rounds)
+    private static void Commit(IRunObserver file, params ulong[] rounds)
     {
         foreach (ulong round in rounds)
         {

@@ -56,8 +56,12 @@ public sealed class MembershipTests
         await AdvisesAsync(cluster, 1, "list of s0 has other members than the cluster, but the same version, 1, so it is ignored");
         cluster.List(2, [0, 1, 3], 0, 3);
         await AdvisesAsync(cluster, 1, "changing to version 2 of their list: s3 cannot be reached");
+        Assert.Empty(await WarningsAsync(cluster, 1));
+        cluster.With = settings => settings with { KeptJobs = 5 };
         await cluster.StartAsync(3);
         await Task.WhenAll(VotersAsync(cluster, 0, "s0 s1 s3"), VotersAsync(cluster, 1, "s0 s1 s3"), VotersAsync(cluster, 3, "s0 s1 s3"));
+        await WarnsAsync(cluster, 1, @"admin token is known to a removed server \(s2\)");
+        await WarnsAsync(cluster, 1, "--keep-jobs differs .*5 at s3");
 
         // Under the first list, s1 alone would be no majority.
         await Task.WhenAll(cluster.Servers.Select(s => s.StopAsync()));
@@ -119,6 +123,21 @@ public sealed class MembershipTests
         cluster
             .Servers[server]
             .Events.WhenAsync<ClusterEvent.Members>(m => string.Join(' ', m.Servers.Order(StringComparer.Ordinal)) == names);
+
+    private static async Task<string> WarningsAsync(ServerCluster cluster, int server)
+    {
+        using var channel = Grpc.Net.Client.GrpcChannel.ForAddress(cluster.Servers[server].Address!);
+        return string.Join('\n', (await new V1.Coordinator.CoordinatorClient(channel).GetStatusAsync(new StatusRequest())).Warnings);
+    }
+
+    private static async Task WarnsAsync(ServerCluster cluster, int server, string pattern)
+    {
+        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (!System.Text.RegularExpressions.Regex.IsMatch(await WarningsAsync(cluster, server), pattern))
+        {
+            await Task.Delay(50, late.Token);
+        }
+    }
 
     private static async Task AdvisesAsync(ServerCluster cluster, int server, string advice)
     {

@@ -199,6 +199,21 @@ public sealed class JoinHandshakeTests : IDisposable
         Assert.Equal("alice", Assert.IsType<CoordinatorEvent.TurnedAway>(Assert.Single(named)).Name);
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task AdmitAsync_UnderASchemaWithUnitsOfTime_WarnsOfAnEarlierNode(bool isCurrent, int warnings)
+    {
+        var named = new List<CoordinatorEvent>();
+        var handshake = new JoinHandshake(Settings(), Some.Run, Some.Clock()) { ConvertsDurations = true, OfEarlierRelease = named.Add };
+        var request = Request(_alice, "alice");
+        (request.RoundDetails, request.AdaptiveTables) = (true, isCurrent);
+
+        await JoinAsync(handshake, request, _alice);
+
+        Assert.Equal(warnings, named.OfType<CoordinatorEvent.Warning>().Count());
+    }
+
     /// <summary>An earlier node would use its only dataset, whatever the job names.</summary>
     [Fact]
     public Task AdmitAsync_NodeWithoutNamedDatasets_IsRejectedFromAJobThatNamesOne()

@@ -27,6 +27,14 @@ internal static class JobResume
     {
         var client = Server.Connect(parsed, cancellation);
         var job = await client.ResumeAsync(parsed.GetValue(Number));
-        return await new JobOutput(parsed, client, parsed.GetValue(Json)).SubmittedAsync(job, parsed.GetValue(Wait));
+        int exitCode = await new JobOutput(parsed, client, parsed.GetValue(Json)).SubmittedAsync(job, parsed.GetValue(Wait));
+        if (job.RoundsCommitted > 0 && !parsed.GetValue(Json) && !parsed.GetValue(Wait))
+        {
+            await parsed.InvocationConfiguration.Output.WriteLineAsync(
+                "Its results are withdrawn until it ends or is stopped, and are then those of its last committed round."
+            );
+        }
+
+        return exitCode;
     }
 }

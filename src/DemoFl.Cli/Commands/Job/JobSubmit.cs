@@ -34,6 +34,7 @@ internal static class JobSubmit
         var file = parsed.GetValue(JobPath);
         string[] set = parsed.GetValue(Set)!;
         var values = JobFile.Read(file?.FullName, parsed.GetValue(ForTrainers) ? WithExternalModel(file?.FullName, set) : set);
+        Hosting.Runs.JobPaths.Warn(file?.FullName, set);
         string name = parsed.GetValue(Name) ?? (file is null ? "job" : Path.GetFileNameWithoutExtension(file.Name));
         var client = Server.Connect(parsed, cancellation);
         var job = await client.SubmitAsync(values, name);

@@ -11,7 +11,7 @@ internal static class KitAuthority
     public static string? Forecast(AuthorityFolder folder, DateTimeOffset now)
     {
         using var present = File.Exists(folder.CertificatePath) ? PemFiles.LoadCertificate(folder.CertificatePath) : null;
-        return present is not null && IsDue(present, now) && CertificateProfile.IsRoot(present)
+        return present is not null && IsDue(present, now) && FederationAuthority.CanRenew(present)
             ? $"The CA certificate is valid until {present.NotAfter.ToUniversalTime():u}. Issuing the kits will renew it."
             : null;
     }
@@ -26,7 +26,7 @@ internal static class KitAuthority
         }
 
         DateTimeOffset end = present.NotAfter;
-        if (!CertificateProfile.IsRoot(present))
+        if (!FederationAuthority.CanRenew(present))
         {
             return $"The CA certificate is valid until {end:u}, and only its issuer can renew it. Replace {folder.CertificatePath}.";
         }

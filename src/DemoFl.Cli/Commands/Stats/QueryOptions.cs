@@ -62,6 +62,7 @@ internal sealed class QueryOptions(string task)
         var settings = keys.Where(k => k.Value is not (null or ""))
             .Select(k => string.Create(CultureInfo.InvariantCulture, $"{k.Key}={k.Value}"));
         var values = JobFile.Read(path, [.. settings, .. parsed.GetValue(_set)!]);
+        Hosting.Runs.JobPaths.Warn(path, [.. settings, .. parsed.GetValue(_set)!]);
 
         if (isRemote)
         {

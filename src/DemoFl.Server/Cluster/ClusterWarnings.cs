@@ -1,0 +1,61 @@
+using DemoFl.Mesh.Links;
+using DemoFl.Protocol;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Cluster;
+
+/// <summary>Finds settings that endanger a healthy cluster. One thread calls <see cref="Update"/>, and any may read.</summary>
+internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork others, ClusterFollower follower)
+{
+    public const string MajorityStart =
+        "--begin-with-majority is still set after the first start, and can lose committed rounds after a disk failure; remove it.";
+
+    private readonly bool _isRestart = follower.HasBegun;
+
+    /// <summary>The servers that have announced this server's admin token.</summary>
+    private readonly Dictionary<NodeId, string> _tokenHolders = [];
+
+    public IReadOnlyList<string> Current { get; private set; } = [];
+
+    /// <summary>The latest announcement of each wanted server, including this one.</summary>
+    public IEnumerable<(string Name, ServerView View)> Views =>
+        from server in follower.Members.Current.Wanted
+        let view = server.Id == settings.Self!.Id ? others.View : others.ViewOf(server.Id)
+        where view is not null
+        select (server.Name, view);
+
+    /// <summary>Returns the warnings that are new.</summary>
+    public IEnumerable<string> Update()
+    {
+        var before = Current;
+        string?[] found = [settings.BeginsWithMajority && _isRestart ? MajorityStart : null, OfRetention(), OfAdminToken()];
+        Current = [.. found.OfType<string>()];
+        return Current.Except(before);
+    }
+
+    private string? OfRetention()
+    {
+        var limits = Views.Where(server => server.View.KeptJobs > 0).ToLookup(server => server.View.KeptJobs, server => server.Name);
+        var listed = limits.Select(limit => $"{(limit.Key == int.MaxValue ? "all" : $"{limit.Key}")} at {string.Join(" and ", limit)}");
+        return limits.Count > 1
+            ? $"--keep-jobs differs ({string.Join(", ", listed)}), so a failover can delete results; give every server the same value."
+            : null;
+    }
+
+    private string? OfAdminToken()
+    {
+        var members = follower.Members.Current.All.ToDictionary(server => server.Id, server => server.Name);
+        foreach (var (server, name) in members)
+        {
+            if (others.ViewOf(server)?.AdminToken is { IsEmpty: false } token && token == others.View?.AdminToken)
+            {
+                _tokenHolders[server] = name;
+            }
+        }
+
+        string removed = string.Join(", ", _tokenHolders.Where(holder => !members.ContainsKey(holder.Key)).Select(holder => holder.Value));
+        return removed.Length > 0
+            ? $"the admin token is known to a removed server ({removed}); replace its file on every server, and restart each."
+            : null;
+    }
+}

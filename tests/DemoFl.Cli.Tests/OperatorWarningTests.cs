@@ -1,0 +1,157 @@
+using System.Net;
+using DemoFl.Cli.Tests.Errors;
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.Relay;
+using DemoFl.Relay.Jobs;
+
+namespace DemoFl.Cli.Tests;
+
+/// <summary>What the commands tell an operator, who would otherwise have to remember it.</summary>
+[Collection(nameof(ConsoleCollection))]
+public sealed class OperatorWarningTests : Kits.ConfiguredTests
+{
+    private static readonly IdentityKey Key = IdentityKey.Create();
+
+    private ServerSettings Settings =>
+        new()
+        {
+            Key = Key,
+            Trust = new FirstUseTrust(),
+            Folder = Directory.CreateDirectory(Folder["hub"]).FullName,
+            Port = 0,
+            HttpPort = 0,
+            AdminToken = AdminToken.LoadOrCreate(Folder["admin.token"]),
+        };
+
+    [Fact]
+    public void Console_BeyondLoopback_WarnsOfMissingTlsAndTokens()
+    {
+        var open = Settings with { Address = IPAddress.Any };
+
+        Assert.Matches("--http-tls", Assert.Single(HostWarnings.OfConsole(open)));
+        Assert.Matches("--admin-token-file", Assert.Single(HostWarnings.OfConsole(open with { HttpTls = true, AdminToken = null })));
+        Assert.NotNull(HostWarnings.OfInstitutionConsole(IPAddress.Any, 0));
+        Assert.Empty(HostWarnings.OfConsole(open with { HttpTls = true }));
+        Assert.Empty(HostWarnings.OfConsole(open with { HttpPort = null }));
+        Assert.Empty(HostWarnings.OfConsole(Settings with { AdminToken = null }));
+        Assert.Null(HostWarnings.OfInstitutionConsole(IPAddress.Loopback, 0));
+    }
+
+    [Theory]
+    [InlineData(false, HttpStatusCode.OK)]
+    [InlineData(true, HttpStatusCode.Unauthorized)]
+    public async Task Results_ForALocalCaller_NeedATokenOnRequest(bool requiresToken, HttpStatusCode expected)
+    {
+        await using var server = await JobServer.StartAsync(Settings with { HttpRequiresToken = requiresToken }, new JobDesk(), _ => { });
+        using var client = new HttpClient();
+
+        using var answer = await client.GetAsync(new Uri(server.Pages!, "results.json"));
+
+        Assert.Equal(expected, answer.StatusCode);
+    }
+
+    [Fact]
+    public void SigningKey_BesideAServersFiles_IsNamedUnlessItIsATrial()
+    {
+        Assert.Null(HostWarnings.OfSigningKeys(IPAddress.Any, [Folder.Path]));
+        Folder.Write("organiser.key", "");
+
+        Assert.Matches(@"organiser\.key", HostWarnings.OfSigningKeys(IPAddress.Any, [Folder.Path]));
+        Assert.Null(HostWarnings.OfSigningKeys(IPAddress.Loopback, [Folder.Path]));
+    }
+
+    [UnixFact]
+    [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
+    public void Folder_ThatEveryUserCanOpen_IsNamed()
+    {
+        // The usual temporary folder may be private.
+        var run = Directory.CreateDirectory($"/tmp/demofl-{Guid.NewGuid():N}/jobs").Parent!;
+        run.UnixFileMode |= UnixFileMode.OtherExecute;
+        string? open = HostWarnings.OfFolder(run.FullName);
+        run.UnixFileMode &= ~UnixFileMode.OtherExecute;
+        string? closed = HostWarnings.OfFolder(run.FullName);
+        run.Delete(recursive: true);
+
+        Assert.Matches("chmod", open);
+        Assert.Null(closed);
+    }
+
+    [Theory]
+    [InlineData("schema", "s.json")]
+    [InlineData("data", "rows.csv")]
+    public void JobPath_WithAnotherFileBesideTheJob_Warns(string key, string name)
+    {
+        Directory.CreateDirectory(Folder["study"]);
+        string job = Folder.Write("study/job.yaml", $"{key}: {name}\n");
+        Folder.Write(name, "one");
+        Folder.Write($"study/{name}", "one");
+        Assert.Empty(Hosting.Runs.JobPaths.Ambiguities(job, [], Folder.Path));
+
+        Folder.Write($"study/{name}", "two");
+
+        Assert.Single(Hosting.Runs.JobPaths.Ambiguities(job, [], Folder.Path));
+        Assert.Empty(Hosting.Runs.JobPaths.Ambiguities(job, [$"{key}={name}"], Folder.Path));
+    }
+
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(4, 0)]
+    public void Institutions_WithoutOneToSpare_AreTold(int parties, int notes)
+    {
+        var values = JobFile.Read(null, [$"parties={parties}", "layout=rotating"]);
+
+        Assert.Equal(notes, Cli.Output.InstitutionNotes.Of(values, JobFactory.Make(values)).Count());
+    }
+
+    [Fact]
+    public void NodeCertificate_ThatEndsSoon_IsDueUntilItIsRenewed()
+    {
+        var (now, expiries) = (DateTimeOffset.UtcNow, new Relay.Presence.NodeExpiries());
+        using var authority = FederationAuthority.CreateAuthority("ca", TimeSpan.FromDays(999), now);
+        foreach (var (days, isDue) in new[] { (13, true), (15, false) })
+        {
+            using var certificate = FederationAuthority.IssueNode(authority, "north", Key.PublicKey, TimeSpan.FromDays(days), now);
+            expiries.NoteCertificate("north", certificate.RawData);
+
+            Assert.Equal(isDue, Assert.Single(expiries.Of(_ => true, now)).IsDue(now));
+            Assert.Empty(expiries.Of(_ => false, now));
+        }
+    }
+
+    [Fact]
+    public async Task Health_WithOneServerDown_SucceedsAndNamesIt()
+    {
+        using var closed = new ReservedPorts(1);
+        await using var server = await JobServer.StartAsync(Settings, new JobDesk(), _ => { });
+
+        var answer = await ConsoleRun.InvokeAsync("health", "--server", $"{server.Address},http://127.0.0.1:{closed[0]}");
+
+        Assert.Equal((ExitCode.Success, "yes\n", $"Warning: 127.0.0.1:{closed[0]} is not healthy; another server is.\n"), answer);
+    }
+
+    [Fact]
+    public async Task Tokens_OfAnAccessReview_IncludeTheRostersPeopleAndOpenJobs()
+    {
+        await using var server = await StartWithRosterAsync();
+        string[] admin = ["--server", $"{server.Address}", "--token-file", Folder["admin.token"]];
+        await RunAsync(["token", "create", "bob", "--role", "analyst", "--out", Folder["bob.token"], .. admin]);
+        await RunAsync(["job", "submit", "--set", "rounds=1", .. admin[..3], Folder["bob.token"]]);
+
+        Assert.Matches("ada +analyst +the signed roster", (await ConsoleRun.InvokeAsync(["token", "list", .. admin])).Output);
+        Assert.Matches("unfinished jobs continue: 1", (await ConsoleRun.InvokeAsync(["token", "revoke", "bob", .. admin])).Output);
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(["token", "revoke", "ada", .. admin]);
+        ErrorTable.AssertSays("That person is in the signed roster. Ask the organiser to remove the name there.", exitCode, error);
+    }
+
+    private Task<JobServer> StartWithRosterAsync()
+    {
+        var content = new RosterContent("study", Roster.Empty.With(new RosterEntry("hub", Key.PublicKey, IsServer: true)))
+        {
+            People = [new RosterPerson("ada", PersonRole.Analyst, JoinTokens.HashOf("ada's token"))],
+        };
+        using var organiser = IdentityKey.Create();
+        var store = new RosterStore(SignedRoster.Sign(content, organiser), Folder["hub", RosterStore.FolderName]);
+        return JobServer.StartAsync(Settings with { Trust = new RosterTrust(store) }, new JobDesk(), _ => { });
+    }
+}
