@@ -223,6 +223,12 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
             return await AttendAsync(options, looks, memories, cancellation);
         }
 
+        // The search reports no failure while it lasts, which may be a day.
+        if (options.Jobs is { IsConnected: false })
+        {
+            _absence ??= $"{options.Name} is not connected to any of its servers.";
+        }
+
         // A timer takes seven weeks at most, and a server needs a moment to answer.
         double left = Math.Clamp((_patience - _clock.GetElapsedTime(_lastSeen)).TotalSeconds, 2, 86_400);
         _server = await FindAsync(servers, TimeSpan.FromSeconds(left), cancellation);

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
@@ -38,7 +39,7 @@ internal static class PageHost
         CallRateLimit.Use(web, SignInsPerSecond, http => http.Request.Path == PageRoutes.Session);
         web.Run(http => FileAsync(http) ?? routes.AnswerAsync(http));
         await web.StartAsync();
-        Announce(node.Host, web.Urls.Single());
+        Announce(node.Host, AddressOf(new Uri(web.Urls.Single()), certificate?.Current));
         if (stewards.Names is [])
         {
             node.Host.Tell($"Nobody can sign in to the page yet. Run `demofl node steward NAME --state {node.Host.Owner.State}`.");
@@ -73,6 +74,15 @@ internal static class PageHost
         string path = http.Request.Path == "/" ? Index : http.Request.Path.Value ?? "";
         bool isOtherPage = path != Index && Path.GetExtension(path) == ".html";
         return isOtherPage ? null : Array.Find(Files, files => files.Has(path))?.WriteAsync(http, path);
+    }
+
+    /// <summary>With TLS, the listening address may be none that the page answers to.</summary>
+    private static string AddressOf(Uri listening, OwnCertificate? tls)
+    {
+        var names = tls?.Certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
+        var hosts = names?.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => $"{address}")) ?? [];
+        string host = hosts.FirstOrDefault(name => Uri.CheckHostName(name) != UriHostNameType.Unknown, listening.Host);
+        return new UriBuilder(listening) { Host = host }.Uri.GetLeftPart(UriPartial.Authority);
     }
 
     private static void Announce(NodeHost host, string address)

@@ -45,7 +45,10 @@ internal sealed class JobAttendance : IAsyncDisposable
     public Task Turn { get; private set; }
 
     /// <summary>Whether the node is connected and waits for a job that it can join. Thread-safe.</summary>
-    public bool IsStandingBy => _isWaiting && _link.Now is not null;
+    public bool IsStandingBy => _isWaiting && IsConnected;
+
+    /// <summary>Whether the node has a presence stream to the coordinator. Thread-safe.</summary>
+    public bool IsConnected => _link.Now is not null;
 
     /// <inheritdoc cref="PresenceLink.Refusal"/>
     public string? Refusal => _link.Refusal;

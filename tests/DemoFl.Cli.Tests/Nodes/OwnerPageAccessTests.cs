@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
@@ -11,7 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
-/// <summary>The guards and sessions of the owner's page, without a browser.</summary>
+/// <summary>The guards, sessions and panels of the owner's page, without a browser.</summary>
 public sealed class OwnerPageAccessTests : FolderTests
 {
     [Theory]
@@ -107,6 +108,64 @@ public sealed class OwnerPageAccessTests : FolderTests
         {
             using var owner = new DataOwner(policy, Folder.Path);
             return string.Concat(PolicyPanels.Of(HostOf(owner))[0].Entries.SelectMany(entry => entry.Lines));
+        }
+    }
+
+    [Fact]
+    public void Budget_OfATableOrATrainer_ShowsItsSpending()
+    {
+        using var owner = new DataOwner(policy: null, Folder.Path);
+        var data = DataSettings.Empty.WithNamed([$"a={Folder.Write("a.csv", "x\n1\n")}", "b=trainer:unix:b.sock"], []);
+        OwnerBook.Open(Folder["a.csv.book"]).Spend(PrivacySpending.Pure(1), PrivacyBudget.Usual);
+        OwnerBook.Open(owner.TrainerBookOf("alice", "b")).Spend(PrivacySpending.Pure(3), PrivacyBudget.Usual);
+
+        var entries = DatasetPanels
+            .Of(HostOf(owner) with { Data = data })
+            .SelectMany(dataset => dataset.Overview())
+            .SelectMany(panel => panel.Entries);
+
+        Assert.Equal([0.1, 0.3], entries.Select(entry => entry.Share).OfType<double>().Select(share => Math.Round(share, 3)));
+    }
+
+    [Fact]
+    public async Task Connection_IdleNodeLosesAllItsServers_IsReportedAsLost()
+    {
+        using var stopped = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        stopped.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        using var elsewhere = new TemporaryFolder();
+        await using var sites = await StandingFederation.StartAsync(Folder);
+        sites.WriteTables("trial", 1);
+        sites.WriteTables("registry", 1);
+        RunningNode? node = null;
+        await using (var server = await StandingFederation.StartAsync(elsewhere))
+        {
+            _ = sites.Start("alice", host =>
+                host with
+                {
+                    Servers = [server.Address, new($"http://{stopped.LocalEndPoint}")],
+                    OpenPage = Watch,
+                }
+            );
+            await UntilAsync(() => node?.Parties[0].Jobs.IsStandingBy == true);
+            Assert.Null(node!.Parties[0].Node.Absence);
+        }
+
+        await UntilAsync(() => node.Parties[0].Node.Absence == "alice is not connected to any of its servers.");
+
+        Task<IAsyncDisposable> Watch(RunningNode running)
+        {
+            node = running;
+            return Task.FromResult<IAsyncDisposable>(Stream.Null);
+        }
+
+        static async Task UntilAsync(Func<bool> holds)
+        {
+            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+            using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+            while (!holds())
+            {
+                await pace.WaitForNextTickAsync(patience.Token);
+            }
         }
     }
 
