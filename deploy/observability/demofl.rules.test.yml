@@ -141,3 +141,19 @@ tests:
       - expr: max_over_time(count(ALERTS)[2h:1m])
         eval_time: 2h
         exp_samples: []
+  - interval: 1m
+    input_series:
+      - { series: 'kube_pod_status_phase{namespace="a", pod="north-0", phase="Pending"}', values: 1x20 }
+      - { series: 'kube_pod_status_phase{namespace="a", pod="demofl-node-0", phase="Pending"}', values: 1x20 }
+      - { series: 'kube_pod_status_phase{namespace="a", pod="demofl-node-1", phase="Pending"}', values: 1x3 0x17 }
+      - { series: 'kube_pod_status_phase{namespace="a", pod="other-0", phase="Pending"}', values: 1x20 }
+      - { series: 'kube_pod_spec_volumes_persistentvolumeclaims_info{namespace="a", pod="north-0", volume="demofl-state"}', values: 1x20 }
+      - { series: 'kube_pod_info{namespace="a", pod="demofl-node-0"}', values: 1x20 }
+      - { series: 'kube_pod_info{namespace="a", pod="demofl-node-1"}', values: 1x20 }
+      - { series: 'kube_pod_info{namespace="a", pod="other-0"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count by (pod) (ALERTS{alertname="DemoflPodPending", alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{pod="north-0"}', value: 1 }
+          - { labels: '{pod="demofl-node-0"}', value: 1 }

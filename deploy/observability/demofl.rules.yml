@@ -18,6 +18,18 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} has not answered for 5 minutes"
           action: "Read the last log lines of its service or pod for the cause and the fix. If its job is over, take it out of Prometheus' targets."
 
+      - alert: DemoflPodPending
+        # A pod without an address is no target, so DemoflDown misses it. These series come from kube-state-metrics.
+        expr: |
+          max by (namespace, pod) (kube_pod_status_phase{phase="Pending"}) == 1
+            and on (namespace, pod) (kube_pod_info{pod=~"demofl-.+"} or kube_pod_spec_volumes_persistentvolumeclaims_info{volume="demofl-state"})
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The pod {{ $labels.pod }} in {{ $labels.namespace }} has not started for 10 minutes"
+          action: "Run kubectl describe pod. Its events name the missing volume, Secret, image or machine."
+
       - alert: DemoflLeadersLostTooOften
         expr: sum by (instance) (increase(demofl_leaders_lost_total[1h])) > 3
         labels:
