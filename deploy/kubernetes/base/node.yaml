@@ -14,6 +14,7 @@ spec:
   serviceName: demofl-node
   podManagementPolicy: Parallel
   # For a node that has joined again to agree on keys with the leaders, before an upgrade takes the next one.
+  # Where Kubernetes ignores it under the policy Parallel, an upgrade can repeat a round.
   minReadySeconds: 15
   selector:
     matchLabels: { app.kubernetes.io/name: demofl-node }

@@ -64,7 +64,7 @@ internal sealed class ApiServer : IDisposable
     }
 
     public static bool IsAvailable =>
-        OperatingSystem.IsLinux() && Programs.IsThere("kubectl") && Find("etcd") is not null && Find("kube-apiserver") is not null;
+        OperatingSystem.IsLinux() && Programs.IsThere("kubectl") && Array.TrueForAll(["etcd", "kube-apiserver", "helm"], p => Find(p) is not null);
 
     public async Task ReadyAsync()
     {
@@ -89,6 +89,25 @@ internal sealed class ApiServer : IDisposable
         return Started.RunAsync(start, input);
     }
 
+    /// <summary>Types commands in a folder, with the real helm and kubectl against this server only.</summary>
+    public Task<string> TypeAsync(string folder, string commands)
+    {
+        var variables = new Dictionary<string, string>
+        {
+            ["KUBECONFIG"] = _folder["kubeconfig"],
+            ["HOME"] = _folder.Path,
+            ["PATH"] = $"{Installed}:{Environment.GetEnvironmentVariable("PATH")}",
+            ["CHART"] = ChartKits.Chart,
+            ["IMAGE"] = "registry.example/demofl:1",
+            ["DOTNET"] = Started.Host,
+            ["DEMOFL"] = TestedProgram.Path,
+        };
+        const string Prelude = """unset "${!HELM_@}"; demofl() { "$DOTNET" "$DEMOFL" "$@"; }""";
+        var start = Started.Command("bash", ["-euc", $"{Prelude}\n{commands}"], variables);
+        start.WorkingDirectory = folder;
+        return Started.RunAsync(start).SucceededAsync();
+    }
+
     public void Dispose()
     {
         _server.Dispose();
@@ -97,7 +116,7 @@ internal sealed class ApiServer : IDisposable
         _folder.Dispose();
     }
 
-    private static string? Find(string program) =>
+    public static string? Find(string program) =>
         File.Exists(Path.Combine(Installed, program)) ? Path.Combine(Installed, program)
         : Programs.IsThere(program) ? program
         : null;
@@ -108,5 +127,5 @@ internal sealed class ApiServer : IDisposable
 public sealed class ApiServerFactAttribute : FactAttribute
 {
     public ApiServerFactAttribute() =>
-        Skip = ApiServer.IsAvailable ? null : "Needs kubectl, and kube-apiserver and etcd from `scripts/test-deps --kubernetes`.";
+        Skip = ApiServer.IsAvailable ? null : "Needs kubectl, and kube-apiserver, etcd and helm from `scripts/test-deps --kubernetes`.";
 }

@@ -2,13 +2,13 @@ namespace DemoFl.Cli.Tests.Deployment;
 
 /// <summary>Checks that schemas cannot make: immutable fields, Pod Security admission and cross-field validation.</summary>
 [Collection(nameof(ProcessCollection))]
-public sealed class ApiServerTests
+public sealed class ApiServerTests(ChartKits kits) : IClassFixture<ChartKits>
 {
     private const string Overlays = "deploy/kubernetes/overlays";
     private const string Server = "-n demofl get statefulset demofl-server -o jsonpath={.metadata.uid},{.spec.replicas}";
 
     [ApiServerFact]
-    public async Task Apply_EveryOverlayAndTheStepsBetweenThem_IsAccepted()
+    public async Task Apply_TheChartEveryOverlayAndTheStepsBetweenThem_IsAccepted()
     {
         using var api = new ApiServer();
         await api.ReadyAsync();
@@ -33,6 +33,28 @@ public sealed class ApiServerTests
         string[] before = (await api.KubectlAsync(Server).SucceededAsync()).Split(',');
         await api.KubectlAsync($"apply -k {Overlays}/servers").SucceededAsync();
         Assert.Equal(("1", $"{before[0]},3"), (before[1], await api.KubectlAsync(Server).SucceededAsync()));
+
+        await ApplyChartAsync(api);
+    }
+
+    private async Task ApplyChartAsync(ApiServer api)
+    {
+        // This namespace warns of a pod that is not restricted.
+        string[] roles =
+        [
+            await kits.RenderAsync("s1", ChartTests.FullServer),
+            await kits.RenderAsync("north", ChartTests.TrainerSite),
+            await kits.RenderAsync("auditor", ChartKits.Spare),
+        ];
+        await api.KubectlAsync("-n demofl apply -f -", string.Join('\n', roles)).SucceededAsync();
+
+        string commands = Guide.Block("helm install").Replace("north", "east", StringComparison.Ordinal);
+        Assert.Equal(3, commands.TrimEnd().Split('\n').Count(line => !line.EndsWith('\\')));
+        File.Copy(kits.Folder["kits", "east.kit"], kits.Folder["east", "east.kit"]);
+        await api.TypeAsync(kits.Folder["east"], commands);
+        string secret = await api.KubectlAsync("-n east get statefulset east -o jsonpath={..secretName}").SucceededAsync();
+        string key = await api.KubectlAsync($@"-n east get secret {secret} -o jsonpath={{.data.east\.key}}").SucceededAsync();
+        Assert.Equal(File.ReadAllBytes(kits.Folder["east", "keys", "east.key"]), Convert.FromBase64String(key));
     }
 
     /// <summary>Registers a kind of the Prometheus operator. <see cref="ManifestTypeTests"/> checks its fields.</summary>

@@ -6,6 +6,8 @@ public sealed class VersionTests
 {
     [Theory]
     [InlineData("deploy/container/Containerfile", "-t demofl:")]
+    [InlineData("deploy/kubernetes/Chart.yaml", "appVersion: ")]
+    [InlineData("deploy/kubernetes/Chart.yaml", "\nversion: ")]
     [InlineData("deploy/kubernetes/overlays/institution/kustomization.yaml", "newTag: ")]
     [InlineData("deploy/kubernetes/overlays/local/kustomization.yaml", "newTag: ")]
     [InlineData("deploy/kubernetes/overlays/production/kustomization.yaml", "newTag: ")]

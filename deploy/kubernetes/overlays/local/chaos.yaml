@@ -48,8 +48,9 @@ spec:
                 - |
                   leader=$(curl -fsS "$STATUS" | jq -r '.leaders[0] // empty | sub("-[0-9a-f]+$"; "")')
                   if [ -n "$leader" ]; then
-                    kubectl delete pod "$leader" --grace-period=0 --force
+                    kubectl delete pod "$leader${POD_SUFFIX:-}" --grace-period=0 --force
                   fi
+              # For nodes that the chart has installed, also set POD_SUFFIX to -0.
               env:
                 - { name: STATUS, value: "http://demofl-server:8080/status.json" }
               resources:

@@ -9,6 +9,11 @@ resources: [../production, members.yaml]
 patches:
   - path: service.yaml
   - path: server.yaml
+  # Under the policy Parallel, a rolling update replaces a pod while another is down. ../../upgrade-servers waits for all of them.
+  # The null removes that field from an installed StatefulSet.
+  - target: { kind: StatefulSet, name: demofl-server }
+    patch: |-
+      - { op: add, path: /spec/updateStrategy, value: { type: OnDelete, rollingUpdate: null } }
   - patch: |-
       apiVersion: apps/v1
       kind: StatefulSet

@@ -1,0 +1,57 @@
+{{- $kit := include "demofl.kit" . | fromYaml }}
+{{- $isServer := eq $kit.role "server" }}
+{{- $proxy := and $kit.config.proxy (ne (toString $kit.config.proxy) "none") }}
+{{- $variable := regexMatch "(?i)\"(https_proxy|all_proxy|otel_exporter_otlp_[a-z_]*endpoint)\"" (toJson .Values.env) }}
+{{- if and (or $proxy $variable) (not .Values.network.egress) }}
+  {{- fail "The network policy would block the proxy or the Collector. Allow it, as in --set 'network.egress[0].ports[0].port=3128'." }}
+{{- end -}}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: { name: {{ quote .Release.Name }} }
+spec:
+  podSelector:
+    matchLabels: {{ include "demofl.labels" . }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - from:
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: {{ quote .Values.monitoring.namespace }} }
+      ports:
+        - { protocol: TCP, port: {{ $kit.metrics }} }
+    {{- if $isServer }}
+    # A load balancer can hide the caller's address. TLS and the roster authenticate it.
+    - ports:
+        - { protocol: TCP, port: grpc }
+        {{- if $kit.config.cluster }}
+        - { protocol: TCP, port: servers }
+        {{- end }}
+    {{- end }}
+    {{- range .Values.network.ingress }}
+    - {{ toJson . }}
+    {{- end }}
+  egress:
+    - to:
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: kube-system }
+        # The address of NodeLocal DNSCache, where deployed.
+        - ipBlock: { cidr: 169.254.20.10/32 }
+      ports:
+        - { protocol: UDP, port: 53 }
+        - { protocol: TCP, port: 53 }
+    {{- if or (not $isServer) $kit.config.cluster }}
+    - to: {{ toJson .Values.network.servers }}
+      ports:
+        {{- range $kit.servers | required "The roster has no server's address. Give the roster of a kit." }}
+        - { protocol: TCP, port: {{ $isServer | ternary .peer .grpc }} }
+        {{- end }}
+    # For a server in this Kubernetes cluster, the policy sees the pod's port and not the Service's.
+    - to:
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels: { app.kubernetes.io/name: demofl-server }
+      ports:
+        - { protocol: TCP, port: {{ $isServer | ternary 7071 7070 }} }
+    {{- end }}
+    {{- range .Values.network.egress }}
+    - {{ toJson . }}
+    {{- end }}

@@ -1,0 +1,65 @@
+{{- /* The pod of base/, with the kit's arguments and volumes. */}}
+{{- $kit := include "demofl.kit" . | fromYaml }}
+{{- $base := include "demofl.base" . | fromYaml }}
+{{- $storage := include "demofl.storage" . | fromYaml }}
+{{- $pod := $base.spec.template.spec }}
+
+{{- $main := first $pod.containers }}
+{{- $_ := set $main "image" $kit.image }}
+{{- $_ = set $main "args" (include "demofl.arguments" . | fromYamlArray) }}
+{{- $_ = set $main "env" .Values.env }}
+{{- $_ = set $main "volumeMounts" $storage.main }}
+{{- if $kit.config.cluster }}
+  {{- $_ = set $main "ports" (append $main.ports (dict "name" "servers" "containerPort" 7071)) }}
+  {{- $_ = set $pod "affinity" (include "demofl.spread" . | fromYaml) }}
+{{- end }}
+{{- if get $kit.config "http-tls" }}
+  {{- range list $main.startupProbe $main.livenessProbe $main.readinessProbe }}
+    {{- $_ = set .httpGet "scheme" "HTTPS" }}
+  {{- end }}
+{{- end }}
+{{- $_ = mergeOverwrite $main .Values.container }}
+
+{{- /* Kubernetes mounts a Secret readable for a group, and DemoFl refuses such a key. */}}
+{{- $keys := pick $main "image" "imagePullPolicy" "resources" "securityContext" "terminationMessagePolicy" }}
+{{- $_ = set $keys "name" "keys" }}
+{{- $_ = set $keys "args" (list "keys" "install" "--from=/run/secrets/demofl" (print "--name=" $kit.name) "--out=/run/demofl-keys") }}
+{{- $_ = set $keys "volumeMounts" $storage.keys }}
+{{- $first := list $keys }}
+
+{{- /* As a sidecar, the trainer starts before the node and stops after it. It sees no keys. */}}
+{{- with .Values.trainer }}
+  {{- $trainer := dict "name" "trainer" "restartPolicy" "Always" "securityContext" (deepCopy $main.securityContext) }}
+  {{- $_ = mergeOverwrite $trainer . }}
+  {{- $_ = set $trainer "volumeMounts" (concat $storage.trainer (.volumeMounts | default list)) }}
+  {{- $first = append $first $trainer }}
+{{- end }}
+
+{{- /* The user's lists add to the chart's. */}}
+{{- $volumes := concat $pod.volumes $storage.volumes (.Values.pod.volumes | default list) }}
+{{- $_ = mergeOverwrite $pod .Values.pod }}
+{{- $_ = set $main "volumeMounts" (concat $storage.main (.Values.container.volumeMounts | default list)) }}
+{{- $_ = set $pod "volumes" $volumes }}
+{{- $_ = set $pod "initContainers" (concat $first (.Values.pod.initContainers | default list)) }}
+{{- $_ = set $pod "containers" (prepend (.Values.pod.containers | default list) $main) -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: {{ quote .Release.Name }} }
+spec:
+  # A kit is one identity.
+  replicas: 1
+  serviceName: {{ .Release.Name }}-metrics
+  # The other policy never replaces a pod that is not ready, even with a corrected one.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{ include "demofl.labels" . }}
+  template:
+    metadata:
+      labels: {{ include "demofl.labels" . }}
+      annotations:
+        kubectl.kubernetes.io/default-container: {{ $main.name }}
+        checksum/config: {{ list .Values.config .Values.ca .Values.files | toJson | sha256sum | quote }}
+    spec: {{- toYaml $pod | nindent 6 }}
+  volumeClaimTemplates:
+    - metadata: { name: demofl-state }
+      spec: {{- mergeOverwrite (first $base.spec.volumeClaimTemplates).spec .Values.storage | toYaml | nindent 8 }}

@@ -1,0 +1,58 @@
+# The files that `demofl kit install` has verified and written. Give them with --set-file.
+# A changed roster, policy or certificate reaches the running pod. A changed config or ca restarts it.
+config: ""        # server.yaml or node.yaml, which decides the role
+roster: ""        # roster.txt
+ca: ""            # ca.crt
+policy: ""        # a site's policy.yaml
+certificate: ""   # a server's NAME-tls.crt
+# Other public files that the configuration names, as in --set-file 'files.clients\.crt=clients.crt'.
+files: {}
+
+# The Secret with the kit's folder `keys`; RELEASE-keys by default. Private keys never pass through Helm.
+keysSecret: ""
+
+# The image in your registry; demofl:VERSION by default.
+image: ""
+# Fields that are merged into the pod, such as imagePullSecrets or tolerations, and into its main container, such as resources or probes.
+pod: {}
+container: {}
+# The main container's variables, such as HTTPS_PROXY, OTEL_EXPORTER_OTLP_ENDPOINT or a database's password.
+env: []
+# Fields that are merged into the claim for jobs or disclosure logs, such as storageClassName. The claim outlasts the release.
+storage: {}
+
+# A site's data volume, such as {persistentVolumeClaim: {claimName: patients}}. It is mounted read-only at /data,
+# where the relative paths of `data` and `dataset` in node.yaml begin.
+data: {}
+# A site's trainer container, with at least an image. It also gets /data, and runs as user 1654.
+# For `trainer: unix:trainer.sock` in node.yaml, it listens on unix:/run/trainer/trainer.sock.
+trainer: {}
+
+# A server's Service, which has the ports of the roster. The roster's host name must lead to it.
+service:
+  type: LoadBalancer
+  annotations: {}
+# A server's folder on its volume. Change it after restoring a backup into another.
+folder: runs/server
+
+# A server's scheduled backups, which are on if you name an existing volume claim. It is mounted at /backups.
+backup:
+  claim: ""
+  schedule: "0 2 * * *"
+  keep: 7
+
+network:
+  # A network policy cannot name hosts, so by default the roster's ports are allowed at any address.
+  # List the servers to narrow that, as in [{ipBlock: {cidr: 192.0.2.0/24}}].
+  servers: []
+  # More egress rules, for a proxy, a database or a Collector, as in [{ports: [{port: 5432}]}].
+  egress: []
+  # More ingress rules, such as one for the console's port `http`.
+  ingress: []
+
+monitoring:
+  # The namespace that may reach the metrics and the console.
+  namespace: monitoring
+  # A ServiceMonitor, with the labels by which your Prometheus operator selects.
+  serviceMonitor: false
+  labels: { release: prometheus }

@@ -1,0 +1,95 @@
+namespace DemoFl.Cli.Tests.Deployment;
+
+/// <summary>The rendered chart. <see cref="ApiServerTests"/> applies it, and scripts/check-deployment runs it.</summary>
+[Collection(nameof(ProcessCollection))]
+public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
+{
+    internal const string FullServer = $"{ChartKits.Server} --set backup.claim=backups,monitoring.serviceMonitor=true";
+    internal const string TrainerSite = $"{ChartKits.Site} --set-file config=trainer.yaml --set trainer.image=mine";
+
+    private static readonly string[] NameService =
+    [
+        "to kube-system UDP 53",
+        "to kube-system TCP 53",
+        "to 169.254.20.10/32 UDP 53",
+        "to 169.254.20.10/32 TCP 53",
+    ];
+
+    [HelmTheory]
+    [InlineData("s1", FullServer, "--cluster-port=7071", "--key=/run/demofl-keys/s1.key", "--keep=7")]
+    [InlineData("north", ChartKits.Site, "--data=/data/data.csv", "--policy=/etc/demofl/policy.yaml")]
+    [InlineData("auditor", ChartKits.Spare, "--name=auditor")]
+    [InlineData(
+        "north",
+        TrainerSite,
+        "--dataset=a=/data/a.csv,mapping=/data/m.yaml",
+        "--dataset=b=trainer:unix:/run/trainer/t.sock",
+        "--dataset=c=mnist:/m"
+    )]
+    public async Task Chart_EachRole_PassesLintAndRunsCommandsOfTheProgram(string name, string options, params string[] expected)
+    {
+        await kits.HelmAsync("lint --strict --kube-version=1.29.0", name, options).SucceededAsync();
+        var objects = Overlay.Parse(await kits.RenderAsync(name, options));
+
+        var pods = objects.Select(o => (o["spec"]?["jobTemplate"] ?? o)["spec"]?["template"]?["spec"]).OfType<JsonNode>();
+        var containers = pods.SelectMany(pod => Items(pod, "initContainers").Concat(Items(pod, "containers")));
+        string[][] lines = [.. containers.Where(c => c["args"] is not null).Select(c => Items(c, "args").Select(a => $"{a}").ToArray())];
+        Assert.All(lines, line => Assert.Empty(CommandLine.Parse(line).Errors.Select(e => e.Message)));
+        Assert.Empty(expected.Except(lines.SelectMany(line => line)));
+    }
+
+    /// <summary>No test has a network plugin that enforces policies, so each role's connections are listed here.</summary>
+    [HelmTheory]
+    [InlineData(
+        "s1",
+        ChartKits.Server,
+        "from monitoring TCP http; from any TCP grpc; from any TCP servers; to any TCP 7071; to any TCP 7443; to demofl-server TCP 7071"
+    )]
+    [InlineData("auditor", ChartKits.Spare, "from monitoring TCP metrics; to any TCP 443; to any TCP 7070; to demofl-server TCP 7070")]
+    [InlineData(
+        "north",
+        $"{ChartKits.Site} --set network.servers[0].ipBlock.cidr=192.0.2.0/24,network.egress[0].ports[0].port=5432",
+        "from monitoring TCP metrics; to 192.0.2.0/24 TCP 443; to 192.0.2.0/24 TCP 7070; to demofl-server TCP 7070; to any TCP 5432"
+    )]
+    public async Task NetworkPolicy_EachRole_AllowsExactlyItsConnections(string name, string options, string needed)
+    {
+        var objects = Overlay.Parse(await kits.RenderAsync(name, options));
+        var policy = Assert.Single(objects, o => $"{o["kind"]}" == "NetworkPolicy")["spec"]!;
+        var pod = Assert.Single(objects, o => $"{o["kind"]}" == "StatefulSet")["spec"]!["template"]!;
+
+        Assert.True(JsonNode.DeepEquals(pod["metadata"]!["labels"], policy["podSelector"]!["matchLabels"]));
+        Assert.Equal("""["Ingress","Egress"]""", policy["policyTypes"]!.ToJsonString());
+        var allowed = Connections(policy, "ingress", "from").Union(Connections(policy, "egress", "to"));
+        Assert.Equal(needed.Split("; ").Concat(NameService).Order(), allowed.Order());
+    }
+
+    [HelmTheory]
+    [InlineData("north", "--set config=node.yaml", "not --set")]
+    [InlineData("north", $"{ChartKits.Spare},policy=policy.yaml", "no volume for it")]
+    [InlineData("north", $"{ChartKits.Spare} --set data.emptyDir.medium=Memory", "names a policy")]
+    [InlineData("north", $"{ChartKits.Site} --set trainer.image=mine", "does not use the trainer")]
+    [InlineData("north", $"{ChartKits.Site} --set env[0].name=HTTPS_PROXY", "would block the proxy")]
+    [InlineData("north", $"{ChartKits.Site} --set backup.claim=backups", "Only a server")]
+    [InlineData("s1", $"{ChartKits.Server},files.key=keys/s1.key", "holds a private key")]
+    [InlineData("s1", $"{ChartKits.Server} --set backup.clam=backups", "clam")]
+    public async Task Chart_ValuesThatCannotWork_AreRefused(string name, string options, string cause)
+    {
+        var (exitCode, _, error) = await kits.HelmAsync($"template {name}", name, options);
+        Assert.Equal(1, exitCode);
+        Assert.Contains(cause, error, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string> Connections(JsonNode policy, string rules, string direction) =>
+        from rule in Items(policy, rules)
+        from peer in Items(rule, direction).Select(NameOf).DefaultIfEmpty("any")
+        from port in Items(rule, "ports").Select(p => $"{p["protocol"] ?? "TCP"} {p["port"]}").DefaultIfEmpty("any")
+        select $"{direction} {peer} {port}";
+
+    private static string NameOf(JsonNode peer)
+    {
+        var selector = peer["podSelector"] ?? peer["namespaceSelector"];
+        return $"{peer["ipBlock"]?["cidr"] ?? Assert.Single(selector!["matchLabels"]!.AsObject()).Value}";
+    }
+
+    private static IEnumerable<JsonNode> Items(JsonNode node, string list) => node[list]?.AsArray().OfType<JsonNode>() ?? [];
+}
