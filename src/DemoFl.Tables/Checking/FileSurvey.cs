@@ -33,6 +33,7 @@ internal sealed class FileSurvey
         (Misfits, Unused, HasTarget) = (rows.Misfits, rows.Unused, rows.HasTarget);
         _hasValues = new bool[schema.Fields.Length];
         Notes = [.. rows.MarkNotes()];
+        Misfits.Persons?.SurveyAllColumns();
         while (rows.Read())
         {
             Rows++;

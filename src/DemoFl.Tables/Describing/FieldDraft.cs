@@ -43,7 +43,7 @@ internal static class FieldDraft
 
         if (!isTarget && IdentifierFinder.IsRepeated(column))
         {
-            return new SchemaField(column.Name, FieldType.Text);
+            return new SchemaField(column.Name, FieldType.Text).AsIdentifiers();
         }
 
         var kinds = column.Kinds;

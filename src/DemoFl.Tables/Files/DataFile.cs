@@ -46,6 +46,12 @@ public sealed class DataFile : IDisposable
         try
         {
             var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, BufferBytes);
+            if (!file.CanSeek)
+            {
+                file.Dispose();
+                throw new IOException($"{path} is a pipe or a device, and data must be read more than once. Save it to a file first.");
+            }
+
             var isGzip = file.ReadByte() == GzipMagic0 && file.ReadByte() == GzipMagic1;
             file.Position = 0;
             return new DataFile(path, file, isGzip);

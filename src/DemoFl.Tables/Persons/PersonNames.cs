@@ -13,6 +13,14 @@ internal static class PersonNames
     /// <summary>Columns that may hold people's names instead of numbers.</summary>
     private static readonly string[] OfNames = [.. Join(["patient", "participant", "person", "student"], ["", "name"]), "pseudonym"];
 
+    private static readonly string[] OfSerials =
+    [
+        .. Join(["patient", "pat", "participant", "person", "student", "customer", "member"], AnyEnding),
+        .. Join(["subject", "subj"], Numbers),
+        "pseudonym",
+        "pid",
+    ];
+
     /// <summary>Certain unless a likelier column is there.</summary>
     private static readonly string[] NearlyCertain = [.. Join(["subject", "customer", "student", "respondent"], Ids)];
 
@@ -42,6 +50,9 @@ internal static class PersonNames
         .. Join(["study", "hospital", "chart", "account"], Numbers),
         "accountid",
         "pid",
+        "empi",
+        "lopnr",
+        "personnummer",
         "id",
         "uuid",
         "recordid",
@@ -49,6 +60,16 @@ internal static class PersonNames
         .. Join(["employee", "donor"], Ids),
         .. Join(["case"], AnyEnding),
     ];
+
+    private static readonly char[] Digits = [.. "0123456789"];
+
+    private static readonly string[] Things = (
+        "area branch center centre city clinic county department district facility hospital location postal postcode region room school "
+        + "site station store unit ward zip article batch device item lot machine model part product sensor sku stock "
+        + "atc category class concept cpt diag diagnosis drg drug dx gene icd loinc procedure type "
+        + "cluster family group household pair set stratum campaign course flight invoice order ticket transaction "
+        + "doctor nurse physician provider supplier surgeon teacher vendor date day month period quarter time week year"
+    ).Split(' ');
 
     /// <summary>The indices of the columns with such a name, the likeliest first.</summary>
     public static IEnumerable<int> Among(IReadOnlyList<string> columns) =>
@@ -63,7 +84,16 @@ internal static class PersonNames
     /// <summary>Whether the name can mean nothing else, however few values the column has.</summary>
     public static bool IsCertain(string column) => Certain.Concat(NearlyCertain).Contains(KeyOf(column));
 
+    /// <summary>Whether the name means persons once the values are serial numbers, and not kinds such as 0 and 1.</summary>
+    public static bool IsCertainForSerials(string column) => OfSerials.Contains(KeyOf(column));
+
     public static bool MayHoldNames(string column) => OfNames.Contains(KeyOf(column));
+
+    /// <summary>Whether the name ends as that of an identifier does. A number, as in visit_no, is as often a count.</summary>
+    public static bool EndsLikeIdentifier(string column) => NameWords.Of(column) is [.., var last] && Ids.Contains(last);
+
+    /// <summary>Whether the name says that the column is about something else than a person.</summary>
+    public static bool IsOfThings(string column) => NameWords.Of(column).Any(word => Things.Contains(word.TrimEnd(Digits)));
 
     /// <summary>One word does not suffice without its qualifier: a study_id may be a study's.</summary>
     private static string KeyOf(string column)

@@ -28,6 +28,7 @@ internal sealed class PersonReader
     private readonly PersonChoice _choice;
     private readonly Candidate[] _candidates;
     private (int Rows, Persons? Persons) _found;
+    private IdentifierSurvey? _survey;
 
     /// <exception cref="InvalidDataException">The table lacks the chosen column.</exception>
     public PersonReader(TableReader table, PersonChoice choice)
@@ -44,7 +45,10 @@ internal sealed class PersonReader
     public int Rows { get; private set; }
 
     /// <summary>Asks the owner to confirm a detected column; empty if there is none.</summary>
-    public IEnumerable<string> Notes() => !_choice.IsDecided && Find() is { } persons ? [Proposal(persons.Column)] : [];
+    public IEnumerable<string> Notes() => !_choice.IsDecided && Find() is { } persons ? [Proposal(persons.Column)] : _survey?.Notes() ?? [];
+
+    /// <summary>Makes <see cref="Notes"/> consider the values of every column too. Call it before the first row.</summary>
+    public void SurveyAllColumns() => _survey = _choice.IsDecided ? null : new IdentifierSurvey(_table);
 
     private static string Proposal(string column) =>
         $"'{column}' repeats and looks like a person's identifier, so minimum counts and held-out rows go by it. To confirm that or name "
@@ -54,6 +58,7 @@ internal sealed class PersonReader
     public void Add()
     {
         Rows++;
+        _survey?.Add();
         foreach (var candidate in _candidates)
         {
             candidate.Add(_table);
@@ -144,6 +149,9 @@ internal sealed class PersonReader
         private bool _hasDigits;
         private bool _hasFractions;
 
+        /// <summary>Whether every value ends in three digits, as P0042 does.</summary>
+        private bool _areSerials = true;
+
         public int Column => column;
 
         public List<ulong> Keys { get; } = [];
@@ -165,6 +173,7 @@ internal sealed class PersonReader
             }
 
             Keys.Add(hash);
+            _areSerials = _areSerials && cell.Length >= 3 && !cell[^3..].ContainsAnyExceptInRange((byte)'0', (byte)'9');
             _hasDigits = _hasDigits || cell.ContainsAnyInRange((byte)'1', (byte)'9');
             _hasFractions = _hasFractions || (cell.ContainsAny((byte)'.', (byte)',') && Math.Abs(table.PeekNumber(column) % 1) > 0);
         }
@@ -173,7 +182,7 @@ internal sealed class PersonReader
         public bool Identifies(Persons persons)
         {
             int values = persons.Count - _missing;
-            if (PersonNames.IsCertain(persons.Column))
+            if (PersonNames.IsCertain(persons.Column) || (_areSerials && !_hasFractions && PersonNames.IsCertainForSerials(persons.Column)))
             {
                 return values > 1 || _hasDigits;
             }

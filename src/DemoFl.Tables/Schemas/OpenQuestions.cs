@@ -36,12 +36,9 @@ internal static class OpenQuestions
     private static IEnumerable<string> OfUnusedColumns(TableSchema schema)
     {
         var texts = schema.Fields.Where(
-            (field, index) => field is { Type: FieldType.Text, IsExcluded: false } && index != schema.Identifier
+            (field, index) => field is { Type: FieldType.Text, IsExcluded: false, HoldsIdentifiers: false } && index != schema.Identifier
         );
-        string[] names =
-        [
-            .. texts.Select(field => field.Name).Where(name => !PersonNames.IsLikely(name) && NameWords.Of(name) is not [.., "id"]),
-        ];
+        string[] names = [.. texts.Select(field => field.Name)];
         if (names is not [])
         {
             yield return $"The model does not use {Listed(names)}, which the schema has as text without \"categories\". "

@@ -76,11 +76,9 @@ internal sealed record FieldDocument
     public JsonElement? Annotation(string name) => Others?.TryGetValue(name, out var value) == true ? value : null;
 
     /// <summary>The field with a property among <see cref="Others"/>.</summary>
-    public FieldDocument With(string name, bool value) =>
-        this with
-        {
-            Others = new(Others ?? []) { [name] = JsonSerializer.SerializeToElement(value, TablesJson.Default.Boolean) },
-        };
+    public FieldDocument With(string name, bool value) => With(name, JsonSerializer.SerializeToElement(value, TablesJson.Default.Boolean));
+
+    public FieldDocument With(string name, JsonElement value) => this with { Others = new(Others ?? []) { [name] = value } };
 }
 
 /// <summary>JSON form of a field's constraints.</summary>

@@ -100,6 +100,10 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>Whether the file marks its bounds and scale as taken from an owner's rows. Not part of the canonical form.</summary>
     internal bool IsDrafted => Source.Annotation(SchemaFile.Drafted) is { ValueKind: JsonValueKind.True };
 
+    /// <summary>Whether its name or the file's <c>rdfType</c> says that it holds identifiers. Not part of the canonical form.</summary>
+    internal bool HoldsIdentifiers =>
+        PersonNames.IsLikely(Name) || NameWords.Of(Name) is [.., "id"] || $"{Source.Annotation("rdfType")}" == SchemaFile.IdentifierType;
+
     /// <summary>For each category, its <c>label</c> in the schema file, or else its value. Not part of the canonical form.</summary>
     internal ImmutableArray<string> CategoryLabels => [.. Levels.Select(level => SchemaFile.LabelOf(Source, level) ?? level)];
 
@@ -118,6 +122,10 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>The field with a further question, unless it has that one.</summary>
     internal SchemaField Asking(string question) =>
         Question?.Contains(question, StringComparison.Ordinal) == true ? this : this with { Question = $"{Question} {question}".Trim() };
+
+    /// <summary>The field with <see cref="HoldsIdentifiers"/>.</summary>
+    internal SchemaField AsIdentifiers() =>
+        HoldsIdentifiers ? this : this with { Source = Source.With("rdfType", SchemaText.Element(SchemaFile.IdentifierType)) };
 
     /// <summary>The field with the mark <see cref="IsDrafted"/>, if it has bounds or a scale.</summary>
     internal SchemaField AsDrafted() =>

@@ -10,6 +10,9 @@ internal static class SchemaFile
 {
     public const string Drafted = "drafted";
 
+    /// <summary>The <c>rdfType</c> of a column of identifiers.</summary>
+    public const string IdentifierType = "https://schema.org/identifier";
+
     private static readonly string[] Annotations = ["title", "example", "rdfType", "categoriesOrdered", "floatNumber", Drafted];
 
     public static FieldDocument DocumentOf(SchemaField field)

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace DemoFl.Tables.Tests.Describing;
 
 public sealed class PersonDraftTests : FolderTests
@@ -20,6 +22,57 @@ public sealed class PersonDraftTests : FolderTests
         );
 
         Assert.Equal(expected, Find(path, PersonChoice.Undecided)?.Column);
+    }
+
+    [Theory]
+    [InlineData("mrn", "{0}")]
+    [InlineData("Subject", "{0}")]
+    [InlineData("PID", "{0}")]
+    [InlineData("customer", "C{0}")]
+    [InlineData("USUBJID", "AB-01-{0:D3}")]
+    [InlineData("LopNr", "{0}")]
+    public void FindPersons_ACommonName_CountsByIt(string name, string format) =>
+        Assert.Equal(100, Find(Visits(name, format, values: 100), PersonChoice.Undecided)!.Count);
+
+    [Theory]
+    [InlineData("patient", "P{0:D4}", 6)]
+    [InlineData("patient", "type {0}", null)]
+    [InlineData("hospital_number", "10{0}", null)]
+    public void FindPersons_SixValues_CountOnlyAsSerialNumbersOfPersons(string name, string format, int? expected) =>
+        Assert.Equal(expected, Find(Visits(name, format, values: 6), PersonChoice.Undecided)?.Count);
+
+    [Theory]
+    [InlineData("who", "K-{0:D4}", 100, true)]
+    [InlineData("token", "{0:x8}-0000-4000-8000-00000000abcd", 100, true)]
+    [InlineData("driver_id", "{0}", 100, true)]
+    [InlineData("who", "K-{0:D4}", 297, false)]
+    [InlineData("who", "K-{0:D4}", 20, false)]
+    [InlineData("product_id", "K-{0:D4}", 100, false)]
+    [InlineData("icd10", "C{0:D3}", 100, false)]
+    [InlineData("cause", "{1}{0:D3}", 100, false)]
+    [InlineData("income", "{0}000", 100, false)]
+    [InlineData("seen", "19{0:D2}-01-01", 100, false)]
+    public void Describe_AnUnknownName_IsProposedOnlyForRepeatedIdentifiers(string name, string format, int values, bool isProposed)
+    {
+        string path = Visits(name, format, values);
+        bool Proposes(PersonChoice choice) =>
+            TableDescription
+                .WithNotes(path, "y", new() { Person = choice })
+                .Notes.Any(note => note.Contains("--person", StringComparison.Ordinal));
+
+        Assert.Equal(isProposed, Proposes(PersonChoice.Undecided));
+        Assert.False(Proposes(PersonChoice.EachRow));
+        Assert.Null(Find(path, PersonChoice.Undecided));
+    }
+
+    [Fact]
+    public void Describe_TheOwnerNamesTheColumn_NoModelWarnsThatItIsUnused()
+    {
+        var draft = TableDescription.Of(Visits("who", "K{0}", values: 100), "y", new() { Person = new("who") });
+
+        var schema = TableSchema.Read(Folder.Write("schema.json", draft.ToFileJson()));
+
+        Assert.DoesNotContain(OpenQuestions.WarningsForModel(schema), warning => warning.Contains("'who'", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -71,5 +124,14 @@ public sealed class PersonDraftTests : FolderTests
         while (rows.Read()) { }
 
         return rows.FindPersons();
+    }
+
+    private string Visits(string name, string format, int values)
+    {
+        string CellOf(int value) => string.Format(CultureInfo.InvariantCulture, format, value, (char)('A' + (value % 20)));
+        return Folder.Write(
+            "t.csv",
+            $"{name},y\n{string.Concat(Enumerable.Range(0, 300).Select(i => $"{CellOf(i % values)},{i % 47}.5\n"))}"
+        );
     }
 }
