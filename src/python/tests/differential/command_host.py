@@ -67,11 +67,15 @@ class CommandHost(contextlib.ExitStack):
         """Runs a command to its end."""
         return Command(self._address, arguments).wait()
 
-    def federate(self, folder, keys, sites, *node_options):
-        """Runs a server with these job keys, and a node for each site's data. Returns the commands, the server's first."""
+    def federate(self, folder, keys, sites, *node_options, members=0):
+        """Runs a server with these job keys, and a node for each site's data. Returns the commands, the server's first.
+
+        With `members`, the server has a roster of so many sites.
+        """
+        roster = [f"--roster={self._roster(f'{folder}-keys', members)}"] if members else []
         common, changed = ["--json", "--exit-with-input"], queue.SimpleQueue()
         sets = [f"--set={key}={value}" for key, value in {"parties": len(sites), "election-window": "0ms", **keys}.items()]
-        server = Command(self._address, ["server", "--port=0", f"--folder={folder}", *sets, *common], changed)
+        server = Command(self._address, ["server", "--port=0", f"--folder={folder}", *sets, *roster, *common], changed)
         nodes = []
         try:
             server.wait(lambda: any('"listening"' in line for line in server.events))
@@ -84,6 +88,12 @@ class CommandHost(contextlib.ExitStack):
             for command in [server, *nodes]:
                 command.end_input()
         return [command.wait() for command in [server, *nodes]]
+
+    def _roster(self, keys, members):
+        for i in range(members):
+            self.run("keys", "node", f"--name=site-{i}", f"--out={keys}")
+        self.run("keys", "roster", f"--out={keys}/roster.txt", *(f"{keys}/site-{i}.pub" for i in range(members)))
+        return f"{keys}/roster.txt"
 
 
 @contextlib.contextmanager

@@ -46,7 +46,7 @@ REASONS = {
     "many coefficients": r"the model has \d+ coefficients",
     "collinear": "is collinear with|does not vary among the rows|is constant within each site",
     "separation": "separates the outcome|did not converge",
-    "dominant row": "one row dominates",
+    "dominant row": "one (?:row|person) dominates",
 }
 MAX_REFUSED = 0.05
 

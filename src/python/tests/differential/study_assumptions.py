@@ -19,7 +19,10 @@ VERDICTS = ("right", "refused", "warned", "failed")
 
 @dataclasses.dataclass
 class Case:
-    """`call` gives R's values for the last row of `paths`. A refusal or warning with the words `excuse` may replace them."""
+    """`call` gives R's values for the last row of `paths`. A refusal or warning with the words `excuse` may replace them.
+
+    The first `online` sites have a node, and the server's roster lists the first `members`.
+    """
 
     rows: pd.DataFrame
     keys: dict
@@ -27,6 +30,8 @@ class Case:
     excuse: str = ""
     required_warning: str = ""
     paths: tuple = ("coefficients:coefficient", "coefficients:std. error")
+    online: int = SITES
+    members: int = 0
 
 
 def _cohort(random):
@@ -120,6 +125,14 @@ def absent_site(random, is_broken):
     return dataclasses.replace(case, excuse=f"lacks site-{SITES} (offline)")
 
 
+def absent_member(random, is_broken):
+    """The last of the roster's sites never starts. The twin asks for all members, who are more than the job needs."""
+    rows, count = _cohort(random), int(random.integers(SITES + 1, SITES + 3))
+    rows["site"] = random.integers(0, count, len(rows))
+    case = _model(random, rows, "x", parties=SITES, **({} if is_broken else {"sites": "all"}))
+    return dataclasses.replace(case, excuse=f"lacks site-{count - 1} (offline)", online=count - is_broken, members=count)
+
+
 def repeated_visits(random, is_broken):
     """Each patient has several similar rows. The twin names them as clusters."""
     patients, name = _cohort(random), str(random.choice(["patient_id", "subject_id", "mrn"]))
@@ -134,7 +147,8 @@ def repeated_visits(random, is_broken):
 
 
 KINDS = (
-    matched_sets, spanning_groups, computed_times, entry_equals_exit, large_weights, unmeasured_column, absent_site, repeated_visits)
+    matched_sets, spanning_groups, computed_times, entry_equals_exit, large_weights, unmeasured_column, absent_site, repeated_visits,
+    absent_member)
 
 
 def _field_of(name, values):
@@ -148,10 +162,10 @@ def _field_of(name, values):
 def _ask(host, case, folder):
     table, schema = case.rows.drop(columns="site"), folder / "schema.json"
     schema.write_text(json.dumps({"fields": [_field_of(name, values) for name, values in table.items()]}))
-    files = [folder / f"site-{site}.csv" for site in range(SITES)]
+    files = [folder / f"site-{site}.csv" for site in range(case.online)]
     for site, file in enumerate(files):
         table[case.rows.site == site].to_csv(file, index=False)
-    return ask_sites(host, folder / "run", {**case.keys, "schema": schema}, files)
+    return ask_sites(host, folder / "run", {**case.keys, "schema": schema}, files, case.members)
 
 
 def _judge(host, reference, case, is_broken, folder):

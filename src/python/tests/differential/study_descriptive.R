@@ -20,7 +20,9 @@ expect_comparison <- function(cohort, name, groups, smd, test) {
 expect_number <- function(cohort, result, name, x, by) {
   groups <- c(list(Overall = x), if (!is.null(by)) split(x, by))
   each <- function(f, ...) sapply(groups, function(values) f(values[!is.na(values)], ...))
-  is_shown <- ifelse(each(length) >= 4 * MIN_ROWS, 1, NA)
+  known <- cohort$rows[!is.na(x), , drop = FALSE]
+  sizes <- sapply(c(list(known), if (!is.null(by)) split(known, known$by)), count_persons)
+  is_shown <- ifelse(sizes >= 4 * MIN_ROWS, 1, NA)
   step <- result$`numbers:grid step`[result$`numbers:variable` == name]
   quartile <- function(share) between(is_shown * each(quantile, share), each(quantile, share) + step, scale = 1e-3 * step)
   coarsest <- pmax(each(sd) / 4, all(x %% 1 == 0, na.rm = TRUE))
@@ -71,11 +73,12 @@ expect_table_one <- function(question, result, merged) {
     variable <- question$variables[[key]]
     x <- rows[[key]]
     if (!variable$name %in% c(result$`numbers:variable`, result$`categories:variable`)) {
-      sizes <- if (is.factor(x)) table(x, groups) else mapply(varying, split(x, groups), split(rows$site, groups))
+      sizes <- if (is.factor(x)) count_units(units_of(rows), x, groups)
+               else mapply(varying, split(x, groups), split(rows$site, groups), split(units_of(rows), groups))
       check(any(sizes < MIN_ROWS) && any(grepl(variable$name, result$warnings, fixed = TRUE)), "'", variable$name, "' is left out")
       next
     }
-    if (is.factor(x)) x <- merged_as(x, variable, merged[[variable$name]], groups)
+    if (is.factor(x)) x <- merged_as(x, variable, merged[[variable$name]], groups, units_of(rows))
     (if (is.factor(x)) expect_category else expect_number)(cohort, result, variable$name, x, rows$by)
     if (!is.null(question$propensity)) expect_balance(cohort, variable$name, x, rows$by)
   }
@@ -92,16 +95,18 @@ expect_statistics <- function(question, result, merged) {
     taken[[path]] <<- sum(taken[[path]], size)
     result[[path]][taken[[path]] - size + seq_len(size)]
   }
-  counted <- function(path, flags, counts, is_protected = FALSE) {
+  # A noisy count is one of persons.
+  counted <- function(path, flags, counts, is_protected = FALSE, heads = counts) {
     is_exact <- take(flags, length(counts))
-    is_hidden <- is_small(counts) & is_protected
+    is_hidden <- is_small(heads) & is_protected
     check(if (any(is_hidden)) !is_exact[is_hidden] else is_exact, flags, " is ", toString(is_exact), " for the counts ", toString(counts))
-    expect(path, counts - 12 * result$noise * !is_exact, counts + 12 * result$noise * !is_exact)
+    expect(path, ifelse(is_exact, counts, heads - 12 * result$noise), ifelse(is_exact, counts, heads + 12 * result$noise))
   }
   in_json <- function(path, ...) counted(paste0(path, "/count"), paste0(path, "/exact"), ...)
   expect("noise", 1, 5 * MIN_ROWS)
   expect("sites", length(unique(pooled$site)))
   in_json("rows", nrow(rows))
+  if (anyDuplicated(persons)) expect("persons", count_persons(rows))
   expect("columns/name", names(rows))
   for (name in names(rows)) {
     x <- na.omit(rows[[name]])
@@ -109,8 +114,9 @@ expect_statistics <- function(question, result, merged) {
     in_json("columns/missing", nrow(rows) - length(x))
     if (is.factor(x)) {
       expect("columns/levels/label", levels(x))
-      in_json("columns/levels/rows", c(table(x)), TRUE)
-      counted("categories:rows", "categories:exact", c(table(x), nrow(rows) - length(x)), c(rep(TRUE, nlevels(x)), FALSE))
+      heads <- c(count_units(persons, addNA(rows[[name]])))
+      in_json("columns/levels/rows", c(table(x)), TRUE, head(heads, -1))
+      counted("categories:rows", "categories:exact", c(table(x), nrow(rows) - length(x)), c(rep(TRUE, nlevels(x)), FALSE), heads)
       next
     }
     expect_rows("numbers", NULL, column = name, values = length(x), missing = nrow(rows) - length(x),
@@ -133,8 +139,9 @@ expect_statistics <- function(question, result, merged) {
     expect("columns/quantiles/value", ifelse(is.finite(edges[bin]), edges[bin], last), ifelse(is.finite(last), last, edges[bin]))
   }
   cells <- c(t(table(rows[question$cross], useNA = "always")))
-  in_json("crossed/rows", cells, TRUE)
-  counted("cross:rows", "cross:exact", cells, TRUE)
+  heads <- c(t(do.call(count_units, c(list(persons), unname(lapply(rows[question$cross], addNA))))))
+  in_json("crossed/rows", cells, TRUE, heads)
+  counted("cross:rows", "cross:exact", cells, TRUE, heads)
 
   # A noisy count decides about a column that is close to 80 % complete.
   correlated <- result$`correlations/columns`

@@ -45,7 +45,7 @@ fit_columns <- function(x, rows, question) {
   w <- if (is.null(rows$weights)) rep(1, nrow(rows)) else rows$weights
   known <- if (is.null(rows$offset)) rep(0, nrow(rows)) else rows$offset
   outcome <- if (is_cox) survival_of(rows)
-  units <- units_of(rows)
+  units <- if (is.null(rows$patient)) seq_len(nrow(rows)) else rows$patient
   fit_from <- function(start) {
     formula <- if (ncol(columns)) y ~ 0 + columns else y ~ 0
     if (!is_cox) return(glm(formula, question$family, rows, w, offset = known, start = start, maxit = 50))

@@ -6,8 +6,9 @@ library(survival)
 library(sandwich)
 MIN_ROWS <- 10
 
-load_rows <- function(path, categories) {
+load_rows <- function(path, categories, counts_persons) {
   pooled <<- read.csv(path, na.strings = "")
+  persons <<- if (counts_persons) pooled$patient else seq_len(nrow(pooled))
   for (name in names(categories)) pooled[[name]] <<- factor(pooled[[name]], categories[[name]])
 }
 
@@ -41,8 +42,12 @@ expect_rows <- function(table, cohort, ...) {
 
 is_small <- function(counts) counts > 0 & counts < MIN_ROWS
 
-# What minimum counts refer to: the patients of a question that has them, and otherwise the rows.
-units_of <- function(rows) if (is.null(rows$patient)) seq_len(nrow(rows)) else rows$patient
+persons_of <- function(rows) persons[as.integer(rownames(rows))]
+
+count_persons <- function(rows) length(unique(persons_of(rows)))
+
+# What minimum counts refer to: the patients of a question that has them, and otherwise the persons.
+units_of <- function(rows) if (is.null(rows$patient)) persons_of(rows) else rows$patient
 
 count_units <- function(units, ...) tapply(units, list(...), function(own) length(unique(own)), default = 0)
 
@@ -117,6 +122,7 @@ answered_cohort <- function(question, result, merged, compared = names(question$
   check_truncation(question, cohort, result)
   Map(expect, c("rows", "missing", "sites"), cohort$counts)
   expect("sitesWithRows", length(unique(cohort$rows$site)))
+  if (anyDuplicated(persons_of(cohort$rows))) expect("persons", count_persons(cohort$rows))
   for (key in names(cohort$lost)) {
     is_told <- grepl(paste0("\\b", cohort$lost[[key]], " (row|value)"), gsub("(\\d),(\\d{3})", "\\1\\2", result$warnings))
     check(any(is_told), "no warning says that '", question$variables[[key]]$name, "' loses ", cohort$lost[[key]], " rows")

@@ -28,7 +28,8 @@ class Reference(contextlib.ExitStack):
     def load(self, sites):
         path = sites.folder / "pooled.csv"
         sites.pooled().to_csv(path, index=False)
-        self._call("load_rows", str(path), {name: labels for name in sites.table.rows if (labels := sites.categories(name))})
+        categories = {name: labels for name in sites.table.rows if (labels := sites.categories(name))}
+        self._call("load_rows", str(path), categories, sites.counts_persons)
 
     def compare(self, question, result):
         """The differences from R, and the count of numbers compared. A number for which R has no counterpart is a difference."""

@@ -44,7 +44,8 @@ REASONS <- list(
     is_cox <- is.null(question$family)
     weights <- if (is_cox) exp(predict(fit)) * unmerged_model(question, cohort)$weights else weights(fit, "working")
     scores <- if (is_cox) residuals(fit, weighted = TRUE) else weights * residuals(fit, "working")
-    max(proportions(weights)) > 0.9 || (question$robust && max(proportions(scores^2)) > 0.9)
+    is_dominated <- function(x) max(proportions(rowsum(x, persons_of(cohort$rows)))) > 0.9
+    is_dominated(weights) || (question$robust && is_dominated(scores^2))
   })
 
 # R answers unless it fails, finds no finite maximum, or has no coefficient for a main effect.

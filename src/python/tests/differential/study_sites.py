@@ -16,12 +16,12 @@ class Refusal(Exception):
     """A command ended with a message and without a result."""
 
 
-def ask_sites(host, run, keys, data):
+def ask_sites(host, run, keys, data, members=0):
     """The content of result.json, from a question at level audited."""
     policy = run.parent / "policy.yaml"
     policy.write_text(f"subjects: [{keys['task']}]\nlevel: audited\n")
     options = [f"--policy={policy}", f"--min-rows={keys.get('min-rows', 10)}", "--no-log", "--no-book"]
-    commands = host.federate(run, {**keys, "level": "audited"}, data, *options)
+    commands = host.federate(run, {**keys, "level": "audited"}, data, *options, members=members)
     if commands[0].code or not (run / "result.json").exists():
         said = [line for command in commands for line in command.errors if not line.startswith("No --roster")]
         events = [json.loads(line) for command in commands for line in command.events]
@@ -34,7 +34,7 @@ class StudySites:
     """`faults` are those of the draft.
 
     The owners add the categories that it may not publish, and say that NA is missing where it asks. They answer no other question.
-    They say that each row is a person, because the reference's minimum counts refer to rows.
+    With an even seed they say that each row is a person. Otherwise the product must find the patients by itself.
     """
 
     def __init__(self, host, table, seed, folder):
@@ -43,8 +43,10 @@ class StudySites:
         self.formats = [str(name) for name in np.random.default_rng([seed, 11]).choice(list(FORMATS), len(table.sites))]
         files = [FORMATS[name](rows, folder / f"site-{i}") for i, (name, rows) in enumerate(zip(self.formats, table.sites))]
         path = folder / "schema.json"
+        self.counts_persons = seed % 2 == 1
+        person = [] if self.counts_persons else ["--person=none"]
         for i, file in enumerate(files):
-            self._command("data", "describe", file, "--person=none", f"--out={path}", f"--with={path}" if i else "--target=outcome")
+            self._command("data", "describe", file, *person, f"--out={path}", f"--with={path}" if i else "--target=outcome")
         for file in files:
             try:
                 self._command("data", "check", file, f"--schema={path}")

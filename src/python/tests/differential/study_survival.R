@@ -61,9 +61,9 @@ expect_curve <- function(question, cohort, result, group, own) {
   column_of <- function(table) function(column) result[[paste0(table, ":", column)]][result[[paste0(table, ":group")]] == group]
   grid <- column_of("survival")("time")
   own$time <- snapped(own$time, grid)
-  last <- sort(own$time, decreasing = TRUE)[MIN_ROWS]
+  last <- sort(tapply(own$time, persons_of(own), max), decreasing = TRUE)[[MIN_ROWS]]
   check(grid[1] == 0 && max(grid) <= last && max(grid) + result$step > last * (1 + 1e-12),
-        "the curve of '", group, "' runs from ", grid[1], " to ", max(grid), ", and ", MIN_ROWS, " rows are at risk until ", last)
+        "the curve of '", group, "' runs from ", grid[1], " to ", max(grid), ", and ", MIN_ROWS, " persons are at risk until ", last)
   interval <- findInterval(own$time, grid, left.open = TRUE) + 1
   exits <- function(event) tabulate(interval[own$event == event], length(grid))
   do.call(expect_rows, c(

@@ -30,7 +30,8 @@ outcome_of <- function(rows) if (is.null(rows$event)) rows$y else rows$event
 # Each site deals its patients in the file's order, or else its rows in the order of their outcomes.
 folds_of <- function(question, rows) {
   first <- match(units_of(rows), units_of(rows))
-  turn <- if (is.null(rows$patient)) order(order(outcome_of(rows), if (is.null(rows$time)) rows$y else rows$time)) else first
+  is_by_row <- is.null(rows$patient) && !anyDuplicated(first)
+  turn <- if (is_by_row) order(order(outcome_of(rows), if (is.null(rows$time)) rows$y else rows$time)) else first
   (ave(turn, rows$site, FUN = function(own) match(own, sort(unique(own)))) - 1) %% question$folds
 }
 
@@ -82,7 +83,7 @@ expect_groups <- function(question, cohort, result, s, predicted) {
   if (isTRUE(question$family %in% c("gaussian", "poisson"))) return(expect("events", NA))
 
   events <- c(tapply(y, group, sum))
-  check(!is_small(c(events, n - events)), "a group has few rows with or without the event")
+  check(!is_small(count_units(persons_of(cohort$rows), group, y)), "a group has few persons with or without the event")
   Map(expect, c("events", "calibration:events"), list(sum(y), events))
   if (is.null(question$family)) return()
   rate <- function(counts) c(0, cumsum(rev(counts))) / sum(counts)
@@ -97,7 +98,7 @@ expect_validate <- function(question, result, merged) {
   s <- signif(if (is.null(question$folds)) rows$score else held_out_scores(question, cohort), 13)
   y <- outcome_of(rows)
   expect("family", if (is.null(question$family)) "cox" else question$family)
-  expect("bins", 1, min(500, nrow(rows) / MIN_ROWS))
+  expect("bins", 1, min(500, count_persons(rows) / MIN_ROWS))
   predicted <- s
   if (is.null(question$family)) {
     ranks <- concordance(survival_of(rows) ~ s + strata(rows$site), reverse = TRUE, timefix = FALSE)
