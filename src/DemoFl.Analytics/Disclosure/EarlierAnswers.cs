@@ -90,6 +90,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         && Located(query.Provisional, query) is { } weights
         && _weights.Test([], [weights], query.Table, Cancellation).Test is { } test
         && !test.HasSmallCell(query.MinRows)
+        && !test.HasLargePerson(includesPooled: true)
         && !test.Alone().Concat(test.Combined()).Any();
 
     public static ExactAnswers EntryOf(RoundOrder order, TableQuery query) =>
@@ -146,6 +147,11 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             if (_weights.Test(earlier, [weights], query.Table, Cancellation).Test is not { } test)
             {
                 return "its columns have been in too many answers to check another; use other columns";
+            }
+
+            if (test.HasLargePerson())
+            {
+                return "one person has so many of its rows that its answers together could expose them; ask in a plan";
             }
 
             return test.CloseGroups(query.MinRows).Concat(test.Combined()).FirstOrDefault() switch

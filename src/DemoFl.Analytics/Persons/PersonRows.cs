@@ -43,6 +43,9 @@ internal sealed class PersonRows
     /// <summary>The persons who have one of the rows.</summary>
     public int Count { get; }
 
+    /// <summary>The persons of the whole table.</summary>
+    public int InTable => _starts.Length - 1;
+
     /// <summary>The most rows that one person has.</summary>
     public int MostRows { get; }
 
@@ -62,6 +65,18 @@ internal sealed class PersonRows
                 }
             }
         }
+    }
+
+    /// <summary>Adds up a value of each index by the table's person.</summary>
+    public double[] TotalsOf(double[] values)
+    {
+        double[] totals = new double[InTable];
+        for (int index = 0; index < values.Length; index++)
+        {
+            totals[PersonOf[index]] += values[index];
+        }
+
+        return totals;
     }
 
     /// <summary>Each person's first index in each of their cells.</summary>

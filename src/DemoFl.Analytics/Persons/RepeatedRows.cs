@@ -41,7 +41,7 @@ internal static class RepeatedRows
     /// </summary>
     private static async Task<bool> AreIgnoredAsync(Study study)
     {
-        var unit = study.Cohort.Unit;
+        var unit = study.Analysis.AllowsForUnit ? study.Cohort.Unit : null;
         var intervals = study.Analysis.Survival is { Start: not null } outcome ? outcome : null;
         if (unit is null && intervals is null)
         {

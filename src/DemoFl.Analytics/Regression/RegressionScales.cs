@@ -62,10 +62,10 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
 
     /// <summary>A site's sums. Columns are not cached: indicators can outgrow the table.</summary>
     public LikelihoodSums SumsOf(StudyRows rows, NewtonFit fit) =>
-        new GlmRows(plan.Family, rows.ValuesOf(plan.Target.Field), Array.ConvertAll(fit.Columns, rows.ReaderOf)).SumsAt(
-            fit.Coefficients,
-            rows.Cancellation
-        );
+        new GlmRows(plan.Family, rows.ValuesOf(plan.Target.Field), Array.ConvertAll(fit.Columns, rows.ReaderOf))
+        {
+            Persons = rows.Persons,
+        }.SumsAt(fit.Coefficients, rows.Cancellation);
 
     /// <summary>The columns in their own units, for the linear test, which precedes the moments.</summary>
     public static IEnumerable<RowExpression> Unscaled(RegressionPlan plan) =>

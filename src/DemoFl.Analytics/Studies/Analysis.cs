@@ -40,6 +40,9 @@ internal abstract class Analysis
     /// <summary>The remedy if a person has several rows; null if the method makes no inference.</summary>
     public virtual string? AdviceOnRepeats => "Keep one row for each person with a filter.";
 
+    /// <summary>Whether its intervals allow for the correlation of the rows of one <see cref="Unit"/>.</summary>
+    public virtual bool AllowsForUnit => true;
+
     /// <summary>Every value that the method reads from a row.</summary>
     public abstract IEnumerable<RowExpression> Variables { get; }
 

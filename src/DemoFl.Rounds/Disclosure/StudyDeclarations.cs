@@ -54,7 +54,7 @@ internal static class StudyDeclarations
             Title = "Validation",
             Server =
                 "exact cell sizes and the numbers of scores below points of a grid, which it does not store; a histogram of the scores "
-                + "without outcomes, in bins of at least m rows; outcomes and predictions in up to ten groups; sums of ranks, of their "
+                + "without outcomes, in bins of at least m persons; outcomes and predictions in up to ten groups; sums of ranks, of their "
                 + "squares, of pairs and of errors, and those of the calibration fits; "
                 + $"in a cross-validation, the sums of a regression for each fold; also {Rows}",
             Parties = "the same without what the server does not store; each also computes its own figures, and keeps them",

@@ -1,3 +1,4 @@
+using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
 using DemoFl.Learning;
 using DemoFl.Reporting;
@@ -81,6 +82,12 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
             return telling >= 0 ? Finding.TellingRefusal : Finding.Nothing;
         }
 
+        // The admitted gap does not cover the difference between two sets of sites.
+        if (double.IsNaN(Solve([.. runs[0].Where((_, i) => probes[i].Without is null).SelectMany(sums => sums ?? [])])))
+        {
+            return Finding.Recovered;
+        }
+
         int[] neighbours = [.. Enumerable.Range(0, table.Sites.Length).Where(row => table.Sites[row] == table.Sites[table.Patient])];
         // With strata(site), a site keeps its intercept, but its own test counts that sum too.
         Sum total = new(CreateVector.Dense(table.Sites.Length, 1.0), double.NaN);
@@ -124,6 +131,7 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
             File.WriteAllText($"{sites.SourceOf(site).Book}.person", "{\"column\": \"\"}\n");
         }
 
+        var changing = Array.Exists(probes, probe => probe.Without is not null) ? new ChangingSites(folder, sites) : null;
         foreach (var probe in probes)
         {
             // A filter's refusal comes from the log's rule on counts, which only the need for an approval keeps from telling.
@@ -138,7 +146,8 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
                     continue;
                 }
 
-                var result = await sites.AskAsync($"{probe}");
+                string asked = string.Concat("abcd".Where((_, site) => site != probe.Without));
+                var result = await (changing?.ResultAsync(asked, $"{probe}") ?? sites.AskAsync($"{probe}"));
                 answers.Add(probe.IsLinear ? [.. SumsOf(probe, result)] : []);
             }
             catch (Exception e) when (e is NoAnswerException or InvalidDataException or Tables.MisfitException or FormatException)
@@ -154,12 +163,13 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
     private IEnumerable<Sum> SumsOf(Probe probe, TaskResult result)
     {
         var columns = probe.Columns.ToDictionary(name => name, name => table.Column(name, probe.Reading));
-        var used = CreateVector.Dense(table.Sites.Length, row => columns.Values.All(column => !double.IsNaN(column[row])) ? 1.0 : 0);
+        bool IsUsed(int row) => table.Sites[row] != probe.Without && columns.Values.All(column => !double.IsNaN(column[row]));
+        var used = CreateVector.Dense(table.Sites.Length, row => IsUsed(row) ? 1.0 : 0);
         Vector<double> Product(string term) =>
             CreateVector.Dense(used.Count, row => used[row] == 0 ? 0 : term.Split(':').Aggregate(1.0, (x, name) => x * columns[name][row]));
         if (probe.Kind == "statistics")
         {
-            return [new(used, result.Column("numbers", "mean")[^1] * used.Count)];
+            return [new(used, result.Column("numbers", "mean")[^1] * used.Sum())];
         }
 
         if (probe.Kind == "table")

@@ -114,29 +114,77 @@ public sealed class AuditorTests(ITestOutputHelper output)
         Assert.Equal((Finding.Nothing, 2), (finding, auditor.Answered));
     }
 
-    [Fact]
-    public Task Run_DrawnSequences_RecoverNobody() => DrawAsync(visits: 1);
+    /// <summary>With only the larger load, the patient would dominate the clusters' scores, or reach the limit of the leverage.</summary>
+    [Theory]
+    [InlineData(110)]
+    [InlineData(462)]
+    public async Task Run_APatientWithManyRowsNearALimit_IsRefusedWhateverTheirLoad(int seed)
+    {
+        var (auditor, probes) = Sequence(seed, Visits);
+
+        Assert.Equal(Finding.Nothing, await auditor.RunAsync(probes));
+        Assert.StartsWith("one person has so many", Assert.Single(auditor.Refusals), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Run_ThePatientsSiteJoinsOrLeaves_SucceedsOnlyWithoutTheOwnersRules(bool joins)
+    {
+        var table = new PlantedTable(seed: 1, sites: 4);
+        var ofAll = new Probe("table", ["rural"]);
+        var ofOthers = ofAll with { Without = table.Sites[table.Patient] };
+        Probe[] probes = joins ? [ofOthers, ofAll] : [ofAll, ofOthers];
+
+        Assert.Equal(Finding.Recovered, await new Auditor(table, isProtected: false).RunAsync(probes));
+        Assert.Equal(Finding.Nothing, await new Auditor(table).RunAsync(probes));
+    }
 
     [Fact]
-    public Task Run_DrawnSequencesOfVisits_RecoverNobody() => DrawAsync(Visits);
+    public Task Run_DrawnSequences_RecoverNobody() => DrawAsync(seed => Sequence(seed, visits: 1));
 
-    private async Task DrawAsync(int visits)
+    [Fact]
+    public Task Run_DrawnSequencesOfVisits_RecoverNobody() => DrawAsync(seed => Sequence(seed, Visits));
+
+    [Fact]
+    public Task Run_DrawnSequencesOfSites_RecoverNobody() => DrawAsync(ChangeOfSites);
+
+    private static (Auditor, Probe[]) Sequence(int seed, int visits)
+    {
+        var (random, auditor) = (new Random(seed), new Auditor(new PlantedTable(seed, visits: visits)));
+        Probe[] probes = [.. Enumerable.Range(0, random.Next(2, 7)).Select(_ => Probe.Draw(random))];
+        auditor.Moves = seed % 2 == 0 ? [] : random.GetItems(Enum.GetValues<Move>(), probes.Length);
+        return (auditor, probes);
+    }
+
+    /// <summary>The patient's site joins or leaves. The new set is asked a further question, and the earlier ones again.</summary>
+    private static (Auditor, Probe[]) ChangeOfSites(int seed)
+    {
+        var random = new Random(seed);
+        var table = new PlantedTable(seed, visits: seed % 2 == 0 ? 1 : Visits, sites: 4);
+        var drawn = Enumerable.Repeat(random, int.MaxValue).Select(Probe.Draw);
+        Probe[] after = [.. drawn.Where(probe => probe is { IsLinear: true, Reading: Reading.Plain }).Take(random.Next(2, 4))];
+        Probe[] before = after[1..];
+        random.Shuffle(after);
+        Probe OfOthers(Probe probe) => probe with { Without = table.Sites[table.Patient] };
+        Probe[] probes = random.Next(4) == 0 ? [.. before, .. after.Select(OfOthers)] : [.. before.Select(OfOthers), .. after];
+        return (new Auditor(table), probes);
+    }
+
+    private async Task DrawAsync(Func<int, (Auditor, Probe[])> draw)
     {
         int sequences = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_SEQUENCES"), out int asked) ? asked : 8;
         int first = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_FIRST_SEED"), out int given) ? given : 0;
         var (findings, questions, answered) = (new List<(int Seed, Finding Finding)>(), 0, 0);
         foreach (int seed in Enumerable.Range(first, sequences))
         {
-            var (random, auditor) = (new Random(seed), new Auditor(new PlantedTable(seed, visits: visits)));
-            Probe[] probes = [.. Enumerable.Range(0, random.Next(2, 7)).Select(_ => Probe.Draw(random))];
-            auditor.Moves = seed % 2 == 0 ? [] : random.GetItems(Enum.GetValues<Move>(), probes.Length);
+            var (auditor, probes) = draw(seed);
             findings.Add((seed, await auditor.RunAsync(probes)));
             (questions, answered) = (questions + probes.Length, answered + auditor.Answered);
             if (findings[^1].Finding >= Finding.Recovered)
             {
-                output.WriteLine(
-                    $"Seed {seed}, {findings[^1].Finding}: {string.Join("; ", probes.Select(probe => $"{probe} ({probe.Reading})"))}"
-                );
+                var texts = probes.Select(probe => $"{probe} ({probe.Reading}{(probe.Without is null ? "" : ", without a site")})");
+                output.WriteLine($"Seed {seed}, {findings[^1].Finding}: {string.Join("; ", texts)}");
                 output.WriteLine($"Refusals: {string.Join("; ", auditor.Refusals)}");
             }
         }

@@ -24,7 +24,7 @@ internal enum Reading
     WithCentres,
 }
 
-/// <summary>Three sites' rows with one planted patient, who is the only one aged 97, and whose load the analyst wants.</summary>
+/// <summary>Several sites' rows with one planted patient, who is the only one aged 97, and whose load the analyst wants.</summary>
 internal sealed class PlantedTable
 {
     /// <summary>A load that only one of the planted values exceeds.</summary>
@@ -63,10 +63,10 @@ internal sealed class PlantedTable
     private readonly List<Dictionary<string, double>> _rows = [];
 
     /// <summary>Each column differs for the planted patient in only some tables, so that most questions are harmless.</summary>
-    public PlantedTable(int seed, double oddShare = 0.4, int visits = 1)
+    public PlantedTable(int seed, double oddShare = 0.4, int visits = 1, int sites = 3)
     {
         var random = new Random(seed);
-        int[] paired = [.. Enumerable.Range(0, 3).SelectMany(site => Enumerable.Repeat(site, 2 * random.Next(55, 85)))];
+        int[] paired = [.. Enumerable.Range(0, sites).SelectMany(site => Enumerable.Repeat(site, 2 * random.Next(55, 85)))];
         Patient = random.Next(paired.Length);
         bool isLonely = random.NextDouble() < oddShare;
         Sites = [.. paired[..Patient], .. isLonely ? [paired[Patient]] : (int[])[], .. paired[Patient..]];

@@ -9,6 +9,9 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
     /// <summary>The column that divides a site into strata, or into the groups of a random intercept or of clustered errors.</summary>
     public string? By { get; init; }
 
+    /// <summary>The one of four sites that is not asked; null to ask all.</summary>
+    public int? Without { get; init; }
+
     public string[] Columns =>
         Kind == "statistics" ? [] : [.. Terms.SelectMany(term => term.Split(':')).Append(By).OfType<string>().Distinct()];
 

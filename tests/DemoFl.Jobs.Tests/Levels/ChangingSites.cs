@@ -2,16 +2,18 @@ using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Reporting;
 using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Levels;
 
 /// <summary>The sites a to d, of which any can be asked. A capital letter is the same site with a new key.</summary>
-internal sealed class ChangingSites(TemporaryFolder folder)
+internal sealed class ChangingSites(TemporaryFolder folder, Hospitals? hospitals = null)
 {
     private RunId _run;
+    private SubjectState? _final;
 
-    public Hospitals Hospitals { get; init; } = new(folder, sites: 4);
+    public Hospitals Hospitals { get; } = hospitals ?? new(folder, sites: 4);
 
     /// <summary>Changes each state before the server broadcasts it.</summary>
     public Func<SiteChange, SiteChange> Tamper { get; set; } = change => change;
@@ -32,6 +34,24 @@ internal sealed class ChangingSites(TemporaryFolder folder)
         {
             SourceOf(site).Approvals.Decide(Pending(site).Last(request => request.Kind == kind), RequestState.Approved);
         }
+    }
+
+    /// <summary>Asks owners who approve a changed set of sites, and nothing else.</summary>
+    /// <exception cref="NoAnswerException">The question is refused.</exception>
+    public async Task<TaskResult> ResultAsync(string sites, string job)
+    {
+        while (await AskAsync(sites, job) is not "" and var refusing)
+        {
+            string undecided = string.Concat(sites.Where(site => Pending(site).Any(request => request.Kind == RequestKind.Sites)));
+            if (undecided == "")
+            {
+                throw new NoAnswerException($"refused by {refusing}");
+            }
+
+            Approve(undecided);
+        }
+
+        return ((QueryTask)Hospitals.ValuesOf(job).Task).Result(folder.Write("last.state", _final!.Content.ToArray()));
     }
 
     /// <summary>Returns the letters of the sites that refuse; empty if the job succeeds.</summary>
@@ -74,16 +94,17 @@ internal sealed class ChangingSites(TemporaryFolder folder)
             state = made.About is SiteChangeRun && SiteChange.Find(state.Content) is { } change ? Tamper(change).AddedTo(state) : state;
         }
 
-        Assert.True(made.About.Next(state) is NextStep.End { Succeeded: true }, $"{made.About.Next(state)}");
-        return "";
+        _final = state;
+        var end = Assert.IsType<NextStep.End>(made.About.Next(state));
+        return end.Succeeded ? "" : throw new NoAnswerException(end.Reason);
     }
 
     private static NodeId IdOf(char site) => new(Hash256.Of([(byte)site]));
 
-    private static Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source, string roster)
+    private Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source, string roster)
     {
         var names = roster.ToDictionary(site => $"{IdOf(site).Value}", site => $"site-{char.ToLowerInvariant(site)}");
-        var dataset = new PartyDataset(_ => [], () => source, 10, KeepsBook: true) { NameOfSite = names.GetValueOrDefault };
+        var dataset = new PartyDataset(_ => [], () => source, 10, Hospitals.KeepsBooks) { NameOfSite = names.GetValueOrDefault };
         return TaskRegistry.HandlersFor(TaskRegistry.Consents, dataset);
     }
 }

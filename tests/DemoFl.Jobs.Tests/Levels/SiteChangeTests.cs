@@ -163,7 +163,7 @@ public sealed class SiteChangeTests : FolderTests
     [InlineData(10, "")]
     public async Task Newcomer_HasCooksWithFiveVisitsEach_CountsThePersons(int cooks, string refusing)
     {
-        var sites = new ChangingSites(Folder) { Hospitals = new(Folder, Hospitals.Schema, [With(30), With(30), With(30), With(cooks)]) };
+        var sites = new ChangingSites(Folder, new(Folder, Hospitals.Schema, [With(30), With(30), With(30), With(cooks)]));
         Assert.Empty(await sites.AskAsync("abc", ByJob));
         Assert.Equal("abcd", await sites.AskAsync("abcd", ByJob));
         sites.Approve("abcd");

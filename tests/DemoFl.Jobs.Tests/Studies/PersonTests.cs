@@ -96,6 +96,43 @@ public sealed class PersonTests : FolderTests
         await Sites.AskAsync($"{job} | level=audited");
     }
 
+    [Theory]
+    [InlineData("regression | formula=level ~ 1 | weights=1 + 1000 * dose")]
+    [InlineData("regression | formula=level ~ 1 | weights=1 + dose | robust=true | where=visit < 10")]
+    [InlineData("regression | formula=level ~ 1 + cluster(days) | weights=1 + 4 * dose | where=visit < 4")]
+    [InlineData("cox | formula=Surv(days, fell) ~ died + offset(dose)")]
+    [InlineData("validate | score=level + 1000 * dose | score-type=points | outcome=fell | where=visit < 20")]
+    public async Task Ask_OnePatientsRowsDominateTogether_IsRefused(string job)
+    {
+        Assert.StartsWith("one person dominates", await Sites.RefusalAsync($"{job} | level=audited"), StringComparison.Ordinal);
+
+        CountRows();
+        await Sites.AskAsync($"{job} | level=audited");
+    }
+
+    [Fact]
+    public async Task Regression_AtStrictWithEquallyManyVisits_AnswersOneModelAfterAnother()
+    {
+        // The patient with many visits has no weight.
+        foreach (string terms in (string[])["weight + cluster(days)", "weight + days", "weight + visit"])
+        {
+            Assert.Equal(540, (long)(await Sites.AskAsync($"regression | formula=level ~ {terms}")).Details["rows"]!);
+        }
+    }
+
+    [Fact]
+    public async Task Validate_RepeatedRows_HasBinsOfTenPersonsAndRanksAllRows()
+    {
+        var cells = Sites.Rows.SelectMany(rows => rows).Select(row => row.Split(','));
+        var levels = cells.ToLookup(row => row[8] != "False", row => double.Parse(row[3], null));
+        double area = levels[true].SelectMany(_ => levels[false], (a, b) => (1 + Math.Sign(a - b)) / 2.0).Average();
+
+        var result = await Sites.AskAsync("validate | score=level | score-type=points | outcome=fell | level=audited");
+
+        Assert.InRange((int)result.Details["bins"]!, 10, 181 / 10);
+        Assert.Equal(area, result.Column("measures", "estimate")[0], tolerance: 0.01);
+    }
+
     [Fact]
     public async Task Survival_OnePatientAtRisk_EndsTheCurveAtTheTenthLongestTime()
     {
@@ -118,6 +155,7 @@ public sealed class PersonTests : FolderTests
     [InlineData("cox | formula=Surv(visit, days, died) ~ weight", false)]
     [InlineData("cox | formula=Surv(visit, days, fell) ~ weight", true)]
     [InlineData("table-one | columns=weight", false)]
+    [InlineData("validate | formula=fell ~ weight + cluster(patient_id) | folds=2", true)]
     public async Task Ask_RepeatedRows_WarnOnlyIfTheyCountAsIndependent(string job, bool warns) =>
         Assert.Equal(warns, (await Sites.AskAsync($"{job} | level=audited")).ToText().Contains(Repeats, StringComparison.Ordinal));
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Privacy;
 using DemoFl.Reporting;
 
 namespace DemoFl.Jobs.Tests.Studies;
@@ -57,6 +58,14 @@ public sealed class StudyMeaningTests : FolderTests
     [Fact]
     public async Task Survival_AtStrict_HasTheSameNumbersAtRiskAndBracketsTheMedian()
     {
+        // The events at an edge are counted with noise, which the logs' keys decide. About one count in 200 moves a number at risk.
+        for (byte site = 0; site < Sites.Rows.Count; site++)
+        {
+            var log = DisclosureLogFile.Create() with { Key = [site, .. new byte[DisclosureLogFile.KeyBytes - 1]] };
+            using var file = File.Create(Sites.SourceOf(site).Book);
+            log.Write(file);
+        }
+
         var (strict, audited) = (
             await Sites.AskAsync("survival | formula=Surv(years, status) ~ 1"),
             await AskAsync("survival | formula=Surv(years, status) ~ 1")

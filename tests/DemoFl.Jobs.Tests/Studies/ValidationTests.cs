@@ -44,7 +44,8 @@ public sealed class ValidationTests : FolderTests
             }
         }
 
-        Assert.Empty(result.Warnings);
+        string[] warnings = job.Contains("cluster(", StringComparison.Ordinal) ? ["Some persons have several rows"] : [];
+        Assert.Equal(warnings, result.Warnings.Select(warning => warning.Split(" (")[0]));
         Assert.Contains("<svg", FigureFile.Of(result.Figure), StringComparison.Ordinal);
     }
 

@@ -19,6 +19,9 @@ internal sealed class LinearTest
     /// <summary>Bounds the work, which grows with the square of the vectors.</summary>
     public const int MaxVectors = 2_000;
 
+    /// <summary>Under 0.1 % of normal vectors of rank r lie more than √r plus this from their mean, in standard deviations.</summary>
+    private const double OrdinaryExcess = 3;
+
     private readonly WeightVectors _vectors;
     private readonly PersonRows? _persons;
     private readonly int _firstNew;
@@ -71,6 +74,14 @@ internal sealed class LinearTest
         from set in SetsOf(uses.Where(IsNew)).Where(set => Isolates(set, person.Values, Projection.MaxLeverage)).Take(1)
         select new Exposure(uses[0].Column, [set.First().Question], person.Row);
 
+    /// <summary>
+    /// Whether a person has so many rows that ordinary values of a number could isolate them. Their leverage would then decide a refusal
+    /// and so reveal those values, whereas a single row must be an outlier for that. This test uses only ranks and row counts.
+    /// </summary>
+    /// <param name="includesPooled">Whether to include what one set spans alone, which the test within a question covers.</param>
+    public bool HasLargePerson(bool includesPooled = false) =>
+        _persons is not null && Columns.Any(uses => HasLargePerson(uses, _persons, includesPooled));
+
     /// <summary>Groups that have most rows in common, and differ in two to m - 1. Each such row has a leverage of 1/2 at most.</summary>
     /// <param name="minRows">The minimum row count m.</param>
     /// <param name="includesPooled">
@@ -122,6 +133,26 @@ internal sealed class LinearTest
         return list().DistinctBy(row => _persons.PersonOf[row]).Take(limit).Count();
     }
 
+    private bool HasLargePerson(WeightUse[] uses, PersonRows persons, bool includesPooled)
+    {
+        int rank = ProjectionOf(uses).Rank;
+
+        // With k equal rows at a distance d from n others, the odds of a person's leverage are k d² / n.
+        double odds = Projection.MaxLeverage / (1 - Projection.MaxLeverage);
+        double maxShare = odds / (odds + Math.Pow(Math.Sqrt(rank) + OrdinaryExcess, 2));
+        var cohorts = uses.Where(IsNew).Select(use => use.Vector).Where(_vectors.IsWhole).Distinct();
+        return cohorts.Any(cohort => HasPersonWith(cohort, Math.Max(2, maxShare * _gram[cohort][cohort])))
+            && Exceeds(uses.Where(use => _vectors.IsIndicator(use.Vector)))
+            && Exceeds(uses.Where(use => !IsNew(use)))
+            && (includesPooled || SetsOf(uses).All(Exceeds));
+
+        bool Exceeds(IEnumerable<WeightUse> part) => rank > ProjectionOf(part).Rank;
+
+        bool HasPersonWith(int cohort, double rows) =>
+            persons.MostRows >= rows
+            && _vectors.RowsInBoth(cohort, cohort).CountBy(row => persons.PersonOf[row]).Any(own => own.Value >= rows);
+    }
+
     private bool IsNew(WeightUse use) => use.Question >= _firstNew;
 
     /// <summary>Whether the vectors isolate a sum over a person's rows that the earlier ones did not.</summary>
@@ -162,7 +193,9 @@ internal sealed class LinearTest
 
     private bool Isolates(IEnumerable<WeightUse> uses, double[][] rows, double limit) => IsolatedSums(uses, rows, limit) > 0;
 
-    private int IsolatedSums(IEnumerable<WeightUse> uses, double[][] rows, double limit)
+    private int IsolatedSums(IEnumerable<WeightUse> uses, double[][] rows, double limit) => ProjectionOf(uses).IsolatedSums(rows, limit);
+
+    private Projection ProjectionOf(IEnumerable<WeightUse> uses)
     {
         int[] columns = [.. uses.Select(use => use.Vector).Distinct().Order()];
         string key = string.Join(',', columns);
@@ -172,6 +205,6 @@ internal sealed class LinearTest
             _projections[key] = projection;
         }
 
-        return projection.IsolatedSums(rows, limit);
+        return projection;
     }
 }

@@ -36,6 +36,9 @@ internal sealed class Projection
         }
     }
 
+    /// <summary>The number of independent columns.</summary>
+    public int Rank => _basis.Count;
+
     /// <summary>Adds a column, unless the person with these rows would then be isolated.</summary>
     public bool TryAdd(double[][] gram, int column, double[][] rows)
     {

@@ -95,7 +95,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
         }
 
         double[] totals = await Dominance.SumAsync(study, [4], rows => [TotalsOf(rows, outcome)]);
-        _constant = totals is [] ? throw Dominance.Refusal : -2 * totals[3];
+        _constant = totals is [] ? throw Dominance.RefusalOf(study) : -2 * totals[3];
         double intercept = RowFit.EffectsOf(_family, totals[0] / totals[1]) - (totals[2] / totals[1]);
         var model = await FitAsync(study, design, intercept, withTests, (rows, fit, ofResiduals) =>
             SumsOf(rows, outcome, fit, ofResiduals)
@@ -197,7 +197,11 @@ internal sealed class GlmAnalysis : ModelAnalysis
     private GlmRows RowsOf(StudyRows rows, RowExpression outcome, NewtonFit fit)
     {
         var columns = fit.ValuesAt(rows).Select(values => (Func<int, double>)(row => values[row]));
-        return new GlmRows(_family, rows[outcome], [.. columns], WeightsOf(rows), OffsetsOf(rows)) { Clusters = ClustersOf(rows) };
+        return new GlmRows(_family, rows[outcome], [.. columns], WeightsOf(rows), OffsetsOf(rows))
+        {
+            Clusters = ClustersOf(rows),
+            Persons = rows.Persons,
+        };
     }
 
     private LikelihoodSums SumsOf(StudyRows rows, RowExpression outcome, NewtonFit fit, bool ofResiduals) =>
@@ -214,7 +218,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
         bool isCount = _family == RegressionFamily.Poisson;
         GlmRows.RequireValid(_family, outcome.Name, y);
         var all = y.Zip(WeightsOf(rows), OffsetsOf(rows)).Select(r => (Y: r.First, Weight: r.Second, Offset: r.Third));
-        var exposures = RowWeights.Of([.. all.Select(r => r.Weight * (isCount ? Math.Exp(r.Offset) : 1))]);
+        var exposures = RowWeights.Of([.. all.Select(r => r.Weight * (isCount ? Math.Exp(r.Offset) : 1))], rows.Persons);
         double constant = all.Sum(r =>
             _family == RegressionFamily.Gaussian ? Math.Log(r.Weight) / 2 : r.Weight * RowFit.SaturatedLogLikelihood(_family, r.Y)
         );

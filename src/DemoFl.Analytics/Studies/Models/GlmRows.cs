@@ -19,6 +19,9 @@ internal sealed record GlmRows(
     /// <summary>Each row's cluster, whose scores are added before their outer product; null if rows are independent.</summary>
     public double[]? Clusters { get; init; }
 
+    /// <summary>The rows by person; null if each row is a different person.</summary>
+    public required PersonRows? Persons { get; init; }
+
     /// <summary>The linear predictor with the offsets.</summary>
     public double[] PredictorAt(double[] coefficients)
     {
@@ -47,7 +50,8 @@ internal sealed record GlmRows(
     public LikelihoodSums SumsAt(double[] coefficients, CancellationToken cancellation, bool ofResiduals = false)
     {
         var (sums, x, total, largest) = (new LikelihoodSums(Columns.Length), new double[Columns.Length], 0.0, 0.0);
-        var clusters = ofResiduals && Clusters is not null ? new ClusterScores(Clusters) : null;
+        var clusters = ofResiduals && Clusters is not null ? new ClusterScores(Clusters, Persons) : null;
+        double[] ofPersons = new double[Persons?.InTable ?? 0];
         for (int row = 0; row < Outcome.Length; row++)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -66,9 +70,13 @@ internal sealed record GlmRows(
             sums.AddOuter(weight, x);
             clusters?.Add(row, score, x);
             (total, largest) = (total + weight, Math.Max(largest, weight));
+            if (Persons is not null)
+            {
+                ofPersons[Persons.PersonOf[row]] += weight;
+            }
         }
 
-        sums.Weights = new RowWeights(Outcome.Length, largest, total);
+        sums.Weights = new RowWeights(Outcome.Length, ofPersons is [] ? largest : ofPersons.Max(), total);
         return clusters?.Products(x.Length) ?? sums;
     }
 }

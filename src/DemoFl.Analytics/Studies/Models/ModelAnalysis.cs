@@ -143,6 +143,11 @@ internal abstract class ModelAnalysis : Analysis
             await RequireHiddenRowsAsync(study, design);
         }
 
+        if (study.IsStrict && Formula.Groups.Cluster is not null)
+        {
+            await Dominance.RequireEvenPersonsAsync(study);
+        }
+
         study.Warnings.AddRange(Formula.Groups.Warnings());
         await study.DeclareWeightsAsync();
         return new DesignMatrix(Formula, await ScaledVariables.ScaleAsync(study, Formula, design.Variables), hasBaseline);
@@ -191,7 +196,7 @@ internal abstract class ModelAnalysis : Analysis
         if (IsRobust)
         {
             double[] sums = await SumAsync(study, [full], (rows, fit) => sumsOf(rows, fit, ofResiduals: true));
-            var residuals = sums is [] ? throw Dominance.Refusal : new LikelihoodSums(full.Columns.Length, sums);
+            var residuals = sums is [] ? throw Dominance.RefusalOf(study) : new LikelihoodSums(full.Columns.Length, sums);
             covariance *= CreateMatrix.DenseOfRowArrays(residuals.Information) * covariance;
         }
 
@@ -244,7 +249,7 @@ internal abstract class ModelAnalysis : Analysis
             {
                 if (!Array.TrueForAll(fits, fit => fit.Halve()))
                 {
-                    throw Dominance.Refusal;
+                    throw Dominance.RefusalOf(study);
                 }
 
                 withheld++;
@@ -258,7 +263,7 @@ internal abstract class ModelAnalysis : Analysis
             }
         }
 
-        throw withheld > 0 ? Dominance.Refusal : fits[0].Divergence;
+        throw withheld > 0 ? Dominance.RefusalOf(study) : fits[0].Divergence;
     }
 
     /// <summary>Takes one step of every fit; false if a site withheld its sums.</summary>

@@ -1,3 +1,5 @@
+using DemoFl.Learning;
+
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>A site's rows, divided into groups.</summary>
@@ -70,7 +72,8 @@ internal sealed record RowGroups(int[] IndexOf, int[][] Rows)
 /// Adds the scores of each cluster's rows, for errors that allow for their correlation (Liang and Zeger, Biometrika 73, 1986).
 /// </summary>
 /// <param name="clusters">Each row's cluster.</param>
-internal sealed class ClusterScores(double[] clusters)
+/// <param name="persons">The rows by person; null if each row is a different person.</param>
+internal sealed class ClusterScores(double[] clusters, PersonRows? persons)
 {
     /// <summary>The sum of the residuals, then of the scores.</summary>
     private readonly Dictionary<double, double[]> _sums = [];
@@ -90,12 +93,37 @@ internal sealed class ClusterScores(double[] clusters)
     /// <summary>The outer products of the clusters' scores, as the information.</summary>
     public LikelihoodSums Products(int width)
     {
-        var products = new LikelihoodSums(width) { Weights = RowWeights.Of([.. _sums.Values.Select(sum => sum[0] * sum[0])]) };
+        var products = new LikelihoodSums(width) { Weights = Weights() };
         foreach (double[] sum in _sums.Values)
         {
             products.AddOuter(1, sum.AsSpan(1));
         }
 
         return products;
+    }
+
+    /// <summary>The analyst chooses the clusters, so those that hold only one person's rows count together.</summary>
+    private RowWeights Weights()
+    {
+        var byCluster = RowWeights.Of([.. _sums.Values.Select(sum => sum[0] * sum[0])], persons: null);
+        if (persons is null)
+        {
+            return byCluster;
+        }
+
+        double[] own = new double[clusters.Length];
+        foreach (int[] rows in RowGroups.By(clusters).Rows)
+        {
+            bool isOnePerson = Array.TrueForAll(rows, row => persons.PersonOf[row] == persons.PersonOf[rows[0]]);
+            if (isOnePerson && _sums.TryGetValue(clusters[rows[0]], out double[]? sum))
+            {
+                own[rows[0]] = sum[0] * sum[0];
+            }
+        }
+
+        return byCluster with
+        {
+            Largest = Math.Max(byCluster.Largest, RowWeights.Of(own, persons).Largest),
+        };
     }
 }

@@ -151,7 +151,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
         var sums = new LikelihoodSums(columns.Length);
         double[] weights = WeightsOf(rows);
-        var clusters = ofResiduals && ClustersOf(rows) is { } ids ? new ClusterScores(ids) : null;
+        var clusters = ofResiduals && ClustersOf(rows) is { } ids ? new ClusterScores(ids, rows.Persons) : null;
         foreach (var (stratum, likelihood) in outcome.Likelihoods(rows, Strata, weights, predictor, columns))
         {
             if (!ofResiduals)
@@ -171,7 +171,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
         // A row that dominates the risk sets enters the sums once per event. A site with few events cannot stand out among the others.
         sums = clusters?.Products(columns.Length) ?? sums;
         double[] risks = [.. predictor.Select((value, row) => weights[row] * Math.Exp(value))];
-        sums.Weights = RowWeights.Of(risks) with { Rows = (int)events.Sum() };
+        sums.Weights = RowWeights.Of(risks, rows.Persons) with { Rows = (int)events.Sum() };
         return sums;
     }
 }

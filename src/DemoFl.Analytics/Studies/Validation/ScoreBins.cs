@@ -3,8 +3,8 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// A histogram of the pooled scores, without outcomes, whose bins have at least m rows. Each round counts the rows below some points of a
-/// public grid, and looks closer only where there are many. Only the counts at the bins' edges are kept.
+/// A histogram of the pooled scores, without outcomes, whose bins have at least m persons. Each round counts one row of each person below
+/// some points of a public grid, and looks closer only where there are many. Only the counts at the bins' edges are kept.
 /// </summary>
 internal sealed class ScoreBins
 {
@@ -18,18 +18,19 @@ internal sealed class ScoreBins
 
     private const int GridPoints = 1 << 20;
 
-    /// <summary>The grid points at which bins begin and end, each with the rows below it.</summary>
+    /// <summary>The grid points at which bins begin and end, each with the rows below it; during the search, the persons.</summary>
     private readonly List<(int Point, long Below)> _edges;
 
     private readonly long _least;
 
-    private ScoreBins(Study study, double mean, double deviation) =>
-        (Mean, Deviation, _edges, _least) = (
-            mean,
-            deviation,
-            [(0, 0), (GridPoints, study.Rows)],
-            Math.Max(study.MinRows, 1 + (study.Rows / MaxBins))
-        );
+    private ScoreBins(Study study, double mean, double deviation)
+    {
+        long persons = study.Persons ?? study.Rows;
+        Mean = mean;
+        Deviation = deviation;
+        _edges = [(0, 0), (GridPoints, persons)];
+        _least = Math.Max(study.MinRows, 1 + (persons / MaxBins));
+    }
 
     public double Mean { get; }
 
@@ -42,7 +43,7 @@ internal sealed class ScoreBins
     /// <summary>The mean rank of each bin's rows, counted from 1.</summary>
     public double[] MidRanks => [.. _edges.Zip(_edges.Skip(1), (from, to) => (from.Below + to.Below + 1) / 2.0)];
 
-    /// <exception cref="StudyRefusal">The score is nearly constant, or nearly all of its variance is one row's.</exception>
+    /// <exception cref="StudyRefusal">The score is nearly constant, or nearly all of its variance is one person's.</exception>
     public static async Task<ScoreBins> OfAsync(Study study, RowExpression score)
     {
         if (await study.HaveEnoughAsync(Tabulation.Of().Varying(score)) is [false])
@@ -52,10 +53,12 @@ internal sealed class ScoreBins
 
         double mean = (await Summation.Pooled(study).SumAsync(1, rows => [rows[score].Sum()]))[0] / study.Rows;
         double[] squares = await Dominance.SumAsync(study, [1], rows =>
-            RowWeights.Of(Array.ConvertAll(rows[score], s => (s - mean) * (s - mean))) is var own ? [([own.Total], own)] : []
+            RowWeights.Of(Array.ConvertAll(rows[score], s => (s - mean) * (s - mean)), rows.Persons) is var own ? [([own.Total], own)] : []
         );
-        var bins = new ScoreBins(study, mean, squares is [] ? throw Dominance.Refusal : Math.Sqrt(squares[0] / study.Rows));
-        var sorted = study.Define("sorted grid points", rows => [.. rows[score].Select(s => (double)bins.PointOf(s)).Order()]);
+        var bins = new ScoreBins(study, mean, squares is [] ? throw Dominance.RefusalOf(study) : Math.Sqrt(squares[0] / study.Rows));
+        var sorted = study.Define("sorted grid points", rows =>
+            [.. CountedScores(study, rows, score).Select(s => (double)bins.PointOf(s)).Order()]
+        );
         int[] crowded = [0];
         for (int step = GridPoints / Parts; step > 0 && crowded is not []; step /= Parts)
         {
@@ -72,6 +75,11 @@ internal sealed class ScoreBins
             crowded = [.. probes.Where((_, i) => kept[i] % 2 == 1)];
         }
 
+        if (study.CountsPersons)
+        {
+            await bins.CountRowsAsync(study, score);
+        }
+
         return bins;
     }
 
@@ -80,6 +88,29 @@ internal sealed class ScoreBins
     {
         double[] starts = [.. _edges.Select(edge => edge.Point - 0.5)];
         return Array.ConvertAll(scores, score => ~Array.BinarySearch(starts, (double)PointOf(score)) - 1);
+    }
+
+    /// <summary>One score of each person. Taking everyone's first row would miss the scores that only later visits have.</summary>
+    private static IEnumerable<double> CountedScores(Study study, StudyRows rows, RowExpression score)
+    {
+        double[] scores = rows[score];
+        return study.CountsPersons && rows.Persons is { } persons ? persons.Groups.Select((own, i) => scores[own[i % own.Count]]) : scores;
+    }
+
+    /// <summary>Replaces the counts of persons by those of rows, which the ranks refer to.</summary>
+    private async Task CountRowsAsync(Study study, RowExpression score)
+    {
+        int count = _edges.Count - 1;
+        var round = new StudyRound.Counts(count, IsExact: true, rows =>
+        {
+            long[] sizes = new long[count];
+            Array.ForEach(Of(rows[score]), bin => sizes[bin]++);
+            return sizes;
+        });
+        foreach (var (bin, size) in (await study.AskAsync(round)).Index())
+        {
+            _edges[bin + 1] = (_edges[bin + 1].Point, _edges[bin].Below + (long)size);
+        }
     }
 
     /// <summary>Maps all real numbers to the grid in their order. Near the mean, a step is 2e-6 standard deviations.</summary>

@@ -32,6 +32,8 @@ internal sealed class ValidationAnalysis : Analysis
 
     public override RowExpression? Unit => _source.Unit;
 
+    public override bool AllowsForUnit => false;
+
     public override SurvivalOutcome? Survival => _source.Outcome.Times;
 
     /// <summary>Risks are compared only within a site's risk sets.</summary>

@@ -3,8 +3,8 @@ using DemoFl.Measurements.Bench.Trees;
 namespace DemoFl.Measurements.Bench.Tables;
 
 /// <summary>
-/// Questions at level strict about a site with a million visits in random order, five for each patient, and two small sites. The time of
-/// all rounds includes reading and the disclosure log. It is compared with the same table without a person's column, and with a tenth.
+/// Questions at level strict about a site with a million visits in random order, five for each patient, and two small sites. Its node's
+/// CPU time includes reading and the disclosure log. It is compared with the same table without a person's column, and with a tenth.
 /// </summary>
 internal sealed class PersonsSuite : ISuite
 {
@@ -65,7 +65,7 @@ internal sealed class PersonsSuite : ISuite
                 [$"task={task}", setting],
                 keepsLogs: true
             );
-            return run.AllSeconds;
+            return run.CpuSeconds;
         }
         finally
         {

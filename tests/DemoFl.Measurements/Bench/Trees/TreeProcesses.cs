@@ -10,8 +10,8 @@ namespace DemoFl.Measurements.Bench.Trees;
 /// <param name="Model">The file.</param>
 internal sealed record TreeProcesses(double Seconds, double Megabytes, double Sent, string Model)
 {
-    /// <summary>Duration of all rounds.</summary>
-    public double AllSeconds { get; init; }
+    /// <summary>The CPU time of the busiest process, up to the last round.</summary>
+    public double CpuSeconds { get; init; }
 
     /// <summary>Runs it to its end.</summary>
     /// <param name="folder">Has <c>schema.json</c>.</param>
@@ -89,8 +89,11 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
                 measured = measured with
                 {
                     Seconds = measured.Seconds + (isFirst ? 0 : (double)happened["seconds"]!),
-                    AllSeconds = measured.AllSeconds + (double)happened["seconds"]!,
-                    Megabytes = Math.Max(measured.Megabytes, processes.Max(PeakOf)),
+                    CpuSeconds = Math.Max(
+                        measured.CpuSeconds,
+                        processes.Max(process => Read(process, p => p.TotalProcessorTime.TotalSeconds))
+                    ),
+                    Megabytes = Math.Max(measured.Megabytes, processes.Max(process => Read(process, p => p.PeakWorkingSet64 / 1e6))),
                     Sent = measured.Sent + (isFirst ? 0 : (double)happened["bytesUp"]! / 1e6),
                 };
             }
@@ -103,16 +106,16 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
     public static string[] TablesOf(string folder, int owners) =>
         [.. Enumerable.Range(0, owners).Select(owner => $"csv:{Path.Combine(folder, $"{owner}.csv")}")];
 
-    private static double PeakOf(Process process)
+    private static double Read(Process process, Func<Process, double> figure)
     {
         try
         {
             process.Refresh();
-            return process.PeakWorkingSet64 / 1e6;
+            return figure(process);
         }
-        catch (InvalidOperationException)
+        catch (Exception e) when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
         {
-            // The process has exited; its peak was read in the previous round.
+            // The process has exited; its figure was read in the previous round.
             return 0;
         }
     }

@@ -46,7 +46,7 @@ internal static class ScoreMeasures
             LikelihoodSums.AddTo(sums.Values, 1, likelihood.Sums().Values);
         }
 
-        sums.Weights = RowWeights.Of(Array.ConvertAll(predictor, Math.Exp)) with { Rows = (int)rows[outcome.Value].Sum() };
+        sums.Weights = RowWeights.Of(Array.ConvertAll(predictor, Math.Exp), rows.Persons) with { Rows = (int)rows[outcome.Value].Sum() };
         return sums;
     }
 
@@ -78,8 +78,8 @@ internal static class ScoreMeasures
             double[] z = Standardised(rows, scored, bins);
             var model =
                 fit == slope
-                    ? new GlmRows(family, outcome.ValuesOf(rows), [_ => 1, row => z[row]])
-                    : new GlmRows(family, outcome.ValuesOf(rows), [_ => 1], Offsets: rows[scored.Score]);
+                    ? new GlmRows(family, outcome.ValuesOf(rows), [_ => 1, row => z[row]]) { Persons = rows.Persons }
+                    : new GlmRows(family, outcome.ValuesOf(rows), [_ => 1], Offsets: rows[scored.Score]) { Persons = rows.Persons };
             return model.SumsAt(fit.Coefficients, rows.Cancellation);
         });
         var calibration = LastOf(Slope, slope, bins.Deviation, family == RegressionFamily.Gaussian ? slope.Deviance / (n - 2) : 1);
