@@ -28,7 +28,7 @@ internal sealed class Organiser
     /// <summary>Reads and checks all input, and writes nothing.</summary>
     /// <param name="path">The federation file.</param>
     /// <param name="published">The rosters that the servers have.</param>
-    /// <exception cref="CliException">A request is missing or wrong, or the change is not possible.</exception>
+    /// <exception cref="CliException">A request is missing or wrong.</exception>
     public Organiser(string path, params SignedRoster[] published)
     {
         (_file, _folder) = (new FederationFile(path), Path.GetDirectoryName(path) ?? "");
@@ -47,14 +47,6 @@ internal sealed class Organiser
         SignedRoster[] missed = [.. published.Where(roster => own?.Includes(roster) == false)];
         _known = own is null ? [] : [own, .. missed];
         Previous = missed.MaxBy(roster => roster.Version) ?? own;
-        if (
-            Previous?.Content is { Servers.Count: > 1 } old
-            && !old.Members.Entries.Intersect(_content.Members.Entries).Any(e => e.IsServer)
-        )
-        {
-            throw new CliException("This change would replace every server at once, and lose their jobs. Replace one server at a time.");
-        }
-
         Changes = ChangesFrom(Previous?.Content);
         Readmitted = [.. Previous?.RevokedIn(_content) ?? []];
         Reversals = ReversalsFrom(own);
@@ -72,6 +64,10 @@ internal sealed class Organiser
 
     /// <summary>The changes that come from outdated files rather than from an edit, and need the organiser's confirmation.</summary>
     public IReadOnlyList<MemberChange> Reversals { get; }
+
+    /// <summary>Whether no server of the cluster would remain to pass on its jobs.</summary>
+    public bool ReplacesCluster =>
+        Previous?.Content is { Servers.Count: > 1 } old && !old.Members.Entries.Intersect(_content.Members.Entries).Any(e => e.IsServer);
 
     /// <summary>The addresses of the listed servers and of the previous ones.</summary>
     public IEnumerable<Uri> Servers => _content.Servers.Concat(Previous?.Content.Servers ?? []).Select(server => server.Url).Distinct();

@@ -130,7 +130,8 @@ public sealed partial class KitTests : ConfiguredTests
         var (exitCode, _, error) = await ConsoleRun.InvokeAsync("kit", "issue", Federation);
 
         ErrorTable.AssertSays(
-            "No server has the new roster, so it is not in force. Run this again when a server is up. {reason}",
+            "The kits are written, but no server has confirmed their roster, so a change is not in force. "
+                + "Run this again when a server is up, or install the servers' kits, which renew their certificates. {reason}",
             exitCode,
             error
         );

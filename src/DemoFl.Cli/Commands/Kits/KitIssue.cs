@@ -79,7 +79,7 @@ internal static class KitIssue
         var folder = new AuthorityFolder(organiser.PrivatePath);
         if (parsed.GetValue(DryRun))
         {
-            organiser = new Organiser(path, published);
+            organiser = Compare(parsed, published);
             Print(parsed, organiser, null);
             Warn(parsed, ObjectionTo(parsed, organiser));
             Warn(parsed, KitAuthority.Forecast(folder, DateTimeOffset.UtcNow));
@@ -88,7 +88,7 @@ internal static class KitIssue
 
         // Read again under the lock. The first reading refuses wrong input before any folder is created.
         await using var exclusive = Organiser.Lock(path);
-        organiser = new Organiser(path, published);
+        organiser = Compare(parsed, published);
         if (ObjectionTo(parsed, organiser) is { } objection)
         {
             throw new CliException(objection);
@@ -134,6 +134,18 @@ internal static class KitIssue
         return published;
     }
 
+    /// <summary>Decides by the servers' roster, because the servers may have been replaced since this folder was copied.</summary>
+    private static Organiser Compare(ParseResult parsed, SignedRoster[] published)
+    {
+        var organiser = new Organiser(parsed.GetRequiredValue(Federation), published);
+        if (organiser.ReplacesCluster && ObjectionTo(parsed, organiser) is null)
+        {
+            throw new CliException("This change would replace every server at once, and lose their jobs. Replace one server at a time.");
+        }
+
+        return organiser;
+    }
+
     private static string? ObjectionTo(ParseResult parsed, Organiser organiser)
     {
         var unasked = organiser.Reversals.Where(member => !parsed.GetRequiredValue(AllowUndo).Contains(member.Name));
@@ -170,7 +182,8 @@ internal static class KitIssue
         catch (CliException e)
         {
             throw new CliException(
-                $"No server has the new roster, so it is not in force. Run this again when a server is up. {e.Message}",
+                "The kits are written, but no server has confirmed their roster, so a change is not in force. "
+                    + $"Run this again when a server is up, or install the servers' kits, which renew their certificates. {e.Message}",
                 e.ExitCode,
                 e
             );
