@@ -56,8 +56,21 @@ public sealed class OtlpTests : FolderTests
         var environment = receiver.Environment(protocol);
         using var server = Demofl.Start(environment, "server --json --port 0", ["--folder", Folder["run"], .. Small.Job("rounds=2")]);
         string address = (await server.EventAsync("listening")).Text("address");
+
+        // One node has only the variables of each signal.
+        string http = receiver.Environment("http/protobuf")["OTEL_EXPORTER_OTLP_ENDPOINT"];
+        var bySignal = new Dictionary<string, string>();
+        foreach (string signal in new[] { "metrics", "traces" })
+        {
+            string prefix = $"OTEL_EXPORTER_OTLP_{signal.ToUpperInvariant()}";
+            bySignal[$"{prefix}_ENDPOINT"] = $"{http}/own-{signal}";
+            bySignal[$"{prefix}_PROTOCOL"] = "http/protobuf";
+            bySignal[$"{prefix}_HEADERS"] = $"x-signal={signal}";
+        }
+
         var nodes = new[] { "alice", "bob", "carol" }.Select(name => Demofl.Start(
-            environment, "node --json", ["--server", address, "--name", name, "--data", Small.Data, "--keys", Folder["keys"]])).ToArray();
+            name == "carol" ? bySignal : environment,
+            "node --json", ["--server", address, "--name", name, "--data", Small.Data, "--keys", Folder["keys"]])).ToArray();
         try
         {
             foreach (var process in nodes.Append(server))
@@ -70,6 +83,8 @@ public sealed class OtlpTests : FolderTests
             Array.ForEach(nodes, n => n.Dispose());
         }
 
+        Assert.Equal(
+            [("/own-metrics", "metrics"), ("/own-traces", "traces")], receiver.Requests.Where(r => r.Signal != "").Distinct().Order());
         var traces = receiver.Spans.GroupBy(s => s.Trace).OrderBy(trace => trace.Min(s => s.Began)).ToArray();
 
         // Round 0 trains and calibrates. Round 1 sends that update.

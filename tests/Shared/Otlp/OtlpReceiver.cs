@@ -31,6 +31,9 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     /// <summary>Every message as it came, metrics and spans alike.</summary>
     public IEnumerable<byte[]> Received => _received.Select(r => r.Message);
 
+    /// <summary>The path and the header <c>x-signal</c> of each request.</summary>
+    public ConcurrentQueue<(string Path, string Signal)> Requests { get; } = new();
+
     public IEnumerable<OtlpSpan> Spans => _received.Where(r => r.Path.Contains("trace", StringComparison.Ordinal)).SelectMany(r => OtlpSpan.ReadAll(r.Message));
 
     public static async Task<OtlpReceiver> StartAsync()
@@ -56,6 +59,7 @@ internal sealed class OtlpReceiver : IAsyncDisposable
         await http.Request.Body.CopyToAsync(body);
         bool isGrpc = http.Request.ContentType == "application/grpc";
         _received.Enqueue((http.Request.Path, isGrpc ? body.ToArray()[GrpcPrefixBytes..] : body.ToArray()));
+        Requests.Enqueue((http.Request.Path, http.Request.Headers["x-signal"].ToString()));
         http.Response.ContentType = http.Request.ContentType;
         if (isGrpc)
         {
