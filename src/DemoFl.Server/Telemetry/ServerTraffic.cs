@@ -32,10 +32,8 @@ internal sealed class ServerTraffic
     }
 
     public IEnumerable<Measurement<long>> Measure() =>
-        Accounts.Zip(
-            Totals(),
-            (account, bytes) =>
-                new Measurement<long>(bytes, new("demofl.account", account.Name), new("network.io.direction", account.Direction))
+        Accounts.Zip(Totals(), (account, bytes) =>
+            new Measurement<long>(bytes, new("demofl.account", account.Name), new("network.io.direction", account.Direction))
         );
 
     private long[] Totals()

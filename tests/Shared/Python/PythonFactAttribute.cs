@@ -16,4 +16,12 @@ internal sealed class PythonFactAttribute : FactAttribute
             Skip = $"Needs {string.Join(", ", modules)} for {Interpreter.Path}: run scripts/test-deps --python.";
         }
     }
+
+    public bool NeedsLinux { get; set; }
+
+    public override string? Skip
+    {
+        get => NeedsLinux && !OperatingSystem.IsLinux() ? "Needs Linux." : base.Skip;
+        set => base.Skip = value;
+    }
 }

@@ -63,9 +63,12 @@ class CommandHost(contextlib.ExitStack):
             raise RuntimeError(f"{assembly} does not start")
         self.enter_context(using_program(shlex.join([sys.executable, "-IS", __file__, self._address])))
 
+    def start(self, *arguments):
+        return Command(self._address, arguments)
+
     def run(self, *arguments):
         """Runs a command to its end."""
-        return Command(self._address, arguments).wait()
+        return self.start(*arguments).wait()
 
     def federate(self, folder, keys, sites, *node_options, members=0):
         """Runs a server with these job keys, and a node for each site's data. Returns the commands, the server's first.
