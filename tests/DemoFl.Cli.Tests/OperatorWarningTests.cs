@@ -119,6 +119,18 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
         }
     }
 
+    [Theory]
+    [InlineData(364, 1)]
+    [InlineData(366, 0)]
+    public async Task Status_OfTheNodesAuthority_WarnsAYearAhead(int days, int warnings)
+    {
+        using var authority = FederationAuthority.CreateAuthority("ca", TimeSpan.FromDays(days), DateTimeOffset.UtcNow);
+        await using var server = await JobServer.StartAsync(Settings with { Trust = new FederationTrust(authority) }, new JobDesk(), _ =>
+        { });
+
+        Assert.Equal(warnings, (await RunAsync("status", "--server", $"{server.Address}"))["warnings"]!.AsArray().Count);
+    }
+
     [Fact]
     public async Task Health_WithOneServerDown_SucceedsAndNamesIt()
     {

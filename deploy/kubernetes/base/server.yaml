@@ -47,6 +47,7 @@ spec:
             - --listen=0.0.0.0
             - --port=7070
             - --http-port=8080
+            - --http-trusted
             - --vector-memory-mb=256
             - --json
           ports:

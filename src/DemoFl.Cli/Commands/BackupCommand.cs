@@ -54,7 +54,7 @@ internal static class BackupCommand
                 var jobs = Checked(
                     from, () => ServiceBackup.Create(from, path),
                     why => $"The jobs in {from} cannot be backed up: {why}. Replace the file with an intact copy, or delete its job.");
-                Write(parsed, json, jobs, $"Backed up {Text(jobs)} in {path}.", named);
+                Write(parsed, json, jobs, $"Backed up {Text(jobs)} in {path}.{BackupNotes.OfCreation(from)}", named);
                 series?.Prune();
                 return;
             }
@@ -62,7 +62,8 @@ internal static class BackupCommand
             var facts = Checked(
                 from, () => RunBackup.Create(from, path),
                 reason => $"The run in {from} cannot be backed up: {reason}. Restore an earlier backup, or start another run.");
-            Write(parsed, json, facts, $"Backed up {Text(facts)} in {path}, {Bytes.Show(facts.Files.Sum(f => f.Bytes))}.", named);
+            string size = Bytes.Show(facts.Files.Sum(f => f.Bytes));
+            Write(parsed, json, facts, $"Backed up {Text(facts)} in {path}, {size}.{BackupNotes.OfCreation(from)}", named);
             series?.Prune();
         });
         return command;
@@ -165,7 +166,8 @@ internal static class BackupCommand
                 var jobs = ServiceBackup.Restore(from, path);
                 WarnOf(jobs.SelectMany(job => job.Damaged.Select(name => Path.Combine(ServiceBackup.Jobs, job.Name, name))), path);
                 WarnOfBudgets(jobs.Select(job => Path.Combine(path, ServiceBackup.Jobs, job.Name)));
-                Write(parsed, json, jobs, $"Restored {Text(jobs)}. Resume with: {ProgramName.Current} server --service ... --folder {path}", ("folder", path));
+                string line = $"Restored {Text(jobs)}. Resume with: {ProgramName.Current} server --service ... --folder {path}";
+                Write(parsed, json, jobs, line + BackupNotes.OfRestore(path), ("folder", path));
                 return;
             }
 

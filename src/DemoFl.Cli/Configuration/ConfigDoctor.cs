@@ -159,8 +159,8 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         {
             Check("tls", $"give {option} the CA's certificate.", () =>
             {
-                var end = new ServerTrust(PemFiles.LoadCertificates(path)).AuthorityEnd([]);
-                return Expiry(CertificateExpiry.OfAuthority(option, end!.Value));
+                var end = new FederationTrust(PemFiles.LoadCertificates(path)).AuthorityEnd;
+                return Expiry(CertificateExpiry.OfAuthority(option, end));
             });
         }
     }

@@ -76,6 +76,7 @@ internal static class KitTemplates
                 server.PeerUrl is null ? "" : "cluster: roster.txt\n"
             )}# http-port: 8080     # the console and metrics; keep this port on the operator's network
             # http-tls: true
+            # http-require-token: true   # also from this machine, as behind a reverse proxy
 
             """;
     }

@@ -41,6 +41,9 @@ public sealed class FederationTrust : ITrustPolicy
     /// <summary>True.</summary>
     public bool VouchesForKeys => true;
 
+    /// <summary>The last expiry among the CA certificates.</summary>
+    public DateTimeOffset AuthorityEnd => Authorities.EndOf([])!.Value;
+
     private TrustedAuthorities Authorities => _current();
 
     /// <summary>Trusts the authorities of a file as it is at each moment, give or take two seconds: one is replaced while servers and nodes run.</summary>

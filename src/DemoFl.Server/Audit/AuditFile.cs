@@ -3,7 +3,7 @@ using DemoFl.Storage;
 namespace DemoFl.Relay.Audit;
 
 /// <summary>
-/// The audit file: whole lines at the end of <c>audit.jsonl</c>. When it is full it becomes <c>audit.1.jsonl</c>, in place of the one before,
+/// The audit file: whole lines at the end of <c>audit.jsonl</c>. When it is full it becomes <c>audit.1.jsonl</c>, the one before is archived,
 /// and a new one begins. Created at the first line. The only place that writes it. Not thread-safe.
 /// </summary>
 internal sealed class AuditFile(string path, long maxBytes) : IDisposable
@@ -32,6 +32,7 @@ internal sealed class AuditFile(string path, long maxBytes) : IDisposable
         if (stream.Length > 0 && stream.Length + line.Length > maxBytes)
         {
             Dispose();
+            new AuditArchive(System.IO.Path.GetDirectoryName(path)!).Take(Previous);
             FileRename.Move(path, Previous, overwrite: true);
             stream = _stream = Open();
         }

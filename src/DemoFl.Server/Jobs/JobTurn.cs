@@ -183,6 +183,11 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             return (state with { Deadline = null }, waiting);
         }
 
+        if (deadline is null && job.Description.GatherDeadline > TimeSpan.Zero)
+        {
+            waiting += "; it has committed rounds, so it waits without a deadline unless you stop it";
+        }
+
         return (state with { IsBlocked = !expectsMore || state.Stalled >= JobSchedule.Grace }, waiting);
 
         bool MayJoin(string name) =>

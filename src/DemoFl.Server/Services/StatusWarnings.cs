@@ -6,7 +6,13 @@ using DemoFl.Relay.Hosting;
 namespace DemoFl.Relay.Services;
 
 /// <summary>The warnings of <c>demofl status</c>.</summary>
-internal sealed class StatusWarnings(CurrentRun current, ServerMembers members, Readiness readiness, TimeProvider clock)
+internal sealed class StatusWarnings(
+    CurrentRun current,
+    ServerMembers members,
+    ServerSettings settings,
+    Readiness readiness,
+    TimeProvider clock
+)
 {
     private const int MaxExpiries = 50;
 
@@ -14,7 +20,9 @@ internal sealed class StatusWarnings(CurrentRun current, ServerMembers members, 
     {
         var now = clock.GetUtcNow();
         var nodes = members.Expiries.Of(name => current.Attendance?.Excludes(name) != true, now);
-        foreach (var expiry in ServerExpiries().Concat(nodes).Where(expiry => expiry.IsDue(now)).Take(MaxExpiries))
+        foreach (
+            var expiry in ServerExpiries().Concat(AuthorityExpiries()).Concat(nodes).Where(expiry => expiry.IsDue(now)).Take(MaxExpiries)
+        )
         {
             yield return expiry.Warning(now);
         }
@@ -22,6 +30,11 @@ internal sealed class StatusWarnings(CurrentRun current, ServerMembers members, 
         foreach (string warning in current.Servers?.Warnings.Current ?? [])
         {
             yield return warning;
+        }
+
+        if (new Audit.AuditArchive(settings.Folder).Warning is { } archive)
+        {
+            yield return archive;
         }
 
         if (members.Version > 0 && WithoutSignedRoster() is [_, ..] names)
@@ -36,6 +49,19 @@ internal sealed class StatusWarnings(CurrentRun current, ServerMembers members, 
         var standing = current.Presence.All.Where(node => node is { Left: false, Roster: null }).Select(node => node.Name);
         var inRun = (current.Run?.Sessions.All ?? []).Where(s => s.RosterVersion == 0).Select(s => s.Credentials.Name);
         return [.. standing.Union(inRun).Order(StringComparer.Ordinal)];
+    }
+
+    private IEnumerable<CertificateExpiry> AuthorityExpiries()
+    {
+        if ((settings.Trust as FederationTrust ?? (settings.Trust as RosterTrust)?.Authority) is { } nodes)
+        {
+            yield return CertificateExpiry.OfAuthority("the server's --federation-key", nodes.AuthorityEnd);
+        }
+
+        if (settings.ClientAuthority is { } clients)
+        {
+            yield return CertificateExpiry.OfAuthority("the server's --tls-client-ca", clients.AuthorityEnd);
+        }
     }
 
     private IEnumerable<CertificateExpiry> ServerExpiries()

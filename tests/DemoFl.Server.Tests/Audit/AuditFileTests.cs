@@ -34,7 +34,7 @@ public sealed class AuditFileTests : IDisposable
     }
 
     [Fact]
-    public void Append_BeyondTheLimit_KeepsTheFileBeforeAndNoOther()
+    public void Append_BeyondTheLimit_KeepsTheFileBeforeBesideIt()
     {
         using (var file = new AuditFile(Path, 10))
         {
@@ -47,6 +47,22 @@ public sealed class AuditFileTests : IDisposable
         Assert.Equal("5234\n", Read("audit.jsonl"));
         Assert.Equal("3234\n4234\n", Read("audit.1.jsonl"));
         Assert.Equal(2, Directory.GetFiles(_folder.Path).Length);
+    }
+
+    [Theory]
+    [InlineData(9, 1, false)]
+    [InlineData(20, 3, true)]
+    public void Append_OverManyFiles_ArchivesThemAndWarnsBeforeOneIsLost(int files, int oldest, bool warns)
+    {
+        using var file = new AuditFile(Path, 1);
+        for (int i = 1; i <= files; i++)
+        {
+            file.Append(System.Text.Encoding.ASCII.GetBytes($"{i}\n"));
+        }
+
+        var archived = Directory.GetFiles(_folder.File(AuditArchive.Name)).Order(StringComparer.Ordinal).Select(File.ReadAllText);
+        Assert.Equal(Enumerable.Range(oldest, files - 1 - oldest).Select(i => $"{i}\n"), archived);
+        Assert.Equal(warns, new AuditArchive(_folder.Path).Warning is not null);
     }
 
     [Fact]

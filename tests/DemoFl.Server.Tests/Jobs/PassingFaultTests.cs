@@ -51,6 +51,20 @@ public sealed class PassingFaultTests : FolderTests
     }
 
     [Fact]
+    public async Task Job_WhosePartyLeavesAfterACommit_SaysThatItHasNoDeadline()
+    {
+        await using var service = await TestService.StartAsync(Folder.Path);
+        await service.SubmitAsync();
+        var node = await service.JoinAsync("alice");
+        await CommitAsync(service, node, 1);
+        await OpenedAsync(service, 2);
+
+        node.Dispose();
+
+        await service.UntilAsync(1, job => job.Waiting.Contains("waits without a deadline", StringComparison.Ordinal), Step);
+    }
+
+    [Fact]
     public async Task Job_ThatIsSetAsideInAnOutage_KeepsItsCountOfAborts()
     {
         await using var service = await TestService.StartAsync(Folder.Path);

@@ -62,6 +62,7 @@ spec:
             - --folder=/var/lib/demofl/run
             - --port=7070
             - --http-port=8080
+            - --http-trusted
             - --data=mnist:/data
             - --json
           env: *name

@@ -34,6 +34,7 @@ spec:
             - --listen=0.0.0.0
             - --port=7070
             - --http-port=8080
+            - --http-trusted
             - --vector-memory-mb=256
             - --json
             - --key=/run/demofl-keys/$(POD_NAME).key
