@@ -10,6 +10,7 @@
 - --listen={{ eq (toString $kit.config.listen) "::" | ternary "::0" "0.0.0.0" }}
 - --port=7070
 - --http-port=8080
+- --http-trusted
 - --vector-memory-mb={{ get $kit.config "vector-memory-mb" | default 256 }}
 - --key=/run/demofl-keys/{{ $kit.name }}.key
 - --tls-key=/run/demofl-keys/{{ $kit.name }}-tls.key
