@@ -55,7 +55,8 @@ chart_job() {
   await has_round 1
   leader=$(curl -fsS $status | jq -r '.leaders[0] | sub("-[0-9a-f]+$"; "")')
   before=$(pod_field "$leader" .metadata.uid)
-  sed 's/^  schedule:/  suspend: true\n&/; /activeDeadlineSeconds/d' "$root/deploy/kubernetes/overlays/local/chaos.yaml" | kubectl -n "$leader" apply -f -
+  sed 's/^  schedule:/  suspend: true\n&/; /activeDeadlineSeconds/d' "$root/deploy/kubernetes/overlays/local/chaos.yaml" |
+    kubectl -n "$leader" apply -f -
   kubectl -n "$leader" set env cronjob/demofl-chaos STATUS=$status POD_SUFFIX=-0
   run_cron_job "$leader" demofl-chaos strike
   [ "$(pod_field "$leader" .metadata.uid)" != "$before" ]

@@ -84,7 +84,8 @@ modprobe nf_conntrack
 systemctl start containerd
 for image in /images/*.tar; do ctr -n k8s.io images import \$image; done
 ctr -n k8s.io images tag docker.io/library/demofl:{$version,next}
-systemd-run -u kubelet -E GOGC=400 kubelet --config=/etc/kubelet.yaml --kubeconfig=/etc/kubeconfig --node-ip=$guest --housekeeping-interval=1m
+systemd-run -u kubelet -E GOGC=400 kubelet --config=/etc/kubelet.yaml --kubeconfig=/etc/kubeconfig --node-ip=$guest \
+  --housekeeping-interval=1m
 systemd-run -u kube-proxy kube-proxy --kubeconfig=/etc/kubeconfig --cluster-cidr=$pod_range --iptables-sync-period=10m
 SH
 }
