@@ -24,7 +24,7 @@ internal sealed class ClusterLines(TextWriter output, NodeNames names, int other
             ClusterEvent.Members m => Count(m),
             ClusterEvent.Removed => "this server was removed from the cluster, and stops",
             ClusterEvent.WaitsToCount => "this folder is new: waiting for all other servers to connect, or to admit this one. "
-                + "To restore a lost cluster, give one server the backup and start all of them. "
+                + "To restore a lost cluster, give one server the backup, and start all with the newest server list. "
                 + "If no run ever existed, and some cannot connect or their list has changed, restart all with --begin-with-majority",
             ClusterEvent.Counts when _wasRolledBack => RollbackLog.Readmitted,
             _ => null,

@@ -136,6 +136,18 @@ internal sealed class ClusterOrigin : IDisposable
         throw new RpcException(new Status(StatusCode.Unavailable, "The new server has yet to learn the cluster's members."));
     }
 
+    /// <summary>
+    /// Lets a restored server found the cluster from a list that arrives after its start, because its earlier list may name servers that
+    /// no longer exist. The empty servers adopt that list from it.
+    /// </summary>
+    public async Task FollowAsync(PeerList listed)
+    {
+        if (MayFoundAgain && _loop.Membership.IsBlank && FoundingOf(listed) is var proposed && IsNewer(proposed))
+        {
+            await _loop.RefoundAsync(listed.Members.Select(m => m.Id), onlyJoins: false, () => AdoptIfNewer(proposed));
+        }
+    }
+
     public void Dispose() => Log.Dispose();
 
     /// <summary>The log's first record, or null. A member that repaired its own log could vote twice in a Raft term.</summary>

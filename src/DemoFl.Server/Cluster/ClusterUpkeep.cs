@@ -36,6 +36,7 @@ internal sealed partial class ClusterUpkeep(
         {
             follower.RequireSharedJobs(loop.Standing);
             var (target, self) = (Update(), settings.Self!.Id);
+            await steering.UpdateFoundersAsync();
             if (loop.Standing.Coordinator == self && follower.HasBegun && !settings.PosesAsRelease3)
             {
                 // The loop checks this server's own files.

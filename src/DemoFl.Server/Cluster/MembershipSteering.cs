@@ -74,6 +74,9 @@ internal sealed class MembershipSteering(
         return newest is null || objection is not null ? null : MembershipRules.TargetOf(newest, pending.Voters);
     }
 
+    /// <inheritdoc cref="ClusterOrigin.FollowAsync"/>
+    public Task UpdateFoundersAsync() => origin.FollowAsync(_listed);
+
     /// <summary>This server's part of the view that it sends to its peers.</summary>
     public ServerView View() =>
         new()

@@ -25,6 +25,19 @@ public sealed class ClusterRestoreTests
     }
 
     [Fact]
+    public async Task Start_WithARemovedServerInEveryList_HasTheJobsOnceTheNewerListArrives()
+    {
+        await using var cluster = ServerCluster.Taking(4, new StubDesk());
+        cluster.List(1, [0, 1, 2, 3], Servers);
+        Restore(cluster.Servers[0].Folder);
+        await Task.WhenAll(Servers.Select(cluster.StartAsync));
+
+        cluster.List(2, Servers, Servers);
+
+        await AssertRestoredAsync(cluster);
+    }
+
+    [Fact]
     public async Task Start_InAClusterThatBeganWithoutTheJobs_StopsWithAdviceThatWorks()
     {
         await using var cluster = ServerCluster.Taking(3, new StubDesk());
