@@ -109,6 +109,16 @@ public sealed class SignedRosterTests : FolderTests
     }
 
     [Fact]
+    public void Store_HigherVersionFromBeforeAnAddition_KeepsTheNewcomerUntilItIsRemovedKnowingly()
+    {
+        var store = new RosterStore(Sign(First, "alice", "bob", "carol", "hub"));
+        var fromOlderCopy = Sign(Sign(First, "alice", "hub"), "alice", "hub");
+
+        Assert.Contains("neither lists nor revokes 'carol'", store.Offer(fromOlderCopy), StringComparison.Ordinal);
+        Assert.Null(store.Offer(Sign(Sign(store.Current, "alice", "hub"), "alice", "hub")));
+    }
+
+    [Fact]
     public void Judge_BeforeApproval_AppliesTheRemovalAndNotTheAddition()
     {
         var trust = new RosterTrust(new RosterStore(Second)) { Approved = new RosterStore(First) };

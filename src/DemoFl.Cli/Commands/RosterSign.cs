@@ -59,6 +59,13 @@ internal static class RosterSign
             );
         }
 
+        foreach (string name in previous?.RevokedIn(content) ?? [])
+        {
+            parsed.InvocationConfiguration.Error.WriteLine(
+                $"Warning: this version admits the revoked key of {name} again. To keep it out, delete its line and sign again."
+            );
+        }
+
         int revoked = signed.Content.Revoked.Count;
         var facts = new JsonObject
         {

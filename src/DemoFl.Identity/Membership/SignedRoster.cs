@@ -187,7 +187,7 @@ public sealed class SignedRoster
 
     /// <summary>
     /// The reason that a roster cannot succeed this one, or null: it needs the same organiser and federation, a higher version, and
-    /// knowledge of every removal so far.
+    /// knowledge of every key and removal so far.
     /// </summary>
     public string? RefusalOf(SignedRoster next)
     {
@@ -201,10 +201,18 @@ public sealed class SignedRoster
             return $"The roster has version {next.Version}, which is not newer than version {Version}.";
         }
 
-        return next.Content.History.Includes(Content.History)
-            ? null
-            : $"The roster lacks removals that version {Version} has, so it was signed from an older copy or by an earlier release. "
-                + $"The organiser must sign again from version {Version}.";
+        string remedy = $"The organiser must sign again from version {Version}, which servers and nodes keep in their folder 'rosters'.";
+        if (!next.Content.History.Includes(Content.History))
+        {
+            return $"The roster lacks removals that version {Version} has, so it was signed from an older copy or by an earlier release. "
+                + remedy;
+        }
+
+        // Every release revokes the keys that it removes.
+        var unlisted = Content.Members.Entries.Where(entry => next.Content.Members.Find(entry.PublicKey.Span) is null);
+        return unlisted.FirstOrDefault(entry => !next.Revokes(entry.PublicKey.Span)) is { } forgotten
+            ? $"The roster neither lists nor revokes '{forgotten.Name}', so it was signed from an older copy. {remedy}"
+            : null;
     }
 
     /// <summary>The federation and the version.</summary>

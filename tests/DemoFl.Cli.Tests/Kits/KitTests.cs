@@ -195,6 +195,7 @@ public sealed partial class KitTests : ConfiguredTests
         await IssueAsync();
 
         File.WriteAllText(Federation, file);
+        Assert.Contains("of east would be valid again", await WarningsOfIssueAsync("--dry-run"), StringComparison.Ordinal);
         var (exitCode, _, warning) = await ConsoleRun.InvokeAsync("kit", "issue", Federation, "--no-publish");
         Assert.Equal(ExitCode.Success, exitCode);
         Assert.Contains("of east is valid again", warning, StringComparison.Ordinal);
@@ -217,7 +218,7 @@ public sealed partial class KitTests : ConfiguredTests
         certificate = chain.Certificate;
         const string Behind =
             "A server has roster version {version}, which this folder lacks, and cannot send it. "
-            + "Upgrade the server, or copy the file in its folder run/rosters over {file}.";
+            + "Upgrade the server, or copy the file in its folder run/rosters over {file} and review the changes with --dry-run.";
 
         await RefusesAsync(Behind, "kit", "issue", Federation);
 
@@ -247,6 +248,20 @@ public sealed partial class KitTests : ConfiguredTests
             Federation,
             "--no-publish"
         );
+    }
+
+    [Fact]
+    public async Task Sign_WithARevokedKey_WarnsOnce()
+    {
+        await FoundAsync();
+        string members = Folder.Write("members.txt", string.Join('\n', Roster.Content.Members.Entries));
+        File.WriteAllText(Federation, File.ReadAllText(Federation).Replace(", east", ""));
+        await IssueAsync();
+        string[] files = ["--key", Folder["organiser", "organiser.key"], "--out", Folder["organiser", "roster.txt"]];
+        string[] sign = ["roster", "sign", members, "--federation", Roster.Content.Federation, .. files];
+
+        Assert.Contains("the revoked key of east again", (await ConsoleRun.InvokeAsync(sign)).Error, StringComparison.Ordinal);
+        Assert.Empty((await ConsoleRun.InvokeAsync(sign)).Error);
     }
 
     [Fact]

@@ -82,6 +82,7 @@ internal static class KitIssue
             organiser = Compare(parsed, published);
             Print(parsed, organiser, null);
             Warn(parsed, ObjectionTo(parsed, organiser));
+            WarnOfReadmissions(parsed, organiser);
             Warn(parsed, KitAuthority.Forecast(folder, DateTimeOffset.UtcNow));
             return;
         }
@@ -104,10 +105,7 @@ internal static class KitIssue
         using var authority = folder.Load();
         var roster = organiser.Issue(authority, Lifetime.Under(authority, parsed.GetValue(Days), now), now);
         Print(parsed, organiser, roster);
-        foreach (string name in organiser.Readmitted.Except(parsed.GetRequiredValue(AllowUndo)))
-        {
-            Warn(parsed, $"The revoked key or token of {name} is valid again. If it was lost, ask {name} for a request with a new one.");
-        }
+        WarnOfReadmissions(parsed, organiser);
 
         // Also without a change, so that running the command again retries. Every kit has the first version already.
         if (roster.Version > 1 && !parsed.GetValue(NoPublish))
@@ -154,6 +152,15 @@ internal static class KitIssue
             ? null
             : $"These files are older than {organiser.Previous}, and would undo its changes: {changes}. "
                 + "Update the federation file and the requests, or confirm each with --allow-undo NAME.";
+    }
+
+    private static void WarnOfReadmissions(ParseResult parsed, Organiser organiser)
+    {
+        string outcome = parsed.GetValue(DryRun) ? "would be valid again" : "is valid again";
+        foreach (string name in organiser.Readmitted.Except(parsed.GetRequiredValue(AllowUndo)))
+        {
+            Warn(parsed, $"The revoked key or token of {name} {outcome}. If it was lost, ask {name} for a request with a new one.");
+        }
     }
 
     private static void Warn(ParseResult parsed, string? warning)
