@@ -156,6 +156,21 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
         ErrorTable.AssertSays("That person is in the signed roster. Ask the organiser to remove the name there.", exitCode, error);
     }
 
+    [Fact]
+    public async Task Backup_OfAService_SaysWhatItLacksAndWhichRosterItHas()
+    {
+        await using var server = await StartWithRosterAsync();
+        string[] admin = ["--server", $"{server.Address}", "--token-file", Folder["admin.token"]];
+        await RunAsync(["job", "submit", "--set", "rounds=1", .. admin]);
+        await RunAsync(["job", "stop", "1", .. admin]);
+
+        var created = await ConsoleRun.InvokeAsync("backup", "create", Folder["hub"], Folder["backup.tar"]);
+        var restored = await ConsoleRun.InvokeAsync("backup", "restore", Folder["backup.tar"], Folder["again"]);
+
+        Assert.Matches("Save separately: keys, tokens", created.Output);
+        Assert.Matches("has roster version 1 .* Install the newest kit", restored.Output);
+    }
+
     private Task<JobServer> StartWithRosterAsync()
     {
         var content = new RosterContent("study", Roster.Empty.With(new RosterEntry("hub", Key.PublicKey, IsServer: true)))
