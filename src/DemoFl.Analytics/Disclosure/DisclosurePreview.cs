@@ -57,7 +57,11 @@ internal sealed class DisclosurePreview
     public StudyRows RowsOf(Study study) => new(_table, study.Cohort, new CountNoise(_book.Key)) { Cancellation = _cancellation };
 
     /// <summary>All that the questions reveal, together and with the earlier answers.</summary>
-    public DisclosureFinding[] Findings()
+    /// <param name="includesKnown">
+    /// Whether to add the findings of the questions by themselves. Earlier answers are tested as if they covered today's rows, so they hide
+    /// all that a repeated question reveals about new persons.
+    /// </param>
+    public DisclosureFinding[] Findings(bool includesKnown = false)
     {
         var asked = Array.ConvertAll(_questions, question =>
             question.Study.Weights() with
@@ -66,11 +70,18 @@ internal sealed class DisclosurePreview
                 Columns = question.Study.Cohort.Fields.ToDictionary(field => field, _table.NameOf),
             }
         );
-        var linear = new LinearFindings(new WeightLog(_source, _book), WeightLog.Read(_source), asked, _table, _cancellation);
+        var earlier = WeightLog.Read(_source);
         return
         [
-            .. linear.Find(_questions.Max(question => question.Study.MinRows)),
-            .. _questions.SelectMany(question => ExpressionFindings.Of(question.Name, question.Study, _table)),
+            .. After(earlier),
+            .. includesKnown && earlier is not [] ? After([]) : [],
+            .. _questions.SelectMany(question =>
+                new ExpressionFindings(question.Name, question.Study, _table).Find(RowsOf(question.Study).Used)
+            ),
+            .. from question in _questions
+            where question.Study is { Analysis: SurvivalAnalysis, IsStrict: false }
+            let fields = question.Study.Analysis.Variables.SelectMany(variable => variable.Fields)
+            select new DisclosureFinding(FindingKind.ExactCurves, [$"'{question.Name}'"], [.. fields.Select(_table.NameOf)]),
             .. from question in _questions
             where question.Study.State.Question.Fitted is not null
             select new DisclosureFinding(FindingKind.FittedModel, [$"'{question.Name}'"], [])
@@ -78,5 +89,10 @@ internal sealed class DisclosurePreview
                 Key = DisclosureKeys.FittedModel(question.Name),
             },
         ];
+
+        DisclosureFinding[] After(QuestionWeights[] answers) =>
+            new LinearFindings(new WeightLog(_source, _book), answers, asked, _table, _cancellation).Find(
+                _questions.Max(question => question.Study.MinRows)
+            );
     }
 }

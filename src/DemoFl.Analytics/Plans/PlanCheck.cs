@@ -16,6 +16,8 @@ internal sealed class PlanCheck(Analysis analysis)
     private const int SampleRows = 200;
     private const double SampleRange = 1_000;
 
+    private static readonly string[] Piecewise = ["abs(", "floor(", "ns("];
+
     private readonly RowExpression? _filter = new Cohort(analysis).Filter;
 
     /// <summary>A sentence for each such question.</summary>
@@ -26,9 +28,6 @@ internal sealed class PlanCheck(Analysis analysis)
             where flaw is not null
             select $"Question '{question.Name}' will fail on any data: {flaw}.",
         ];
-
-    private static IEnumerable<Syntax> ConjunctsOf(Syntax condition) =>
-        condition is { Kind: SyntaxKind.Operator, Value: "and" } ? condition.Operands.SelectMany(ConjunctsOf) : [condition];
 
     private string? Flaw()
     {
@@ -59,8 +58,9 @@ internal sealed class PlanCheck(Analysis analysis)
 
         Syntax[] comparisons =
         [
-            .. ConjunctsOf(ExpressionParser.Parse(analysis.Question.Where!))
-                .Where(part =>
+            .. ExpressionParser
+                .Parse(analysis.Question.Where!)
+                .Conjuncts.Where(part =>
                     part
                         is { Value: "<" or "<=" or ">" or ">=" or "==", Operands: [{ Kind: SyntaxKind.Name }, { Kind: SyntaxKind.Number }] }
                 )
@@ -105,10 +105,11 @@ internal sealed class PlanCheck(Analysis analysis)
         return null;
     }
 
-    /// <summary>A condition may hold only for rare values, which a sample would miss.</summary>
+    /// <summary>A sample may miss the values for which a condition holds, or those beyond a knot.</summary>
     private bool IsSmooth(RowExpression variable) =>
         variable.Fields.All(field => analysis.Schema.Fields[field].Type is FieldType.Number or FieldType.Integer)
-        && !Array.Exists(analysis.Scope.Conditions, condition => ExpressionFindings.IsPartOf(variable, condition));
+        && !ExpressionFindings.ConditionsIn(variable, analysis.Scope).Any()
+        && !Array.Exists(Piecewise, call => variable.Key.Contains(call, StringComparison.Ordinal));
 
     /// <summary>Synthetic numbers within the schema's bounds, the same every time.</summary>
     private double[][] Sample()

@@ -37,7 +37,7 @@ internal sealed class PlanEvaluation
             _preview = _questions is []
                 ? null
                 : new DisclosurePreview(source, _questions.Select(q => (q.Name, _plan.QuestionOf(q))), cancellation);
-            Findings = _preview?.Findings() ?? [];
+            Findings = _preview?.Findings(includesKnown: !skipsAnswered) ?? [];
         }
         catch (Exception e) when (DisclosurePreview.IsFailure(e))
         {
@@ -97,7 +97,7 @@ internal sealed class PlanEvaluation
 
             return study.Refusal;
         }
-        catch (Exception e) when (DisclosurePreview.IsFailure(e) || e is ArithmeticException or ArgumentException)
+        catch (Exception e) when (e is not OperationCanceledException)
         {
             // No value in the rows may keep the request from being filed, because the server would see that.
             return e.Message.TrimEnd('.');

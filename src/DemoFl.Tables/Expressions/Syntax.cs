@@ -21,6 +21,10 @@ internal sealed record Syntax(SyntaxKind Kind, string Value, string Source, para
     /// <summary>The items of a list; otherwise the node itself.</summary>
     public Syntax[] Items => IsCall("c") ? Operands : [this];
 
+    /// <summary>The conditions that are joined by <c>and</c>; otherwise the node itself.</summary>
+    public IEnumerable<Syntax> Conjuncts =>
+        this is { Kind: SyntaxKind.Operator, Value: "and" } ? Operands.SelectMany(operand => operand.Conjuncts) : [this];
+
     public bool IsCall(string function) => Kind == SyntaxKind.Call && Value == function;
 
     /// <summary>The value of an argument written <c>name = value</c>; null for any other node.</summary>

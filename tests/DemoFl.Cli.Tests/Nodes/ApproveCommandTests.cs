@@ -64,6 +64,19 @@ public sealed class ApproveCommandTests : FolderTests
     }
 
     [Fact]
+    public async Task List_TableOfAnotherStateFolder_GivesNoNumberOfItsOwn()
+    {
+        var source = SourceOf("t.csv");
+        source.Approvals.Submit(Plan);
+
+        var (own, _) = await ApproveCommand.Create().RunAsync(source.Path, "--state", State);
+        var (other, _) = await ApproveCommand.Create().RunAsync(source.Path, "--state", Folder.Path);
+
+        Assert.StartsWith($"Request 1 for {source.Path}", own, StringComparison.Ordinal);
+        Assert.StartsWith($"{source.Path}: a plan is pending", other, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Approve_RequestChangedAfterItWasShown_DecidesNothing()
     {
         var source = SourceOf("t.csv");

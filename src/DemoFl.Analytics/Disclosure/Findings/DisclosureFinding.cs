@@ -27,6 +27,7 @@ internal enum FindingKind
     CombinedColumns,
     SiteTotals,
     RandomIntercept,
+    ExactCurves,
 }
 
 /// <summary>Something that questions would reveal about an owner's rows.</summary>

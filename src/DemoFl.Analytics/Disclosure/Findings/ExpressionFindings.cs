@@ -4,37 +4,91 @@ using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Disclosure;
 
-/// <summary>Looks inside computed columns, unlike the linear test: the mean of <c>a + (b == 51) * c</c> can give one person's c.</summary>
-internal static class ExpressionFindings
+/// <summary>
+/// Looks inside expressions, as the linear test does not. The mean of <c>a + (b == 51) * c</c> can give one person's c, and so can the
+/// number of rows with <c>b != 51 or c</c>, even if that is all of them.
+/// </summary>
+/// <param name="name">The question's name.</param>
+/// <param name="study">The question.</param>
+/// <param name="table">The snapshot that it reads.</param>
+internal sealed class ExpressionFindings(string name, Study study, OwnerTable table)
 {
-    public static IEnumerable<DisclosureFinding> Of(string name, Study study, OwnerTable table)
+    /// <summary>A column with at most this many different values is taken to code categories.</summary>
+    private const int MaxCodes = 10;
+
+    /// <summary>An expression's key spells out its parts, also those of derived columns.</summary>
+    public static IEnumerable<RowExpression> ConditionsIn(RowExpression whole, ExpressionScope scope) =>
+        scope.Conditions.Where(part => part.Fields.IsSubsetOf(whole.Fields) && whole.Key.Contains(part.Key, StringComparison.Ordinal));
+
+    public static bool AreCodes(double[] values) => !values.Distinct().Skip(MaxCodes).Any();
+
+    /// <param name="used">The question's rows.</param>
+    public IEnumerable<DisclosureFinding> Find(int[] used)
     {
-        var numbers = study
-            .Analysis.Variables.Concat(study.Cohort.Required)
-            .Where(variable => variable is { Column: null, HasLevels: false });
-        foreach (var number in numbers.DistinctBy(variable => variable.Key).Where(variable => variable.Fields.Count > 1))
+        var variables = study.Analysis.Variables.Concat(study.Cohort.Required).Where(v => v is { Column: null, Fields.IsEmpty: false });
+        var mixed = AnalystChoices.ConjunctsOf(study.Analysis.Scope, study.State.Question.Where).Where(part => part.Fields.Count > 1);
+        var findings = variables.Concat(mixed).DistinctBy(whole => whole.Key).SelectMany(whole => Within(whole, used));
+        return study.Cohort.Filter is { } filter && DisclosurePreview.CountPersons(table, used) is > 1 and int kept && kept < study.MinRows
+            ? findings.Append(About(FindingKind.RareCondition, filter, kept))
+            : findings;
+    }
+
+    private IEnumerable<DisclosureFinding> Within(RowExpression whole, int[] used)
+    {
+        if (whole.Fields.Count > 1)
         {
-            yield return About(FindingKind.CombinedColumns, number, persons: 0);
-            foreach (var condition in study.Analysis.Scope.Conditions.Where(condition => condition.Fields.IsSubsetOf(number.Fields)))
+            yield return About(FindingKind.CombinedColumns, whole, persons: 0);
+        }
+
+        if (!whole.HasLevels && DominantRowOf(whole, used) is { } dominant)
+        {
+            yield return About(FindingKind.RareValue, whole, persons: 1, dominant);
+        }
+
+        foreach (var condition in ConditionsIn(whole, study.Analysis.Scope))
+        {
+            foreach (var rows in table.All.GroupBy(ReaderOf(condition)).Where(rows => !double.IsNaN(rows.Key)))
             {
-                if (IsPartOf(number, condition) && FewestIn(condition, table) is > 0 and int fewest && fewest < study.MinRows)
+                int persons = DisclosurePreview.CountPersons(table, rows);
+                if (persons == 1)
                 {
-                    yield return About(fewest == 1 ? FindingKind.PersonalCondition : FindingKind.RareCondition, condition, fewest);
+                    var kind = IsAimed(whole, condition, rows.First()) ? FindingKind.PersonalCondition : FindingKind.RareValue;
+                    yield return About(kind, condition, persons, rows.First());
+                }
+                else if (persons < study.MinRows)
+                {
+                    yield return About(FindingKind.RareCondition, condition, persons);
                 }
             }
         }
-
-        DisclosureFinding About(FindingKind kind, RowExpression expression, int persons) =>
-            new(kind, [$"{expression.Source} in '{name}'"], [.. expression.Fields.Select(table.NameOf)], persons);
     }
 
-    /// <summary>An expression's key spells out its parts, also those of derived columns.</summary>
-    public static bool IsPartOf(RowExpression whole, RowExpression part) => whole.Key.Contains(part.Key, StringComparison.Ordinal);
-
-    /// <summary>The persons in the smallest category that has any.</summary>
-    private static int FewestIn(RowExpression condition, OwnerTable table)
+    /// <summary>Ordinary studies also meet one person: in a category, in a composite outcome, or above a column's cap.</summary>
+    private bool IsAimed(RowExpression whole, RowExpression condition, int row)
     {
-        var categories = table.All.GroupBy(OwnerTable.ReaderOf(condition, field => table[field])).Where(rows => !double.IsNaN(rows.Key));
-        return categories.Select(rows => DisclosurePreview.CountPersons(table, rows)).DefaultIfEmpty().Min();
+        bool isOfCategories = condition.Fields.All(field => AreCodes(table[field]));
+        if (whole.Key == condition.Key || (whole.HasLevels && isOfCategories))
+        {
+            return false;
+        }
+
+        double[] values = table[whole.Fields[0]];
+        bool isExtreme = !Array.Exists(values, value => value > values[row]) || !Array.Exists(values, value => value < values[row]);
+        return whole.Fields.Count > 1 || !(isOfCategories || isExtreme);
     }
+
+    /// <summary>The row that has nearly all of a number's variance, or null.</summary>
+    private int? DominantRowOf(RowExpression number, int[] used)
+    {
+        double[] values = [.. used.Select(ReaderOf(number))];
+        double mean = values.Where(double.IsFinite).DefaultIfEmpty().Average();
+        double[] squares = Array.ConvertAll(values, value => double.IsNaN(value) ? 0 : (value - mean) * (value - mean));
+        double limit = Projection.MaxLeverage * squares.Sum();
+        return Array.FindIndex(squares, square => square > limit) is >= 0 and int index ? used[index] : null;
+    }
+
+    private Func<int, double> ReaderOf(RowExpression expression) => OwnerTable.ReaderOf(expression, field => table[field]);
+
+    private DisclosureFinding About(FindingKind kind, RowExpression expression, int persons, params int[] rows) =>
+        new(kind, [$"{expression.Source} in '{name}'"], [.. expression.Fields.Select(table.NameOf)], persons) { Rows = rows };
 }

@@ -115,6 +115,12 @@ internal static class FindingWords
                 "Two questions differ by your site alone, so all recipients can work out your site's own totals.",
                 "Approve if those totals may be known, or deny and ask for the same sites in every question."
             ),
+            FindingKind.ExactCurves => new(
+                Risk.Medium,
+                $"A step of a survival curve can be one person. It shows their {columns}, without name or site. Anyone who knows that "
+                    + "person's time can find them.",
+                "Approve if you would publish such curves. Otherwise deny, and ask for a Cox model."
+            ),
             _ => new(
                 Risk.Medium,
                 "A model has a random intercept for each group, such as a ward or a person. That exposes a group's totals if no other "

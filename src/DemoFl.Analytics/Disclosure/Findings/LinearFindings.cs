@@ -1,7 +1,4 @@
-using System.Text;
 using DemoFl.Learning;
-using DemoFl.Tables;
-using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Disclosure;
 
@@ -32,13 +29,18 @@ internal sealed class LinearFindings(
 
         Exposure[] combined = [.. test.Combined()];
         Exposure[] alone = [.. test.Alone()];
-        var withoutGaps = combined is [] && alone is [] ? null : IsolatedWithoutGaps(all);
+        var choices = combined is [] && alone is [] ? [] : Array.ConvertAll(all, question => new AnalystChoices(question));
+        var withoutGaps = choices is [] ? null : IsolatedWithoutGaps(choices);
+        var plain = Array.ConvertAll(choices, question => question.WithoutComputedNumbers());
+        var plainTest = plain is [] ? null : log.Test(plain[..^asked.Length], plain[^asked.Length..], table, cancellation).Test;
+        var plainlyCombined = (plainTest?.Combined() ?? []).Select(exposure => exposure.Row).ToHashSet();
+        var plainlyAlone = (plainTest?.Alone() ?? []).Select(exposure => exposure.Row).ToHashSet();
         return
         [
-            .. Grouped(combined, DisclosureKeys.Combined, e => IsDueToGaps(e) ? FindingKind.MissingValue : FindingKind.SinglePerson),
+            .. Grouped(combined, DisclosureKeys.Combined, e => IsDueToGaps(e) ? FindingKind.MissingValue : KindOf(e, plainlyCombined)),
             .. Grouped(test.CloseGroups(minRows, includesPooled: true), DisclosureKeys.CloseGroups, _ => FindingKind.SmallDifference),
             .. Grouped(alone, DisclosureKeys.Alone, e =>
-                IsDueToGaps(e) || IsRare(e, all) ? FindingKind.RareValue : FindingKind.SinglePerson
+                IsDueToGaps(e) || IsRare(e, all, choices) ? FindingKind.RareValue : KindOf(e, plainlyAlone)
             ),
             .. from question in asked
             where Array.Exists(question.Sets, set => set.Groups is { BySize: true })
@@ -49,6 +51,18 @@ internal sealed class LinearFindings(
         ];
 
         bool IsDueToGaps(Exposure exposure) => withoutGaps?.Contains(exposure.Row) == false;
+
+        // If no computed number is needed, and all conditions leave the person in a broad group, their own values set them apart.
+        FindingKind KindOf(Exposure exposure, HashSet<int?> withoutNumbers)
+        {
+            var peers = exposure.Questions.Aggregate(table.All.AsEnumerable(), (rows, index) =>
+                all[index].Schema == asked[0].Schema || choices[index].IsEmpty
+                    ? choices[index].PeersOf(exposure.Row!.Value, rows, table)
+                    : []
+            );
+            bool isChance = withoutNumbers.Contains(exposure.Row) && peers.DistinctBy(PersonOf).Take(minRows).Count() == minRows;
+            return isChance ? FindingKind.RareValue : FindingKind.SinglePerson;
+        }
 
         // An approval covers all exposures of the same questions under one key, whatever their kinds.
         IEnumerable<DisclosureFinding> Grouped(
@@ -64,22 +78,6 @@ internal sealed class LinearFindings(
                 Key = key,
             };
     }
-
-    /// <summary>A question's filter and computed variables.</summary>
-    private static IEnumerable<RowExpression> ChoicesOf(QuestionWeights question)
-    {
-        var scope = new ExpressionScope(SchemaOf(question));
-        if (question.Derive is { } definitions)
-        {
-            scope.Define(definitions);
-        }
-
-        var texts = question.Sets.SelectMany(set => set.Complete.Concat(set.Terms.SelectMany(term => term, (_, v) => v.Expression)));
-        var computed = texts.Distinct().Select(scope.BindGroup).Where(variable => variable.Column is null);
-        return question.Where is { } filter ? computed.Append(scope.Bind(filter)) : computed;
-    }
-
-    private static TableSchema SchemaOf(QuestionWeights question) => TableSchema.Parse(Encoding.UTF8.GetBytes(question.Schema));
 
     /// <summary>Replaces missing values by the column's other values, in turn.</summary>
     private static double[] Filled(double[] values)
@@ -101,18 +99,12 @@ internal sealed class LinearFindings(
     }
 
     /// <summary>
-    /// The rows that stay isolated when missing values are filled in; null if that cannot be tested. Only columns that no choice of the
-    /// analyst reads are filled in, apart from a transformation such as log(x), because a condition can aim at a missing value. Filling in
-    /// can also give a person company in a group, so only persons who lack a value themselves can drop out.
+    /// The rows that stay isolated when missing values are filled in, apart from those of probed columns; null if that cannot be tested.
+    /// Filling in can also give a person company in a group, so only persons who lack a value themselves can drop out.
     /// </summary>
-    private HashSet<int?>? IsolatedWithoutGaps(QuestionWeights[] all)
+    private HashSet<int?>? IsolatedWithoutGaps(AnalystChoices[] choices)
     {
-        var chosen = all.SelectMany(question =>
-                ChoicesOf(question)
-                    .Where(choice => choice.HasLevels || choice.Fields.Count > 1)
-                    .SelectMany(choice => choice.Fields, (_, field) => question.Columns.GetValueOrDefault(field))
-            )
-            .ToHashSet();
+        var chosen = choices.SelectMany(question => question.ProbedColumns).ToHashSet();
         bool[] lacksValue = new bool[table.Rows];
         if (log.Test(earlier, asked, table, cancellation, Fill).Test is not { } test)
         {
@@ -125,8 +117,6 @@ internal sealed class LinearFindings(
             .. test.Combined().Concat(test.Alone()).Select(exposure => exposure.Row),
             .. table.All.Where(row => !lacking.Contains(PersonOf(row))),
         ];
-
-        int PersonOf(int row) => table.ByPerson?.PersonOf[row] ?? row;
 
         double[] Fill(string column, double[] values)
         {
@@ -141,11 +131,15 @@ internal sealed class LinearFindings(
     }
 
     /// <summary>Whether one question would isolate the row even without a filter or computed variable.</summary>
-    private bool IsRare(Exposure exposure, QuestionWeights[] all)
+    private bool IsRare(Exposure exposure, QuestionWeights[] all, AnalystChoices[] choices)
     {
-        var question = all[exposure.Questions[0]];
-        var schema = SchemaOf(question);
-        var categories = question.Columns.Keys.Where(field => schema.Fields[field].HasLevels).Select(field => table[field]);
-        return !ChoicesOf(question).Any() || categories.Any(values => values.Count(value => value == values[exposure.Row!.Value]) == 1);
+        int index = exposure.Questions[0];
+        var categories =
+            from field in all[index].Columns.Keys
+            where choices[index].Schema.Fields[field].HasLevels || ExpressionFindings.AreCodes(table[field])
+            select table[field];
+        return choices[index].IsEmpty || categories.Any(values => values.Count(value => value == values[exposure.Row!.Value]) == 1);
     }
+
+    private int PersonOf(int row) => table.ByPerson?.PersonOf[row] ?? row;
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Nodes;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;
@@ -101,7 +102,7 @@ internal static class ApproveCommand
         }
 
         var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(Name));
-        var found = Array.FindAll(ShownRequest.In(state, places), shown => IsNamed(shown, id));
+        var found = Array.FindAll(RequestsIn(state, [.. places], isOneTable: table is not null), shown => IsNamed(shown, id));
         string note = NoteOf(parsed, found);
         if (id is not null && found is [])
         {
@@ -133,6 +134,12 @@ internal static class ApproveCommand
         // An owner who pastes the command from an analyst's message sees what they have approved.
         RequestOutput.Write(parsed, Json, found, shown => actions is [] && !IsNumberOf(shown, id), last: null);
     }
+
+    /// <summary>A table of another state folder gets no numbers, because the same ones name other requests there.</summary>
+    private static ShownRequest[] RequestsIn(string state, ApprovalPlace[] places, bool isOneTable) =>
+        isOneTable && !new DatasetIndex(state).All.Any(log => log.Table == places[0].Name)
+            ? ShownRequest.Unnumbered(state, places)
+            : ShownRequest.In(state, places);
 
     private static void List(ParseResult parsed, ShownRequest[] found, bool isChosen, string place)
     {

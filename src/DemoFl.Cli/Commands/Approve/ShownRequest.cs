@@ -36,17 +36,19 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     /// <summary>The requests of these places of a state folder, in each the oldest first.</summary>
     public static ShownRequest[] In(string state, IEnumerable<ApprovalPlace> places)
     {
-        ShownRequest[] all =
+        var all = Unnumbered(state, places);
+        string[] keys = Array.ConvertAll(all, shown => shown.Digest);
+        var numbers = new RequestNumbers(state).Assign(keys);
+        return [.. all.Zip(keys, (shown, key) => shown with { Number = numbers.TryGetValue(key, out int number) ? number : null })];
+    }
+
+    public static ShownRequest[] Unnumbered(string state, IEnumerable<ApprovalPlace> places) =>
         [
             .. places.SelectMany(
                 place => place.Approvals.All,
                 (place, request) => new ShownRequest(place, request, null) { StateFolder = state }
             ),
         ];
-        string[] keys = Array.ConvertAll(all, shown => shown.Digest);
-        var numbers = new RequestNumbers(state).Assign(keys);
-        return [.. all.Zip(keys, (shown, key) => shown with { Number = numbers.TryGetValue(key, out int number) ? number : null })];
-    }
 
     public ShownRequest? Approve() => Decide(RequestState.Approved);
 
