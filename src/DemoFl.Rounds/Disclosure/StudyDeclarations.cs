@@ -90,7 +90,8 @@ internal static class StudyDeclarations
                 Title = title,
                 Server =
                     "noisy cell sizes, what the linear test needs (counts of differing rows up to m, at times X'X), then "
-                    + $"exact {sums}; also {Sizes}",
+                    + $"exact {sums}; also {Sizes}"
+                    + (task is "regression" or "cox" ? "; with clusters, how many sites have a person with very many rows" : ""),
                 Result = result,
                 Caveat = strictCaveat,
             },

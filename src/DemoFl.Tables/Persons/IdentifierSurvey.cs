@@ -36,7 +36,8 @@ internal sealed partial class IdentifierSurvey
     public IEnumerable<string> Notes() =>
         from column in _columns.Where(column => column.Repeats).Take(1)
         select $"'{column.Name}' has repeated values that look like identifiers, but each row counts as a different person. If they identify "
-            + "persons, run `demofl data check` with --person and that column; otherwise with --person none.";
+            + "persons, repeat this command with --person and that column, and share no schema that was drafted without it. "
+            + "Otherwise pass --person none.";
 
     /// <summary>A serial number with a prefix, such as AB-0042.</summary>
     [GeneratedRegex("^[A-Za-z][A-Za-z0-9_-]*[0-9]{3}$")]
@@ -63,12 +64,11 @@ internal sealed partial class IdentifierSurvey
 
         public bool TryAdd(TableReader table)
         {
-            if (table.ProblemOf(index) is not null || table.IsMissing(index))
+            if (table.ProblemOf(index) is not null || table.IsMissing(index) || table.TextOf(index) is not { Length: > 0 } cell)
             {
                 return true;
             }
 
-            string cell = table.TextOf(index);
             if (_values.Count < MaxValues && _values.Add(cell) && !_isNamed && !IsCode(cell))
             {
                 return false;

@@ -45,7 +45,17 @@ internal sealed class PersonReader
     public int Rows { get; private set; }
 
     /// <summary>Asks the owner to confirm a detected column; empty if there is none.</summary>
-    public IEnumerable<string> Notes() => !_choice.IsDecided && Find() is { } persons ? [Proposal(persons.Column)] : _survey?.Notes() ?? [];
+    public IEnumerable<string> Notes()
+    {
+        if (!_choice.IsDecided && Find() is { } persons)
+        {
+            return [Proposal(persons.Column)];
+        }
+
+        // A unique column named patient shows that rows are persons, whereas one named id may number visits.
+        string[] proposals = [.. _survey?.Notes() ?? []];
+        return proposals is not [] && Choose() is { } unique && PersonNames.IsCertainForSerials(unique.Column) ? [] : proposals;
+    }
 
     /// <summary>Makes <see cref="Notes"/> consider the values of every column too. Call it before the first row.</summary>
     public void SurveyAllColumns() => _survey = _choice.IsDecided ? null : new IdentifierSurvey(_table);
@@ -70,7 +80,7 @@ internal sealed class PersonReader
     {
         if (_found.Rows != Rows)
         {
-            _found = (Rows, Choose());
+            _found = (Rows, Choose() is { } persons && persons.Count < persons.Rows ? persons : null);
         }
 
         return _found.Persons;
@@ -83,7 +93,7 @@ internal sealed class PersonReader
             var persons = new Persons(_table.Columns[candidate.Column], CollectionsMarshal.AsSpan(candidate.Keys));
             if (_choice.IsDecided || candidate.Identifies(persons))
             {
-                return persons.Count < persons.Rows ? persons : null;
+                return persons;
             }
         }
 
@@ -149,7 +159,7 @@ internal sealed class PersonReader
         private bool _hasDigits;
         private bool _hasFractions;
 
-        /// <summary>Whether every value ends in three digits, as P0042 does.</summary>
+        /// <summary>Whether every value ends in three digits, as P0042 does. The decimals of 1.000 do not count.</summary>
         private bool _areSerials = true;
 
         public int Column => column;
@@ -174,6 +184,7 @@ internal sealed class PersonReader
 
             Keys.Add(hash);
             _areSerials = _areSerials && cell.Length >= 3 && !cell[^3..].ContainsAnyExceptInRange((byte)'0', (byte)'9');
+            _areSerials = _areSerials && !cell.ContainsAny((byte)'.', (byte)',');
             _hasDigits = _hasDigits || cell.ContainsAnyInRange((byte)'1', (byte)'9');
             _hasFractions = _hasFractions || (cell.ContainsAny((byte)'.', (byte)',') && Math.Abs(table.PeekNumber(column) % 1) > 0);
         }
@@ -182,9 +193,15 @@ internal sealed class PersonReader
         public bool Identifies(Persons persons)
         {
             int values = persons.Count - _missing;
-            if (PersonNames.IsCertain(persons.Column) || (_areSerials && !_hasFractions && PersonNames.IsCertainForSerials(persons.Column)))
+            if (PersonNames.IsCertain(persons.Column))
             {
                 return values > 1 || _hasDigits;
+            }
+
+            if (_areSerials && !_hasFractions && PersonNames.IsCertainForSerials(persons.Column))
+            {
+                // A constant pid or customer is more likely the project or firm of the whole table.
+                return values > 1 || (_hasDigits && PersonNames.MayHoldNames(persons.Column));
             }
 
             // A few namesakes do not make a table of visits.

@@ -38,7 +38,10 @@ public sealed class PersonDraftTests : FolderTests
     [InlineData("patient", "P{0:D4}", 6)]
     [InlineData("patient", "type {0}", null)]
     [InlineData("hospital_number", "10{0}", null)]
-    public void FindPersons_SixValues_CountOnlyAsSerialNumbersOfPersons(string name, string format, int? expected) =>
+    [InlineData("student", "{0}.000000", null)]
+    [InlineData("pid", "4711", null)]
+    [InlineData("patient", "4711", 1)]
+    public void FindPersons_FewValues_CountOnlyAsSerialNumbersOfPersons(string name, string format, int? expected) =>
         Assert.Equal(expected, Find(Visits(name, format, values: 6), PersonChoice.Undecided)?.Count);
 
     [Theory]
@@ -50,6 +53,7 @@ public sealed class PersonDraftTests : FolderTests
     [InlineData("product_id", "K-{0:D4}", 100, false)]
     [InlineData("icd10", "C{0:D3}", 100, false)]
     [InlineData("cause", "{1}{0:D3}", 100, false)]
+    [InlineData("remark", "\u3000", 100, false)]
     [InlineData("income", "{0}000", 100, false)]
     [InlineData("seen", "19{0:D2}-01-01", 100, false)]
     public void Describe_AnUnknownName_IsProposedOnlyForRepeatedIdentifiers(string name, string format, int values, bool isProposed)
@@ -63,6 +67,21 @@ public sealed class PersonDraftTests : FolderTests
         Assert.Equal(isProposed, Proposes(PersonChoice.Undecided));
         Assert.False(Proposes(PersonChoice.EachRow));
         Assert.Null(Find(path, PersonChoice.Undecided));
+    }
+
+    [Theory]
+    [InlineData("patient", false)]
+    [InlineData("id", true)]
+    public void Describe_AUniqueColumnOfPersons_ProposesNoOther(string unique, bool isProposed)
+    {
+        string path = Folder.Write(
+            "t.csv",
+            $"{unique},gp_id,y\n{string.Concat(Enumerable.Range(0, 120).Select(i => $"{i},{i % 40},{i % 2}\n"))}"
+        );
+
+        var notes = TableDescription.WithNotes(path, "y", new() { Person = PersonChoice.Undecided }).Notes;
+
+        Assert.Equal(isProposed, notes.Any(note => note.Contains("--person", StringComparison.Ordinal)));
     }
 
     [Fact]
