@@ -35,8 +35,8 @@ internal sealed partial class IdentifierSurvey
     /// <summary>Proposes the first column whose identifiers repeat; empty if there is none.</summary>
     public IEnumerable<string> Notes() =>
         from column in _columns.Where(column => column.Repeats).Take(1)
-        select $"'{column.Name}' has repeated values that look like identifiers, but each row counts as a different person. If they identify "
-            + "persons, repeat this command with --person and that column, and share no schema that was drafted without it. "
+        select $"'{column.Name}' has repeated values that look like identifiers, but each row counts as a different person. If they "
+            + "identify persons, repeat this command with --person and that column, and share no schema that was drafted without it. "
             + "Otherwise pass --person none.";
 
     /// <summary>A serial number with a prefix, such as AB-0042.</summary>
