@@ -29,14 +29,10 @@ internal sealed class PersonsSuite : ISuite
         List<Row> rows = [];
         foreach (var (task, setting) in isQuick ? Questions[..1] : Questions)
         {
-            var (byPerson, byRow, ofTenth) = (new List<double>(), new List<double>(), new List<double>());
-            for (int run = 0; run < (isQuick ? 1 : 3); run++)
-            {
-                byPerson.Add(await SecondsAsync(task, setting, "patient_id", visits));
-                byRow.Add(await SecondsAsync(task, setting, "remark", visits));
-                ofTenth.Add(await SecondsAsync(task, setting, "patient_id", visits / 10));
-            }
-
+            // A run with a million rows takes about half a minute, so repeats are left to --runs.
+            List<double> byPerson = [await SecondsAsync(task, setting, "patient_id", visits)];
+            List<double> byRow = [await SecondsAsync(task, setting, "remark", visits)];
+            List<double> ofTenth = [await SecondsAsync(task, setting, "patient_id", visits / 10)];
             rows.Add(Row.Compare($"persons-{task}", "s", byPerson, byRow, Budget.AtMost(1.25)));
             rows.Add(Row.Compare($"persons-{task}-growth", "s", byPerson, ofTenth, Budget.AtMost(12)));
         }
