@@ -129,7 +129,9 @@ public sealed class PersonTests : FolderTests
 
         var result = await Sites.AskAsync("validate | score=level | score-type=points | outcome=fell | level=audited");
 
-        Assert.InRange((int)result.Details["bins"]!, 10, 181 / 10);
+        // Only the round that counts the bins' rows has one value for each. The last bin has the patient's 60 rows, and nine others.
+        long[] sizes = Sites.Seen.Select(round => round.Sum).First(sum => sum.Length == (int)result.Details["bins"]! && sum.Sum() == 600);
+        Assert.InRange(sizes[^1], 69, 100);
         Assert.Equal(area, result.Column("measures", "estimate")[0], tolerance: 0.01);
     }
 

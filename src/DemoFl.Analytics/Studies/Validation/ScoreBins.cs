@@ -18,6 +18,11 @@ internal sealed class ScoreBins
 
     private const int GridPoints = 1 << 20;
 
+    private const int SplitRounds = 5;
+
+    /// <summary>Where a bin may be split, in 128ths. The scores of the first and last bin crowd at one end.</summary>
+    private static readonly int[] Cuts = [0, 1, 2, 4, 8, 16, 32, 48, 64, 80, 96, 112, 120, 124, 126, 127];
+
     /// <summary>The grid points at which bins begin and end, each with the rows below it; during the search, the persons.</summary>
     private readonly List<(int Point, long Below)> _edges;
 
@@ -77,6 +82,7 @@ internal sealed class ScoreBins
 
         if (study.CountsPersons)
         {
+            await bins.SplitAsync(study, score);
             await bins.CountRowsAsync(study, score);
         }
 
@@ -95,6 +101,57 @@ internal sealed class ScoreBins
     {
         double[] scores = rows[score];
         return study.CountsPersons && rows.Persons is { } persons ? persons.Groups.Select((own, i) => scores[own[i % own.Count]]) : scores;
+    }
+
+    /// <summary>
+    /// Splits the bins in which both parts have m persons. A person's other rows often lie in other bins, which the search has not counted.
+    /// </summary>
+    private async Task SplitAsync(Study study, RowExpression score)
+    {
+        for (int turn = 0, count = 0; turn < SplitRounds && count < _edges.Count - 1 && 2 * _edges.Count <= MaxBins; turn++)
+        {
+            count = _edges.Count - 1;
+            var round = new StudyRound.Counts(2 * Parts * count, IsExact: true, rows => PersonsAroundCuts(rows, score))
+            {
+                Redact = persons =>
+                    [.. persons.Chunk(2 * Parts).SelectMany(ofBin => (long[])[BestCut(ofBin), .. new long[ofBin.Length - 1]])],
+            };
+            var cuts = (await study.AskAsync(round)).Chunk(2 * Parts).Select((ofBin, bin) => CutOf(bin, (int)ofBin[0]));
+            int[] added = [.. cuts.Except(_edges.Select(edge => edge.Point))];
+            _edges.AddRange(added.Select(point => (point, 0L)));
+            _edges.Sort();
+        }
+
+        // Cut 0 is the bin's own start.
+        int BestCut(long[] persons)
+        {
+            var (cut, fewer) = persons.Chunk(2).Select(sides => sides.Min()).Index().MaxBy(candidate => candidate.Item);
+            return fewer >= study.MinRows ? cut : 0;
+        }
+    }
+
+    private int CutOf(int bin, int cut) => _edges[bin].Point + ((_edges[bin + 1].Point - _edges[bin].Point) * Cuts[cut] / 128);
+
+    /// <summary>For each bin and each of its cuts, the persons with a row below it, and those with a row from it on.</summary>
+    private long[] PersonsAroundCuts(StudyRows rows, RowExpression score)
+    {
+        double[] scores = rows[score];
+        int[] binOf = Of(scores);
+        long[] counts = new long[2 * Parts * (_edges.Count - 1)];
+        var all = Enumerable.Range(0, rows.Count);
+        foreach (var own in all.GroupBy(row => (Person: rows.Persons?.PersonOf[row] ?? row, Bin: binOf[row]), row => PointOf(scores[row])))
+        {
+            var (lowest, highest) = (own.Min(), own.Max());
+            for (int cut = 0; cut < Parts; cut++)
+            {
+                int point = CutOf(own.Key.Bin, cut);
+                int at = 2 * ((Parts * own.Key.Bin) + cut);
+                counts[at] += lowest < point ? 1 : 0;
+                counts[at + 1] += highest >= point ? 1 : 0;
+            }
+        }
+
+        return counts;
     }
 
     /// <summary>Replaces the counts of persons by those of rows, which the ranks refer to.</summary>

@@ -98,7 +98,7 @@ expect_validate <- function(question, result, merged) {
   s <- signif(if (is.null(question$folds)) rows$score else held_out_scores(question, cohort), 13)
   y <- outcome_of(rows)
   expect("family", if (is.null(question$family)) "cox" else question$family)
-  expect("bins", 1, min(500, count_persons(rows) / MIN_ROWS))
+  expect("bins", 1, min(500, nrow(rows) / MIN_ROWS))
   predicted <- s
   if (is.null(question$family)) {
     ranks <- concordance(survival_of(rows) ~ s + strata(rows$site), reverse = TRUE, timefix = FALSE)
