@@ -81,7 +81,11 @@ internal static class StatisticsText
         string.Create(
             CultureInfo.InvariantCulture,
             $"~ has noise of about {statistics.Noise:0} rows: the exact count is too small, would reveal a small count, or was not requested."
-        );
+        ) + EmptyCellNote(statistics);
+
+    /// <summary>A further sentence for the footnote of a result with cross tables, which one empty cell makes noisy.</summary>
+    public static string EmptyCellNote(TableStatistics statistics) =>
+        statistics.Crossed.IsEmpty ? "" : " An empty cell counts as too small, so an unused category makes its cross table noisy.";
 
     public static string LeftOut(Correlations correlations) =>
         correlations.LeftOut == 0

@@ -57,6 +57,8 @@ public sealed class StatisticsPageTests
         Assert.DoesNotContain("<script", page, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain("(\"1\")", page, StringComparison.Ordinal);
         Assert.Contains("&lt;script&gt;", page, StringComparison.Ordinal);
+        Assert.Contains("an unused category", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("an unused category", StatisticsPage.Of(statistics with { Crossed = [] }), StringComparison.Ordinal);
         Assert.DoesNotContain("http", page.Replace("http-equiv", "", StringComparison.Ordinal), StringComparison.Ordinal);
     }
 }
