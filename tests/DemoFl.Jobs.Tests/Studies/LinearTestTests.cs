@@ -139,6 +139,7 @@ public sealed class LinearTestTests : FolderTests
         Approve(site: 0);
 
         Assert.Contains("--min-rows 20", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
+        Assert.Equal(Risk.High, Assert.Single(Sites.SourceOf(1).Approvals.All).Summary!.Worst.Risk);
         Assert.Contains(
             "singles out 1 of your rows",
             Assert.Single(Sites.SourceOf(1).Approvals.All).Disclosures![^1],

@@ -20,7 +20,10 @@ internal static class RequestRatings
             "Deny and ask for a study plan, unless you trust the recipients with that."
         );
         string[] columns = [.. query.Fields.Select(query.Table.NameOf)];
-        return new(FindingWords.Worst(findings) ?? refused, DisclosurePreview.PersonsIn(query.Table, query.Rows), columns)
+
+        // The waived rule may guard against more than the linear test has found.
+        var worst = (FindingWords.Worst(findings) ?? refused) with { Risk = Risk.High };
+        return new(worst, DisclosurePreview.PersonsIn(query.Table, query.Rows), columns)
         {
             Also = findings is [] ? "" : "Approving waives the rule named below.",
         };

@@ -28,11 +28,14 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
     {
         var summary = request.Summary ?? Unrated;
         string columns = summary.Columns is [] ? "" : $"; columns {RequestWords.List(summary.Columns, words: 8)}";
+
+        // A request without a rating has its purpose among the details.
+        string noPurpose = request.Summary is null ? "" : Unstated;
         RequestLine[] lines =
         [
             new("Risk", summary.Worst.Risk == Risk.Unrated ? "not rated" : $"{summary.Worst.Risk}".ToUpperInvariant()),
             new("From", request.Author is "" ? Unstated : RequestWords.Clipped(request.Author, words: 3)),
-            new("Purpose", request.Purpose is null or "" ? Unstated : $"\"{RequestWords.Clipped(request.Purpose, words: 14)}\""),
+            new("Purpose", request.Purpose is null or "" ? noPurpose : $"\"{RequestWords.Clipped(request.Purpose, words: 14)}\""),
             new("Data", summary.Persons + columns),
             new("Answers", request.Summary is { Answers: "" } ? ExactTotals : summary.Answers),
             new("Finding", summary.Worst.Text),
