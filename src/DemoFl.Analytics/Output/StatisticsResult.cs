@@ -17,7 +17,11 @@ internal static class StatisticsResult
         {
             Warnings = [.. OpenQuestions.WarningsFor(plan.Schema, plan.Fields), .. Warnings(plan, statistics)],
             Shown = [.. StatisticsText.Tables(statistics).Where(table => table.Rows.Count > 0)],
-            Notes = [$"Counts that are not exact (~) have noise of about {statistics.Noise:0} rows.{StatisticsText.EmptyCellNote(statistics)}", StatisticsText.QuantileNote],
+            Notes =
+            [
+                $"Counts that are not exact (~) have noise of about {statistics.Noise:0} rows.{StatisticsText.EmptyCellNote(statistics)}",
+                StatisticsText.QuantileNote,
+            ],
             Details = StatisticsJson.Of(statistics),
             Text = output => StatisticsText.Write(statistics, output),
             Page = StatisticsPage.Of(statistics),

@@ -64,7 +64,9 @@ internal sealed class ApiServer : IDisposable
     }
 
     public static bool IsAvailable =>
-        OperatingSystem.IsLinux() && Programs.IsThere("kubectl") && Array.TrueForAll(["etcd", "kube-apiserver", "helm"], p => Find(p) is not null);
+        OperatingSystem.IsLinux()
+        && Programs.IsThere("kubectl")
+        && Array.TrueForAll(["etcd", "kube-apiserver", "helm"], p => Find(p) is not null);
 
     public async Task ReadyAsync()
     {
