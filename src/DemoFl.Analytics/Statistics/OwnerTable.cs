@@ -18,6 +18,9 @@ internal sealed class OwnerTable
     private readonly Dictionary<int, SchemaField> _keyed = [];
     private readonly ulong _salt;
 
+    /// <summary>A question needs the same fingerprints when it begins, when it is checked and when it is recorded.</summary>
+    private SketchedRows? _lastSketched;
+
     private OwnerTable(int rows, ulong salt) =>
         (Rows, _salt, RowHashes) = (rows, salt, [.. Enumerable.Range(0, rows).Select(row => Mixing.Of((ulong)row ^ salt))]);
 
@@ -196,6 +199,19 @@ internal sealed class OwnerTable
     /// </param>
     public ImmutableSortedDictionary<string, ColumnVersion> VersionOfRows(IEnumerable<int> fields, int[] rows, bool areNearlyAll = false)
     {
+        int[] asked = [.. fields];
+        var sketched = _lastSketched;
+        if (sketched is null || !sketched.IsOf(asked, rows, areNearlyAll))
+        {
+            sketched = new SketchedRows(asked, [.. rows], areNearlyAll, SketchRows(asked, rows, areNearlyAll));
+            _lastSketched = sketched;
+        }
+
+        return sketched.Versions;
+    }
+
+    private ImmutableSortedDictionary<string, ColumnVersion> SketchRows(int[] fields, int[] rows, bool areNearlyAll)
+    {
         var versions = ImmutableSortedDictionary.CreateBuilder<string, ColumnVersion>(StringComparer.Ordinal);
         Add(Sketch(rows, row => (ulong)row), row => (ulong)row, SketchKeys.Rows);
         foreach (int field in fields)
@@ -286,4 +302,15 @@ internal sealed class OwnerTable
     /// <summary>Case-insensitive, like the parsing of cells.</summary>
     private static ulong HashOf(string level) =>
         level.ToUpperInvariant().Where(letter => !char.IsWhiteSpace(letter)).Aggregate(0UL, (hash, letter) => Mixing.Of(hash ^ letter));
+
+    private sealed record SketchedRows(
+        int[] Fields,
+        int[] Rows,
+        bool AreNearlyAll,
+        ImmutableSortedDictionary<string, ColumnVersion> Versions
+    )
+    {
+        public bool IsOf(int[] fields, int[] rows, bool areNearlyAll) =>
+            AreNearlyAll == areNearlyAll && Fields.SequenceEqual(fields) && Rows.SequenceEqual(rows);
+    }
 }
