@@ -5,9 +5,6 @@ internal sealed class ReadingSurvey
 {
     private const int ValuesShown = 10;
 
-    /// <summary>In fewer rows, a column may hold consecutive integers by chance.</summary>
-    private const int FewRows = 30;
-
     private readonly SchemaRows _rows;
     private readonly int _field;
     private readonly ColumnTally _tally;
@@ -17,9 +14,6 @@ internal sealed class ReadingSurvey
 
     private double _lowest = double.PositiveInfinity,
         _highest = double.NegativeInfinity;
-
-    private long _numbers;
-    private bool _hasFractions;
 
     private ReadingSurvey(SchemaRows rows, int field) => (_rows, _field, _tally) = (rows, field, new ColumnTally(rows.ColumnOf(field)));
 
@@ -67,16 +61,12 @@ internal sealed class ReadingSurvey
         if (!double.IsNaN(value) && table.PeekNumber(column) is var number and not double.NaN)
         {
             (_lowest, _highest) = (Math.Min(_lowest, number), Math.Max(_highest, number));
-            _numbers++;
-            _hasFractions |= !double.IsInteger(number);
         }
     }
 
     private IEnumerable<string> Concerns()
     {
-        bool numbersRows =
-            _numbers >= FewRows && !_hasFractions && _tally.IsAllDifferent && _lowest is 0 or 1 && _highest - _lowest + 1 == _numbers;
-        if (numbersRows || IdentifierFinder.IsLikeOne(_tally, isFirst: _rows.PositionOf(_field) == 0 && Field.Type != FieldType.Number))
+        if (IdentifierFinder.IsLikeOne(_tally, isFirst: _rows.PositionOf(_field) == 0 && Field.Type != FieldType.Number))
         {
             yield return "The column looks like an identifier.";
         }

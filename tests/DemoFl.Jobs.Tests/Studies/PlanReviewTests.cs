@@ -74,17 +74,6 @@ public sealed class PlanReviewTests : FolderTests
     }
 
     [Fact]
-    public void Request_RowNumbersUnderAnotherName_AreAnIdentifier()
-    {
-        var rows = Sites.Hospitals.Rows[0];
-        Sites.Hospitals.Rows[0] = [.. rows.Select((row, index) => row.Replace(",,", $",{index + 1},", StringComparison.Ordinal))];
-
-        var request = Sites.Request(Head + "{task: regression, formula: y ~ load}", 0);
-
-        Assert.Contains("reads load in a way that you have not accepted", request.Summary!.Worst.Text, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Run_RevokedWithinAQuestion_WithholdsItsNextRound()
     {
         Sites.Decide(Young);
