@@ -5,7 +5,9 @@ using static DemoFl.Tests.WatchedPage;
 
 namespace DemoFl.Console.Tests;
 
-/// <summary>A steward decides, and an analyst watches the console. If DEMOFL_SCREENSHOTS names a folder, each view is saved there.</summary>
+/// <summary>
+/// A steward decides, and an analyst watches the console. If DEMOFL_SCREENSHOTS names a folder, each view is saved there.
+/// </summary>
 [Collection(ChromiumCollection.Name)]
 public sealed class OwnerPageTests(Chromium chromium) : IDisposable
 {
@@ -192,7 +194,9 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         }
     }
 
-    /// <summary>Waits for a text, and advances the page's clock meanwhile so that it polls sooner. No markup may have become an element.</summary>
+    /// <summary>
+    /// Waits for a text, and advances the page's clock meanwhile so that it polls sooner. No markup may have become an element.
+    /// </summary>
     private static async Task ShowsAsync(IPage page, string selector, string text)
     {
         var waited = Stopwatch.StartNew();

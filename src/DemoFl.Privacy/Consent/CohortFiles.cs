@@ -3,7 +3,9 @@ using DemoFl.Storage;
 
 namespace DemoFl.Privacy;
 
-/// <summary>Stores each cohort's terms as <c>ID.pending</c>, <c>ID.approved</c> or <c>ID.denied</c>, and its rating as <c>ID.json</c>.</summary>
+/// <summary>
+/// Stores each cohort's terms as <c>ID.pending</c>, <c>ID.approved</c> or <c>ID.denied</c>, and its rating as <c>ID.json</c>.
+/// </summary>
 internal sealed class CohortFiles(string folder) : IRequestFiles
 {
     /// <summary>Older requests are dropped, so that a server cannot fill the disk.</summary>

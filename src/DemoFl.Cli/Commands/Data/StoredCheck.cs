@@ -6,7 +6,9 @@ using DemoFl.Tables;
 
 namespace DemoFl.Cli.Commands;
 
-/// <summary>The last <c>demofl data check</c> of a table, for the owner's page. It may quote cells, so only the owner can read it.</summary>
+/// <summary>
+/// The last <c>demofl data check</c> of a table, for the owner's page. It may quote cells, so only the owner can read it.
+/// </summary>
 /// <param name="Time">The time of the check.</param>
 /// <param name="Version">The version of the table's file.</param>
 /// <param name="Schema">The schema's file name.</param>
