@@ -14,6 +14,7 @@ keysSecret: ""
 # The image in your registry; demofl:VERSION by default.
 image: ""
 # Fields that are merged into the pod, such as imagePullSecrets or tolerations, and into its main container, such as resources or probes.
+# Lists such as args and volumes add to the chart's.
 pod: {}
 container: {}
 # The main container's variables, such as HTTPS_PROXY, OTEL_EXPORTER_OTLP_ENDPOINT or a database's password.
@@ -22,17 +23,18 @@ env: []
 storage: {}
 
 # A site's data volume, such as {persistentVolumeClaim: {claimName: patients}}. It is mounted read-only at /data,
-# where the relative paths of `data` and `dataset` in node.yaml begin.
+# where the relative paths of `data` and `dataset` in node.yaml begin. User 1654 must be able to read the files.
 data: {}
 # A site's trainer container, with at least an image. It also gets /data, and runs as user 1654.
 # For `trainer: unix:trainer.sock` in node.yaml, it listens on unix:/run/trainer/trainer.sock.
 trainer: {}
 
 # A server's Service, which has the ports of the roster. The roster's host name must lead to it.
+# For the type NodePort, those ports must be in the cluster's range, which is usually 30000 to 32767.
 service:
   type: LoadBalancer
   annotations: {}
-# A server's folder on its volume. Change it after restoring a backup into another.
+# A server's folder, relative to its volume at /var/lib/demofl. Change it after restoring a backup into another.
 folder: runs/server
 
 # A server's scheduled backups, which are on if you name an existing volume claim. It is mounted at /backups.

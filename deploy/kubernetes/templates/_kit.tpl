@@ -1,6 +1,9 @@
 {{/* The participant that the kit's files describe, as YAML. */}}
 {{- define "demofl.kit" -}}
 {{- $config := .Values.config | required "The kit is missing. Add --set-file config=node.yaml, or config=server.yaml." | fromYaml }}
+{{- if and $config.Error (contains "\n" .Values.config) }}
+  {{- fail "config is not valid YAML. `demofl doctor --config FILE` names the line to correct." }}
+{{- end }}
 {{- if not (or $config.key $config.name) }}
   {{- fail "config is not a kit's server.yaml or node.yaml. Give the file with --set-file, not --set." }}
 {{- end }}
@@ -17,7 +20,7 @@ role: node
 name: {{ quote $config.name }}
 metrics: metrics
 {{- end }}
-image: {{ .Values.image | default (print "demofl:" .Chart.AppVersion) | quote }}
+image: {{ .Values.container.image | default .Values.image | default (print "demofl:" .Chart.AppVersion) | quote }}
 secret: {{ .Values.keysSecret | default (print .Release.Name "-keys") | quote }}
 servers:
 {{- range regexFindAll "(?m)^#: address .*$" .Values.roster -1 }}

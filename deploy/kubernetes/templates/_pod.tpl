@@ -39,6 +39,30 @@
 {{- end }}
 {{- end }}
 
+{{/*
+The configuration file with the arguments' values, so that `demofl doctor` and the owner's commands find the pod's files.
+The other lines stay as they are, because Helm reads YAML less strictly than DemoFl.
+*/}}
+{{- define "demofl.config" -}}
+{{- $options := dict }}
+{{- range include "demofl.arguments" . | fromYamlArray }}
+  {{- $option := splitn "=" 2 (trimPrefix "--" .) }}
+  {{- if eq $option._0 "dataset" }}
+    {{- $_ := set $options "dataset" (append ($options.dataset | default list) $option._1) }}
+  {{- else if and $option._1 (ne $option._0 "config") }}
+    {{- $_ := set $options $option._0 $option._1 }}
+  {{- end }}
+{{- end }}
+{{- $entries := printf `(?m)^(%s) *:.*\n(([ #\r].*)?\n)*` (keys $options | join "|") }}
+{{- $others := regexReplaceAll $entries (print .Values.config "\n") "" }}
+{{- range $key, $_ := fromYaml $others }}
+  {{- if hasKey $options $key }}
+    {{- fail (printf "The chart cannot replace `%s` in config. Begin a line with each key, without quotes or indentation." $key) }}
+  {{- end }}
+{{- end }}
+{{- $others }}{{ toYaml $options }}
+{{ end }}
+
 {{/* The volumes of a kit's pod, and each container's mounts. The alert DemoflPodPending knows the pod by the name demofl-state. */}}
 {{- define "demofl.storage" -}}
 {{- $kit := include "demofl.kit" . | fromYaml }}
@@ -86,6 +110,17 @@ trainer:
   {{- if .Values.data }}
   - { name: data, mountPath: /data, readOnly: true }
   {{- end }}
+{{- end }}
+
+{{/* Merges the user's fields into a pod or container. Takes both. The user's lists add to the chart's. */}}
+{{- define "demofl.merge" -}}
+{{- $target := first . }}
+{{- range $key, $value := last . }}
+  {{- if kindIs "slice" $value }}
+    {{- $value = concat (get $target $key | default list) $value }}
+  {{- end }}
+  {{- $_ := mergeOverwrite $target (dict $key $value) }}
+{{- end }}
 {{- end }}
 
 {{/* Servers that share a Kubernetes cluster prefer separate machines. */}}

@@ -1,7 +1,8 @@
 {{- $kit := include "demofl.kit" . | fromYaml }}
 {{- $isServer := eq $kit.role "server" }}
 {{- $proxy := and $kit.config.proxy (ne (toString $kit.config.proxy) "none") }}
-{{- $variable := regexMatch "(?i)\"(https_proxy|all_proxy|otel_exporter_otlp_[a-z_]*endpoint)\"" (toJson .Values.env) }}
+{{- $env := list .Values.env .Values.container.env | toJson }}
+{{- $variable := regexMatch "(?i)\"(https_proxy|all_proxy|otel_exporter_otlp_[a-z_]*endpoint)\"" $env }}
 {{- if and (or $proxy $variable) (not .Values.network.egress) }}
   {{- fail "The network policy would block the proxy or the Collector. Allow it, as in --set 'network.egress[0].ports[0].port=3128'." }}
 {{- end -}}
@@ -43,6 +44,9 @@ spec:
       ports:
         {{- range $kit.servers | required "The roster has no server's address. Give the roster of a kit." }}
         - { protocol: TCP, port: {{ $isServer | ternary .peer .grpc }} }
+        {{- end }}
+        {{- range regexFindAll `https://[^", ]+` (toJson $kit.config.server) -1 }}
+        - { protocol: TCP, port: {{ include "demofl.port" . }} }
         {{- end }}
     # For a server in this Kubernetes cluster, the policy sees the pod's port and not the Service's.
     - to:

@@ -12,8 +12,14 @@ spec:
   # A cluster's server becomes ready only after the others have reached it.
   publishNotReadyAddresses: true
   ports:
-    - { name: grpc, port: {{ $own.grpc }}, targetPort: grpc }
-    {{- if $kit.config.cluster }}
-    - { name: servers, port: {{ $own.peer }}, targetPort: servers }
+    {{- range $name, $port := dict "grpc" $own.grpc "servers" (and $kit.config.cluster $own.peer) }}
+    {{- if $port }}
+    - name: {{ $name }}
+      port: {{ $port }}
+      targetPort: {{ $name }}
+      {{- if eq $.Values.service.type "NodePort" }}
+      nodePort: {{ $port }}
+      {{- end }}
+    {{- end }}
     {{- end }}
 {{- end }}

@@ -18,7 +18,7 @@
     {{- $_ = set .httpGet "scheme" "HTTPS" }}
   {{- end }}
 {{- end }}
-{{- $_ = mergeOverwrite $main .Values.container }}
+{{- include "demofl.merge" (list $main .Values.container) }}
 
 {{- /* Kubernetes mounts a Secret readable for a group, and DemoFl refuses such a key. */}}
 {{- $keys := pick $main "image" "imagePullPolicy" "resources" "securityContext" "terminationMessagePolicy" }}
@@ -30,18 +30,14 @@
 {{- /* As a sidecar, the trainer starts before the node and stops after it. It sees no keys. */}}
 {{- with .Values.trainer }}
   {{- $trainer := dict "name" "trainer" "restartPolicy" "Always" "securityContext" (deepCopy $main.securityContext) }}
-  {{- $_ = mergeOverwrite $trainer . }}
-  {{- $_ = set $trainer "volumeMounts" (concat $storage.trainer (.volumeMounts | default list)) }}
+  {{- $_ = set $trainer "volumeMounts" $storage.trainer }}
+  {{- include "demofl.merge" (list $trainer .) }}
   {{- $first = append $first $trainer }}
 {{- end }}
 
-{{- /* The user's lists add to the chart's. */}}
-{{- $volumes := concat $pod.volumes $storage.volumes (.Values.pod.volumes | default list) }}
-{{- $_ = mergeOverwrite $pod .Values.pod }}
-{{- $_ = set $main "volumeMounts" (concat $storage.main (.Values.container.volumeMounts | default list)) }}
-{{- $_ = set $pod "volumes" $volumes }}
-{{- $_ = set $pod "initContainers" (concat $first (.Values.pod.initContainers | default list)) }}
-{{- $_ = set $pod "containers" (prepend (.Values.pod.containers | default list) $main) -}}
+{{- $_ = set $pod "volumes" (concat $pod.volumes $storage.volumes) }}
+{{- $_ = set $pod "initContainers" $first }}
+{{- include "demofl.merge" (list $pod .Values.pod) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: {{ quote .Release.Name }} }
