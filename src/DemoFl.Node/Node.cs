@@ -47,7 +47,18 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
     public async Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken cancellation)
     {
         await using var memories = new RunMemories();
-        return await RunAsync(memories, cancellation);
+        try
+        {
+            return await RunAsync(memories, cancellation);
+        }
+        catch (NodeRefusedException e)
+        {
+            // Only programs call this overload, and they have no flags.
+            throw new NodeRefusedException(NodeOptions.Names.In(e.Message), e.InnerException!)
+            {
+                Passes = e.Passes, Holdup = e.Holdup, OwnReason = e.OwnReason,
+            };
+        }
     }
 
     /// <summary>The same in a process that goes from one coordinator to the next, and remembers their runs.</summary>
@@ -58,7 +69,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
     {
         if (options.Errors() is { Count: > 0 } errors)
         {
-            throw new ArgumentException(string.Join(Environment.NewLine, errors)).DueToInput();
+            throw new ArgumentException(NodeOptions.Names.In(string.Join(Environment.NewLine, errors))).DueToInput();
         }
 
         try

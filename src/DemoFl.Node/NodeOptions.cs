@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using DemoFl.Identity;
 using DemoFl.Learning;
@@ -96,7 +97,7 @@ public sealed record NodeOptions
     /// <summary>Gives a model by its hash where this process has it already, or null: what it has is not fetched again.</summary>
     public Func<Hash256, ReadOnlyMemory<float>?>? KnownModel { get; init; }
 
-    /// <summary>Whether this node may hold a slot; only one of the nodes of a process may.</summary>
+    /// <summary>Whether this node may be elected as a leader.</summary>
     public bool CanLead { get; init; } = true;
 
     /// <summary>False for a node that only leads. It is never a party, and counts towards neither the job's parties nor k_min.</summary>
@@ -105,8 +106,11 @@ public sealed record NodeOptions
     /// <summary>Whether the node stands in elections: it can lead, and its owner has not declined.</summary>
     internal bool Leads => CanLead && Owner?.Policy.Leads != false;
 
-    /// <summary>The life of this process; the same for all nodes it hosts.</summary>
-    public required Incarnation Incarnation { get; init; }
+    /// <summary>
+    /// Identifies one start of this node; random by default. Of all nodes with the same value only one can lead, and a job waits until
+    /// there are as many different values as it has leaders.
+    /// </summary>
+    public Incarnation Incarnation { get; init; } = new(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
 
     /// <summary>All other nodes, where leaders are elected by their votes; without a server they are known beforehand.</summary>
     public IReadOnlyList<NodeId> Peers { get; init; } = [];
@@ -125,6 +129,13 @@ public sealed record NodeOptions
 
     /// <inheritdoc cref="Learning.DitherSource"/>
     internal Learning.DitherSource Dither { get; init; }
+
+    internal static Storage.OptionNames Names => new()
+    {
+        ["--name"] = nameof(Name), ["--server"] = nameof(Server), ["--insecure"] = nameof(Insecure), ["--token"] = nameof(Token),
+        ["--min-leaders"] = "Policy.MinLeaders", ["--min-k"] = "Policy.MinKMin", ["--allow-plain"] = "Policy.AllowPlain",
+        ["--tls-ca"] = nameof(TlsAuthority), ["--roster"] = "a RosterTrust", ["--no-log"] = "no Record",
+    };
 
     /// <summary>What is wrong with these options, one line each.</summary>
     public IReadOnlyList<string> Errors()

@@ -100,6 +100,13 @@ public sealed record ServerSettings
     /// <summary>Whether this is a server's second port, for its peers. It has no gauges, which would overwrite the first port's.</summary>
     internal bool IsClusterPort { get; init; }
 
+    internal static Storage.OptionNames Names => new()
+    {
+        ["--tls-cert"] = nameof(Certificate), ["--tls-key"] = "its private key", ["--insecure"] = nameof(Insecure),
+        ["--tls-client-ca"] = nameof(ClientAuthority), ["--http-tls"] = nameof(HttpTls), ["--http-port"] = nameof(HttpPort),
+        ["--port"] = nameof(Port), ["--keep-checkpoints"] = nameof(OlderCheckpoints),
+    };
+
     /// <summary>What is wrong with these settings, one line each.</summary>
     public IReadOnlyList<string> Errors()
     {

@@ -29,12 +29,12 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
     {
         var open = Settings with { Address = IPAddress.Any };
 
-        Assert.Matches("--http-tls", Assert.Single(HostWarnings.OfConsole(open)));
-        Assert.Matches("--admin-token-file", Assert.Single(HostWarnings.OfConsole(open with { HttpTls = true, AdminToken = null })));
+        Assert.Matches("--http-tls", Assert.Single(ServerExposure.OfConsole(open)));
+        Assert.Matches("--admin-token-file", Assert.Single(ServerExposure.OfConsole(open with { HttpTls = true, AdminToken = null })));
         Assert.NotNull(HostWarnings.OfInstitutionConsole(IPAddress.Any, 0));
-        Assert.Empty(HostWarnings.OfConsole(open with { HttpTls = true }));
-        Assert.Empty(HostWarnings.OfConsole(open with { HttpPort = null }));
-        Assert.Empty(HostWarnings.OfConsole(Settings with { AdminToken = null }));
+        Assert.Empty(ServerExposure.OfConsole(open with { HttpTls = true }));
+        Assert.Empty(ServerExposure.OfConsole(open with { HttpPort = null }));
+        Assert.Empty(ServerExposure.OfConsole(Settings with { AdminToken = null }));
         Assert.Null(HostWarnings.OfInstitutionConsole(IPAddress.Loopback, 0));
     }
 
@@ -54,11 +54,11 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
     [Fact]
     public void SigningKey_BesideAServersFiles_IsNamedUnlessItIsATrial()
     {
-        Assert.Null(HostWarnings.OfSigningKeys(IPAddress.Any, [Folder.Path]));
+        Assert.Null(ServerExposure.OfSigningKeys(IPAddress.Any, [Folder.Path]));
         Folder.Write("organiser.key", "");
 
-        Assert.Matches(@"organiser\.key", HostWarnings.OfSigningKeys(IPAddress.Any, [Folder.Path]));
-        Assert.Null(HostWarnings.OfSigningKeys(IPAddress.Loopback, [Folder.Path]));
+        Assert.Matches(@"organiser\.key", ServerExposure.OfSigningKeys(IPAddress.Any, [Folder.Path]));
+        Assert.Null(ServerExposure.OfSigningKeys(IPAddress.Loopback, [Folder.Path]));
     }
 
     [UnixFact]
@@ -68,9 +68,9 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
         // The usual temporary folder may be private.
         var run = Directory.CreateDirectory($"/tmp/demofl-{Guid.NewGuid():N}/jobs").Parent!;
         run.UnixFileMode |= UnixFileMode.OtherExecute;
-        string? open = HostWarnings.OfFolder(run.FullName);
+        string? open = ServerExposure.OfFolder(run.FullName);
         run.UnixFileMode &= ~UnixFileMode.OtherExecute;
-        string? closed = HostWarnings.OfFolder(run.FullName);
+        string? closed = ServerExposure.OfFolder(run.FullName);
         run.Delete(recursive: true);
 
         Assert.Matches("chmod", open);

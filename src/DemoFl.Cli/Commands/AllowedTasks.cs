@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 
@@ -26,11 +27,5 @@ internal static class AllowedTasks
         IEnumerable<string> allowed,
         IEnumerable<string> named,
         PartyDataset table
-    ) => TaskRegistry.HandlersFor(allowed.Union(Known([.. named])), table);
-
-    /// <exception cref="CliException">A name is not a known task.</exception>
-    public static string[] Known(string[] named) =>
-        named.FirstOrDefault(n => n != Declarations.Training && !TaskRegistry.Consents.Contains(n)) is { } unknown
-            ? throw new CliException($"--allow {unknown} is not a known task. Choose from {string.Join(", ", TaskRegistry.Consents)}.")
-            : named;
+    ) => TaskRegistry.HandlersFor(allowed.Union(OwnerSettings.KnownTasks([.. named])), table);
 }

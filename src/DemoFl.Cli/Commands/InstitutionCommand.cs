@@ -121,7 +121,7 @@ internal static class InstitutionCommand
 
         RunPlace.MakePrivate(settings.Folder);
         JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
-        HostWarnings.Write(parsed, HostWarnings.OfFolder(folder));
+        HostWarnings.Write(parsed, ServerExposure.OfFolder(folder));
         HostWarnings.Write(parsed, settings.BeginsWithMajority ? InstitutionNotes.OfMajorityStart(folder) : null);
         if (!StoredJob.HasRun(folder))
         {

@@ -165,7 +165,8 @@ internal static class NodeCommand
         var outcomes = await new NodeHost(parsed.GetValue(Servers) ?? [], parsed.GetValue(Name)!, owner, data, trust, observer)
         {
             Count = count, Beside = beside, Proxy = parsed.GetValue(Proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(Insecure),
-            Token = parsed.GetValue(Token)!, Allowed = AllowedTasks.Known(parsed.GetValue(Allow)!), KeepsBook = !parsed.GetValue(NoBook),
+            Token = parsed.GetValue(Token)!, Allowed = OwnerSettings.KnownTasks(parsed.GetValue(Allow)!),
+            KeepsBook = !parsed.GetValue(NoBook),
             Floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(AllowPlain)),
             MinRows = OwnData.InRange(parsed, MinRows, 1, int.MaxValue), Metrics = parsed.GetValue(Metrics), Events = events,
             Stays = parsed.GetValue(Stay), RequiresApproval = parsed.GetValue(RequireApproval), KeepsModels = parsed.GetValue(KeepModel),

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Hosting.Policies;
 
 namespace DemoFl.Cli.Commands;
 
@@ -49,18 +48,14 @@ internal static class NodeOwner
     /// <exception cref="CliException">The policy is wrong, or limits data that this node does not hold.</exception>
     public static DataOwner Read(ParseResult parsed, DirectoryInfo keys, DataSettings data, bool keepsBook = true)
     {
-        DateTime? written = parsed.GetValue(PolicyFile)?.FullName is { } path ? PolicyWatch.WrittenAt(path) : null;
-        var policy = parsed.GetValue(PolicyFile) is { } file ? PolicyReader.Read(file.FullName) : null;
-        string? state = parsed.GetValue(State)?.FullName;
-        string? program = parsed.GetValue(OnRequest);
-        var notifier = new RequestNotifier(program, state ?? keys.FullName, Console.Error.WriteLine, TimeProvider.System);
-        DataOwner.RequireFit(policy, data);
-        return new DataOwner(policy, keys.FullName, state, !parsed.GetValue(NoLog))
+        var settings = new OwnerSettings(keys.FullName)
         {
-            Notifier = notifier,
-            Logs = keepsBook ? data.LogsOf(parsed.GetValue<string>(Flags.Name) ?? "", state ?? keys.FullName, notifier.Say) : [],
             PolicyFile = parsed.GetValue(PolicyFile)?.FullName,
-            PolicyWritten = written,
+            State = parsed.GetValue(State)?.FullName,
+            OnRequest = parsed.GetValue(OnRequest),
+            KeepsLog = !parsed.GetValue(NoLog),
+            KeepsBook = keepsBook,
         };
+        return settings.Read(parsed.GetValue<string>(Flags.Name) ?? "", data);
     }
 }

@@ -3,7 +3,6 @@ using System.Net;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Relay;
-using DemoFl.Relay.Backups;
 using DemoFl.Relay.Peers;
 using Microsoft.Extensions.Logging;
 
@@ -151,23 +150,12 @@ internal sealed class ServerOptions
             throw new CliException($"There is no run to resume in {folder}. Start one without --resume.");
         }
 
-        RestoreTarget.RequireComplete(folder);
-        RunPlace.MakePrivate(folder);
-        using var key = IdentityKey.LoadOrCreate(parsed.GetValue(_key)?.FullName ?? Path.Combine(folder, "server.key"));
+        using var key = ReadyServer.OpenFolder(folder, parsed.GetValue(_key)?.FullName);
         var events = parsed.GetValue(_json) ? new EventLines(Console.Out) : null;
         bool needsToken = hasOperators || parsed.GetValue(_httpRequireToken);
-        string? token = parsed.GetValue(_adminTokenFile)?.FullName ?? (needsToken ? Path.Combine(folder, "admin.token") : null);
+        string? token = parsed.GetValue(_adminTokenFile)?.FullName ?? (needsToken ? Path.Combine(folder, ReadyServer.TokenFileName) : null);
         var settings = Settings(parsed, key, folder, token) with { OnCertificate = events is null ? null : events.On };
-        if (settings.Errors() is { Count: > 0 } errors)
-        {
-            throw new CliException(string.Join(Environment.NewLine, errors));
-        }
-
-        // Check the ports up front, by option name: Kestrel's bind error does not say which port failed.
-        PortCheck.Require(
-            settings.Address,
-            [(Flags.Port, settings.Port), .. settings.HttpPort is { } pages ? [(Flags.HttpPort, pages)] : Array.Empty<(string, int)>()]
-        );
+        ReadyServer.Require(settings);
         WarnOfExposure(parsed, settings);
         return await run(new ReadyServer(settings, token, events, parsed.GetValue(_level), parsed.GetValue(_exitWithInput)));
     }
@@ -176,13 +164,13 @@ internal sealed class ServerOptions
     {
         var files = ServingOptions.Concat(_tls.Options).OfType<Option<FileInfo?>>().Select(option => parsed.GetValue(option));
         var folders = files.Select(file => file?.DirectoryName).OfType<string>().Append(settings.Folder);
-        HostWarnings.Write(parsed, parsed.GetValue(_httpTrusted) ? [] : HostWarnings.OfConsole(settings));
-        HostWarnings.Write(parsed, HostWarnings.OfSigningKeys(settings.Address, folders));
+        HostWarnings.Write(parsed, parsed.GetValue(_httpTrusted) ? [] : ServerExposure.OfConsole(settings));
+        HostWarnings.Write(parsed, ServerExposure.OfSigningKeys(settings.Address, folders));
 
         // A parent process has chosen the folder of a local run.
         if (!parsed.GetValue(_exitWithInput))
         {
-            HostWarnings.Write(parsed, HostWarnings.OfFolder(settings.Folder));
+            HostWarnings.Write(parsed, ServerExposure.OfFolder(settings.Folder));
         }
     }
 

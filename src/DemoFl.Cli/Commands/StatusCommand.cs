@@ -52,7 +52,7 @@ internal static class StatusCommand
         yield return $"phase     {status.Phase}";
         yield return $"round     {StatusFigures.Progress(status)}";
         yield return $"term      {status.Term}";
-        if (OperatorOptions.IsCoordinators(status))
+        if (OperatorConnection.IsCoordinators(status))
         {
             yield return $"leaders   {string.Join(", ", status.Leaders)}";
             yield return $"nodes     {status.NodesPresent} present, {status.NodesKeyed} with keys";

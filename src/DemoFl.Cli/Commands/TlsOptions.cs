@@ -1,5 +1,4 @@
 using System.CommandLine;
-using DemoFl.Identity;
 using DemoFl.Relay.Tls;
 
 namespace DemoFl.Cli.Commands;
@@ -19,11 +18,6 @@ internal sealed class TlsOptions(string description)
     }
 
     /// <summary>Null where none is given.</summary>
-    public CertificateFiles? Files(ParseResult parsed) => (parsed.GetValue(_certificate), parsed.GetValue(_key)) switch
-    {
-        (null, null) => null,
-        ({ } certificate, { } key) => new CertificateFiles(certificate.FullName, key.FullName),
-        ({ } both, null) when PemFiles.HasPrivateKey(both.FullName) => new CertificateFiles(both.FullName, both.FullName),
-        _ => throw new CliException("--tls-cert and --tls-key go together."),
-    };
+    public CertificateFiles? Files(ParseResult parsed) =>
+        TrustFiles.Certificate(parsed.GetValue(_certificate)?.FullName, parsed.GetValue(_key)?.FullName);
 }

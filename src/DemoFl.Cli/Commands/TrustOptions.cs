@@ -30,37 +30,6 @@ internal sealed class TrustOptions
     public ITrustPolicy Read(ParseResult parsed, Func<string> folder, bool approves = false)
     {
         var (path, authority) = (parsed.GetValue(_roster)?.FullName, parsed.GetValue(_authority)?.FullName);
-        bool isSigned = File.Exists(path) && SignedRoster.LoadIfSigned(path) is not null;
-        if (!isSigned && path is not null && authority is not null)
-        {
-            throw new CliException("Give --roster or --federation-key, not both. Only a signed roster can be combined with a CA.");
-        }
-
-        if (!isSigned && approves)
-        {
-            throw new CliException("--approve-roster needs a signed roster. Pass it with --roster.");
-        }
-
-        var certified = authority is null ? null : FederationTrust.Follow(authority, Console.Error.WriteLine);
-        if (path is null)
-        {
-            return certified ?? (ITrustPolicy)new FirstUseTrust();
-        }
-
-        if (isSigned)
-        {
-            // A version that the owner puts into the file needs no further approval.
-            return new RosterTrust(RosterStore.Follow(path, folder(), Console.Error.WriteLine))
-            {
-                Approved = approves ? RosterStore.Follow(path, Path.Combine(folder(), "approved"), _ => { }) : null,
-                Authority = certified,
-            };
-        }
-
-        var plain = RosterTrust.Follow(path, Console.Error.WriteLine);
-        return Directory.Exists(folder()) && Directory.EnumerateFiles(folder(), "*.roster").Any()
-            ? throw new CliException(
-                $"{path} is not signed, but {folder()} holds a signed roster. Pass the signed file, or remove that folder.")
-            : plain;
+        return TrustFiles.Read(path, authority, folder, approves);
     }
 }

@@ -30,7 +30,7 @@ internal static partial class StoredJob
     }
 
     private static void Warn(string folder) =>
-        Console.Error.WriteLine(
+        ErrorOutput.Current.WriteLine(
             $"Warning: the run in {folder} resumes with its schema as release 2 read it, without format, decimalChar, groupChar, "
                 + "exclude, exclusive bounds and further trueValues or falseValues. Start a new run to apply them."
         );

@@ -13,7 +13,7 @@ internal static class HostLoop
     /// <summary>Returns the exit code. A run that turns out to be a stale copy resumes under a new id.</summary>
     public static async Task<int> RunAsync(ReadyServer ready, Func<ServerSettings, Task<HostedServer>> start)
     {
-        using var stop = new StopSignal(ready.ExitWithInput);
+        using var stop = ready.Stop is { } token ? new StopSignal(token) : new StopSignal(ready.ExitWithInput);
         var settings = ready.Settings;
         for (OutdatedRunException? outdated = null; ; Renew(outdated, settings.Folder, ready.Events))
         {
@@ -26,6 +26,7 @@ internal static class HostLoop
                 TrustWarning.WriteIfPlaintext(hosted.Address, settings);
             }
 
+            ready.Started(hosted);
             try
             {
                 return (await hosted.RunAsync(stop))?.Conclude(ready.Events) ?? ExitCode.Success;

@@ -14,6 +14,9 @@ internal sealed record HostedServer(IAsyncDisposable Server, Uri Address, Uri? P
     /// <summary>The same for people, given the addresses as text.</summary>
     public required Func<string, string> Greeting { get; init; }
 
+    /// <summary>A single service's readiness, as <c>/readyz</c> reports it; null for other servers.</summary>
+    public Func<bool>? IsReady { get; init; }
+
     /// <summary>Runs until the work is done or the signal stops it. A service ends with null.</summary>
     public required Func<StopSignal, Task<RunEnd?>> RunAsync { get; init; }
 }

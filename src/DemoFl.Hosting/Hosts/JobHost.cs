@@ -10,11 +10,12 @@ internal static class JobHost
     /// <exception cref="IOException">The server's folder cannot be used, or what has become of a job cannot be kept in it.</exception>
     public static Task<int> RunAsync(ReadyServer ready) => HostLoop.RunAsync(ready, async settings =>
         {
-            var server = await JobServer.StartAsync(settings, new JobDesk(), ConsoleLog.At(ready.Level));
+            var server = await JobServer.StartAsync(settings, new JobDesk(), ready.Logging);
             return new HostedServer(server, server.Address, server.Pages)
             {
                 Listening = new RunLine.ServiceListening(server.Address.ToString(), server.Pages?.ToString(), ready.TokenFile),
                 Greeting = addresses => $"Listening on {addresses}, for nodes and jobs.{ready.TokenLine}",
+                IsReady = () => server.IsReady,
                 RunAsync = async stop =>
                 {
                     await using var stopping = stop.Token.Register(server.Stop);

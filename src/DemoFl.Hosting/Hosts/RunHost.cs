@@ -4,7 +4,6 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Relay;
 using DemoFl.Relay.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting;
 
@@ -25,7 +24,7 @@ internal static class RunHost
         string testRows = "";
         return HostLoop.RunAsync(ready, async settings =>
         {
-            var server = await StartAsync(settings, () => StoredJob.Make(settings.Folder, values, Make), observer, ready.Level);
+            var server = await StartAsync(settings, () => StoredJob.Make(settings.Folder, values, Make), observer, ready);
             if (!settings.Resume)
             {
                 JobRecord.Write(settings.Folder, values);
@@ -75,14 +74,14 @@ internal static class RunHost
                 + "If those are synthetic, set evaluate to false."
             : "";
 
-    private static async Task<Server> StartAsync(ServerSettings settings, Func<Relay.Job> make, IRunObserver observer, LogLevel level)
+    private static async Task<Server> StartAsync(ServerSettings settings, Func<Relay.Job> make, IRunObserver observer, ReadyServer ready)
     {
         Relay.Job? job = null;
         try
         {
             job = make();
             Datasets.ReturnMemory();
-            return await Server.StartAsync(settings, job, observer, ConsoleLog.At(level));
+            return await Server.StartAsync(settings, job, observer, ready.Logging);
         }
         catch (Exception e) when (settings.Resume && job is not null && e is InvalidDataException or FileNotFoundException)
         {

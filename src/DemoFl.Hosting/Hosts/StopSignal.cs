@@ -13,7 +13,7 @@ internal sealed class StopSignal : IDisposable
 
     private readonly CancellationTokenSource _source = new();
     private readonly CancellationTokenSource _hurry = new();
-    private readonly PosixSignalRegistration[] _registrations;
+    private readonly IDisposable[] _registrations;
     private readonly bool _watchInput;
 
     public StopSignal(bool watchInput)
@@ -26,6 +26,9 @@ internal sealed class StopSignal : IDisposable
             new Thread(WatchInput) { IsBackground = true, Name = "parent watch" }.Start();
         }
     }
+
+    /// <summary>Stops at once when a token is cancelled, and leaves the signals alone.</summary>
+    public StopSignal(CancellationToken stop) => _registrations = [stop.Register(StopAtOnce)];
 
     /// <summary>Whether this process has created an instance. No instance learns of a signal that came before.</summary>
     public static bool HasListened => _hasListened;
@@ -66,6 +69,11 @@ internal sealed class StopSignal : IDisposable
         {
         }
 
+        StopAtOnce();
+    }
+
+    private void StopAtOnce()
+    {
         _hurry.Cancel();
         _source.Cancel();
     }

@@ -16,6 +16,9 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
 
     public const string TrainerPrefix = "trainer:";
 
+    /// <summary>Stands for one of <see cref="NodeHost.OwnTrainers"/>.</summary>
+    public const string OwnTrainer = "trainer:in-process";
+
     /// <summary>The names that the server may know.</summary>
     public IReadOnlyList<string> Listed { get; private init; } = [];
 

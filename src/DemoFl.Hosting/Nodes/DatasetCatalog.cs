@@ -20,6 +20,9 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     /// <summary>The trainers of the parties after the first, as <c>trainer:ADDRESS</c>.</summary>
     public IReadOnlyList<string> OtherTrainers { get; init; } = [];
 
+    /// <inheritdoc cref="NodeHost.OwnTrainers"/>
+    public IReadOnlyDictionary<string, IInProcessTrainer>? OwnTrainers { get; init; }
+
     /// <summary>The unnamed dataset, or else the first by name.</summary>
     public NodeDataset First => _datasets.Values.First();
 
@@ -94,7 +97,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         foreach (var (party, spec) in parties.Zip(specs))
         {
             trainers.Add(
-                connected.TryGetValue(spec, out var first)
+                OwnTrainers is null && connected.TryGetValue(spec, out var first)
                     ? first.For(party)
                     : connected[spec] = await ConnectAsync(party, spec, logging, cancellation)
             );
@@ -107,7 +110,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
 
     private async Task<ExternalTrainer> ConnectAsync(string party, string spec, ILoggerFactory logging, CancellationToken cancellation)
     {
-        var address = AddressOf(spec[DataSettings.TrainerPrefix.Length..]);
+        var address = OwnTrainers is { } own ? TrainerAddress.Of(own[party]) : AddressOf(spec[DataSettings.TrainerPrefix.Length..]);
         _trainers.Add(new ExternalTrainer(party, address, logging.CreateLogger<ExternalTrainer>()));
         try
         {

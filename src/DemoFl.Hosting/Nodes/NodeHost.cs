@@ -47,11 +47,26 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public IPEndPoint? Metrics { get; init; }
     public EventLines? Events { get; init; }
 
+    /// <summary>The trainers that are objects of this process, by party. They take the place of the addresses.</summary>
+    public IReadOnlyDictionary<string, Node.Trainers.IInProcessTrainer>? OwnTrainers { get; init; }
+
+    /// <summary>False in another program, which exports the meters and traces itself.</summary>
+    public bool ExportsTelemetry { get; init; } = true;
+
+    /// <inheritdoc cref="NodeOptions.Patience"/>
+    public TimeSpan Patience { get; init; } = NodeOptions.DefaultPatience;
+
+    /// <summary>Receives the readiness probe, which gives the reason why a party is at no server, or null.</summary>
+    public Action<Func<string?>> Probe { get; init; } = _ => { };
+
     /// <summary>Times the wait for a server; the system's if null.</summary>
     public TimeProvider? Clock { get; init; }
 
     /// <summary>Receives warnings and refusals.</summary>
-    public TextWriter Messages { get; init; } = Console.Error;
+    public TextWriter Messages { get; init; } = ErrorOutput.Current;
+
+    /// <summary>Receives the line with which a party that stays ends a job; null for <see cref="Messages"/>.</summary>
+    public Action<string>? RunEnded { get; init; }
 
     /// <summary>Called once all input has been validated.</summary>
     public Action Started { get; init; } = () => { };
@@ -101,6 +116,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         using var datasets = new DatasetCatalog(Data, Owner, [.. Enumerable.Range(0, Count).Select(NameOf)])
         {
             OtherTrainers = [.. Beside.Select(party => party.Data)],
+            OwnTrainers = OwnTrainers,
         };
         var keys = new List<IdentityKey>();
         try
@@ -122,8 +138,9 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
                 parties.Add((node, jobs));
             }
 
-            using var export = new OtlpExport("demofl-node", Name);
+            using var export = ExportsTelemetry ? new OtlpExport("demofl-node", Name) : null;
             var absences = parties.Select(party => party.Node.Absence).OfType<string>();
+            Probe(absences.FirstOrDefault);
             await using var metrics = await MetricsPort.OpenAsync(Metrics, Events, absences.FirstOrDefault);
             await using var decisions = new DecisionLog(this);
             await using var page = OpenPage is null ? null : await OpenPage(new RunningNode(this, parties, decisions));
@@ -234,6 +251,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             AllowedByName = Allowed,
             IsRepeatable = IsRepeatable,
             Dither = Dither,
+            Patience = Patience,
         };
         options = Stays || KeepsTrying ? options with { Patience = TimeSpan.MaxValue, AbsencePatience = TimeSpan.MaxValue } : options;
         return options.Errors() is { Count: > 0 } errors ? throw new CliException(string.Join(Environment.NewLine, errors)) : options;

@@ -119,6 +119,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     public void Tell(string message) => host.Tell(message);
 
+    public void TellOfEnd(string message) => (host.RunEnded ?? Tell)(message);
+
     private PartyDataset ViewOf(NodeDataset dataset, JobOffer offer) =>
         dataset.ViewFor(party, host.MinRows, host.KeepsBook) with
         {

@@ -6,14 +6,16 @@ namespace DemoFl.Hosting.Output;
 /// <summary>Log lines go to standard error, one line each, so that standard output stays for results.</summary>
 internal static class ConsoleLog
 {
-    public static Action<ILoggingBuilder> At(LogLevel level) => logging => logging
-        .SetMinimumLevel(level)
+    public static Action<ILoggingBuilder> At(LogLevel level) => logging => WithoutFramework(logging.SetMinimumLevel(level))
+        .AddConsole(console => console.FormatterName = LineFormatter.FormatterName)
+        .AddConsoleFormatter<LineFormatter, Microsoft.Extensions.Logging.Console.ConsoleFormatterOptions>()
+        .Services.Configure<Microsoft.Extensions.Logging.Console.ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
+
+    /// <summary>Leaves out the routine entries of ASP.NET Core and gRPC.</summary>
+    public static ILoggingBuilder WithoutFramework(ILoggingBuilder logging) => logging
         .AddFilter("Microsoft", LogLevel.Warning)
         .AddFilter("Grpc", LogLevel.Warning)
 
         // A host that cannot start throws, too, and the command says why in one line.
-        .AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.Critical)
-        .AddConsole(console => console.FormatterName = LineFormatter.FormatterName)
-        .AddConsoleFormatter<LineFormatter, Microsoft.Extensions.Logging.Console.ConsoleFormatterOptions>()
-        .Services.Configure<Microsoft.Extensions.Logging.Console.ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
+        .AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.Critical);
 }

@@ -11,7 +11,7 @@ internal static class TrustWarning
     {
         if (!policy.VouchesForKeys)
         {
-            Console.Error.WriteLine(
+            ErrorOutput.Current.WriteLine(
                 "No --roster or --federation-key: using trust on first use. "
                     + "This protects against a curious server, but not against one that forges keys."
             );
@@ -26,7 +26,7 @@ internal static class TrustWarning
         }
 
         bool admitsAnyone = !settings.Trust.VouchesForKeys && settings.Tokens is null;
-        Console.Error.WriteLine(
+        ErrorOutput.Current.WriteLine(
             $"Warning: with --insecure, tokens and models cross the network unencrypted on port {address.Port}"
                 + (admitsAnyone ? ", and anyone who reaches it can join" : "")
                 + ". For real data, set up TLS and a roster with `demofl kit`."

@@ -33,6 +33,30 @@ internal sealed class JobBundle
 
     public JobSubmission Submission { get; }
 
+    /// <summary>A job without a model keeps the default one if it names data or a schema, or its start fits that model.</summary>
+    public static string[] WithExternalModel(string? path, string[] set)
+    {
+        var given = JobFile.Peek(path, set);
+        bool isExternal = given.TryGetValue(ModelKeys.Model.Key, out string? model)
+            ? model == Protocol.TrainingPlan.ExternalModel
+            : !given.ContainsKey(CommonKeys.Data.Key) && !given.ContainsKey(TableKeys.Schema.Key) && HasOtherStart(given);
+        string evaluate = given.GetValueOrDefault(EvaluationKeys.Evaluate.Key, "false");
+        return isExternal ? [.. set, $"model={Protocol.TrainingPlan.ExternalModel}", $"evaluate={evaluate}"] : set;
+    }
+
+    private static bool HasOtherStart(Dictionary<string, string> given)
+    {
+        string[] keys = [ModelKeys.Start.Key, TableKeys.Standardize.Key];
+        var values = JobFile.Read(path: null, [.. keys.Where(given.ContainsKey).Select(key => $"{key}={given[key]}")]);
+        if (!File.Exists(values.Start) || StartModel.Of(values) is not { } start)
+        {
+            return false;
+        }
+
+        var tensors = JobModel.Load(values).Model.Layout.Tensors;
+        return !tensors.ToHashSet().SetEquals(start.Layout.Tensors);
+    }
+
     /// <summary>Uploads the job; returns null if the server's release takes no uploads.</summary>
     public async Task<JobEntry?> UploadAsync(V1.Jobs.JobsClient jobs, CallOptions options)
     {

@@ -29,6 +29,8 @@ internal sealed class JobClient(
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Time since the service was lost; not running while it answers.</summary>
     private readonly Stopwatch _outage = new();
@@ -50,6 +52,9 @@ internal sealed class JobClient(
 
         return job;
     }
+
+    /// <summary>Stops a job, and waits a while for its orderly end.</summary>
+    public Task<JobEntry> StopAsync(uint number) => OnceAsync((jobs, options) => StopAsync(jobs, new JobNumber { Number = number }, options));
 
     public Task<JobEntry> RetryAsync(uint number) =>
         OnceAsync((jobs, options) => RecentAsync(jobs, options, jobs.RetryAsync(new JobNumber { Number = number }, options).ResponseAsync));
@@ -189,6 +194,17 @@ internal sealed class JobClient(
                 return files;
             }
         );
+
+    private static async Task<JobEntry> StopAsync(V1.Jobs.JobsClient jobs, JobNumber number, CallOptions options)
+    {
+        var job = await jobs.StopAsync(number, options);
+        for (var begun = Stopwatch.StartNew(); job.State == JobState.Running && begun.Elapsed < StopPatience; job = await jobs.ShowAsync(number, options))
+        {
+            await Task.Delay(LookAgain, options.CancellationToken);
+        }
+
+        return job;
+    }
 
     /// <summary>A restore by release 3 hashed the results as found, so a matching hash does not prove this.</summary>
     private static bool IsJson(string text)

@@ -12,7 +12,7 @@ internal static class JobPaths
         {
             foreach (string warning in Ambiguities(jobFile, overrides, Environment.CurrentDirectory))
             {
-                Console.Error.WriteLine(TextTable.Printable(warning));
+                ErrorOutput.Current.WriteLine(TextTable.Printable(warning));
             }
         }
         catch (Exception e) when (Refusals.IsExpected(e))

@@ -21,9 +21,9 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
 
     public string RosterFile => Path.Combine(folder, "roster.txt");
 
-    private string PolicyFile => Path.Combine(KeyFolder, "policy.yaml");
+    public string PolicyFile => Path.Combine(KeyFolder, "policy.yaml");
 
-    private bool IsAudited => job.Level() == Privacy.ProtectionLevel.Audited;
+    public bool IsAudited => job.Level() == Privacy.ProtectionLevel.Audited;
 
     public string KeyFileOf(string server) => Path.Combine(folder, $"{server}.key");
 

@@ -13,7 +13,7 @@ internal sealed record LocalParty(string Name, string Data)
     public string? Trainer => DataSettings.IsTrainer(Data) ? Data[DataSettings.TrainerPrefix.Length..] : null;
 
     /// <summary>Whether the run has to start the trainer.</summary>
-    public bool IsScript => Trainer is { } trainer && trainer.Split(':')[0] is not ("unix" or "http" or "https");
+    public bool IsScript => Trainer is { } trainer && trainer.Split(':')[0] is not ("in-process" or "unix" or "http" or "https");
 
     /// <summary>NAME=DATA or DATA. An option such as <c>a.csv,sheet=May</c> is no name, because of its comma.</summary>
     public static LocalParty Parse(string text, int index) =>

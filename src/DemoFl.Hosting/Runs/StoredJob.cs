@@ -22,7 +22,9 @@ internal static partial class StoredJob
             }
             else if (OrNull(() => JobFolder.Describe("", original)) is { } now && now.Sha256 != JobFolder.Describe("", copy).Sha256)
             {
-                Console.Error.WriteLine($"Warning: {original} has changed since the run began. It resumes with its own copy, {copy}.");
+                ErrorOutput.Current.WriteLine(
+                    $"Warning: {original} has changed since the run began. It resumes with its own copy, {copy}."
+                );
             }
         }
 

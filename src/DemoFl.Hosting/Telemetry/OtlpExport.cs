@@ -82,7 +82,7 @@ internal sealed class OtlpExport : IDisposable
         var own = new ConfigurationBuilder().AddEnvironmentVariables($"{Prefix}{signal}_").Build();
         var given = own.AsEnumerable().Where(variable => !string.IsNullOrEmpty(variable.Value));
         builder.Configuration.AddInMemoryCollection(given.ToDictionary(variable => Prefix + variable.Key, variable => variable.Value));
-        builder.Services.AddSingleton<IHostLifetime>(new CommandLifetime());
+        builder.Services.AddSingleton<IHostLifetime>(new Relay.Hosting.BareHost.PassiveLifetime());
         var telemetry = builder.Services.AddOpenTelemetry();
         if (signal == MetricsSignal)
         {
@@ -107,13 +107,5 @@ internal sealed class OtlpExport : IDisposable
                 options.Endpoint = endpoint;
             }
         }
-    }
-
-    /// <summary>Leaves Ctrl-C and SIGTERM to the command. The default lifetime would intercept them.</summary>
-    private sealed class CommandLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

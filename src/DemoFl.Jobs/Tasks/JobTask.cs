@@ -17,6 +17,9 @@ internal abstract class JobTask
     /// <summary>The value of the job key <c>task</c>.</summary>
     public abstract string Name { get; }
 
+    /// <summary>Whether a round's metrics describe the model that was complete when the round began.</summary>
+    public virtual bool EvaluatesBeforeRound => false;
+
     /// <summary>The keys that this task introduces. Other tasks accept them only at their defaults, unless they share them.</summary>
     public abstract IReadOnlyList<KeyGroup> Groups { get; }
 

@@ -14,10 +14,10 @@ internal sealed partial class ModelBuffers
     public const string JobKeyPrefix = "job.";
 
     /// <summary>Keys of a safetensors file's metadata. Each holds a JSON array of tensor names.</summary>
-    private const string BuffersKey = "buffers",
+    public const string BuffersKey = "buffers",
         VariancesKey = "variances";
 
-    private const string FingerprintKey = "frozen_fingerprint";
+    public const string FingerprintKey = "frozen_fingerprint";
 
     /// <summary>Takes the buffers that the metadata lists, or without such a list those that have a usual name.</summary>
     /// <remarks>A buffer that only sounds like a variance is none if it is negative in the start model.</remarks>

@@ -1,12 +1,12 @@
 namespace DemoFl.Learning;
 
 /// <summary>
-/// A thread that helps one team after the other and sleeps between them. The process keeps as many as were ever busy at once. They are not the pool's:
+/// A thread that helps one team after the other and sleeps between them. The process keeps them for a while. They are not the pool's:
 /// whoever trains beside a server keeps that one answering.
 /// </summary>
 internal sealed class Helper
 {
-    private static readonly Stack<Helper> Idle = new();
+    private static readonly IdleThreads<Helper> Idle = new();
 
     private readonly object _calls = new();
     private readonly ThreadMemory _memory = new();
@@ -17,12 +17,7 @@ internal sealed class Helper
     /// <summary>Sends an idle helper to the team, or a new one.</summary>
     public static Helper Call(Team team)
     {
-        Helper? helper;
-        lock (Idle)
-        {
-            if (!Idle.TryPop(out helper)) helper = new Helper();
-        }
-
+        var helper = Idle.Pop() ?? new Helper();
         lock (helper._calls)
         {
             helper._team = team;
@@ -36,7 +31,7 @@ internal sealed class Helper
     public void Dismiss()
     {
         Volatile.Write(ref _team, null);
-        lock (Idle) Idle.Push(this);
+        Idle.Push(this);
     }
 
     private void Work()
@@ -45,7 +40,10 @@ internal sealed class Helper
         {
             lock (_calls)
             {
-                while (_team is null) Monitor.Wait(_calls);
+                while (_team is null)
+                {
+                    if (!Idle.Wait(this, _calls)) return;
+                }
             }
 
             var idle = default(SpinWait);

@@ -35,6 +35,9 @@ internal interface IJobOwner
 
     /// <summary>Reports a change of the node's state.</summary>
     void Tell(string message);
+
+    /// <summary>Tells the owner that a job has ended, which is no warning.</summary>
+    void TellOfEnd(string message) => Tell(message);
 }
 
 /// <summary>One job's version of a dataset and of the policy.</summary>

@@ -179,7 +179,7 @@ internal sealed class JobAttendance : IAsyncDisposable
                     return outcome;
                 }
 
-                Owner.Tell($"The run is over: {outcome.Reason}. Waiting for the next.");
+                Owner.TellOfEnd($"The run is over: {outcome.Reason}. Waiting for the next.");
                 var turn = _link.Turn;
                 await WaitAsync([turn], _link.Now?.Run == finished ? RetryInterval : TimeSpan.Zero, stop);
             }

@@ -96,7 +96,9 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         var request = new DescribeRequest(_described) { Tensors = { TensorsOf(job.Tensors) } };
         try
         {
-            var description = await Client.DescribeAsync(request, Options(DescribeDeadline, cancellation));
+            var description = address.InProcess is { } own
+                ? await own.DescribeAsync(request, cancellation)
+                : await Client.DescribeAsync(request, Options(DescribeDeadline, cancellation));
             (_measures, HasValidationData) = (description.Statistics, description.Evaluates);
             return description.Objection.Length > 0 ? $"its trainer objects: {TrainerWords.Quote(description.Objection)}"
                 : request.PerExample && !description.PerExample ? DoesNotClip
@@ -181,10 +183,21 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         var time = TrainingTime(spec.UploadDeadline);
         string key = _job?.LeastUploadTime is null ? "upload-deadline" : "deadline-cap";
         var options = Options(time, cancellation);
-        var shared = _onlyStreams ? null : new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true);
+        var own = address.InProcess;
+        var direct = own?.ExchangeWithin(time);
+        if (own is null && !_onlyStreams)
+        {
+            direct = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true).TryAsync;
+        }
+
         try
         {
-            return await run(new TrainerCall(() => Client.Train(options), address, shared));
+            return await run(new TrainerCall(() => Client.Train(options), address, direct));
+        }
+        catch (TrainerException e) when (own is not null)
+        {
+            own.Rejected(e.Told, e.Message);
+            throw;
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException && cancellation.IsCancellationRequested)
         {
@@ -286,6 +299,11 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <summary>Null when the trainer is ready; a process without a health service is, as far as it can say.</summary>
     internal async Task<string?> UnreadyAsync(CancellationToken cancellation)
     {
+        if (address.InProcess is not null)
+        {
+            return null;
+        }
+
         try
         {
             var request = new HealthCheckRequest { Service = ServiceName };

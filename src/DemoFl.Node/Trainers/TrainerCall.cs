@@ -9,7 +9,7 @@ namespace DemoFl.Node.Trainers;
 
 /// <summary>One round's call to a trainer: W_t goes out in pieces, W_i comes back in its place, then the summary.</summary>
 internal sealed class TrainerCall(
-    Func<AsyncDuplexStreamingCall<TrainRequest, TrainReply>> stream, TrainerAddress address, SharedExchange? shared = null)
+    Func<AsyncDuplexStreamingCall<TrainRequest, TrainReply>> stream, TrainerAddress address, DirectExchange? direct = null)
 {
     /// <exception cref="TrainerException">The trainer's answer is not one that can be used.</exception>
     /// <exception cref="RpcException">The call failed.</exception>
@@ -67,7 +67,7 @@ internal sealed class TrainerCall(
     private async Task<TrainSummary> ExchangeAsync(
         TrainHeader header, ReadOnlyMemory<float> model, Memory<float> answer, CancellationToken cancellation)
     {
-        if (shared is not null && await shared.TryAsync(header, model, answer, cancellation) is { } summary)
+        if (direct is not null && await direct(header, model, answer, cancellation) is { } summary)
         {
             return summary;
         }

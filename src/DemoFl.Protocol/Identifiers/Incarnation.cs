@@ -1,6 +1,6 @@
 namespace DemoFl.Protocol;
 
-/// <summary>One life of a process: 128 random bits drawn at its start. Nodes hosted by one process share it.</summary>
+/// <summary>128 random bits that identify one start of a node. Nodes that share a value hold at most one leader's slot.</summary>
 public readonly record struct Incarnation(UInt128 Value)
 {
     private readonly Bits128 _value = Value;

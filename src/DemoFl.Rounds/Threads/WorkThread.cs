@@ -3,12 +3,12 @@ using System.Runtime.CompilerServices;
 namespace DemoFl.Learning;
 
 /// <summary>
-/// A thread that does one piece of work after another and sleeps between them. The process keeps as many as were ever busy at once: a round has several pieces
+/// A thread that does one piece of work after another and sleeps between them. The process keeps it for a while: a round has several pieces
 /// for every party, and to make and end a thread for each interrupts all processors.
 /// </summary>
 internal sealed class WorkThread
 {
-    private static readonly Stack<WorkThread> Idle = new();
+    private static readonly IdleThreads<WorkThread> Idle = new();
 
     private readonly object _calls = new();
     private Action? _work;
@@ -22,12 +22,7 @@ internal sealed class WorkThread
     /// <summary>Has an idle thread do it, or a new one. It must not throw.</summary>
     public static void Run(Action work)
     {
-        WorkThread? idle;
-        lock (Idle)
-        {
-            Idle.TryPop(out idle);
-        }
-
+        var idle = Idle.Pop();
         if (idle is null)
         {
             _ = new WorkThread(work);
@@ -43,26 +38,25 @@ internal sealed class WorkThread
 
     private void WorkAlways()
     {
-        while (true)
+        while (WorkOnce())
         {
-            WorkOnce();
-            lock (Idle)
-            {
-                Idle.Push(this);
-            }
+            Idle.Push(this);
         }
     }
 
     /// <summary>A frame of its own: the work's vectors and mapped models stay reachable while it runs, and no longer.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void WorkOnce()
+    private bool WorkOnce()
     {
         Action work;
         lock (_calls)
         {
             while (_work is null)
             {
-                Monitor.Wait(_calls);
+                if (!Idle.Wait(this, _calls))
+                {
+                    return false;
+                }
             }
 
             (work, _work) = (_work, null);
@@ -70,5 +64,6 @@ internal sealed class WorkThread
 
         work();
         GC.KeepAlive(work);
+        return true;
     }
 }

@@ -25,6 +25,15 @@ public static class BareHost
         );
         builder.WebHost.UseKestrelCore();
         builder.Services.AddRoutingCore();
+        builder.Services.AddSingleton<IHostLifetime>(new PassiveLifetime());
         return builder;
+    }
+
+    /// <summary>Leaves Ctrl-C and SIGTERM to the program. The default lifetime would swallow them.</summary>
+    internal sealed class PassiveLifetime : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

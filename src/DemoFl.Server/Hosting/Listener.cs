@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Sockets;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Protocol;
@@ -119,7 +120,7 @@ public sealed class Listener : IAsyncDisposable
             string http = settings.HttpPort is { } port ? $" or {settings.Address}:{port}" : "";
             throw new IOException(
                 $"Cannot listen on {settings.Address}:{settings.Port}{http}: {e.GetBaseException().Message}. "
-                + "Stop what uses the port, or choose others by --port and --http-port.",
+                + "Stop what uses the port, or choose another.",
                 e);
         }
     }
@@ -198,6 +199,13 @@ public sealed class Listener : IAsyncDisposable
         }
 
         var (watch, pages) = (web.Services.GetRequiredService<CallWatch>(), web.Services.GetRequiredService<HttpPages>());
+
+        // A program that embeds the server may have a culture, and Kestrel's threads do not inherit that of the caller.
+        web.Use((http, next) =>
+        {
+            CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+            return next(http);
+        });
         web.Use((http, next) => http.Features.GetRequiredFeature<PeerConnection>().Port == PortKind.Pages ? pages.RunAsync(http) : watch.RunAsync(http, next));
         web.MapGrpcService<CoordinatorCalls>();
         web.MapGrpcService<RelayService>();

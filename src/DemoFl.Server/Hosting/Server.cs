@@ -54,7 +54,7 @@ public sealed class Server : IAsyncDisposable
     {
         if (settings.Errors() is { Count: > 0 } errors)
         {
-            throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(settings)).DueToInput();
+            throw new ArgumentException(ServerSettings.Names.In(string.Join(Environment.NewLine, errors)), nameof(settings)).DueToInput();
         }
 
         var (folder, progress) = OpenFolder(settings, job);

@@ -37,6 +37,8 @@ public sealed class JobServer : IAsyncDisposable
     /// <summary>Ends after <see cref="Stop"/>. Faults when what has become of a job cannot be written down.</summary>
     public Task Completion { get; }
 
+    internal bool IsReady => _listener.Readiness.IsReady;
+
     /// <summary>Listens, and goes on with the jobs that are there.</summary>
     /// <param name="settings">With an admin token. The folder is that of all jobs; whether to resume is for each job to say.</param>
     /// <param name="desk">Knows what jobs are made of.</param>

@@ -21,6 +21,11 @@ public sealed record TrainerAddress
 
     private TrainerAddress(Uri uri, string? path) => (_uri, _path) = (uri, path);
 
+    /// <summary>The trainer itself if it is an object of this process; otherwise null.</summary>
+    internal IInProcessTrainer? InProcess { get; private init; }
+
+    internal static TrainerAddress Of(IInProcessTrainer trainer) => new(new Uri("http://localhost"), "") { InProcess = trainer };
+
     /// <summary>Reads an address.</summary>
     /// <exception cref="FormatException">It is none, or not on this machine; the text says what to write.</exception>
     public static TrainerAddress Parse(string text)
@@ -45,7 +50,7 @@ public sealed record TrainerAddress
     }
 
     /// <summary>The address as it was written.</summary>
-    public override string ToString() => _path is null ? $"http://{_uri.Authority}" : UnixPrefix + _path;
+    public override string ToString() => InProcess?.Name ?? (_path is null ? $"http://{_uri.Authority}" : UnixPrefix + _path);
 
     /// <summary>A channel to it; nothing is sent yet.</summary>
     public GrpcChannel Open()

@@ -139,7 +139,7 @@ public sealed class ConfigFileTests : ConfiguredTests
     {
         var status = new V1.FederationStatus { Servers = { new V1.ServerStanding { Self = true } }, CoordinatorUrl = named };
 
-        Assert.Equal(expected, OperatorOptions.NewCoordinator([.. servers.Split(' ').Select(s => new Uri(s))], status)?.OriginalString);
+        Assert.Equal(expected, OperatorConnection.NewCoordinator([.. servers.Split(' ').Select(s => new Uri(s))], status)?.OriginalString);
     }
 
     [Theory]

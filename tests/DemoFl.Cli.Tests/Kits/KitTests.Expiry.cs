@@ -91,7 +91,7 @@ public sealed partial class KitTests
             owner,
             data,
             new RosterTrust(new RosterStore(Roster)),
-            new Cli.Output.NodeLines(TextWriter.Null)
+            new NodeLines(TextWriter.Null)
         )
         {
             Stays = true,

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
@@ -20,7 +19,6 @@ internal sealed class Hospital(TextWriter output) : INodeObserver
             Server = server, Name = name, Key = key,
             Trust = new FirstUseTrust(),                          // in earnest: new RosterTrust(Roster.Load("roster.txt"))
             Trainer = new EmbeddedTrainer(name, Datasets.Load(data).Train, turns),  // or an ITrainer of your own
-            Incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16))),
         };
         var (succeeded, reason) = await new Node(options, connection, this, logger).RunAsync(stop);
         return succeeded ? reason : throw new InvalidOperationException(reason);

@@ -30,7 +30,7 @@ public sealed class TlsTests : IDisposable
         using var others = FederationAuthority.CreateAuthority("others", TimeSpan.FromDays(30), Now);
         await using var federation = await StartAsync();
 
-        await AssertRefusedAtOnceAsync(federation, "pass its certificate with --tls-ca", o => o with { TlsAuthority = others });
+        await AssertRefusedAtOnceAsync(federation, "pass its certificate with TlsAuthority", o => o with { TlsAuthority = others });
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class TlsTests : IDisposable
     {
         await using var federation = await StartAsync();
 
-        await AssertRefusedAtOnceAsync(federation, "name it by --tls-ca", o => o);
+        await AssertRefusedAtOnceAsync(federation, "name it by TlsAuthority", o => o);
     }
 
     [Fact]

@@ -146,7 +146,7 @@ public sealed class TrustTests : IDisposable
         var second = federation.Join("n-1", StubTrainer.Steady(), o => o with { Token = token });
 
         var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => second.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
-        Assert.Contains("--token", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("by Token", refusal.Message, StringComparison.Ordinal);
         Assert.False(first.Completion.IsCompleted);
         Assert.DoesNotContain(federation.Log.All, l => l.Text.Contains(token, StringComparison.Ordinal));
     }
@@ -179,7 +179,7 @@ public sealed class TrustTests : IDisposable
 
         var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => node.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
 
-        Assert.Contains("'n-1' is a name, and this node has no roster; give --roster", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("'n-1' is a name, and this node has no roster; give a RosterTrust", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose()

@@ -74,7 +74,7 @@ public sealed class ServerStartTests : IDisposable
         {
             var refused = await Assert.ThrowsAsync<IOException>(() => TestServer.StartAsync(_folder.Path, change: change));
             Assert.Contains($"127.0.0.1:{port}", refused.Message, StringComparison.Ordinal);
-            Assert.Contains("--port", refused.Message, StringComparison.Ordinal);
+            Assert.Contains("Stop what uses the port, or choose another", refused.Message, StringComparison.Ordinal);
         }
 
         await using var server = await TestServer.StartAsync(_folder.Path);
@@ -99,7 +99,7 @@ public sealed class ServerStartTests : IDisposable
             VectorMemoryBudget = -1,
         };
         var refused = await Assert.ThrowsAsync<ArgumentException>(() => Server.StartAsync(settings, Some.Job(), new RunLog(), _ => { }));
-        foreach (string expected in new[] { "--insecure", "--port is -1", "--http-port is 65536", "-1 bytes" })
+        foreach (string expected in new[] { "say Insecure", "Port is -1", "HttpPort is 65536", "-1 bytes" })
         {
             Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
         }

@@ -1,7 +1,5 @@
 using System.CommandLine;
-using System.Diagnostics;
 using DemoFl.V1;
-using Grpc.Core;
 
 namespace DemoFl.Cli.Commands.Job;
 
@@ -11,10 +9,6 @@ internal static class JobStop
     private static readonly Argument<uint> Number = JobCommand.Number();
     private static readonly Option<bool> Json = Facts.JsonOption();
     private static readonly OperatorOptions Server = new();
-
-    /// <summary>For a job to end in good order; then the command has done what it can.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
 
     public static Command Create()
     {
@@ -26,22 +20,10 @@ internal static class JobStop
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var number = new JobNumber { Number = parsed.GetValue(Number) };
-        var job = await Server.AskAsync(parsed, (jobs, options) => StopAsync(jobs, number, options), cancellation);
+        var job = await Server.Connect(parsed, cancellation).StopAsync(parsed.GetValue(Number));
         await parsed.InvocationConfiguration.Output.WriteLineAsync(
             parsed.GetValue(Json) ? JobText.JsonOf(job)
             : job.State == JobState.Running ? $"Job {job.Number} is asked to stop." : $"Job {job.Number} is over: {TextTable.Printable(job.Reason)}.");
         return ExitCode.Success;
-    }
-
-    private static async Task<JobEntry> StopAsync(V1.Jobs.JobsClient jobs, JobNumber number, CallOptions options)
-    {
-        var job = await jobs.StopAsync(number, options);
-        for (var begun = Stopwatch.StartNew(); job.State == JobState.Running && begun.Elapsed < Patience; job = await jobs.ShowAsync(number, options))
-        {
-            await Task.Delay(LookAgain, options.CancellationToken);
-        }
-
-        return job;
     }
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using DemoFl.Analytics.Plans;
 using DemoFl.Jobs;
-using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Commands.Job;
 
@@ -33,7 +32,7 @@ internal static class JobSubmit
         // Read here first: what is wrong is named by this machine's file and line.
         var file = parsed.GetValue(JobPath);
         string[] set = parsed.GetValue(Set)!;
-        var values = JobFile.Read(file?.FullName, parsed.GetValue(ForTrainers) ? WithExternalModel(file?.FullName, set) : set);
+        var values = JobFile.Read(file?.FullName, parsed.GetValue(ForTrainers) ? JobBundle.WithExternalModel(file?.FullName, set) : set);
         Hosting.Runs.JobPaths.Warn(file?.FullName, set);
         string name = parsed.GetValue(Name) ?? (file is null ? "job" : Path.GetFileNameWithoutExtension(file.Name));
         var client = Server.Connect(parsed, cancellation);
@@ -55,29 +54,5 @@ internal static class JobSubmit
             // The schema is a file on the server, whose log of the job has the warnings.
             return [];
         }
-    }
-
-    /// <summary>A job without a model keeps the default one if it names data or a schema, or its start fits that model.</summary>
-    private static string[] WithExternalModel(string? path, string[] set)
-    {
-        var given = JobFile.Peek(path, set);
-        bool isExternal = given.TryGetValue(ModelKeys.Model.Key, out string? model)
-            ? model == TrainingPlan.ExternalModel
-            : !given.ContainsKey(CommonKeys.Data.Key) && !given.ContainsKey(TableKeys.Schema.Key) && HasOtherStart(given);
-        string evaluate = given.GetValueOrDefault(EvaluationKeys.Evaluate.Key, "false");
-        return isExternal ? [.. set, $"model={TrainingPlan.ExternalModel}", $"evaluate={evaluate}"] : set;
-    }
-
-    private static bool HasOtherStart(Dictionary<string, string> given)
-    {
-        string[] keys = [ModelKeys.Start.Key, TableKeys.Standardize.Key];
-        var values = JobFile.Read(path: null, [.. keys.Where(given.ContainsKey).Select(key => $"{key}={given[key]}")]);
-        if (!File.Exists(values.Start) || StartModel.Of(values) is not { } start)
-        {
-            return false;
-        }
-
-        var tensors = JobModel.Load(values).Model.Layout.Tensors;
-        return !tensors.ToHashSet().SetEquals(start.Layout.Tensors);
     }
 }

@@ -1,16 +1,11 @@
 using System.CommandLine;
 using System.Net;
-using DemoFl.Coordinator.Storage;
-using DemoFl.Relay;
-using DemoFl.Relay.Backups;
 
 namespace DemoFl.Cli.Commands;
 
 /// <summary>Warnings at the start of a server or institution whose setup exposes results or keys.</summary>
 internal static class HostWarnings
 {
-    private static readonly string[] SigningKeys = ["ca.key", "organiser.key", "ca/ca.key", "organiser/ca.key", "organiser/organiser.key"];
-
     public static Option<bool> HttpTrusted() =>
         new("--http-trusted") { Description = "Only trusted machines reach --http-port: do not warn that it lacks TLS or tokens." };
 
@@ -26,53 +21,4 @@ internal static class HostWarnings
         httpPort is null || IPAddress.IsLoopback(address)
             ? null
             : "--http-port shows the whole console, with results, to everyone who reaches it. Firewall the port, and give --http-trusted.";
-
-    public static IEnumerable<string> OfConsole(ServerSettings server)
-    {
-        const string OrTrust = "or --http-trusted if only trusted machines reach it.";
-        if (server.HttpPort is null || IPAddress.IsLoopback(server.Address))
-        {
-            yield break;
-        }
-
-        if (server.AdminToken is null)
-        {
-            yield return $"--http-port shows the whole console, with results, to everyone. Give --admin-token-file, {OrTrust}";
-        }
-
-        if (!server.HttpTls && !server.Insecure)
-        {
-            yield return $"--http-port has no TLS, so tokens and results cross the network unencrypted. Give --http-tls, {OrTrust}";
-        }
-    }
-
-    /// <summary>Looks beside the server's files. A server on loopback is a trial, in which one person has every role.</summary>
-    public static string? OfSigningKeys(IPAddress address, IEnumerable<string> folders)
-    {
-        var places = folders.SelectMany(folder => SigningKeys.Select(name => Path.GetFullPath(name, folder)));
-        string[] found = IPAddress.IsLoopback(address) ? [] : [.. places.Distinct().Where(File.Exists)];
-        return found is []
-            ? null
-            : $"this server can admit members of its own with {string.Join(" and ", found)}. Keep signing keys on another machine.";
-    }
-
-    /// <summary>Access for the folder's group is the operator's choice.</summary>
-    public static string? OfFolder(string path)
-    {
-        string[] stored = [RunFiles.Journal, RunFiles.Checkpoints, ServiceBackup.Jobs];
-        if (OperatingSystem.IsWindows() || !stored.Any(name => Path.Exists(Path.Combine(path, name))))
-        {
-            return null;
-        }
-
-        for (var folder = new DirectoryInfo(path); folder is not null; folder = folder.Parent)
-        {
-            if (!folder.UnixFileMode.HasFlag(UnixFileMode.OtherExecute))
-            {
-                return null;
-            }
-        }
-
-        return $"every user of this machine can open {path}, which holds results. Close it with `chmod o-rwx`.";
-    }
 }

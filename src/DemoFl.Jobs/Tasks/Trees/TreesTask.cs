@@ -14,6 +14,8 @@ internal sealed class TreesTask : JobTask
 
     public override string Name => TreeKeys.Model;
 
+    public override bool EvaluatesBeforeRound => true;
+
     public override IReadOnlyList<KeyGroup> Groups => [TreeKeys.Group];
 
     public override IEnumerable<(string Name, Layout Value)> Layouts => [(TreeKeys.Coopetitive, Layout.Rotating)];

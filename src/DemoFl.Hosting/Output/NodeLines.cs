@@ -1,7 +1,7 @@
 using DemoFl.Node;
 using DemoFl.Protocol;
 
-namespace DemoFl.Cli.Output;
+namespace DemoFl.Hosting.Output;
 
 /// <summary>What happens to nodes, as plain lines.</summary>
 internal sealed class NodeLines(TextWriter output) : INodeObserver

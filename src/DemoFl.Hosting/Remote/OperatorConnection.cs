@@ -1,0 +1,151 @@
+using System.Diagnostics;
+using DemoFl.Identity;
+using DemoFl.Node.Connections;
+using DemoFl.Relay.Tls;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Grpc.Core;
+
+namespace DemoFl.Hosting;
+
+/// <summary>Makes an operator's calls to a server, or to the coordinator of a cluster. Every call connects anew.</summary>
+internal sealed class OperatorConnection(Uri[] servers)
+{
+    /// <summary>Within that several servers elect one of them.</summary>
+    private static readonly TimeSpan ElectionPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>For one answer.</summary>
+    private static readonly TimeSpan StatusPatience = TimeSpan.FromSeconds(5);
+
+    /// <summary>The file of the CA that certifies the servers; null for the system's trust store.</summary>
+    public string? Authority { get; init; }
+    public CertificateFiles? Certificate { get; init; }
+    public required ServerProxy Proxy { get; init; }
+
+    /// <summary>Reads the token that the operator has named; null if there is none.</summary>
+    public Func<string>? Token { get; init; }
+
+    /// <summary>The token's default for a server on this machine, or null.</summary>
+    public string? LocalTokenFile { get; init; }
+
+    public JobClient Jobs(TextWriter notices, CancellationToken cancellation) => new(
+        call => AskServiceAsync(async (server, options) =>
+        {
+            await call(new V1.Jobs.JobsClient(server), options);
+            return true;
+        }, cancellation),
+        servers.Length > 1, notices, cancellation);
+
+    /// <summary>Whether a status is from the server that coordinates: who is there and who leads, only that one knows.</summary>
+    public static bool IsCoordinators(FederationStatus status) => status.Servers.Count == 0 || status.Servers.Any(s => s is { Self: true, Coordinates: true });
+
+    /// <summary>Calls any service of the server that coordinates.</summary>
+    /// <exception cref="CliException">It does not answer, or refuses; the message says why.</exception>
+    public async Task<T> AskServiceAsync<T>(Func<CallInvoker, CallOptions, Task<T>> call, CancellationToken cancellation) =>
+        await CallAsync(await CoordinatorAsync(cancellation), call, cancellation);
+
+    /// <summary>Asks all servers at once how they stand: the answer of the one that coordinates, or else the first that came.</summary>
+    /// <exception cref="CliException">None answers; the message is about the first that was named.</exception>
+    public async Task<(Uri Server, FederationStatus Status)> StatusAsync(CancellationToken cancellation)
+    {
+        var answer = await StatusAsync(servers, cancellation);
+        return Token is not null && NewCoordinator(servers, answer.Status) is { } added
+            ? await StatusAsync([.. servers, added], cancellation)
+            : answer;
+    }
+
+    /// <summary>
+    /// A coordinator that joined the cluster after this list of its servers was written. Following it exposes nothing: the server that
+    /// names it has seen the token already, and the same CA must certify it. The caller must not follow with the implicit local token.
+    /// </summary>
+    public static Uri? NewCoordinator(Uri[] servers, FederationStatus status) =>
+        servers.Length > 1 && !IsCoordinators(status) && Uri.TryCreate(status.CoordinatorUrl, UriKind.Absolute, out var url)
+            && url.Scheme == Uri.UriSchemeHttps && !servers.Contains(url) ? url : null;
+
+    private async Task<(Uri Server, FederationStatus Status)> StatusAsync(Uri[] asked, CancellationToken cancellation)
+    {
+        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var calls = asked.Select(server => CallAsync(
+            server, async (invoker, options) => (server, await new V1.Coordinator.CoordinatorClient(invoker).GetStatusAsync(new StatusRequest(), options.WithDeadline(DateTime.UtcNow + StatusPatience))),
+            enough.Token, (answer, connection) => AddLocalWarnings(answer.Item2, connection))).ToArray();
+        (Uri Server, FederationStatus Status)? first = null;
+        await foreach (var ended in Task.WhenEach(calls))
+        {
+            if (!ended.IsCompletedSuccessfully)
+            {
+                continue;
+            }
+
+            first ??= await ended;
+            if (IsCoordinators((await ended).Item2))
+            {
+                first = await ended;
+                break;
+            }
+        }
+
+        await enough.CancelAsync();
+        await ((Task)Task.WhenAll(calls)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return first ?? await calls[0];
+    }
+
+    private static void AddLocalWarnings(FederationStatus status, ServerConnection connection)
+    {
+        var now = DateTimeOffset.UtcNow;
+        status.Warnings.Add(connection.LocalExpiries().Where(expiry => expiry.IsDue(now)).Select(expiry => expiry.Warning(now)));
+    }
+
+    /// <summary>Found out before anything is asked of it: whoever submits a job to one after another may do so twice.</summary>
+    private async Task<Uri> CoordinatorAsync(CancellationToken cancellation)
+    {
+        for (var begun = Stopwatch.StartNew(); servers.Length > 1;)
+        {
+            var (server, status) = await StatusAsync(cancellation);
+            if (IsCoordinators(status) || begun.Elapsed > ElectionPatience)
+            {
+                // Where none coordinates it says why.
+                return server;
+            }
+
+            await Task.Delay(LookAgain, cancellation);
+        }
+
+        return servers[0];
+    }
+
+    private async Task<T> CallAsync<T>(
+        Uri server, Func<CallInvoker, CallOptions, Task<T>> call, CancellationToken cancellation,
+        Action<T, ServerConnection>? answered = null)
+    {
+        var authority = Authority is { } file ? PemFiles.LoadCertificates(file) : null;
+        var headers = TokenFor(server) is { } token ? new Metadata { { "authorization", $"Bearer {token}" } } : [];
+        using var own = Certificate?.LoadChain();
+        using var connection = new ServerConnection(server, tlsAuthority: null) { Authorities = authority, Own = own, Proxy = Proxy };
+        try
+        {
+            var answer = await call(new GuardedInvoker(connection.Control), new CallOptions(headers, cancellationToken: cancellation));
+            answered?.Invoke(answer, connection);
+            return answer;
+        }
+        catch (RpcException e) when (cancellation.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(e.Message, e, cancellation);
+        }
+        catch (RpcException e)
+        {
+            throw e.StatusCode switch
+            {
+                StatusCode.Unimplemented => new CliException($"{server} runs one job and takes no others. Start it with --service.", ExitCode.Refused, e),
+                StatusCode.Unauthenticated or StatusCode.PermissionDenied => new CliException(e.Status.Detail, ExitCode.Refused, e),
+                StatusCode.InvalidArgument or StatusCode.NotFound or StatusCode.ResourceExhausted => new CliException(e.Status.Detail, ExitCode.Usage, e),
+                _ => ServerContact.Explained(e, server, connection),
+            };
+        }
+    }
+
+    /// <summary>Another machine's server is shown no token but the one that was named for it.</summary>
+    private string? TokenFor(Uri server) => Token is { } named
+        ? named()
+        : server.IsLoopback && File.Exists(LocalTokenFile) ? AdminToken.Read(LocalTokenFile) : null;
+}
