@@ -35,7 +35,8 @@ service:
   type: LoadBalancer
   annotations: {}
 # A server's folder, relative to its volume at /var/lib/demofl. Change it after restoring a backup into another.
-folder: runs/server
+# The default is the release's last folder, and at first runs/server. `helm template` cannot look that up, so give it there.
+folder: ""
 
 # A server's scheduled backups, which are on if you name an existing volume claim. It is mounted at /backups.
 backup:
@@ -48,6 +49,7 @@ network:
   # List the servers to narrow that, as in [{ipBlock: {cidr: 192.0.2.0/24}}].
   servers: []
   # More egress rules, for a proxy, a database or a Collector, as in [{ports: [{port: 5432}]}].
+  # The chart requires a rule for the port of a proxy or Collector. It cannot check hosts, or addresses from Secrets.
   egress: []
   # More ingress rules, such as one for the console's port `http`.
   ingress: []

@@ -20,14 +20,14 @@
   {{- if or .Values.trainer .Values.policy }}
     {{- fail "A server has no trainer or policy. Remove that value." }}
   {{- end }}
-{{- else if or .Values.backup.claim .Values.certificate }}
-  {{- fail "Only a server has a certificate or scheduled backups. Remove that value, and back up a node by snapshots of its volume." }}
+{{- else if or .Values.backup.claim .Values.certificate .Values.folder }}
+  {{- fail "Only a server has a certificate, a folder or backups. Remove that value, and back up a node by snapshots of its volume." }}
 {{- else if and .Values.trainer (not $kit.config.trainer) (not (contains "trainer:" (list $kit.config.data $kit.config.dataset | toJson))) }}
   {{- fail "node.yaml does not use the trainer. Replace its line `data` with `trainer: unix:trainer.sock`." }}
 {{- else if and .Values.data (not (pick $kit.config "data" "dataset" "trainer")) }}
   {{- fail "node.yaml does not use the data volume. Add a line such as `data: data.csv`, or remove the value `data`." }}
 {{- end }}
-{{- if not (regexMatch `^\w[\w.-]*(/\w[\w.-]*)*/?$` .Values.folder) }}
+{{- if and .Values.folder (not (regexMatch `^\w[\w.-]*(/\w[\w.-]*)*/?$` .Values.folder)) }}
   {{- fail "folder must be a path below /var/lib/demofl, without that prefix. Write it as in --set folder=runs/restored." }}
 {{- end }}
 {{- range $name, $server := $kit.servers }}

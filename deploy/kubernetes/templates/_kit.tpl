@@ -1,4 +1,4 @@
-{{/* The participant that the kit's files describe, as YAML. */}}
+{{/* The participant that the kit's files describe, as YAML. The first call also gives a server's `folder` its default. */}}
 {{- define "demofl.kit" -}}
 {{- $config := .Values.config | required "The kit is missing. Add --set-file config=node.yaml, or config=server.yaml." | fromYaml }}
 {{- if and $config.Error (contains "\n" .Values.config) }}
@@ -9,6 +9,10 @@
 {{- end }}
 {{- if not (hasPrefix "#: demofl-roster" .Values.roster) }}
   {{- fail "The signed roster is missing. Add --set-file roster=roster.txt." }}
+{{- end }}
+{{- if and $config.key (not .Values.folder) }}
+  {{- $last := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-folder") }}
+  {{- $_ := set .Values "folder" (dig "data" "folder" "runs/server" $last) }}
 {{- end }}
 config: {{ toJson $config }}
 {{- if $config.key }}

@@ -1,11 +1,6 @@
 {{- $kit := include "demofl.kit" . | fromYaml }}
 {{- $isServer := eq $kit.role "server" }}
-{{- $proxy := and $kit.config.proxy (ne (toString $kit.config.proxy) "none") }}
-{{- $env := list .Values.env .Values.container.env | toJson }}
-{{- $variable := regexMatch "(?i)\"(https_proxy|all_proxy|otel_exporter_otlp_[a-z_]*endpoint)\"" $env }}
-{{- if and (or $proxy $variable) (not .Values.network.egress) }}
-  {{- fail "The network policy would block the proxy or the Collector. Allow it, as in --set 'network.egress[0].ports[0].port=3128'." }}
-{{- end -}}
+{{- include "demofl.checkEgress" . -}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: {{ quote .Release.Name }} }
