@@ -7,8 +7,11 @@
 {{- if contains "PRIVATE KEY" (toJson .Values) }}
   {{- fail "A file holds a private key, which a ConfigMap would expose. Put it into a Secret." }}
 {{- end }}
-{{- if or $kit.config.token (contains "@" (toString $kit.config.proxy)) }}
-  {{- fail "node.yaml holds a token or a proxy's password, which a ConfigMap would expose. Pass it from a Secret by `env`." }}
+{{- if $kit.config.token }}
+  {{- fail "A ConfigMap would expose the token in node.yaml. Set TOKEN in `env` from a Secret, and --token=$(TOKEN) in container.args." }}
+{{- end }}
+{{- if contains "@" (toString $kit.config.proxy) }}
+  {{- fail "A ConfigMap would expose the proxy's password in node.yaml. Set HTTPS_PROXY in `env` from a Secret instead." }}
 {{- end }}
 {{- if and $kit.config.policy (not .Values.policy) }}
   {{- fail "node.yaml names a policy. Add --set-file policy=policy.yaml." }}
