@@ -75,6 +75,17 @@ public sealed class SameTreesTests : FolderTests
         Assert.Equal(play.Pooled(lines, threads: 1), play.Pooled(lines.Reverse(), threads: 3));
     }
 
+    /// <summary>One thread sums its two shards in place, and three threads merge theirs.</summary>
+    [Fact]
+    public void Grow_MoreRowsThanAShardHolds_IsTheSameOnOneThread()
+    {
+        var task = Of("sick").Task;
+        string[] lines = Patients.Lines(task, 132_000);
+        var play = new TreeRunFixture(Folder, task, Few with { Rounds = 2 });
+        Assert.True(new Workers(threads: 1).PiecesOf(lines.Length) > 1);
+        Assert.Equal(play.Pooled(lines, threads: 3), play.Pooled(lines, threads: 1));
+    }
+
     [Fact]
     public async Task Grow_OwnerWithoutATarget_AddsNothing()
     {

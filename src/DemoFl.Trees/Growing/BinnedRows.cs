@@ -36,6 +36,9 @@ internal sealed unsafe class BinnedRows<T> : BinnedRows
     /// <summary>Prefetch distance in rows. A node's rows are scattered in memory.</summary>
     private const int PrefetchDistance = 12;
 
+    /// <summary>Likewise for a partition, which spends far less time on a row.</summary>
+    private const int PartitionPrefetchDistance = 48;
+
     private readonly T[] _bins;
     private readonly int _width;
 
@@ -128,6 +131,11 @@ internal sealed unsafe class BinnedRows<T> : BinnedRows
         {
             for (int i = 0; i < count; i++)
             {
+                if (Sse.IsSupported && i < count - PartitionPrefetchDistance)
+                {
+                    Sse.Prefetch0(bins + ((nint)row[i + PartitionPrefetchDistance] * width));
+                }
+
                 // Branchless: writing both sides and advancing one is cheaper than a mispredicted branch.
                 int own = row[i],
                     step = isLeft[int.CreateTruncating(bins[(nint)own * width])];

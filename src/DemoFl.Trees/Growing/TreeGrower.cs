@@ -2,7 +2,7 @@ namespace DemoFl.Trees;
 
 /// <summary>
 /// Party side of tree growth: applies committed splits and builds local histograms. Its state can be rebuilt from the log. Each thread
-/// works on one shard of the rows for a whole level. All sums are integers, so they do not depend on the number of shards.
+/// takes one shard at a time through a whole level. All sums are integers, so they do not depend on the number of shards.
 /// </summary>
 internal sealed class TreeGrower
 {
@@ -56,7 +56,7 @@ internal sealed class TreeGrower
 
             for (int i = 0; i < layout.Measured.Length && !cancellation.IsCancellationRequested; i++)
             {
-                if (_shards.Length == 1)
+                if (!_workers.Overlaps(_shards.Length))
                 {
                     shard.Sum(layout, i, answer.Histograms[i]);
                 }
