@@ -252,8 +252,8 @@ class _HostedService(TrainerService):
     def _trained(self, parameters: Any, shapes: Any, header: Any, context: Any) -> Any:
         # The arrays may be views of a model that the next party trains.
         with self._turn_of(context):
-            summary, pieces = super()._trained(parameters, shapes, header, context)
-            return summary, list(pieces)
+            summary, buffers = super()._trained(parameters, shapes, header, context)
+            return summary, [memoryview(bytes(buffer)) for buffer in buffers]
 
     def _checked(self, tensors: Any, summary: Any) -> Any:
         if self._overlooks_metrics:

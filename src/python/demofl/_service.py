@@ -117,8 +117,8 @@ class TrainerService:
             return
         if header.plan.stage not in ("", "gradients") and not self._measures:
             context.abort(grpc.StatusCode.FAILED_PRECONDITION, f"this trainer does not measure columns (stage '{header.plan.stage}')")
-        summary, pieces = self._trained(parameters, shapes, header, context)
-        yield from transport.send(pieces)
+        summary, buffers = self._trained(parameters, shapes, header, context)
+        yield from transport.send(buffers)
         yield wire.TrainReply(summary=summary)
 
     def _describe(self, job, request):
@@ -172,17 +172,17 @@ class TrainerService:
                     if not isinstance(summed, GradientSum):
                         raise TypeError(f"clipped_gradients() must return a demofl.GradientSum, not {type(summed).__name__}")
                     summary = wire.TrainSummary(sample_count=summed.dataset_size, per_example=True)
-                    pieces = _vectors.pack(summed.gradients, shapes)
+                    buffers = _vectors.buffers_of(summed.gradients, shapes)
                     lost = {} if summed.not_finite is None else {summed.not_finite: math.nan}
-                    return self._checked({**summed.gradients, **lost}, summary), pieces
+                    return self._checked({**summed.gradients, **lost}, summary), buffers
                 self._change.before(parameters, plan)
                 with self._states.watching(self._stateful):
                     update = self._update(parameters, plan)
                 if not isinstance(update, Update):
                     raise TypeError(f"train() must return a demofl.Update, not {type(update).__name__}")
-                pieces = _vectors.pack(update.parameters, shapes)
+                buffers = _vectors.buffers_of(update.parameters, shapes)
                 self._change.after(update, plan)
-                return self._checked(update.parameters, summary_of(update)), pieces
+                return self._checked(update.parameters, summary_of(update)), buffers
             except TrainingCancelled as error:
                 context.abort(grpc.StatusCode.CANCELLED, str(error))
             except Exception as error:  # likewise

@@ -29,8 +29,8 @@ class Stream:
         yield from ()
         return _vectors.unpack((request.piece for request in self._requests), shapes)
 
-    def send(self, pieces: Iterable[bytes]) -> Iterator[Any]:
-        return (wire.TrainReply(piece=piece) for piece in pieces)
+    def send(self, buffers: Iterable[memoryview]) -> Iterator[Any]:
+        return (wire.TrainReply(piece=piece) for piece in _vectors.pieces_of(buffers))
 
 
 class Window:
@@ -51,9 +51,9 @@ class Window:
                 raise _vectors.VectorError("the shared memory is shorter than its header says")
         return arrays
 
-    def send(self, pieces: Iterable[bytes]) -> Iterator[Any]:
+    def send(self, buffers: Iterable[memoryview]) -> Iterator[Any]:
         filled = 0
-        for piece in map(memoryview, pieces):
+        for piece in buffers:
             while piece:
                 if filled == self._size:
                     yield wire.TrainReply(filled=filled)

@@ -88,19 +88,24 @@ def unpack(pieces: Iterable[bytes], shapes: Mapping[str, Shape]) -> Parameters:
 
 def pack(arrays: Mapping[str, np.ndarray], shapes: Mapping[str, Shape]) -> Iterator[bytes]:
     """Checks names and shapes at once, then gives the vector's bytes in pieces, tensors in the order of ``shapes``."""
+    return pieces_of(buffers_of(arrays, shapes))
+
+
+def buffers_of(arrays: Mapping[str, np.ndarray], shapes: Mapping[str, Shape]) -> Iterator[memoryview]:
+    """Likewise, but gives each tensor's bytes, without a copy if it is contiguous float32."""
     unknown, missing = sorted(set(arrays) - set(shapes)), sorted(set(shapes) - set(arrays))
     if unknown or missing:
         raise VectorError(f"the trained tensors are not the model's: unknown {unknown}, missing {missing}")
     for name, shape in shapes.items():
         if np.shape(arrays[name]) != shape:
             raise VectorError(f"tensor '{name}' has shape {np.shape(arrays[name])}; the model's is {shape}")
-    return _pieces(arrays, shapes)
+    return (np.ascontiguousarray(arrays[name], dtype="<f4").reshape(-1).data.cast("B") for name in shapes)
 
 
-def _pieces(arrays: Mapping[str, np.ndarray], shapes: Mapping[str, Shape]) -> Iterator[bytes]:
+def pieces_of(buffers: Iterable[memoryview]) -> Iterator[bytes]:
+    """The buffers' bytes in pieces of one size, but for the last."""
     rest = b""
-    for name in shapes:
-        data = np.ascontiguousarray(arrays[name], dtype="<f4").reshape(-1).data.cast("B")
+    for data in buffers:
         at = 0
         # Small tensors share a piece: a message each would cost more than its content.
         while len(rest) + len(data) - at >= PIECE_BYTES:
