@@ -62,6 +62,28 @@ public static partial class DurableFile
         }
     }
 
+    /// <summary>Replaces a file as a whole, without waiting for the disk. After a power failure it may be missing or damaged.</summary>
+    internal static void WriteUnsynced(string path, Action<Stream> write)
+    {
+        // FileMode.Create truncates, and ext4 sends a truncated file to the disk when it is closed.
+        string temporary = path + ".tmp";
+        File.Delete(temporary);
+        try
+        {
+            using (var stream = new FileStream(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None))
+            {
+                write(stream);
+            }
+
+            FileRename.Move(temporary, path, overwrite: true);
+        }
+        catch
+        {
+            File.Delete(temporary);
+            throw;
+        }
+    }
+
     private static void Write(string path, string temporary, Action<Stream> write, UnixFileMode? mode, bool overwrite)
     {
         var stream = Create(temporary, mode);

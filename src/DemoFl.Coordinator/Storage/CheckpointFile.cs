@@ -23,7 +23,7 @@ public static class CheckpointFile
         var all = Safetensors.ForLoaders(metadata);
         all.Remove(Digest);
         all[Schema] = SchemaVersion.ToString(CultureInfo.InvariantCulture);
-        var digest = HeavyWork.OnThreadOfItsOwn(() => DigestOf(layout, values(), all));
+        var digest = HeavyWork.PassOver((long)values().Length * sizeof(float), () => DigestOf(layout, values(), all));
         DurableFile.Write(path, stream =>
         {
             // The values are hashed while they are written. The digest then replaces a placeholder of its length.

@@ -13,17 +13,18 @@ internal sealed class ClosingSums(string folder)
     public void Prepare() => Directory.CreateDirectory(folder);
 
     /// <summary>Makes the sum over B durable and returns its file name and hash, for the closing record.</summary>
-    public (string Name, Hash256 Hash) Save(ulong round, RingVector sum, RingVector lanes)
-    {
-        string name = NameOf(round);
-        List<ReadOnlyMemory<byte>> chunks = [.. sum.Chunks, lanes.Memory];
-        var hash = HeavyWork.OnThreadOfItsOwn(() => Blob.HashOf(chunks));
-        DurableFile.Write(Path.Combine(folder, name), stream => chunks.ForEach(chunk => stream.Write(chunk.Span)));
-        return (name, hash.GetAwaiter().GetResult());
-    }
+    public (string Name, Hash256 Hash) Save(ulong round, RingVector sum, RingVector lanes) =>
+        Write(round, sum, lanes, (path, content) => DurableFile.Write(path, content));
 
     /// <summary>Likewise a sum that another process saved.</summary>
     public void Save(ulong round, Blob sum) => DurableFile.Write(Path.Combine(folder, NameOf(round)), sum.WriteTo);
+
+    /// <summary>
+    /// Saves the sum over B so that it survives the process, and returns its file name and hash. A power failure may damage it:
+    /// <see cref="Load"/> notices that, and the round, which nobody knows as committed, is aborted.
+    /// </summary>
+    public (string Name, Hash256 Hash) SaveUnsynced(ulong round, RingVector sum, RingVector lanes) =>
+        Write(round, sum, lanes, DurableFile.WriteUnsynced);
 
     /// <summary>The bytes of a round's sum, or null.</summary>
     public Blob? Find(ulong round) => Path.Combine(folder, NameOf(round)) is var path && File.Exists(path) ? Blob.OfFile(path) : null;
@@ -72,6 +73,15 @@ internal sealed class ClosingSums(string folder)
         {
             File.Delete(left);
         }
+    }
+
+    private (string Name, Hash256 Hash) Write(ulong round, RingVector sum, RingVector lanes, Action<string, Action<Stream>> writeFile)
+    {
+        string name = NameOf(round);
+        List<ReadOnlyMemory<byte>> chunks = [.. sum.Chunks, lanes.Memory];
+        var hash = HeavyWork.PassOver(sum.LongByteLength, () => Blob.HashOf(chunks));
+        writeFile(Path.Combine(folder, name), stream => chunks.ForEach(chunk => stream.Write(chunk.Span)));
+        return (name, hash.GetAwaiter().GetResult());
     }
 
     private static string NameOf(ulong round) => $"round-{round:D6}.sum";

@@ -68,6 +68,10 @@ public sealed class RunContents
 
     internal void SaveClosing(ulong round, Blob sum) => _closings.Save(round, sum);
 
+    /// <inheritdoc cref="ClosingSums.SaveUnsynced"/>
+    internal (string Name, Hash256 Hash) SaveClosingUnsynced(ulong round, RingVector sum, RingVector lanes) =>
+        _closings.SaveUnsynced(round, sum, lanes);
+
     /// <summary>Loads a round's resulting state, committed or not; null if there is none.</summary>
     /// <exception cref="InvalidDataException">It is damaged, or another job's; the message names the file.</exception>
     public ModelSnapshot? FindState(ulong round) =>

@@ -7,7 +7,7 @@ namespace DemoFl.Coordinator.Vectors;
 /// off again, so it need not be kept: another attempt begins again from the uploads. Thread-safe.
 /// </summary>
 /// <param name="attempt">The attempt.</param>
-/// <param name="sum">The masked sum over B, which is durable already.</param>
+/// <param name="sum">The masked sum over B, which is saved already.</param>
 internal sealed class Release(Attempt attempt, RingVector sum)
 {
     private readonly Lock _gate = new();

@@ -28,9 +28,11 @@ internal sealed class SpillFile : IDisposable
     /// <summary>Creates the file, readable by its owner only.</summary>
     public SpillFile(string path)
     {
+        // FileMode.Create truncates, and ext4 sends a truncated file to the disk when it is closed, even a deleted one.
+        File.Delete(path);
         var options = new FileStreamOptions
         {
-            Mode = FileMode.Create, Access = FileAccess.ReadWrite, Share = FileShare.Read, Options = FileOptions.DeleteOnClose, BufferSize = 0,
+            Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Share = FileShare.Read, Options = FileOptions.DeleteOnClose, BufferSize = 0,
         };
         if (!OperatingSystem.IsWindows())
         {

@@ -9,12 +9,14 @@ namespace DemoFl.Coordinator.Vectors;
 public sealed class UploadSum
 {
     private readonly Lazy<RingAggregate> _added;
+    private readonly Func<Action, Task> _run;
     private volatile RunningSum<ReceivedVector> _sum;
 
     public UploadSum(RoundOrder spec)
     {
         // Allocated off the loop, and after the previous round has let go of its sum.
         _added = new(() => new RingAggregate(spec));
+        _run = HeavyWork.IsLight(spec, spec.Participants.Length) ? HeavyWork.Inline : HeavyWork.OnThreadOfItsOwn;
         _sum = Empty();
     }
 
@@ -38,5 +40,5 @@ public sealed class UploadSum
     }
 
     private RunningSum<ReceivedVector> Empty() =>
-        new(vector => _added.Value.Plus([vector]), vector => _added.Value.Minus(vector), HeavyWork.OnThreadOfItsOwn);
+        new(vector => _added.Value.Plus([vector]), vector => _added.Value.Minus(vector), _run);
 }

@@ -25,7 +25,13 @@ internal sealed class MaskSum
         _vector = spares.TakeWords((RingWidth)spec.RingBits, spec.Length);
         _lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
         _sum = new RunningSum<MaskSeed>(
-            seed => Mask.Add(seed, _vector, _lanes), seed => Mask.Subtract(seed, _vector, _lanes), work => HeavyWork.RunAsync(work, closed));
+            seed => Mask.Add(seed, _vector, _lanes), seed => Mask.Subtract(seed, _vector, _lanes), RunAsync);
+
+        Task RunAsync(Action work)
+        {
+            closed.ThrowIfCancellationRequested();
+            return HeavyWork.IsLight(spec, spec.Participants.Length) ? HeavyWork.Inline(work) : HeavyWork.RunAsync(work, closed);
+        }
     }
 
     /// <summary>Begins with a party's mask, which will probably be in the sum. The task never fails.</summary>

@@ -99,7 +99,10 @@ internal sealed class RoundTasks(
             try
             {
                 await (spec.AsksForTraining ? round.Submitted.Task.WaitAsync(cancellation) : Task.CompletedTask);
-                round.Update = await times.OfAsync("mask", spec, () => HeavyWork.RunAsync(() => Masked(round.Answer!, seeds), cancellation));
+                cancellation.ThrowIfCancellationRequested();
+                round.Update = await times.OfAsync("mask", spec, () => HeavyWork.IsLight(spec, vectors: 1 + seeds.Length)
+                    ? Task.FromResult(Masked(round.Answer!, seeds))
+                    : HeavyWork.RunAsync(() => Masked(round.Answer!, seeds), cancellation));
                 return null;
             }
             finally

@@ -7,6 +7,9 @@ namespace DemoFl.Learning;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HeavyWork
 {
+    /// <summary>A pass over this many bytes takes about as long as handing it to another thread and back.</summary>
+    internal const int LightBytes = 256 * 1024;
+
     private static readonly SemaphoreSlim Turns = new(Environment.ProcessorCount);
 
     /// <summary>
@@ -61,4 +64,18 @@ public static class HeavyWork
         });
         return done.Task;
     }
+
+    /// <summary>Whether a pass over so many of a round's vectors is better done on the calling thread.</summary>
+    internal static bool IsLight(Protocol.RoundOrder order, int vectors) =>
+        (order.LongByteLength + ((long)order.LaneCount * sizeof(long))) * vectors <= LightBytes;
+
+    /// <summary>Runs light work on the calling thread, which also gets its exceptions.</summary>
+    internal static Task Inline(Action work)
+    {
+        work();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Starts a pass over so many bytes, on another thread only if that pays.</summary>
+    internal static Task<T> PassOver<T>(long bytes, Func<T> work) => bytes <= LightBytes ? Task.FromResult(work()) : OnThreadOfItsOwn(work);
 }

@@ -26,6 +26,31 @@ public sealed class ClosingRecordTests : FolderTests
         }
     }
 
+    /// <summary>The sum is not synced, so its record may reach the disk without it.</summary>
+    [Theory]
+    [InlineData("missing")]
+    [InlineData("empty")]
+    [InlineData("truncated")]
+    [InlineData("blank")]
+    public void Resume_SumLostInAPowerFailure_KeepsTheRoundNumberAndFinishesNothing(string damage)
+    {
+        Write(Closing);
+        string path = Assert.Single(Directory.GetFiles(Path.Combine(Folder.Path, RunFiles.Closing)));
+        byte[] sum = File.ReadAllBytes(path);
+        File.Delete(path);
+        if (damage != "missing")
+        {
+            File.WriteAllBytes(path, damage switch { "empty" => [], "truncated" => sum[..^1], _ => new byte[sum.Length] });
+        }
+
+        var (folder, progress) = RunFolder.Resume(Folder.Path, Job, Start);
+        using (folder)
+        {
+            Assert.Null(progress.Unfinished);
+            Assert.Equal((new Round(1), Start.Hash), (progress.LastRound, progress.Model!.Hash));
+        }
+    }
+
     public static TheoryData<string> Ends => ["aborted", "committed", "term", "round", "late", "another file"];
 
     /// <summary>Slow work of a round that was given up may write its record behind the round's end.</summary>
