@@ -10,13 +10,16 @@ internal sealed class NodeInbox(TimeProvider clock)
 {
     private const int MailCapacity = 65_536;
 
-    private readonly Queue<NodeInput> _own = new();
+    private readonly Queue<object> _own = new();
     private readonly LoopInbox<object> _inbox = new(new NodeInput.Tick(), MailCapacity, clock);
 
     public TimeSpan Now => _inbox.Now;
 
     /// <summary>Called by the loop alone: it does not go through the mail, where, waiting for room, the loop would wait for itself.</summary>
     public void Owe(NodeInput input) => _own.Enqueue(input);
+
+    /// <summary>Likewise for an envelope between this node's own party and leader.</summary>
+    public void Owe(V1.Envelope envelope) => _own.Enqueue(envelope);
 
     /// <summary>Waits for room. What comes after the session's end is dropped: nobody waits for it any more.</summary>
     public async ValueTask PostAsync(NodeInput input)

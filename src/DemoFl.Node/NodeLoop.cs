@@ -80,7 +80,7 @@ internal sealed class NodeLoop : IDisposable
         _rounds = new RoundTasks(
             options, session, _channels, new BackgroundWork(options.Name, _inbox.PostAsync, logger), times, spares, _subjects,
             kept, logger, earlier.Held);
-        _mail = new PeerMail(options.Name, session, _channels, _rounds, options.Books, logger);
+        _mail = new PeerMail(options.Name, self, _inbox, session, _channels, _rounds, options.Books, logger);
         _record = options.Record is { } record ? new EffectRecord(record, options.Name, logger) : null;
         _outage = new OutageWatch(options, session, clock);
         (Recollection, _head) = (earlier, earlier.Head);

@@ -15,7 +15,8 @@ namespace DemoFl.Node;
 /// What a node's peers and it write to each other through the relay: seals and sends, opens and checks. What does not open, or is not what
 /// it says, is dropped with a line in the log.
 /// </summary>
-internal sealed class PeerMail(string name, ServerSession session, NodeChannels channels, RoundTasks rounds, OtherBooks books, ILogger logger)
+internal sealed class PeerMail(
+    string name, NodeId self, NodeInbox inbox, ServerSession session, NodeChannels channels, RoundTasks rounds, OtherBooks books, ILogger logger)
 {
     private readonly DisclosureHeadExchange _books = new(books, rounds);
 
@@ -199,7 +200,21 @@ internal sealed class PeerMail(string name, ServerSession session, NodeChannels 
         return null;
     }
 
-    private Task SendAsync((NodeId Receiver, PeerFrame Frame)? sealedFrame) => sealedFrame is { } message
-        ? session.ForwardAsync(new Envelope { Peer = Field.Of(message.Receiver), Content = message.Frame.ToByteString() })
-        : Task.CompletedTask;
+    private Task SendAsync((NodeId Receiver, PeerFrame Frame)? sealedFrame)
+    {
+        if (sealedFrame is not { } message)
+        {
+            return Task.CompletedTask;
+        }
+
+        var envelope = new Envelope { Peer = Field.Of(message.Receiver), Content = message.Frame.ToByteString() };
+        if (message.Receiver != self)
+        {
+            return session.ForwardAsync(envelope);
+        }
+
+        // A leader is a party, too. Its envelopes to itself skip the relay, but none of the checks.
+        inbox.Owe(envelope);
+        return Task.CompletedTask;
+    }
 }

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -7,6 +8,10 @@ namespace DemoFl.Node.Connections;
 /// <summary>By way of the server's relay, in one session.</summary>
 internal sealed class RelayCourier : ICourier
 {
+    /// <summary>Short envelopes that may wait for the link. Beyond them, their sender waits.</summary>
+    private const int MaxQueued = 16;
+
+    private readonly Channel<Envelope> _queue = Channel.CreateBounded<Envelope>(MaxQueued);
     private readonly Relay.RelayClient _relay;
     private readonly CallOptions _session;
     private readonly AsyncDuplexStreamingCall<Envelope, Envelope> _link;
@@ -17,6 +22,7 @@ internal sealed class RelayCourier : ICourier
         (_relay, _session) = (relay, session);
         _link = relay.Link(session);
         _outgoing = new KeptStream<Envelope>(keepAlives, _link.RequestStream, said, session.CancellationToken);
+        _ = WriteQueuedAsync();
     }
 
     public IAsyncStreamReader<Envelope> Incoming => _link.ResponseStream;
@@ -47,7 +53,17 @@ internal sealed class RelayCourier : ICourier
         }
     }
 
-    public Task SendAsync(Envelope envelope) => _outgoing.SayInTimeAsync(envelope, CancellationToken.None);
+    public async Task SendAsync(Envelope envelope)
+    {
+        try
+        {
+            await _queue.Writer.WriteAsync(envelope);
+        }
+        catch (ChannelClosedException)
+        {
+            // The link has ended, and reading says how.
+        }
+    }
 
     public async Task SendAsync(IEnumerable<Envelope> envelopes, CancellationToken cancellation)
     {
@@ -71,7 +87,18 @@ internal sealed class RelayCourier : ICourier
 
     public void Dispose()
     {
+        _queue.Writer.TryComplete();
         _outgoing.Dispose();
         _link.Dispose();
+    }
+
+    private async Task WriteQueuedAsync()
+    {
+        var writing = BatchedWrites.DrainAsync(
+            _queue.Reader, _outgoing, envelope => _outgoing.WriteInTimeAsync(envelope, CancellationToken.None), CancellationToken.None);
+
+        // A write fails only with the call. No sender may then wait for room.
+        await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _queue.Writer.TryComplete();
     }
 }

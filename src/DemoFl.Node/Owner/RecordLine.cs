@@ -1,5 +1,5 @@
+using System.Buffers;
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -54,18 +54,28 @@ public sealed record RecordLine(long Number, DateTimeOffset At, string Event, Js
     /// <summary>The bytes of the line behind another one, without the line break.</summary>
     internal static byte[] Compose(ChainLink before, DateTimeOffset at, RecordNote note)
     {
-        var line = new JsonObject
-        {
-            ["n"] = before.Number + 1,
-            ["at"] = at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
-            ["event"] = note.Event,
-        };
+        var bytes = new ArrayBufferWriter<byte>(initialCapacity: 1024);
+        using var line = new Utf8JsonWriter(bytes);
+        line.WriteStartObject();
+        line.WriteNumber("n", before.Number + 1);
+        line.WriteString("at", at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
+        line.WriteString("event", note.Event);
         foreach (var (key, value) in note.Fields)
         {
-            line[key] = value?.DeepClone();
+            line.WritePropertyName(key);
+            if (value is null)
+            {
+                line.WriteNullValue();
+            }
+            else
+            {
+                value.WriteTo(line);
+            }
         }
 
-        line["prev"] = before.Hash.ToString();
-        return Encoding.UTF8.GetBytes(line.ToJsonString());
+        line.WriteString("prev", before.Hash.ToString());
+        line.WriteEndObject();
+        line.Flush();
+        return bytes.WrittenSpan.ToArray();
     }
 }

@@ -15,7 +15,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     private const int MaxTries = 5;
 
     /// <summary>What the last round of another subject was answered from: the next one's may begin with it.</summary>
-    private ReadOnlyMemory<byte> _known;
+    private volatile KnownContent? _known;
 
     private delegate void PieceTaker(ReadOnlySpan<byte> piece, long offset);
 
@@ -30,7 +30,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     {
         float[] model = spares.TakeParameters(spec.LocalTraining()?.Dimension ?? spec.Length);
         long byteLength = (long)model.Length * sizeof(float);
-        long received = await FetchAsync(spec, default, (piece, at) =>
+        long received = await FetchAsync(spec, known: null, (piece, at) =>
         {
             if (piece.Length > byteLength - at)
             {
@@ -50,7 +50,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         {
             if (at > 0 && content.Length == 0)
             {
-                content.Write(known.Span[..(int)at]);
+                content.Write(known!.Bytes.AsSpan(0, (int)at));
             }
 
             if (piece.Length > WireLimits.MaxContentBytes - at)
@@ -60,13 +60,15 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
 
             content.Write(piece);
         }, cancellation);
-        return _known = content.ToArray();
+        byte[] bytes = content.ToArray();
+        _known = bytes.Length > 0 ? new KnownContent(bytes, spec.Content) : null;
+        return bytes;
     }
 
     /// <summary>Hands over the pieces, each with its offset in bytes, and gives their length together, with what of them was known.</summary>
-    private async Task<long> FetchAsync(RoundOrder spec, ReadOnlyMemory<byte> known, PieceTaker take, CancellationToken cancellation)
+    private async Task<long> FetchAsync(RoundOrder spec, KnownContent? known, PieceTaker take, CancellationToken cancellation)
     {
-        var request = new ModelRequest { Round = spec.Round.Value, Known = known.IsEmpty ? ByteString.Empty : Field.Of(Hash256.Of(known.Span)) };
+        var request = new ModelRequest { Round = spec.Round.Value, Known = known is null ? ByteString.Empty : Field.Of(known.Hash) };
         using var call = await Downloads.OpenAsync(request, spec.Content, cancellation);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         long received = 0;
@@ -74,8 +76,10 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         {
             if (call.ResponseStream.Current.Header is { Offset: > 0 } header)
             {
-                received = header.Offset == (ulong)known.Length ? known.Length : throw new WireFormatException("The model download starts at an unexpected offset.");
-                hash.AppendData(known.Span);
+                received = known is not null && header.Offset == (ulong)known.Bytes.Length
+                    ? known.Bytes.Length
+                    : throw new WireFormatException("The model download starts at an unexpected offset.");
+                hash.AppendData(known.Bytes);
             }
 
             var piece = call.ResponseStream.Current.Piece;
@@ -118,7 +122,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         using var call = session.Vectors.SubmitVector(session.Call(cancellation));
 
         // A piece need not leave before the next: the end of the stream sends the rest.
-        call.RequestStream.WriteOptions = new WriteOptions(WriteFlags.BufferHint);
+        call.RequestStream.WriteOptions = BatchedWrites.Unflushed;
         try
         {
             await WriteAsync(call.RequestStream, new VectorFrame
@@ -156,4 +160,6 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         session.Record?.Count(frame);
         return stream.WriteInTimeAsync(frame, cancellation);
     }
+
+    private sealed record KnownContent(byte[] Bytes, Hash256 Hash);
 }

@@ -48,7 +48,7 @@ internal sealed class RoundTimes(string name, NodeId node, TimeProvider clock)
     {
         lock (_gate)
         {
-            if (_part is var (trace, time, took))
+            if (_part is var (trace, time, took) && NodeMeter.Spans.HasListeners())
             {
                 trace.Add(NodeMeter.Spans, new RoundSpan("node", time.Began, took)
                 {
@@ -71,6 +71,11 @@ internal sealed class RoundTimes(string name, NodeId node, TimeProvider clock)
         KeyValuePair<string, object?> tag = new("demofl.step", step);
         KeyValuePair<string, object?>[] tags = failure is null ? [tag] : [tag, new("error.type", failure)];
         NodeMeter.StepTime.Record(took.TotalSeconds, tags);
+        if (!NodeMeter.Spans.HasListeners())
+        {
+            return;
+        }
+
         trace.Add(NodeMeter.Spans, new RoundSpan(step, time.Began, took) { Parent = trace.PartOf(node), Tags = tags, Failed = failure is not null });
     }
 }

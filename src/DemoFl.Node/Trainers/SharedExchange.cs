@@ -86,6 +86,8 @@ internal sealed class SharedExchange(Func<Call> start, TrainerAddress address, A
     {
         try
         {
+            // A header is followed at once, and the end of the stream flushes.
+            call.RequestStream.WriteOptions = isLast || request.Header is not null ? Wire.BatchedWrites.Unflushed : null;
             await call.RequestStream.WriteAsync(request, cancellation);
             await (isLast ? call.RequestStream.CompleteAsync() : Task.CompletedTask);
         }

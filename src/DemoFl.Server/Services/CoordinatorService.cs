@@ -24,6 +24,7 @@ internal sealed class CoordinatorService(
     private static readonly TimeSpan FarewellPatience = TimeSpan.FromSeconds(3);
 
     private readonly BroadcastThrottle _longFrames = new(atOnce: 64, TimeSpan.FromSeconds(1));
+    private readonly DigestVerifier _digests = new();
 
     /// <summary>Null without a roster.</summary>
     public RosterWatch? Roster { get; init; }
@@ -204,13 +205,8 @@ internal sealed class CoordinatorService(
         }
     }
 
-    private async Task WriteAsync(Session session, KeptStream<ServerFrame> responses, CancellationToken cancellation)
-    {
-        await foreach (var frame in session.Outbox.ReadAllAsync(cancellation))
-        {
-            await SendAsync(frame, responses, cancellation);
-        }
-    }
+    private Task WriteAsync(Session session, KeptStream<ServerFrame> responses, CancellationToken cancellation) =>
+        BatchedWrites.DrainAsync(session.Outbox, responses, frame => SendAsync(frame, responses, cancellation), cancellation);
 
     private Task SendAsync<T>(T message, IAsyncStreamWriter<T> responses, CancellationToken cancellation)
         where T : Google.Protobuf.IMessage
@@ -227,7 +223,7 @@ internal sealed class CoordinatorService(
             && Signature.Verify(session.Credentials.PublicKey.Span, KeyOffer.Domain, signed.Offer.Statement(), signed.Signature.Span),
         NodeMessage.DigestsReported report => report.Digests.All(d => loop.Leaders is { } leaders && d.Slot.Index < leaders.Seats.Length
             && sessions.Find(leaders.Seats[d.Slot.Index].Holder) is { } leader
-            && Signature.Verify(leader.Credentials.PublicKey.Span, RoundDigest.Domain, d.Digest.Statement(), d.Signature.Span)),
+            && _digests.IsSignedBy(leader.Credentials.PublicKey, d)),
         NodeMessage.ReplacementAgreed { Signed: var agreed } => Signature.Verify(
             session.Credentials.PublicKey.Span, Replacement.Domain, agreed.Replacement.Statement(), agreed.Signature.Span),
         _ => true,

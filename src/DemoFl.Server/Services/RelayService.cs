@@ -13,8 +13,6 @@ namespace DemoFl.Relay.Services;
 [BindServiceMethod(typeof(RelayService), nameof(Bind))]
 internal sealed class RelayService(SessionTable sessions, TrafficMeter traffic, KeepAlives keepAlives, TimeProvider clock) : V1.Relay.RelayBase
 {
-    private static readonly WriteOptions Gathering = new(WriteFlags.BufferHint);
-
     /// <summary>How long a bulk transfer waits for a slow receiver.</summary>
     public static readonly TimeSpan SlowReceiverPatience = TimeSpan.FromSeconds(30);
 
@@ -115,7 +113,7 @@ internal sealed class RelayService(SessionTable sessions, TrafficMeter traffic, 
             traffic.Count(Traffic.RelayDown, envelope);
 
             // Where another one waits, the two may leave together.
-            responses.WriteOptions = mailbox.Depth is (0, 0) ? null : Gathering;
+            responses.WriteOptions = mailbox.Depth is (0, 0) ? null : BatchedWrites.Unflushed;
             await responses.WriteInTimeAsync(envelope, cancellation);
             PooledPieces.Release(envelope);
         }

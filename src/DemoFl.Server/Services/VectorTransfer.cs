@@ -25,6 +25,9 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
         ModelSnapshot model = loop.ModelOf(round)
             ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, $"Round {round} is not open."));
         var (offset, pieces) = model.Beyond(known);
+
+        // A small model leaves in one packet with its header and the call's end. A larger one needs the back pressure of flushing.
+        responses.WriteOptions = pieces.Count <= 1 ? BatchedWrites.Unflushed : null;
         await WriteAsync(new VectorFrame
         {
             Header = new VectorHeader
