@@ -21,6 +21,7 @@ public sealed class BenchCommandTests : FolderTests
         "server-traffic"
     )]
     [InlineData("small-rounds", "round-10", "round-10-least", "round-10-plain")]
+    [InlineData("exact-rounds", "exact-upload-adapter")]
     [InlineData("start", "node-start", "node-resident")]
     [InlineData("statistics", "statistics", "statistics-cpu")]
     [InlineData("relay", "relay-forwarding", "relay-tcp", "relay-stalled-memory")]

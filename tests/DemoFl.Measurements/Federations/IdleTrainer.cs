@@ -10,6 +10,9 @@ internal sealed class IdleTrainer(TimeSpan length = default) : ITrainer
     /// <summary>Called when the node checks the job, right after admission.</summary>
     public Action Asked { get; init; } = () => { };
 
+    /// <summary>Whether the first value decreases. Exact averaging dithers only a tensor that has changed.</summary>
+    public bool Moves { get; init; }
+
     public Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation)
     {
         Asked();
@@ -19,6 +22,11 @@ internal sealed class IdleTrainer(TimeSpan length = default) : ITrainer
     public async Task<TrainingResult> TrainAsync(Memory<float> parameters, RoundSpec spec, CancellationToken cancellation)
     {
         await Task.Delay(length, cancellation);
+        if (Moves)
+        {
+            parameters.Span[0] -= 0.001f;
+        }
+
         return new TrainingResult(SampleCount: 100, LossSum: 0, Correct: 0, Evaluated: 0);
     }
 }

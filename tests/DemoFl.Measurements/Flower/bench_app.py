@@ -1,15 +1,12 @@
-"""The Flower app that every setup runs: a two-layer PyTorch network, one SGD step per round, FedAvg.
+"""The Flower app that every setup runs: FedAvg of the network in bench_model.py.
 
 As a program it is one process of a setup: ``bench_app.py server|client|trainer ADDRESS [PARTY]``.
 """
 
 import json
-import os
 import sys
 import time
-from functools import lru_cache
 
-import numpy as np
 from flwr.client import ClientApp, NumPyClient, start_client
 from flwr.client.mod import secaggplus_mod
 from flwr.common import bytes_to_ndarray, ndarrays_to_parameters
@@ -17,20 +14,7 @@ from flwr.server import LegacyContext, ServerApp, ServerConfig, start_server
 from flwr.server.strategy import FedAvg
 from flwr.server.workflow import DefaultWorkflow, SecAggPlusWorkflow
 
-SETTINGS = json.loads(os.environ["BENCH_SETTINGS"])
-PARTIES, INPUTS, CLASSES, BATCH = SETTINGS["parties"], 990, 10, 32
-HIDDEN = SETTINGS["parameters"] // (INPUTS + CLASSES)
-
-
-def initial():
-    random = np.random.default_rng(0)
-    return [random.standard_normal(shape, np.float32) / shape[1] ** 0.5 for shape in ((HIDDEN, INPUTS), (CLASSES, HIDDEN))]
-
-
-@lru_cache
-def network():
-    from torch import nn
-    return nn.Sequential(nn.Linear(INPUTS, HIDDEN, bias=False), nn.Tanh(), nn.Linear(HIDDEN, CLASSES, bias=False))
+from bench_model import BATCH, PARTIES, SETTINGS, fit, initial
 
 
 class Client(NumPyClient):
@@ -38,13 +22,7 @@ class Client(NumPyClient):
         self.party = party
 
     def fit(self, parameters, config):
-        import torch  # only here, so that Flower's server and its processes for SecAgg+'s key exchange do not pay for it
-        model, random = network(), torch.Generator().manual_seed(self.party)
-        model.load_state_dict({name: torch.from_numpy(array) for name, array in zip(model.state_dict(), parameters)})
-        loss = torch.nn.functional.cross_entropy(model(torch.randn(BATCH, INPUTS, generator=random)), torch.arange(BATCH) % CLASSES)
-        for parameter, gradient in zip(model.parameters(), torch.autograd.grad(loss, list(model.parameters()))):
-            parameter.data.sub_(gradient, alpha=0.01)
-        return [tensor.numpy() for tensor in model.state_dict().values()], BATCH, {"loss": loss.item()}
+        return fit(parameters, self.party)
 
 
 class TimedFedAvg(FedAvg):

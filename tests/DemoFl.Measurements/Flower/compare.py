@@ -2,6 +2,8 @@
 
 The setups take turns. A ratio compares the median rounds of one turn, and its quartiles are over the turns.
 Run it with a Python that has flwr, torch and psutil. The variable DEMOFL names the program; by default it is the demofl on the PATH.
+The setup "baseline" is an earlier release: DEMOFL_BASELINE names its program, and DEMOFL_BASELINE_PACKAGE its folder src/python.
+Without a setup of Flower's, the trainers are plain functions, and flwr is not needed.
 Every process listens on loopback only, and Flower's telemetry and update check are off.
 """
 
@@ -26,6 +28,7 @@ import psutil
 HERE = pathlib.Path(__file__).resolve().parent
 PACKAGE = HERE.parents[2] / "src" / "python"
 APP = [sys.executable, str(HERE / "bench_app.py")]
+FUNCTION_TRAINER = [sys.executable, str(HERE / "bench_model.py")]
 PATIENCE_SECONDS = 900
 PROJECT = """
 [project]
@@ -40,7 +43,8 @@ components = { serverapp = "bench_app:server_app", clientapp = "bench_app:client
 class Processes(contextlib.AbstractContextManager):
     """One setup's processes. Samples their memory and CPU time while it waits, and ends them all on exit."""
 
-    def __init__(self, folder, **settings):
+    def __init__(self, folder, trainer, **settings):
+        self.trainer = trainer
         self.folder, self.parties, self.rounds = pathlib.Path(folder), settings["parties"], settings["rounds"]
         self.rounds_file, self.peak, self._started = self.folder / "rounds", np.zeros(2), []
         self._cpu, self._cpu_samples = {}, []
@@ -101,13 +105,26 @@ def is_listening(address):
         return probe.connect_ex(("127.0.0.1", int(address.split(":")[1]))) == 0
 
 
+def command_of(program):
+    words = shlex.split(program)
+    return ["dotnet", *words] if words[0].endswith(".dll") else words
+
+
 def demofl(run):
+    return secure_rounds(run, command_of(os.environ.get("DEMOFL", "demofl")), str(PACKAGE))
+
+
+def baseline(run):
+    return secure_rounds(run, command_of(os.environ["DEMOFL_BASELINE"]), os.environ["DEMOFL_BASELINE_PACKAGE"])
+
+
+def secure_rounds(run, program, package):
     """A server, and a node and a trainer for each party, with the default secure aggregation."""
     from demofl import safetensors
-    program, events = shlex.split(os.environ.get("DEMOFL", "demofl")), []
+    events = []
     sockets = [run.folder / f"{party}.sock" for party in range(run.parties)]
     for party, path in enumerate(sockets):
-        run.start(*APP, "trainer", f"unix:{path}", party)
+        run.start(*run.trainer, f"unix:{path}", party, PYTHONPATH=package)
     run.wait_until(lambda: all(path.exists() for path in sockets))
     job = ["model=external", "start=start.safetensors", "evaluate=false", f"parties={run.parties}", f"rounds={run.rounds}"]
     server = run.start(*program, "server", "--port=0", "--folder=run", "--json", *(f"--set={key}" for key in job), stdout=subprocess.PIPE)
@@ -144,6 +161,7 @@ def superlink(run):
     fleet, control, project = free_address(), free_address(), run.folder / "bench"
     project.mkdir()
     shutil.copy(HERE / "bench_app.py", project)
+    shutil.copy(HERE / "bench_model.py", project)
     (project / "pyproject.toml").write_text(PROJECT)
     (run.folder / "config.toml").write_text(f'[superlink]\ndefault = "bench"\nbench = {{ address = "{control}", insecure = true }}\n')
     run.start(
@@ -161,14 +179,17 @@ def superlink(run):
 
 
 # With the number of warm-up rounds. A SuperNode starts a process for every message, so it has nothing to warm up.
-SETUPS = {"demofl": (demofl, 2), "start-server": (start_server, 2), "superlink": (superlink, 0), "secagg-plus": (superlink, 0)}
+SETUPS = {
+    "demofl": (demofl, 2), "baseline": (baseline, 2), "start-server": (start_server, 2), "superlink": (superlink, 0),
+    "secagg-plus": (superlink, 0)}
 
 
 def measure(name, parameters, arguments, models):
     """One turn of a setup: its median round, its CPU seconds per round, and its peak resident and anonymous MB."""
     setup, warm_ups = SETUPS[name]
     settings = dict(parameters=parameters, parties=arguments.parties, rounds=warm_ups + arguments.rounds)
-    with tempfile.TemporaryDirectory(prefix="fl-") as folder, Processes(folder, secagg=name == "secagg-plus", **settings) as run:
+    trainer = FUNCTION_TRAINER if set(arguments.only) <= {"demofl", "baseline"} else [*APP, "trainer"]
+    with tempfile.TemporaryDirectory(prefix="fl-") as folder, Processes(folder, trainer, secagg=name == "secagg-plus", **settings) as run:
         times, sample = setup(run)
     np.testing.assert_allclose(sample, models.setdefault(run.rounds, sample), atol=2e-5, err_msg="the setups' models differ")
     return np.median(np.diff(times)[warm_ups:]), run.cpu_seconds(times[warm_ups], times[-1]) / arguments.rounds, *run.peak / 1e6
@@ -189,13 +210,15 @@ def spread(values):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--parameters", type=int, nargs="+", default=[1_000_000, 25_000_000])
-    parser.add_argument("--only", nargs="+", choices=SETUPS, default=list(SETUPS))
+    parser.add_argument("--only", nargs="+", choices=SETUPS, default=[name for name in SETUPS if name != "baseline"])
     parser.add_argument("--parties", type=int, default=3)
     parser.add_argument("--rounds", type=int, default=3, help="timed rounds of a turn")
     parser.add_argument("--turns", type=int, default=1, help="runs of each setup")
     arguments = parser.parse_args()
     if min(arguments.parameters) < 1000 or arguments.parties < 3 or arguments.rounds < 1 or arguments.turns < 1:
         parser.error("use at least 1000 parameters, 3 parties, 1 round and 1 turn")
+    if "baseline" in arguments.only and not {"DEMOFL_BASELINE", "DEMOFL_BASELINE_PACKAGE"} <= set(os.environ):
+        parser.error("the setup baseline needs DEMOFL_BASELINE and DEMOFL_BASELINE_PACKAGE")
     sys.path.insert(0, str(PACKAGE))
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     for parameters in arguments.parameters:

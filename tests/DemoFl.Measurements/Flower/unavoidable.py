@@ -10,7 +10,7 @@ import time
 import numpy as np
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
-from bench_app import PARTIES, SETTINGS, Client, initial
+from bench_model import PARTIES, SETTINGS, fit, initial
 
 LEADERS, REPEATS, PIECE = 3, 5, 1 << 16
 MODEL = initial()
@@ -18,7 +18,7 @@ WORDS = np.ones(sum(array.size for array in MODEL), np.uint32)
 
 
 def train():
-    Client(0).fit(MODEL, {})
+    fit(MODEL, party=0)
 
 
 def mask():

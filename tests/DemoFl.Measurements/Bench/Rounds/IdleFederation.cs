@@ -15,6 +15,12 @@ internal sealed record IdleFederation(int Nodes, int Parameters, Layout Layout, 
     /// <summary>N_l, where there are any.</summary>
     public const int Leaders = 3;
 
+    /// <summary>Whether the job averages exactly, as a job file does by default, instead of clipping.</summary>
+    public bool IsExact { get; init; }
+
+    /// <summary>The number of equally long tensors.</summary>
+    public int Tensors { get; init; } = 1;
+
     /// <summary>Measures consecutive rounds.</summary>
     /// <param name="warmUps">Unmeasured initial rounds, for the JIT and the flow-control windows.</param>
     /// <param name="rounds">Measured rounds.</param>
@@ -34,6 +40,7 @@ internal sealed record IdleFederation(int Nodes, int Parameters, Layout Layout, 
             Leaders = Leaders,
             Layout = Layout,
             Encoding = rules.Encoding with { RingBits = RingBits },
+            Options = IsExact ? new TrainingOptions(Tensors) : null,
 
             // A leader starved of CPU on the shared machine must not time out.
             Care = LeaderCare.Default with
@@ -42,8 +49,9 @@ internal sealed record IdleFederation(int Nodes, int Parameters, Layout Layout, 
                 Tenure = 0,
             },
         };
-        var job = new Job($"{this}", new ParameterLayout([new TensorShape("w", [Parameters])]), new float[Parameters], rules);
-        var trainers = Enumerable.Range(1, Nodes).ToDictionary(i => $"node-{i}", ITrainer (_) => new IdleTrainer());
+        var tensors = Enumerable.Range(0, Tensors).Select(t => new TensorShape($"w{t}", [Parameters / Tensors]));
+        var job = new Job($"{this}", new ParameterLayout(tensors), new float[Parameters], rules);
+        var trainers = Enumerable.Range(1, Nodes).ToDictionary(i => $"node-{i}", ITrainer (_) => new IdleTrainer { Moves = IsExact });
         if (await LocalFederation.RunAsync(job, trainers, watch, CancellationToken.None) is { } failure)
         {
             throw new MeasurementException($"The run failed: {failure}");

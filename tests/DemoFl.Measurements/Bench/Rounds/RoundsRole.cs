@@ -8,7 +8,13 @@ internal sealed class RoundsRole : IWorkerRole
 {
     private const double MostCpuSeconds = 0.4;
 
-    public Task<object>? Answer(string question, JsonElement about) => question == "measure" ? MeasureAsync(about.GetBoolean()) : null;
+    public Task<object>? Answer(string question, JsonElement about) =>
+        question switch
+        {
+            "measure" => MeasureAsync(about.GetBoolean()),
+            "exact" => ExactRoundSuite.MeasureHereAsync(about.GetBoolean()),
+            _ => null,
+        };
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

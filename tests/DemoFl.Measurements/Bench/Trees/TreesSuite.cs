@@ -4,16 +4,15 @@ using DemoFl.Trees;
 
 namespace DemoFl.Measurements.Bench.Trees;
 
-/// <summary>Tree training on one dataset against XGBoost's <c>hist</c>: time, accuracy and scaling.</summary>
+/// <summary>Tree training on one dataset against XGBoost's <c>hist</c>: time and accuracy.</summary>
 /// <param name="onAllCores">Whether to measure only the wall time on all cores, in alternating pairs.</param>
 internal sealed class TreesSuite(bool onAllCores = false) : ISuite
 {
-    private const int Rows = 100_000,
-        Columns = 28,
-        Seeds = 8,
-        Growth = 10,
-        ThreadPairs = 3,
-        GrownPairs = 3;
+    public const int Rows = 100_000,
+        Columns = 28;
+
+    private const int Seeds = 8,
+        ThreadPairs = 3;
 
     /// <summary>Prints CPU seconds, wall seconds and test AUC per seed.</summary>
     private const string Xgboost = """
@@ -85,24 +84,7 @@ internal sealed class TreesSuite(bool onAllCores = false) : ISuite
                 );
             }
 
-            measured.Add(Grown("trees-rows", new SyntheticRows(Columns), rows * Growth));
-            measured.Add(Grown("trees-columns", new SyntheticRows(Columns * Growth), rows));
             return measured;
-
-            // Compares with linear scaling.
-            Row Grown(string name, SyntheticRows more, int count)
-            {
-                string path = Path.Combine(folder.FullName, $"{name}.csv");
-                more.Write(path, count);
-                var large = more.Read(path);
-                var taken = InTurn.Run(
-                    warmUps: 0,
-                    isQuick ? 1 : GrownPairs,
-                    () => CpuOf(more.Task, large),
-                    () => Growth * CpuOf(made.Task, table)
-                );
-                return Row.Compare(name, "CPU-s", taken[0], taken[1], Budget.AtMost(1.1));
-            }
         }
         finally
         {
@@ -110,7 +92,8 @@ internal sealed class TreesSuite(bool onAllCores = false) : ISuite
         }
     }
 
-    private static double CpuOf(TableTask task, PartyTable table) => Grow(task, table, threads: 1, seed: 1).Cpu;
+    /// <summary>The CPU seconds of one model on one thread.</summary>
+    public static double CpuOf(TableTask task, PartyTable table) => Grow(task, table, threads: 1, seed: 1).Cpu;
 
     private static (double Cpu, double Wall, double Area)[] Measure(
         TableTask task,

@@ -2,7 +2,7 @@ namespace DemoFl.Measurements.Figures.Messages;
 
 /// <summary>
 /// Logical messages: one sender, one receiver, one thing said. A vector counts once, in however many pieces it travels; a message to all counts
-/// once for each receiver; what a node that is party and leader sends itself goes through the relay and counts like any other.
+/// once for each receiver; what a node that is party and leader sends itself counts like any other.
 /// </summary>
 internal enum MessageKind
 {
