@@ -6,6 +6,7 @@ using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Market;
 using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Help;
+using DemoFl.Hosting.Processes;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
 using DemoFl.Tables;
@@ -16,6 +17,9 @@ namespace DemoFl.Cli;
 /// <summary>The command line: its commands, and the one place where failures become a line on standard error and an exit code.</summary>
 internal static class CommandLine
 {
+    /// <summary>The nodes of a small run parse at the same time, and their commands share option objects.</summary>
+    private static readonly Lock Parsing = new();
+
     /// <summary>Signals are left to <see cref="Termination"/>.</summary>
     internal static InvocationConfiguration Configuration => new()
     {
@@ -32,7 +36,7 @@ internal static class CommandLine
                 return Fail($"{string.Join(Environment.NewLine, parsed.Errors.Select(e => e.Message))}{Environment.NewLine}See {Path(parsed.CommandResult)} --help.", ExitCode.Usage);
             }
 
-            return parsed.Action is AsynchronousCommandLineAction
+            return parsed.Action is AsynchronousCommandLineAction && StandardStreams.OwnsProcess
                 ? await Termination.RunAsync(cancellation => parsed.InvokeAsync(Configuration, cancellation))
                 : await parsed.InvokeAsync(Configuration);
         }
@@ -64,6 +68,7 @@ internal static class CommandLine
 
     public static ParseResult Parse(string[] args)
     {
+        using var turn = Parsing.EnterScope();
         var root = new RootCommand("Federated learning and analytics with secure aggregation: the server sees sums, not individual updates.");
         foreach (var command in CommandsFor(args))
         {
@@ -81,10 +86,11 @@ internal static class CommandLine
     private static string Path(CommandResult result) =>
         result.Parent is CommandResult parent ? $"{Path(parent)} {result.Command.Name}" : "demofl";
 
-    /// <summary>Making a command loads much of what it works with. Processes that stay make their own alone.</summary>
+    /// <summary>Making a command loads much of what it works with. Those that run a federation make their own alone.</summary>
     private static Command[] CommandsFor(string[] args) => args switch
     {
         ["server", ..] => [ServerCommand.Create()],
+        ["run", ..] => [RunCommand.Create()],
         ["node", ..] => [NodeCommand.Create()],
         ["institution", ..] => [InstitutionCommand.Create()],
         _ => AllCommands(),

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using DemoFl.Hosting.Processes;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli;
@@ -18,7 +19,7 @@ internal sealed class ReadingMonitor : IDisposable
     private const int FirstReportRows = 10_000;
 
     private readonly PosixSignalRegistration[] _signals;
-    private readonly ConcurrentDictionary<string, bool> _warnings = new();
+    private readonly ConcurrentDictionary<(TextWriter Command, string Text), bool> _warnings = new();
     private volatile bool _isStopping;
 
     public ReadingMonitor()
@@ -39,7 +40,8 @@ internal sealed class ReadingMonitor : IDisposable
 
     private void Warn(string warning)
     {
-        if (_warnings.TryAdd(warning, true))
+        // The commands of a small run share this monitor, and each has an output of its own.
+        if (_warnings.TryAdd((StandardStreams.Output, warning), true))
         {
             Console.Error.WriteLine($"Warning: {TextTable.Printable(warning)}");
         }

@@ -4,6 +4,7 @@ using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Processes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Node;
@@ -64,6 +65,10 @@ internal static class NodeCommand
         Description = "A further party, as NAME=trainer:ADDRESS. For use by a parent process.", Hidden = true,
         DefaultValueFactory = _ => [],
     };
+    private static readonly Option<bool> ServerFromInput = new(Flags.ServerFromInput)
+    {
+        Description = "Read the server's URL from standard input. For use by a parent process.", Hidden = true,
+    };
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly TrustOptions Trust = new();
     private static readonly OwnData Data = new();
@@ -119,7 +124,7 @@ internal static class NodeCommand
             """)
         {
             Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, KeepTrying,
-            Insecure, Metrics, Json, Level, ExitWithInput,
+            Insecure, Metrics, Json, Level, ExitWithInput, ServerFromInput,
             NoData, Dataset, ListDataset, RequireApproval, ApproveRoster, KeepModel, WithText, Repeatable, Dither, Beside,
         };
         command.Options.Insert(0, new ConfigOption());
@@ -155,14 +160,15 @@ internal static class NodeCommand
         int count = beside.Length > 0 ? 1 + beside.Length : OwnData.InRange(parsed, Count, 1, 10_000);
         var authority = parsed.GetValue(TlsAuthority) is { } file ? ServerTrust.Follow(file.FullName, Console.Error.WriteLine) : null;
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
+        Uri[] servers = parsed.GetValue(ServerFromInput) ? [AwaitServer()] : parsed.GetValue(Servers) ?? [];
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
         var named = parsed.GetValue(Dataset)!;
-        var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
+        var events = parsed.GetValue(Json) ? new EventLines(StandardStreams.Output) : null;
         INodeObserver observer = events is not null ? new NodeEventLines(events, parsed.GetValue(WithText)) : new NodeLines(Console.Out);
         var data = DataOf(parsed);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data, keepsBook: !parsed.GetValue(NoBook));
         var trust = Trust.Read(parsed, () => owner.Rosters, parsed.GetValue(ApproveRoster));
-        var outcomes = await new NodeHost(parsed.GetValue(Servers) ?? [], parsed.GetValue(Name)!, owner, data, trust, observer)
+        var outcomes = await new NodeHost(servers, parsed.GetValue(Name)!, owner, data, trust, observer)
         {
             Count = count, Beside = beside, Proxy = parsed.GetValue(Proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(Insecure),
             Token = parsed.GetValue(Token)!, Allowed = OwnerSettings.KnownTasks(parsed.GetValue(Allow)!),
@@ -197,6 +203,13 @@ internal static class NodeCommand
         }
 
         return outcomes.All(o => o.Succeeded) ? ExitCode.Success : ExitCode.Failed;
+    }
+
+    /// <exception cref="OperationCanceledException">The parent has closed the input, because its server did not start.</exception>
+    private static Uri AwaitServer()
+    {
+        NodeWarmUp.Run();
+        return new Uri(StandardStreams.Input.ReadLine() ?? throw new OperationCanceledException());
     }
 
     private static Option<Uri[]> ServersOption()

@@ -14,8 +14,8 @@ internal static class RunCommand
 {
     private static readonly Argument<FileInfo?> JobPath = SharedOptions.JobFile();
     private static readonly Option<string[]> Set = SharedOptions.Set();
-    private static readonly Option<DirectoryInfo?> Folder = new("--folder") { Description = "Run folder. Default: runs/JOB." };
-    private static readonly Option<bool> Resume = new("--resume") { Description = "Resume the run in the folder." };
+    private static readonly Option<DirectoryInfo?> Folder = new("--folder") { Description = "Run folder. Default: runs/JOB, then runs/JOB~2 and so on." };
+    private static readonly Option<bool> Resume = new("--resume") { Description = "Resume the run in --folder, or else the job's newest run." };
     private static readonly Option<bool> AllowPlain = new("--allow-plain") { Description = "Allow layout plain (no secure aggregation), in which the server sees every update." };
     private static readonly Option<int> MinLeaders = new("--min-leaders") { Description = "Minimum number of leaders the nodes accept.", DefaultValueFactory = _ => 2 };
     private static readonly Option<int> MinKMin = new("--min-k") { Description = "Lowest k-min (minimum parties per sum) the nodes accept.", DefaultValueFactory = _ => 3 };
@@ -25,6 +25,7 @@ internal static class RunCommand
     private static readonly Option<bool> ListSettings = new("--list-settings") { Description = "List all job keys and exit; with --json, as a JSON Schema." };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Validate the job, data, folder and ports, print the plan, and exit." };
     private static readonly Option<ListFormat> Format = new("--format") { Description = "With --list-settings: text, schema (JSON schema for editors) or markdown.", Hidden = true };
+    private static readonly Option<bool> Verbose = new("--verbose") { Description = "Also print the election, the key agreement and a query's rounds." };
     private static readonly Option<bool> Json = SharedOptions.Json();
     private static readonly Option<LogLevel> Level = SharedOptions.Log();
     private static readonly Option<bool> WithText = SharedOptions.WithText();
@@ -54,7 +55,7 @@ internal static class RunCommand
     public static Command Create()
     {
         var command = new Command("run", """
-            Run a whole federation on this machine: a server process and the job's node processes.
+            Run a whole federation on this machine: a server and the job's nodes.
 
             Examples:
               demofl run                                        the defaults: ten nodes on generated data
@@ -77,7 +78,7 @@ internal static class RunCommand
             """)
         {
             JobPath, Set, Party, Trainer, Spares, WithText, ExitWithInput,
-            Folder, Resume, AllowPlain, MinLeaders, MinKMin, HttpPort, KeepCheckpoints, Report, DryRun, ListSettings, Format, Json, Level,
+            Folder, Resume, AllowPlain, MinLeaders, MinKMin, HttpPort, KeepCheckpoints, Report, DryRun, ListSettings, Format, Json, Verbose, Level,
         };
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
@@ -85,28 +86,37 @@ internal static class RunCommand
 
     /// <summary>Runs a job with a live table on a terminal, lines or JSON elsewhere, and writes its report.</summary>
     public static async Task<RunResult> ExecuteAsync(JobValues job, RunOptions options, bool json, string? report, CancellationToken cancellation) =>
-        await ExecuteAsync(job, options, json, withText: false, report, cancellation);
+        await ExecuteAsync(job, options, json, withText: false, isVerbose: true, report, cancellation);
 
     private static async Task<RunResult> ExecuteAsync(
-        JobValues job, RunOptions options, bool json, bool withText, string? report, CancellationToken cancellation)
+        JobValues job, RunOptions options, bool json, bool withText, bool isVerbose, string? report, CancellationToken cancellation)
     {
         RunCheck.Require(job, options, report);
         string reportFile = report ?? Path.Combine(options.Folder, RunReport.FileName);
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(reportFile))!);
-        bool live = !json && AnsiConsole.Profile.Capabilities.Interactive && AnsiConsole.Profile.Out.IsTerminal;
+        bool live = !json && !Console.IsOutputRedirected && AnsiConsole.Profile.Capabilities.Interactive && AnsiConsole.Profile.Out.IsTerminal;
         RunResult result;
-        if (live)
+        bool isQuiet = !json && !isVerbose;
+        if (isQuiet && !job.Task.HasModel)
+        {
+            using var progress = new QueryProgress(Console.Out, live, TimeProvider.System);
+            result = await RunWithAsync(progress);
+        }
+        else if (live)
         {
             var table = new RoundTable();
-            result = await table.ShowAsync(() => new LocalRun(job, options, table).ExecuteAsync(cancellation));
+            result = await table.ShowAsync(() => RunWithAsync(table));
         }
         else
         {
-            result = await new LocalRun(job, options, new LineDisplay(Console.Out, json, withText)).ExecuteAsync(cancellation);
+            result = await RunWithAsync(new LineDisplay(Console.Out, json, withText));
         }
 
         result.Report.Write(reportFile);
         return result;
+
+        Task<RunResult> RunWithAsync(IRunDisplay display) =>
+            new LocalRun(job, options, isQuiet ? new QuietDisplay(display) : display).ExecuteAsync(cancellation);
     }
 
     private static async Task<int> RunAsync(ParseResult parsed)
@@ -123,13 +133,26 @@ internal static class RunCommand
         }
 
         var file = parsed.GetValue(JobPath);
-        string folder = parsed.GetValue(Folder)?.FullName ?? Path.GetFullPath(Path.Combine("runs", Path.GetFileNameWithoutExtension(file?.Name ?? "job")));
+        string first = Path.GetFullPath(Path.Combine("runs", Path.GetFileNameWithoutExtension(file?.Name ?? "job")));
+        using var numbered = new DefaultFolder(first);
+        string folder = parsed.GetValue(Folder)?.FullName
+            ?? (parsed.GetValue(Resume) ? numbered.Newest() : numbered.Next(claims: !parsed.GetValue(DryRun)));
+        if (parsed.GetValue(Folder) is null && folder != first)
+        {
+            await parsed.InvocationConfiguration.Error.WriteLineAsync($"Run folder: {folder}");
+        }
+
         var (job, parties) = LocalParties.Read(
             file?.FullName, parsed.GetValue(Set)!, parsed.GetValue(Party)!, parsed.GetValue(Trainer)!, folder);
         var options = new RunOptions(
             folder, parsed.GetValue(Resume), parsed.GetValue(AllowPlain), parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(HttpPort),
             parsed.GetValue(Level)) { OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older, Parties = parties };
         options = options with { Spares = OwnData.InRange(parsed, Spares, 0, LocalLeaders.MaxSpares) };
+        if (parties.Length > 0 && !JobFile.Peek(file?.FullName, parsed.GetValue(Set)!).ContainsKey(CommonKeys.Processes.Key))
+        {
+            options = options with { InProcess = CommandLine.InvokeAsync };
+        }
+
         if (options.Resume)
         {
             job = StartDefaults.ApplyStored(job, folder);
@@ -165,7 +188,8 @@ internal static class RunCommand
             Warn("PLAIN: no privacy. The server sees every update.");
         }
 
-        var result = await ExecuteAsync(job, options, json, parsed.GetValue(WithText), parsed.GetValue(Report)?.FullName, stop.Token);
+        var result = await ExecuteAsync(
+            job, options, json, parsed.GetValue(WithText), parsed.GetValue(Verbose), parsed.GetValue(Report)?.FullName, stop.Token);
         if (!json)
         {
             Summarise(job.Task, result);

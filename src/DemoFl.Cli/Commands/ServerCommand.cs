@@ -83,7 +83,7 @@ internal static class ServerCommand
         var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
         Hosting.Runs.JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
         string[]? givenKeys = parsed.GetValue(GivenKeys)?.Split(',', StringSplitOptions.RemoveEmptyEntries);
-        using var heap = SmallHeap.Keep();
+        using var heap = StandardStreams.OwnsProcess ? SmallHeap.Keep() : null;
         return await Server.RunAsync(parsed, service, async ready =>
         {
             var settings = ready.Settings with { KeptJobs = parsed.GetValue(KeepJobs), IsLocalRun = parsed.GetValue(LocalRun) };

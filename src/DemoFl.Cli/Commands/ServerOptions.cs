@@ -151,7 +151,7 @@ internal sealed class ServerOptions
         }
 
         using var key = ReadyServer.OpenFolder(folder, parsed.GetValue(_key)?.FullName);
-        var events = parsed.GetValue(_json) ? new EventLines(Console.Out) : null;
+        var events = parsed.GetValue(_json) ? new EventLines(Hosting.Processes.StandardStreams.Output) : null;
         bool needsToken = hasOperators || parsed.GetValue(_httpRequireToken);
         string? token = parsed.GetValue(_adminTokenFile)?.FullName ?? (needsToken ? Path.Combine(folder, ReadyServer.TokenFileName) : null);
         var settings = Settings(parsed, key, folder, token) with { OnCertificate = events is null ? null : events.On };

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using DemoFl.Hosting.Processes;
 
 namespace DemoFl.Hosting;
 
@@ -19,7 +20,9 @@ internal sealed class StopSignal : IDisposable
     public StopSignal(bool watchInput)
     {
         _watchInput = watchInput;
-        _registrations = [PosixSignalRegistration.Create(PosixSignal.SIGINT, On), PosixSignalRegistration.Create(PosixSignal.SIGTERM, On)];
+        _registrations = StandardStreams.OwnsProcess
+            ? [PosixSignalRegistration.Create(PosixSignal.SIGINT, On), PosixSignalRegistration.Create(PosixSignal.SIGTERM, On)]
+            : [];
         _hasListened = true;
         if (watchInput)
         {
@@ -65,7 +68,7 @@ internal sealed class StopSignal : IDisposable
 
     private void WatchInput()
     {
-        while (Console.In.Read() >= 0)
+        while (StandardStreams.Input.Read() >= 0)
         {
         }
 

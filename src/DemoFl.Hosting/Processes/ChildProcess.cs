@@ -7,33 +7,13 @@ namespace DemoFl.Hosting.Processes;
 /// This program, started once more. Its standard input stays open as its life line: the child stops in order when it closes, which also happens
 /// when this process dies. Its output arrives line by line; the end of its error output is kept for messages.
 /// </summary>
-internal sealed class ChildProcess : IDisposable
+internal sealed class ChildProcess : ChildCommand
 {
-    private const int ErrorLinesKept = 20;
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(10);
-
     private readonly Process _process;
-    private readonly Queue<string> _errors = new();
 
-    private ChildProcess(string name, Process process) => (Name, _process) = (name, process);
+    private ChildProcess(string name, Process process) : base(name) => _process = process;
 
-    public string Name { get; }
-
-    /// <summary>The exit code, when the process has ended and its output has been read.</summary>
-    public Task<int> Completion { get; private set; } = null!;
-
-    /// <summary>The last lines of standard error: what it ended with, or its log where it said nothing else.</summary>
-    public string Errors
-    {
-        get
-        {
-            lock (_errors)
-            {
-                string[] said = [.. _errors.Where(line => !LineFormatter.IsLog(line))];
-                return string.Join(Environment.NewLine, said.Length > 0 ? said : _errors);
-            }
-        }
-    }
+    protected override TextWriter Input => _process.StandardInput;
 
     /// <summary>The words that start this program. Under `dotnet demofl.dll` the process is dotnet.</summary>
     public static string[] Program => Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet"
@@ -61,55 +41,22 @@ internal sealed class ChildProcess : IDisposable
         return child;
     }
 
-    /// <summary>Lets the process stop in order; kills it when it does not.</summary>
-    public async Task StopAsync()
-    {
-        try
-        {
-            _process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // It has ended by itself.
-        }
+    public override void Kill() => _process.Kill(entireProcessTree: true);
 
-        if (await Task.WhenAny(Completion, Task.Delay(StopPatience)) != Completion)
-        {
-            Kill();
-            await Completion;
-        }
-    }
-
-    /// <summary>Ends the process at once, as a crash would.</summary>
-    public void Kill() => _process.Kill(entireProcessTree: true);
-
-    public void Dispose() => _process.Dispose();
+    public override void Dispose() => _process.Dispose();
 
     private async Task<int> RunAsync(Action<string> onLine, Action<string>? onError)
     {
-        var errors = ReadAsync(_process.StandardError, line =>
-        {
-            onError?.Invoke(line);
-            lock (_errors)
-            {
-                _errors.Enqueue(line);
-                while (_errors.Count > ErrorLinesKept)
-                {
-                    _errors.Dequeue();
-                }
-            }
-        });
-        await ReadAsync(_process.StandardOutput, onLine);
-        await errors;
+        await ReadAsync(LinesOf(_process.StandardOutput), LinesOf(_process.StandardError), onLine, onError);
         await _process.WaitForExitAsync();
         return _process.ExitCode;
     }
 
-    private static async Task ReadAsync(StreamReader reader, Action<string> onLine)
+    private static async IAsyncEnumerable<string> LinesOf(StreamReader reader)
     {
         while (await reader.ReadLineAsync() is { } line)
         {
-            onLine(line);
+            yield return line;
         }
     }
 }

@@ -41,6 +41,7 @@ internal static class Flags
     public const string Resume = "--resume";
     public const string Roster = "--roster";
     public const string Server = "--server";
+    public const string ServerFromInput = "--server-from-input";
     public const string Set = "--set";
     public const string State = "--state";
     public const string Threads = "--threads";

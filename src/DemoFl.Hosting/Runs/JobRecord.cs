@@ -15,6 +15,10 @@ internal static class JobRecord
         "# The settings that this run started with. Written once, and compared when it resumes.\n"
         + string.Concat(job.Texts.Select(t => $"{t.Key}: '{t.Value.Replace("'", "''", StringComparison.Ordinal)}'\n")));
 
+    /// <summary>When the run began; the folder's own time if it has no record.</summary>
+    public static DateTime BeganAt(string folder) =>
+        new FileInfo(Path.Combine(folder, FileName)) is { Exists: true } file ? file.LastWriteTimeUtc : Directory.GetCreationTimeUtc(folder);
+
     /// <summary>The values by key; none where there is no such file, or something else by its name.</summary>
     public static IReadOnlyDictionary<string, string> Read(string folder)
     {

@@ -70,9 +70,9 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
 
     /// <summary>How the process with these parties is started.</summary>
     /// <param name="process">From 0.</param>
-    /// <param name="address">The server's, or those of several with commas.</param>
+    /// <param name="address">The server's, or those of several with commas; null if it follows on standard input.</param>
     /// <param name="level">Of its log.</param>
-    public IEnumerable<string> NodeArguments(int process, string address, LogLevel level)
+    public IEnumerable<string> NodeArguments(int process, string? address, LogLevel level)
     {
         return
         [
@@ -86,12 +86,13 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
     }
 
     /// <summary>The command line of a node without data.</summary>
-    public IEnumerable<string> SpareArguments(string name, string address, LogLevel level) =>
+    public IEnumerable<string> SpareArguments(string name, string? address, LogLevel level) =>
         [.. CommonArguments(name, address, level), Flags.NoData];
 
-    private string[] CommonArguments(string name, string address, LogLevel level) =>
+    private string[] CommonArguments(string name, string? address, LogLevel level) =>
     [
-        "node", Flags.Server, address, Flags.Name, name, Flags.Keys, KeyFolder, Flags.Roster, RosterFile, Flags.NoLog, Flags.NoBook,
+        "node", .. address is null ? [Flags.ServerFromInput] : new[] { Flags.Server, address },
+        Flags.Name, name, Flags.Keys, KeyFolder, Flags.Roster, RosterFile, Flags.NoLog, Flags.NoBook,
         Flags.Json, Flags.ExitWithInput, Flags.Log, level.ToString(),
     ];
 

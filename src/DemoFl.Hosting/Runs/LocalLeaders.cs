@@ -33,6 +33,23 @@ internal sealed class LocalLeaders
     /// <summary>The names of the nodes that may lead, one for each process.</summary>
     public string[] Candidates { get; }
 
+    /// <summary>
+    /// The election window of a job that sets none, or null. It must exceed the differences in the candidates' latency for the draw to be
+    /// fair, and those are small on one machine. There is no draw if every candidate gets a slot.
+    /// </summary>
+    public string? ElectionWindow
+    {
+        get
+        {
+            if (_job.IsGiven(DeadlineKeys.Election.Key))
+            {
+                return null;
+            }
+
+            return Candidates.Length > _job.Leaders ? "50ms" : "0ms";
+        }
+    }
+
     public JobGuarantee Guarantee()
     {
         bool needsEveryParty = _job.Task.NeedsEveryParty || _job.Rule.Groups > 0 || _job.Selected() <= _job.KMin;

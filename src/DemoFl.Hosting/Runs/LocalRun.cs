@@ -7,7 +7,7 @@ namespace DemoFl.Hosting.Runs;
 
 /// <summary>
 /// A whole federation on this machine: one server process and the job's node processes, with keys and a roster of their own in the run folder.
-/// Leaves no process behind, however it ends.
+/// A <see cref="SmallRun"/> runs the same commands in this process. Leaves no process behind, however it ends.
 /// </summary>
 internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay display)
 {
@@ -22,10 +22,11 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     private readonly LocalIdentities _identities = new(job, options.Folder, ServerName);
     private readonly LocalLeaders _leaders = new(job, options);
     private readonly Lock _showing = new();
-    private readonly List<ChildProcess> _nodes = [];
+    private readonly List<ChildCommand> _nodes = [];
     private readonly StallWatchdog _standstill = new(job.Parties, TimeProvider.System);
     private NodeNames _names = NodeNames.None;
     private string[] _repeatable = [];
+    private Func<string[], Task<int>>? _inProcess;
     private string? _lastRefusal;
     private string _reason = "";
     private string? _checkpoint;
@@ -49,14 +50,21 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         await using var trainers = new LocalTrainers(options, Console.Error, Failures.Warn);
         string? start = !options.Resume && job.Start == LocalParties.StartIn(options.Folder) ? job.Start : null;
         _identities.Parties = await trainers.StartAsync(options.Parties, start, cancellation);
+        _inProcess = SmallRun.FitsOneProcess(job, options) ? options.InProcess : null;
+        if (_inProcess is not null)
+        {
+            TransportWarmUp.Begin();
+        }
+
         job = StartDefaults.Apply(job);
         _repeatable = RepeatableRun.Decide(job, options) ? [Flags.Repeatable] : [];
         _identities.Spares = _leaders.Spares;
         _names = _identities.Prepare();
-        using var server = ChildProcess.Start(ServerName, ServerArguments(), OnServerLine, Failures.OnServerLog);
+        using var server = Start(ServerName, ServerArguments(), OnServerLine, Failures.OnServerLog);
         int exitCode;
         try
         {
+            StartNodes();
             exitCode = await SuperviseAsync(server, trainers.Failure, cancellation);
         }
         finally
@@ -71,13 +79,14 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         return new RunResult(exitCode, written with { Succeeded = exitCode == ExitCode.Success, Reason = _reason, Checkpoint = _checkpoint }, options.Folder);
     }
 
-    private async Task<int> SuperviseAsync(ChildProcess server, Task<CliException> trainerFailed, CancellationToken cancellation)
+    private async Task<int> SuperviseAsync(ChildCommand server, Task<CliException> trainerFailed, CancellationToken cancellation)
     {
         var interrupted = new TaskCompletionSource();
         await using var registration = cancellation.Register(() => interrupted.TrySetResult());
         if (await Task.WhenAny(_address.Task, server.Completion, interrupted.Task) == _address.Task)
         {
-            StartNodes(await _address.Task);
+            string address = await _address.Task;
+            _nodes.ForEach(node => node.Send(address));
             var failed = FirstFailureAsync();
             using var over = new CancellationTokenSource();
             var standingStill = _standstill.WatchAsync(Say, LastComplaint, over.Token);
@@ -116,7 +125,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         return await OutcomeAsync(server);
     }
 
-    private async Task<int> OutcomeAsync(ChildProcess server)
+    private async Task<int> OutcomeAsync(ChildCommand server)
     {
         int exitCode = await server.Completion;
         if (exitCode != ExitCode.Success && _reason.Length == 0)
@@ -140,7 +149,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     /// The first node process whose end is the end of the run: one that says why it cannot take part, or the first that dies and leaves too few.
     /// Any other that dies is what the protocol is made for.
     /// </summary>
-    private async Task<ChildProcess> FirstFailureAsync()
+    private async Task<ChildCommand> FirstFailureAsync()
     {
         var running = _nodes.ToDictionary(n => n.Completion, n => n);
         while (running.Count > 0)
@@ -162,7 +171,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             Say(new RunLine.NodeDied(node!.Name, exitCode));
         }
 
-        return await new TaskCompletionSource<ChildProcess>().Task;
+        return await new TaskCompletionSource<ChildCommand>().Task;
     }
 
     private bool CanGoOn(string[] processes) =>
@@ -180,18 +189,28 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             .. job.Texts.SelectMany(t => new[] { Flags.Set, $"{t.Key}={t.Value}" }),
             Flags.GivenKeys, string.Join(',', job.Given.Keys), Flags.LocalRun, .. _repeatable,
             .. FixedDeadlines.Apply(options.Folder, job) ? [Flags.Set, $"{DeadlineKeys.Cap.Key}=0s"] : (string[])[],
+            .. _leaders.ElectionWindow is { } window ? [Flags.Set, $"{DeadlineKeys.Election.Key}={window}"] : (string[])[],
         ];
         arguments = options.Resume ? arguments.Concat([Flags.Resume, Flags.WaitForAll]) : arguments;
         return options.HttpPort is { } port ? arguments.Concat([Flags.HttpPort, $"{port}"]) : arguments;
     }
 
-    private void StartNodes(string address)
+    private ChildCommand Start(string name, IEnumerable<string> arguments, Action<string> onLine, Action<string> onError)
+    {
+        string[] line = [.. arguments];
+        return _inProcess is { } invoke
+            ? new InProcessCommand(name, () => invoke(line), onLine, onError)
+            : ChildProcess.Start(name, line, onLine, onError);
+    }
+
+    /// <summary>The nodes start beside the server, and wait for its address.</summary>
+    private void StartNodes()
     {
         string[] floors = [Flags.MinLeaders, $"{options.MinLeaders}", Flags.MinK, $"{options.MinKMin}"];
         foreach (string spare in _leaders.Spares)
         {
-            var arguments = _identities.SpareArguments(spare, address, options.Log).Concat(floors);
-            _nodes.Add(ChildProcess.Start(spare, arguments, OnNodeLine, line => Failures.OnLog(line, $"{spare}: ")));
+            var arguments = _identities.SpareArguments(spare, address: null, options.Log).Concat(floors);
+            _nodes.Add(Start(spare, arguments, OnNodeLine, line => Failures.OnLog(line, $"{spare}: ")));
         }
 
         for (int process = 0; process < job.Processes; process++)
@@ -201,9 +220,9 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 continue;
             }
 
-            var arguments = _identities.NodeArguments(process, address, options.Log).Concat([.. floors, .. _repeatable]);
+            var arguments = _identities.NodeArguments(process, address: null, options.Log).Concat([.. floors, .. _repeatable]);
             string name = _identities.NameOf(process), owner = options.Parties.Count > 0 ? $"{name}: " : "";
-            _nodes.Add(ChildProcess.Start(
+            _nodes.Add(Start(
                 name, options.AllowPlain ? arguments.Append(Flags.AllowPlain) : arguments, OnNodeLine, line => Failures.OnLog(line, owner)));
         }
     }
@@ -228,7 +247,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     private (string Name, Action Kill)? ProcessOf(string id) =>
         _names.Of(id) is { } name && _nodes.Find(n => LocalIdentities.IsHosted(name, n.Name)) is { } process ? (process.Name, () => Kill(process)) : null;
 
-    private void Kill(ChildProcess process)
+    private void Kill(ChildCommand process)
     {
         process.Kill();
         Say(new RunLine.LeaderKilled(process.Name));

@@ -16,6 +16,9 @@ internal sealed record RunOptions(
     /// <summary>The number of nodes without data.</summary>
     public int Spares { get; init; }
 
+    /// <summary>Runs a command line in this process, for a <see cref="SmallRun"/>; null if every role needs a process of its own.</summary>
+    public Func<string[], Task<int>>? InProcess { get; init; }
+
     /// <summary>What is done to a leader, for a demonstration; null for nothing.</summary>
     public LeaderKill? Kill { get; init; }
 }

@@ -39,6 +39,8 @@ internal sealed class OtlpExport : IDisposable
         }
     }
 
+    public static bool IsConfigured => Exports(MetricsSignal) || Exports(TracesSignal);
+
     public void Dispose()
     {
         foreach (var host in _hosts)

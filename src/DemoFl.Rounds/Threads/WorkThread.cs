@@ -16,12 +16,13 @@ internal sealed class WorkThread
     private WorkThread(Action work)
     {
         _work = work;
-        new Thread(WorkAlways) { IsBackground = true, Name = "heavy work", Priority = ThreadPriority.BelowNormal }.Start();
+        new Thread(WorkAlways) { IsBackground = true, Name = "heavy work", Priority = ThreadPriority.BelowNormal }.UnsafeStart();
     }
 
     /// <summary>Has an idle thread do it, or a new one. It must not throw.</summary>
     public static void Run(Action work)
     {
+        work = InCallersContext(work);
         var idle = Idle.Pop();
         if (idle is null)
         {
@@ -35,6 +36,10 @@ internal sealed class WorkThread
             Monitor.Pulse(idle._calls);
         }
     }
+
+    /// <summary>Keeps the caller's async-local values, such as the stream for its warnings, as the thread pool does.</summary>
+    private static Action InCallersContext(Action work) =>
+        ExecutionContext.Capture() is { } context ? () => ExecutionContext.Run(context, _ => work(), null) : work;
 
     private void WorkAlways()
     {

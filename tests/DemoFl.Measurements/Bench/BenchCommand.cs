@@ -40,6 +40,7 @@ internal static class BenchCommand
         new IdleSuite(),
         new RelaySuite(),
         new StartSuite(),
+        new BaselineStartSuite(),
         new StreamSuite(),
         new TableSuite(),
         new StatisticsSuite(),

@@ -1,0 +1,57 @@
+using DemoFl.Hosting.Telemetry;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>Decides whether a local run is so small that starting processes would take much of its time.</summary>
+internal static class SmallRun
+{
+    internal const int MaxParties = 10;
+
+    /// <summary>The limit for the parties' tables and the start model together.</summary>
+    internal const long MaxBytes = 4 << 20;
+
+    public static bool FitsOneProcess(JobValues job, RunOptions options)
+    {
+        // Spares exist to replace a process that dies.
+        if (options.Parties.Count is 0 or > MaxParties || options.Spares > 0)
+        {
+            return false;
+        }
+
+        // Metrics and spans are collected per process.
+        if (options.HttpPort is not null || OtlpExport.IsConfigured)
+        {
+            return false;
+        }
+
+        long bytes = File.Exists(job.Start) ? new FileInfo(job.Start).Length : 0;
+        foreach (var party in options.Parties.Where(party => party.Trainer is null))
+        {
+            if (SizeOf(party.Data) is not { } size)
+            {
+                return false;
+            }
+
+            bytes += size;
+        }
+
+        return bytes <= MaxBytes;
+    }
+
+    /// <summary>Null for a folder, a query or generated data, and for an invalid dataset, which its node reports.</summary>
+    private static long? SizeOf(string data)
+    {
+        try
+        {
+            string? path = Datasets.PlaceOf(data);
+            bool isTable = File.Exists(path) && !path.EndsWith(".sql", StringComparison.OrdinalIgnoreCase);
+            return isTable ? new FileInfo(Storage.Links.TargetOf(path!)).Length : null;
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            return null;
+        }
+    }
+}

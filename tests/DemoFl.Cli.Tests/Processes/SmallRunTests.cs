@@ -1,0 +1,68 @@
+using DemoFl.Hosting.Runs;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Cli.Tests.Processes;
+
+[Collection(nameof(ProcessCollection))]
+public sealed class SmallRunTests : FolderTests
+{
+    private static readonly string[] Names = ["north", "east", "south"];
+
+    [LinuxFact]
+    public async Task Run_SmallTables_StartsNoProcessAndStopsInOrder()
+    {
+        string[] parties = [.. Names.Select(name => $"--party={name}={Table(name)}")];
+        using var run = Demofl.Start("run --json --set=model=mlp:4 --set=rounds=100000", ["--folder", Folder["run"], .. parties]);
+        await run.EventAsync("round");
+
+        Assert.Empty(Machine.ChildrenOf(run.Id));
+        run.Signal("INT");
+        var (exitCode, _, error) = await run.EndAsync();
+
+        Assert.Equal((ExitCode.Interrupted, ""), (exitCode, error));
+        Assert.Single(run.Events("finished"));
+        Assert.Empty(run.Events("joined"));
+    }
+
+    [Fact]
+    public void FitsOneProcess_LargeTableSparesOrConsole_IsFalse()
+    {
+        var (job, parties) = LocalParties.Read(null, [], [.. Names.Select(Table)], [], Folder["run"]);
+        var options = new RunOptions(Folder["run"], false, false, 2, 3, null, LogLevel.Warning) { Parties = parties };
+
+        Assert.True(SmallRun.FitsOneProcess(job, options));
+        Assert.False(SmallRun.FitsOneProcess(job, options with { Spares = 1 }));
+        Assert.False(SmallRun.FitsOneProcess(job, options with { HttpPort = 0 }));
+        File.WriteAllBytes(parties[0].Data, new byte[SmallRun.MaxBytes]);
+        Assert.False(SmallRun.FitsOneProcess(job, options));
+    }
+
+    [Fact]
+    public async Task InProcessCommand_WarningOnAReusedThread_ReachesItsOwnCommand()
+    {
+        foreach (string name in Names)
+        {
+            using var command = new Hosting.Processes.InProcessCommand(name, WarnAsync, _ => { }, _ => { });
+            command.Send(name);
+
+            Assert.Equal(ExitCode.Refused, await command.Completion);
+            Assert.Equal(name, command.Errors);
+        }
+
+        static async Task<int> WarnAsync()
+        {
+            string? line = await Hosting.Processes.StandardStreams.Input.ReadLineAsync();
+            await DemoFl.Learning.HeavyWork.OnThreadOfItsOwn(() => Console.Error.WriteLine(line));
+            return ExitCode.Refused;
+        }
+    }
+
+    [Fact]
+    public async Task TransportWarmUp_Call_IsAnswered() => Assert.True(await TransportWarmUp.CallAsync());
+
+    private string Table(string name) =>
+        Folder.Write(
+            $"{name}.csv",
+            "x,y,label\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 17}.5,{i % 23}.25,{i % 2}\n"))
+        );
+}
