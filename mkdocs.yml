@@ -38,6 +38,7 @@ nav:
       - concepts/glossary.md
   - Training:
       - guides/python.md
+      - guides/csharp.md
       - guides/own-model.md
       - guides/flower.md
       - guides/experiments.md

@@ -39,6 +39,8 @@ public sealed class ArchitectureTests
         { "DemoFl.Institution", [.. Keyless, "DemoFl.Ledger", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node"] },
         { "DemoFl.Jobs", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Ledger", "DemoFl.Trees", "DemoFl.Wire", "DemoFl.Coordinator"] },
         { "DemoFl.Hosting", Hosted },
+        { "DemoFl.Sdk", [.. Hosted, "DemoFl.Hosting"] },
+        { "DemoFl.TorchSharp", ["DemoFl.Sdk", "DemoFl.Learning"] },
         { "DemoFl.Lab", [.. Hosted, "DemoFl.Hosting", "DemoFl.Market", "DemoFl.Marketplace"] },
         { "demofl", [.. Hosted, "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Market", "DemoFl.Marketplace"] },
     };

@@ -16,7 +16,12 @@ internal sealed class WorkThread
     private WorkThread(Action work)
     {
         _work = work;
-        new Thread(WorkAlways) { IsBackground = true, Name = "heavy work", Priority = ThreadPriority.BelowNormal }.UnsafeStart();
+        new Thread(WorkAlways)
+        {
+            IsBackground = true,
+            Name = "heavy work",
+            Priority = ThreadPriority.BelowNormal,
+        }.UnsafeStart();
     }
 
     /// <summary>Has an idle thread do it, or a new one. It must not throw.</summary>

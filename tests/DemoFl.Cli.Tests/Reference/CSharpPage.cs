@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Reflection;
 
 namespace DemoFl.Cli.Tests.Reference;
@@ -8,8 +9,10 @@ internal static class CSharpPage
     private const string Introduction = """
         # C# API
 
-        The types on this page, and those that their signatures lead to, are meant for users. [Extending DemoFl](../develop/extending.md)
-        has complete programs. The namespace `DemoFl.V1` is generated from the [wire protocol](protocol.md). Other types are public so that
+        Most programs need only `DemoFl.Sdk`, which the [guide](../guides/csharp.md) introduces and the first four topics list. The other
+        topics are the libraries underneath, for [extending DemoFl](../develop/extending.md). Every type in a signature has an entry.
+
+        The namespace `DemoFl.V1` is generated from the [wire protocol](protocol.md). Other types are public so that
         DemoFl's libraries can call each other: they stay compatible once released, but are hidden from IntelliSense. Each library's
         `PublicAPI.Shipped.txt` lists its released members.
 
@@ -17,6 +20,10 @@ internal static class CSharpPage
 
     private static readonly (string Title, string Types)[] Topics =
     [
+        ("Run, join or host", "Federation JobOptions LocalRunOptions JoinOptions FederationServerOptions"),
+        ("Parties and trainers", "Party TorchParty ModelWeights RoundPlan RoundSummary"),
+        ("Use a service", "FederationClient FederationClientOptions"),
+        ("Results", "FederationResult FederationProgress FederationException"),
         ("Read a job", "JobFile JobFactory JobReference SettingsException"),
         ("Embed a server", "Server ServerSettings IRunObserver RoundReport"),
         ("Embed a node", "Node NodeOptions NodePolicy ServerConnection INodeObserver"),
@@ -29,7 +36,7 @@ internal static class CSharpPage
         ("Add a task", "IRoundSubject IPartySubject ExactAnswer NoAnswerException"),
     ];
 
-    /// <summary>Types that users create, call or catch, although no signature leads to them. The page gives only their summaries.</summary>
+    /// <summary>Types that users create, call or catch, although no signature leads to them.</summary>
     private static readonly string[] Related =
     [
         "ExternalTrainer",
@@ -63,25 +70,46 @@ internal static class CSharpPage
         var sections = Topics.SelectMany(topic =>
             topic.Types.Split(' ').Select(name => Section(Find(name))).Prepend($"\n## {topic.Title}\n")
         );
-        var related = Related.Select(Find).Select(type => new[] { $"`{type.FullName}`", DocComments.Summary(type) });
+        var listed = Topics.SelectMany(topic => topic.Types.Split(' ')).Select(Find);
+        var related = SignatureTypes.ForUsers().Except(listed).OrderBy(type => $"{type.Name} {type.Namespace}", StringComparer.Ordinal);
         return Introduction
             + GeneratedPage.Table(["Purpose", "Types"], index)
             + string.Concat(sections)
             + "\n## Related types\n"
-            + GeneratedPage.Table(["Type", "Summary"], related)
+            + string.Concat(related.Select(Section))
             + GeneratedPage.Footer;
     }
 
-    private static Type Find(string name) => Assert.Single(PublicTypes, type => type.Name == name);
+    /// <summary>A hidden type may have the same name.</summary>
+    private static Type Find(string name) =>
+        Assert.Single(PublicTypes, type => type.Name == name && !type.IsDefined(typeof(EditorBrowsableAttribute), inherit: false));
 
     private static string Link(string type) => $"[{type}](#{type.ToLowerInvariant()})";
 
     private static string Section(Type type)
     {
-        var members = CSharpSignature
-            .MembersOf(type)
-            .Select(member => new[] { $"`{CSharpSignature.Of(member)}`", DocComments.Summary(member) });
-        return $"\n### {type.Name}\n\nNamespace `{type.Namespace}`, package `{type.Assembly.GetName().Name}`.\n\n{DocComments.Summary(type)}\n"
-            + GeneratedPage.Table(["Member", "Summary"], members);
+        string title = $"\n### {NameOf(type)}\n\nNamespace `{type.Namespace}`, package `{type.Assembly.GetName().Name}`.";
+        string[][] rows = [.. RowsOf(type)];
+        return $"{title}\n\n{DocComments.Summary(type)}\n" + (rows is [] ? "" : GeneratedPage.Table(["Member", "Summary"], rows));
+    }
+
+    private static string NameOf(Type type) => type.Name.Split('`')[0];
+
+    /// <summary>A nested type, such as one kind of event, is a row with its properties.</summary>
+    private static IEnumerable<string[]> RowsOf(Type type)
+    {
+        foreach (var member in CSharpSignature.MembersOf(type))
+        {
+            yield return [$"`{CSharpSignature.Of(member)}`", DocComments.Summary(member)];
+        }
+
+        foreach (var nested in type.GetNestedTypes().OrderBy(nested => nested.MetadataToken))
+        {
+            var parts = CSharpSignature
+                .MembersOf(nested)
+                .Where(member => member is not MethodBase)
+                .Select(member => CSharpSignature.Of(member).Split(" {")[0]);
+            yield return [$"`{NameOf(type)}.{nested.Name} {{ {string.Join(", ", parts)} }}`", DocComments.Summary(nested)];
+        }
     }
 }

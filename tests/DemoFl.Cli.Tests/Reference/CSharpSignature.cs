@@ -25,7 +25,9 @@ internal static class CSharpSignature
     /// <summary>The public members written in a type's source, by kind and in source order.</summary>
     public static IEnumerable<MemberInfo> MembersOf(Type type) =>
         type.GetMembers(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly)
-            .Where(member => member is ConstructorInfo or FieldInfo or PropertyInfo or MethodInfo { IsSpecialName: false })
+            .Where(member =>
+                member is ConstructorInfo or FieldInfo { IsSpecialName: false } or PropertyInfo or MethodInfo { IsSpecialName: false }
+            )
             .Where(member => !member.IsDefined(typeof(CompilerGeneratedAttribute)))
             .OrderBy(member => (member is not ConstructorInfo, member is MethodInfo, member.MetadataToken));
 
@@ -33,7 +35,9 @@ internal static class CSharpSignature
         member switch
         {
             ConstructorInfo constructor => $"new({Parameters(constructor)})",
-            MethodInfo method => $"{Static(method.IsStatic)}{TypeOf(method.ReturnParameter)} {method.Name}({Parameters(method)})",
+            MethodInfo method =>
+                $"{Static(method.IsStatic)}{TypeOf(method.ReturnParameter)} {method.Name}({This(method)}{Parameters(method)})",
+            FieldInfo { DeclaringType.IsEnum: true } choice => choice.Name,
             FieldInfo field =>
                 $"{(field.IsLiteral ? "const " : Static(field.IsStatic))}{Name(new NullabilityInfoContext().Create(field))} {field.Name}",
             _ => Property((PropertyInfo)member),
@@ -42,13 +46,16 @@ internal static class CSharpSignature
     private static string Property(PropertyInfo property)
     {
         string modifier = property.IsDefined(typeof(RequiredMemberAttribute)) ? "required " : Static(property.GetAccessors()[0].IsStatic);
+        string name = property.GetIndexParameters() is [] ? property.Name : $"this[{Parameters(property.GetMethod!)}]";
         string getter = property.GetGetMethod() is null ? "" : " get;";
         string setter =
             property.GetSetMethod() is not { } set ? ""
             : set.ReturnParameter.GetRequiredCustomModifiers().Contains(typeof(IsExternalInit)) ? " init;"
             : " set;";
-        return $"{modifier}{Name(new NullabilityInfoContext().Create(property), property.GetCustomAttribute<TupleElementNamesAttribute>())} {property.Name} {{{getter}{setter} }}";
+        return $"{modifier}{Name(new NullabilityInfoContext().Create(property), property.GetCustomAttribute<TupleElementNamesAttribute>())} {name} {{{getter}{setter} }}";
     }
+
+    private static string This(MethodInfo method) => method.IsDefined(typeof(ExtensionAttribute)) ? "this " : "";
 
     private static string Static(bool isStatic) => isStatic ? "static " : "";
 

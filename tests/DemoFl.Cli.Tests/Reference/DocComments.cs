@@ -39,13 +39,19 @@ internal static class DocComments
             Type type => $"T:{NameOf(type)}",
             MethodBase method => $"M:{NameOf(method.DeclaringType!)}.{method.Name.Replace('.', '#')}"
                 + (method.GetParameters() is { Length: > 0 } all ? $"({string.Join(',', all.Select(p => NameOf(p.ParameterType)))})" : ""),
+            PropertyInfo indexer when indexer.GetIndexParameters() is [_, ..] all =>
+                $"P:{NameOf(member.DeclaringType!)}.Item({string.Join(',', all.Select(p => NameOf(p.ParameterType)))})",
             _ => $"{(member is FieldInfo ? 'F' : 'P')}:{NameOf(member.DeclaringType!)}.{member.Name}",
         };
 
     private static string NameOf(Type type) =>
         type.HasElementType ? NameOf(type.GetElementType()!) + (type.IsByRef ? "@" : "[]")
-        : type.IsGenericType ? $"{type.Namespace}.{type.Name.Split('`')[0]}{{{string.Join(',', type.GenericTypeArguments.Select(NameOf))}}}"
-        : (type.FullName ?? type.Name).Replace('+', '.');
+        : type.IsConstructedGenericType
+            ? $"{PlainNameOf(type.GetGenericTypeDefinition()).Split('`')[0]}{{{string.Join(',', type.GenericTypeArguments.Select(NameOf))}}}"
+        : PlainNameOf(type);
+
+    private static string PlainNameOf(Type type) =>
+        type.IsGenericParameter ? $"`{type.GenericParameterPosition}" : type.FullName!.Replace('+', '.');
 
     private static string Markdown(XNode node) =>
         node switch

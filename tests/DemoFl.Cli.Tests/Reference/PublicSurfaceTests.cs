@@ -6,13 +6,10 @@ namespace DemoFl.Cli.Tests.Reference;
 /// <summary>A public type is either meant for users or hidden from IntelliSense. A nested type goes with the type around it.</summary>
 public sealed class PublicSurfaceTests
 {
-    private const BindingFlags Declared =
-        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
-
     [Fact]
     public void PublicType_NotDocumented_IsHidden()
     {
-        Type[] visible = [.. CSharpPage.PublicTypes.Except(TypesForUsers()).Where(type => !IsHidden(type))];
+        Type[] visible = [.. CSharpPage.PublicTypes.Except(SignatureTypes.ForUsers()).Where(type => !IsHidden(type))];
         Assert.True(
             visible is [],
             $"Make these types internal, list them in {nameof(CSharpPage)}, or mark them [EditorBrowsable(EditorBrowsableState.Never)]: "
@@ -21,51 +18,18 @@ public sealed class PublicSurfaceTests
     }
 
     [Fact]
-    public void PublicType_ReachableFromADocumentedOne_IsVisible() => Assert.All(TypesForUsers(), type => Assert.False(IsHidden(type)));
+    public void PublicType_ReachableFromADocumentedOne_IsVisible() =>
+        Assert.All(SignatureTypes.ForUsers(), type => Assert.False(IsHidden(type)));
+
+    [Fact]
+    public void PublicType_InADocumentedSignature_HasASection()
+    {
+        string page = CSharpPage.Write();
+        Assert.All(SignatureTypes.ForUsers(), type =>
+            Assert.Contains($"### {type.Name.Split('`')[0]}\n\nNamespace `{type.Namespace}`", page, StringComparison.Ordinal)
+        );
+    }
 
     private static bool IsHidden(Type type) =>
         type.GetCustomAttribute<EditorBrowsableAttribute>(inherit: false)?.State == EditorBrowsableState.Never;
-
-    private static HashSet<Type> TypesForUsers()
-    {
-        var reached = new HashSet<Type>();
-        var open = new Queue<Type>(CSharpPage.DocumentedTypes);
-        while (open.TryDequeue(out var type))
-        {
-            if (CSharpPage.PublicTypes.Contains(type) && reached.Add(type))
-            {
-                SignaturesOf(type).SelectMany(PartsOf).ToList().ForEach(open.Enqueue);
-            }
-        }
-
-        return reached;
-    }
-
-    /// <summary>The base types, and the types of public and protected members, including accessors.</summary>
-    private static IEnumerable<Type> SignaturesOf(Type type)
-    {
-        MethodBase[] methods =
-        [
-            .. type.GetMembers(Declared).OfType<MethodBase>().Where(m => m.IsPublic || m.IsFamily || m.IsFamilyOrAssembly),
-        ];
-        var fields = type.GetFields(Declared).Where(f => f.IsPublic || f.IsFamily || f.IsFamilyOrAssembly);
-        return type.GetInterfaces()
-            .Append(type.BaseType ?? typeof(object))
-            .Concat(fields.Select(f => f.FieldType))
-            .Concat(methods.SelectMany(m => m.GetParameters()).Select(p => p.ParameterType))
-            .Concat(methods.OfType<MethodInfo>().Select(m => m.ReturnType))
-            .Concat(type.GetNestedTypes().SelectMany(SignaturesOf));
-    }
-
-    /// <summary>The top-level types that a program names in order to write this one.</summary>
-    private static IEnumerable<Type> PartsOf(Type type)
-    {
-        if (type.IsConstructedGenericType)
-        {
-            return type.GenericTypeArguments.Append(type.GetGenericTypeDefinition()).SelectMany(PartsOf);
-        }
-
-        var named = type.GetElementType() ?? type.DeclaringType;
-        return named is null ? [type] : PartsOf(named);
-    }
 }

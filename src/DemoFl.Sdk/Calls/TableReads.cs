@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+using DemoFl.Tables;
+
+namespace DemoFl.Sdk;
+
+/// <summary>Cancels one call's table reads with it, and passes each of their warnings on once. The events are the whole process's.</summary>
+internal sealed class TableReads : IDisposable
+{
+    private static readonly AsyncLocal<TableReads> OfCall = new();
+
+    private readonly ConcurrentDictionary<string, bool> _warnings = [];
+    private readonly CancellationToken _cancellation;
+
+    public TableReads(CancellationToken cancellation)
+    {
+        _cancellation = cancellation;
+        OfCall.Value = this;
+        TableRead.Started += Watch;
+        TableRead.Warned += Warn;
+    }
+
+    public void Dispose()
+    {
+        TableRead.Started -= Watch;
+        TableRead.Warned -= Warn;
+    }
+
+    private void Warn(string warning)
+    {
+        if (OfCall.Value == this && _warnings.TryAdd(warning, true))
+        {
+            ErrorOutput.Current.WriteLine($"Warning: {warning}");
+        }
+    }
+
+    private void Watch(TableRead read)
+    {
+        if (OfCall.Value == this)
+        {
+            var cancelling = _cancellation.Register(read.Cancel);
+            read.Closed.ContinueWith(_ => cancelling.Dispose(), TaskScheduler.Default);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+using DemoFl.Hosting.Runs;
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.V1;
+
+namespace DemoFl.Sdk;
+
+/// <summary>
+/// The client of a job service. Every call connects anew, so there is nothing to dispose. Cancellation ends a call, but never a job.
+/// Failures are a <see cref="FederationException"/>. Thread-safe.
+/// </summary>
+public sealed class FederationClient
+{
+    private readonly FederationClientOptions _options;
+
+    /// <summary>Takes a copy of the options. Nothing is sent yet.</summary>
+    public FederationClient(FederationClientOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        _options = options.Copy();
+    }
+
+    /// <summary>Uploads and queues a job, and returns its number.</summary>
+    public Task<int> SubmitAsync(
+        JobOptions job,
+        string? name = null,
+        IProgress<FederationProgress>? progress = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        job = job.Copy();
+        return CallAsync(UploadAsync, progress, cancellationToken);
+
+        async Task<int> UploadAsync(LibraryCall call, JobClient client)
+        {
+            using var folder = new WorkFolder(null);
+            string start = LocalParties.StartIn(folder.Path);
+            job.Start?.Save(start);
+            string[] set = job.Overrides(start);
+            var given = JobFile.Peek(job.File, set);
+            var values = JobFile.Read(job.File, given.ContainsKey(ModelKeys.Start.Key) ? JobBundle.WithExternalModel(job.File, set) : set);
+            JobPaths.Warn(job.File, set);
+            string[] ofLocalRuns = [ModelKeys.Partition.Key, CommonKeys.Processes.Key];
+            foreach (string key in ofLocalRuns.Where(key => job[key] is not null))
+            {
+                call.Warn($"{key} has no effect on a service, where each owner has its own node and data. Leave it out.");
+            }
+
+            var queued = await client.SubmitAsync(values, name ?? Path.GetFileNameWithoutExtension(job.File) ?? values.Task.Name);
+            return (int)queued.Number;
+        }
+    }
+
+    /// <summary>Reports a job's events from its first on, until it has succeeded. The call survives a restart or a failover.</summary>
+    /// <exception cref="FederationException">The job failed or was stopped, or every site refuses it.</exception>
+    public Task FollowAsync(int job, IProgress<FederationProgress>? progress = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(job);
+        return CallAsync(UntilEndAsync, progress, cancellationToken);
+
+        async Task<JobEntry> UntilEndAsync(LibraryCall call, JobClient client)
+        {
+            var queued = await client.ShowAsync((uint)job);
+            var events = new RunEvents(call, Release2Submission.TaskOf(queued.Settings), NodeNames.None);
+            var ended = await client.FollowAsync((uint)job, endsAtRefusal: true, (happened, _) => events.Report(happened));
+            return ended.State == JobState.Succeeded
+                ? ended
+                : throw new CliException($"Job {job} did not succeed: {ended.Reason.TrimEnd('.')}.");
+        }
+    }
+
+    /// <summary>Stops a running job, which keeps its committed rounds, or cancels a queued one.</summary>
+    public Task StopAsync(int job, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(job);
+        return CallAsync((_, client) => client.StopAsync((uint)job), progress: null, cancellationToken);
+    }
+
+    /// <summary>Downloads the result of a job that has ended. Its files stay on the disk only if you name a new or empty folder.</summary>
+    public Task<FederationResult> DownloadAsync(
+        int job,
+        string? folder = null,
+        IProgress<FederationProgress>? progress = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(job);
+        return CallAsync(ReadAsync, progress, cancellationToken);
+
+        async Task<FederationResult> ReadAsync(LibraryCall call, JobClient client)
+        {
+            using var place = new WorkFolder(folder);
+            await client.DownloadAsync((uint)job, place.Path, file => call.Report(new($"downloading {file.Name}")));
+            var ended = await client.ShowAsync((uint)job);
+            var task = Release2Submission.TaskOf(ended.Settings);
+            return new FederationResult(call, ended.State == JobState.Succeeded, ended.Reason)
+                .WithFolder(place.Path, task)
+                .WithModel(task.HasModel ? Path.Combine(place.Path, JobClient.Model) : null);
+        }
+    }
+
+    private Task<T> CallAsync<T>(
+        Func<LibraryCall, JobClient, Task<T>> work,
+        IProgress<FederationProgress>? progress,
+        CancellationToken cancellation
+    )
+    {
+        var call = new LibraryCall(FederationClientOptions.Names, _options.LoggerFactory);
+        return call.RunAsync(() => work(call, Connect().Jobs(ErrorOutput.Current, call.Token)), progress, cancellation);
+    }
+
+    private OperatorConnection Connect()
+    {
+        if (string.IsNullOrEmpty(_options.Server))
+        {
+            throw new CliException("--server is not set. Give the service's URL.");
+        }
+
+        if (_options.Token is null == _options.TokenFile is null)
+        {
+            throw new CliException("A service needs your access token. Set either FederationClientOptions.Token or --token-file.");
+        }
+
+        return new OperatorConnection(OptionValues.Servers(_options.Server))
+        {
+            Authority = OptionValues.FullPath(_options.TlsCaFile),
+            Certificate = TrustFiles.Certificate(
+                OptionValues.FullPath(_options.TlsCertificateFile),
+                OptionValues.FullPath(_options.TlsKeyFile)
+            ),
+            Proxy = OptionValues.Proxy(_options.Proxy),
+            Token = () => _options.Token?.Trim() ?? AdminToken.Read(OptionValues.FullPath(_options.TokenFile!)),
+        };
+    }
+}

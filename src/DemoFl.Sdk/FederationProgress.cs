@@ -1,0 +1,24 @@
+using System.Collections.ObjectModel;
+
+namespace DemoFl.Sdk;
+
+/// <summary>An event of a job or a node. Immutable.</summary>
+public sealed class FederationProgress
+{
+    internal FederationProgress(string message) => Message = message;
+
+    /// <summary>A line for people.</summary>
+    public string Message { get; }
+
+    /// <summary>Whether the event is a warning.</summary>
+    public bool IsWarning { get; internal init; }
+
+    /// <summary>The round of a commit or of new metrics, as the history counts; null for other events, and for those of a node.</summary>
+    public int? Round { get; internal init; }
+
+    /// <summary>The metrics of that round's model that are new, named as in <see cref="FederationResult.History"/>.</summary>
+    public IReadOnlyDictionary<string, double> Metrics { get; internal init; } = ReadOnlyDictionary<string, double>.Empty;
+
+    /// <summary>The message.</summary>
+    public override string ToString() => IsWarning ? $"Warning: {Message}" : Message;
+}

@@ -1,0 +1,54 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Sdk;
+
+/// <summary>A job, as a trainer checks it.</summary>
+/// <param name="Tensors">The tensors that it averages.</param>
+/// <param name="FrozenFingerprint">The start file's fingerprint of the weights that it leaves out, or empty.</param>
+/// <param name="HasEpsilon">Whether the server must not learn of anything that may derive from the owner's data.</param>
+/// <param name="WarnOwner">Takes a warning that stays out of the run's report.</param>
+internal sealed record OfferedJob(TensorShape[] Tensors, string FrozenFingerprint, bool HasEpsilon, Action<string> WarnOwner);
+
+/// <summary>The user's side of a party that trains.</summary>
+internal abstract class PartyTrainer
+{
+    public abstract bool Evaluates { get; }
+
+    /// <summary>The initial model of a local run whose job has none, or null.</summary>
+    public virtual ModelWeights? Start() => null;
+
+    /// <summary>The reason why the trainer cannot do a job, or null.</summary>
+    public abstract string? Objection(OfferedJob job);
+
+    public abstract RoundSummary Train(ModelWeights weights, RoundPlan plan);
+
+    public abstract RoundSummary Evaluate(ModelWeights weights, RoundPlan plan);
+
+    /// <summary>Takes a job's final model.</summary>
+    public virtual void Load(ModelWeights model) { }
+}
+
+internal sealed class FunctionTrainer(
+    Func<ModelWeights, RoundPlan, RoundSummary> train,
+    Func<ModelWeights, RoundPlan, RoundSummary>? evaluate,
+    ParameterLayout? shapes
+) : PartyTrainer
+{
+    public override bool Evaluates => evaluate is not null;
+
+    public override string? Objection(OfferedJob job)
+    {
+        if (shapes is null || ByName(shapes.Tensors).SameAs(ByName(job.Tensors), out string difference))
+        {
+            return null;
+        }
+
+        return $"its shapes are not the job's: {difference} (here the party, there the job)";
+    }
+
+    public override RoundSummary Train(ModelWeights weights, RoundPlan plan) => train(weights, plan);
+
+    public override RoundSummary Evaluate(ModelWeights weights, RoundPlan plan) => evaluate!(weights, plan);
+
+    private static ParameterLayout ByName(IEnumerable<TensorShape> tensors) => new(tensors.OrderBy(t => t.Name, StringComparer.Ordinal));
+}

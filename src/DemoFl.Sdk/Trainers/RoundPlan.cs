@@ -1,0 +1,124 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using DemoFl.Jobs;
+using DemoFl.V1;
+
+namespace DemoFl.Sdk;
+
+/// <summary>A party's instructions for one round. Create one yourself to test a trainer. Thread-safe.</summary>
+public sealed class RoundPlan
+{
+    private readonly ConcurrentDictionary<string, bool> _read = [];
+
+    /// <summary>The party's name.</summary>
+    public string Party { get; init; } = "";
+
+    /// <summary>Identifies the run. A function that keeps state of its own starts afresh when this changes.</summary>
+    public string Run { get; init; } = "";
+
+    /// <summary>The training round, from 1; a repeated one keeps its number. In an evaluation, the rounds that the model has had.</summary>
+    public int Round { get; init; } = 1;
+
+    /// <summary>The job's total of training rounds.</summary>
+    public int Rounds { get; init; } = 1;
+
+    /// <summary>The job's <c>lr</c>.</summary>
+    public double LearningRate
+    {
+        get => Read(field);
+        init;
+    }
+
+    /// <summary>The job's <c>epochs</c>.</summary>
+    public int Epochs
+    {
+        get => Read(field);
+        init;
+    } = 1;
+
+    /// <summary>The job's <c>batch</c>.</summary>
+    public int BatchSize
+    {
+        get => Read(field);
+        init;
+    } = 1;
+
+    /// <summary>The job's <c>momentum</c>.</summary>
+    public double Momentum
+    {
+        get => Read(field);
+        init;
+    }
+
+    /// <summary>The job's <c>weight-decay</c>.</summary>
+    public double WeightDecay
+    {
+        get => Read(field);
+        init;
+    }
+
+    /// <summary>FedProx's mu: the loss grows by mu / 2 times the squared distance from the weights as received.</summary>
+    public double Proximal
+    {
+        get => Read(field);
+        init;
+    }
+
+    /// <summary>The seed of this party's shuffles in this round. The server knows it, so it is not for privacy noise.</summary>
+    public int Seed { get; init; }
+
+    /// <summary>The job's <c>config</c>, as a JSON object.</summary>
+    public JsonElement Config { get; init; } = JsonElement.Parse("{}");
+
+    /// <summary>Cancelled once nobody waits for this call any more. Check it in long loops.</summary>
+    public CancellationToken CancellationToken { get; init; }
+
+    /// <summary>Whether this is a local run with an explicit seed and no epsilon.</summary>
+    internal bool IsRepeatable { get; private init; }
+
+    internal static RoundPlan Of(TrainHeader header, bool isEvaluation, CancellationToken cancellation)
+    {
+        var plan = header.Plan;
+        return new RoundPlan
+        {
+            Party = header.Party,
+            Run = header.Job.Run,
+            Round = (int)(plan.Index > 0 || isEvaluation ? plan.Index : header.Round),
+            Rounds = (int)plan.Rounds,
+            LearningRate = plan.LearningRate,
+            Epochs = (int)plan.Epochs,
+            BatchSize = (int)plan.BatchSize,
+            Momentum = plan.Momentum,
+            WeightDecay = plan.WeightDecay,
+            Proximal = plan.Proximal,
+            Seed = (int)(plan.Seed % int.MaxValue),
+            Config = JsonElement.Parse(plan.Config is "" ? "{}" : plan.Config),
+            IsRepeatable = plan.Repeatable,
+            CancellationToken = cancellation,
+        };
+    }
+
+    /// <summary>The job keys with an effect whose properties nobody has read yet.</summary>
+    internal IEnumerable<(string Key, string Property)> Unread()
+    {
+        string[] read = [.. _read.Keys];
+        (JobSetting Setting, string Property, double Value)[] all =
+        [
+            (LocalTrainingKeys.LearningRate, nameof(LearningRate), LearningRate),
+            (LocalTrainingKeys.Epochs, nameof(Epochs), Epochs),
+            (LocalTrainingKeys.Batch, nameof(BatchSize), BatchSize),
+            (LocalTrainingKeys.Momentum, nameof(Momentum), Momentum),
+            (LocalTrainingKeys.WeightDecay, nameof(WeightDecay), WeightDecay),
+            (LocalTrainingKeys.Proximal, nameof(Proximal), Proximal),
+        ];
+        return all.Where(key => key.Value != 0 && !read.Contains(key.Property)).Select(key => (key.Setting.Key, key.Property));
+    }
+
+    private T Read<T>(T value, [CallerMemberName] string property = "")
+    {
+        // Unlike TryAdd, this takes no lock once the key is there, which matters in an inner loop.
+        _read.GetOrAdd(property, true);
+        return value;
+    }
+}

@@ -1,0 +1,60 @@
+using TorchSharp.Modules;
+
+namespace DemoFl.Sdk;
+
+/// <summary>
+/// A party that trains a TorchSharp module. Trainable parameters and floating-point buffers are averaged, under their names in
+/// <c>state_dict()</c>. Frozen parameters and integer buffers stay with the party. Parties may share a module, which holds the final model
+/// after a run or a join, and is unchanged after a failure.
+/// </summary>
+public sealed class TorchParty : Party
+{
+    private readonly ModuleTrainer _trainer;
+
+    /// <summary>
+    /// Trains on shuffled batches of the tensors' rows, as the plan says. The loss is a batch's mean. The optimiser is made anew in each
+    /// round, and is SGD by default.
+    /// </summary>
+    public TorchParty(
+        string name,
+        nn.Module<Tensor, Tensor> module,
+        Tensor inputs,
+        Tensor targets,
+        Func<Tensor, Tensor, Tensor> loss,
+        (Tensor Inputs, Tensor Targets)? validation = null,
+        Func<IEnumerable<Parameter>, RoundPlan, optim.Optimizer>? optimizer = null
+    )
+        : this(
+            name,
+            module,
+            new BatchLoop(module, inputs, targets, loss, optimizer).Train,
+            validation is var (rows, answers) ? new BatchLoop(module, rows, answers, loss, optimizer).Evaluate : null
+        ) { }
+
+    /// <summary>
+    /// Trains and evaluates with your own loops. During a call, the module has the round's weights and the right mode, and a
+    /// dispose scope collects new tensors.
+    /// </summary>
+    public TorchParty(string name, nn.Module module, Func<RoundPlan, RoundSummary> train, Func<RoundPlan, RoundSummary>? evaluate)
+        : base(name, table: null)
+    {
+        ArgumentNullException.ThrowIfNull(module);
+        ArgumentNullException.ThrowIfNull(train);
+        _trainer = new ModuleTrainer(module, train, evaluate);
+        Trainer = _trainer;
+    }
+
+    /// <summary>Whether the party refuses a job that was made with other frozen weights. True by default.</summary>
+    public bool CheckFrozen
+    {
+        get => _trainer.ChecksFrozen;
+        init => _trainer.ChecksFrozen = value;
+    }
+
+    /// <summary>A module's averaged tensors and a fingerprint of its frozen ones, for <see cref="JobOptions.Start"/>.</summary>
+    public static ModelWeights WeightsOf(nn.Module module) => ModuleTrainer.Without(module).Start();
+
+    /// <summary>Puts a result's model into a module. Frozen tensors that it lacks keep their values.</summary>
+    /// <exception cref="ArgumentException">The model does not fit the module.</exception>
+    public static void Load(nn.Module module, ModelWeights model) => ModuleTrainer.Without(module).Load(model);
+}

@@ -1,0 +1,75 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using static TorchSharp.torch;
+
+namespace DemoFl.Sdk.Tests.Examples;
+
+/// <summary>The examples of docs/guides/csharp.md.</summary>
+internal static class Guide
+{
+    public static async Task<FederationResult> RunAsync()
+    {
+        Party Site(string name, float[] x, float[] y) => new(name, (weights, plan) =>
+            {
+                float[] errors = [.. x.Select((value, i) => weights["slope"][0] * value - y[i])];
+                weights["slope"][0] -= (float)plan.LearningRate * errors.Zip(x, (e, value) => e * value).Average();
+                return new RoundSummary(examples: x.Length, loss: errors.Average(e => e * e));
+            });
+
+        Party[] parties = [Site("north", [1, 2], [2, 4]), Site("east", [3], [6]), Site("south", [1, 3], [2, 6])];
+        var job = new JobOptions
+        {
+            Start = new() { ["slope"] = [0] },
+            Rounds = 3,
+            LearningRate = 0.1,
+        };
+        var result = await Federation.RunAsync(parties, job);
+        Console.WriteLine(result);
+        return result;
+    }
+
+    public static async Task<FederationResult> TorchAsync()
+    {
+        var model = nn.Sequential(nn.Linear(2, 32), nn.BatchNorm1d(32), nn.ReLU(), nn.Linear(32, 2));
+        var parties = randn(3, 800, 2)
+            .unbind()
+            .Select((x, i) => new TorchParty($"site-{i}", model, x, x.norm(1).gt(1.2).@long(), nn.CrossEntropyLoss().call));
+        var result = await Federation.RunAsync(parties, new JobOptions { Rounds = 5, LearningRate = 0.1 });
+        Console.WriteLine(result); // model now has the trained weights
+        return result;
+    }
+
+    public static async Task<FederationResult> JoinAsync(Party party, string url, CancellationToken stop)
+    {
+        var options = new JoinOptions { Server = url, KeysFolder = "keys" };
+        var result = await Federation.JoinAsync(party, options, cancellationToken: stop);
+        return result;
+    }
+
+    public static async Task<FederationResult> SubmitAsync(string url, ModelWeights start, CancellationToken stop)
+    {
+        var client = new FederationClient(new() { Server = url, TokenFile = "runs/server/admin.token" });
+        int job = await client.SubmitAsync(
+            new JobOptions
+            {
+                Start = start,
+                Parties = 3,
+                Rounds = 5,
+            },
+            cancellationToken: stop
+        );
+        await client.FollowAsync(job, new Progress<FederationProgress>(Console.WriteLine), stop);
+        var result = await client.DownloadAsync(job, cancellationToken: stop);
+        return result;
+    }
+
+    public static async Task<IHost> HostAsync(string[] args, Party party)
+    {
+        var builder = Host.CreateApplicationBuilder(args);
+        builder.Services.AddDemoFlServer().BindConfiguration("Server");
+        builder.Services.AddDemoFlNode(party.Name, services => party).BindConfiguration("Node");
+        var host = builder.Build();
+        await host.StartAsync();
+        return host;
+    }
+}
