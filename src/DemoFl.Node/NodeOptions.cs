@@ -14,6 +14,9 @@ public sealed record NodeOptions
     /// <summary>What <see cref="Patience"/> is where nothing else is said.</summary>
     public static readonly TimeSpan DefaultPatience = TimeSpan.FromSeconds(60);
 
+    private readonly UInt128 _start = BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16));
+    private readonly Incarnation? _incarnation;
+
     /// <summary>The server, http (loopback) or https.</summary>
     public required Uri Server { get; init; }
 
@@ -110,7 +113,12 @@ public sealed record NodeOptions
     /// Identifies one start of this node; random by default. Of all nodes with the same value only one can lead, and a job waits until
     /// there are as many different values as it has leaders.
     /// </summary>
-    public Incarnation Incarnation { get; init; } = new(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
+    public Incarnation Incarnation
+    {
+        // A copy of these options with another key is another node.
+        get => _incarnation ?? new(_start ^ BitConverter.ToUInt128(Key.Id.Span));
+        init => _incarnation = value;
+    }
 
     /// <summary>All other nodes, where leaders are elected by their votes; without a server they are known beforehand.</summary>
     public IReadOnlyList<NodeId> Peers { get; init; } = [];

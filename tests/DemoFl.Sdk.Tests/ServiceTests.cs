@@ -1,3 +1,4 @@
+using DemoFl.Identity;
 using DemoFl.Relay.Hosting;
 using DemoFl.Sdk.Tests.Examples;
 using Microsoft.Extensions.DependencyInjection;
@@ -69,6 +70,45 @@ public sealed class ServiceTests : FolderTests
         builder.Services.AddDemoFlServer().Configure(server => (server.Folder, server.Port) = (Folder["server"], taken.Number));
         using var host = builder.Build();
         await FailureAsync(host.StartAsync(InTime), "FederationServerOptions.Port");
+    }
+
+    [Fact]
+    public async Task Join_KitWithoutItsPolicy_Warns()
+    {
+        using var closed = new ReservedPorts(1);
+        using var key = IdentityKey.Create();
+        Roster.Empty.With(new RosterEntry("server", key.PublicKey, IsServer: true)).Save(Folder["roster.txt"]);
+        Folder.Write("policy.yaml", "level: strict");
+        var options = new JoinOptions
+        {
+            Server = $"http://127.0.0.1:{closed[0]}",
+            KeysFolder = Folder["keys"],
+            RosterFile = Folder["roster.txt"],
+            ConnectTimeout = TimeSpan.Zero,
+        };
+        var events = new List<FederationProgress>();
+
+        await FailureAsync(Federation.JoinAsync(Parties()[0], options, new Watcher(events.Add), InTime), "does not answer");
+
+        Assert.Contains("Set JoinOptions.PolicyFile", Assert.Single(events).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void NodeOptions_CopyWithAnotherKey_CanLeadToo()
+    {
+        using var first = IdentityKey.Create();
+        using var second = IdentityKey.Create();
+        var options = new Node.NodeOptions
+        {
+            Server = null!,
+            Name = "ada",
+            Key = first,
+            Trust = new FirstUseTrust(),
+            Trainer = null!,
+        };
+
+        Assert.Equal(options.Incarnation, (options with { Token = "other" }).Incarnation);
+        Assert.NotEqual(options.Incarnation, (options with { Key = second }).Incarnation);
     }
 
     [Fact]

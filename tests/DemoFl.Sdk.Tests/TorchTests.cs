@@ -68,7 +68,9 @@ public sealed class TorchTests : FolderTests
         async Task<Sequential> TrainAsync(int noise)
         {
             manual_seed(2);
-            var model = nn.Sequential(nn.Linear(4, 8), nn.BatchNorm1d(8), nn.Dropout(), nn.Linear(8, 2));
+
+            // A bias before a batch norm has no gradient, so Adam would amplify the random rounding of the sums.
+            var model = nn.Sequential(nn.Linear(4, 8, hasBias: false), nn.BatchNorm1d(8), nn.Dropout(), nn.Linear(8, 2));
             manual_seed(noise);
             var parties = Names.Select(
                 (name, i) =>
@@ -165,7 +167,7 @@ public sealed class TorchTests : FolderTests
             foreach (var (name, value) in global.state_dict().Where(entry => entry.Value.is_floating_point()))
             {
                 var weighted = trained.Select((local, i) => local.state_dict()[name].detach().@double() * _inputs[i].shape[0]);
-                value.detach().copy_(stack(weighted).sum(0) / 100);
+                value.detach().copy_(stack(weighted).sum(dim: 0) / 100);
             }
         }
 

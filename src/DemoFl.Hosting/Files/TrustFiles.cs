@@ -42,16 +42,18 @@ internal static class TrustFiles
         var plain = RosterTrust.Follow(path, ErrorOutput.Current.WriteLine);
         return Directory.Exists(folder()) && Directory.EnumerateFiles(folder(), "*.roster").Any()
             ? throw new CliException(
-                $"{path} is not signed, but {folder()} holds a signed roster. Pass the signed file, or remove that folder.")
+                $"{path} is not signed, but {folder()} holds a signed roster. Pass the signed file, or remove that folder."
+            )
             : plain;
     }
 
     /// <summary>A TLS certificate and its key, which may be in the same file; null if neither is given.</summary>
-    public static CertificateFiles? Certificate(string? certificate, string? key) => (certificate, key) switch
-    {
-        (null, null) => null,
-        (not null, not null) => new CertificateFiles(certificate, key),
-        ({ } both, null) when PemFiles.HasPrivateKey(both) => new CertificateFiles(both, both),
-        _ => throw new CliException("--tls-cert and --tls-key go together."),
-    };
+    public static CertificateFiles? Certificate(string? certificate, string? key) =>
+        (certificate, key) switch
+        {
+            (null, null) => null,
+            (not null, not null) => new CertificateFiles(certificate, key),
+            ({ } both, null) when PemFiles.HasPrivateKey(both) => new CertificateFiles(both, both),
+            _ => throw new CliException("--tls-cert and --tls-key go together."),
+        };
 }

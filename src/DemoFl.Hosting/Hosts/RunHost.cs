@@ -80,7 +80,7 @@ internal static class RunHost
         try
         {
             job = make();
-            Datasets.ReturnMemory();
+            Processes.ManagedHeap.Compact();
             return await Server.StartAsync(settings, job, observer, ready.Logging);
         }
         catch (Exception e) when (settings.Resume && job is not null && e is InvalidDataException or FileNotFoundException)

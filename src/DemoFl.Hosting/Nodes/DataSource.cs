@@ -37,7 +37,7 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     {
         var limits = IsTable && job is not null ? Limits with { Job = ReadFor(job, keepsBook) } : Limits;
         var parts = Split();
-        Datasets.ReturnMemory();
+        Processes.ManagedHeap.Compact();
         return parts;
 
         TrainTest[] Split() =>

@@ -1,6 +1,5 @@
 using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
-using DemoFl.Learning;
 
 namespace DemoFl.Hosting.Nodes;
 
@@ -17,7 +16,7 @@ internal sealed record OwnerSettings(string Keys)
 
     /// <exception cref="CliException">A name is not a known task.</exception>
     public static string[] KnownTasks(string[] named) =>
-        named.FirstOrDefault(n => n != Declarations.Training && !TaskRegistry.Consents.Contains(n)) is { } unknown
+        named.FirstOrDefault(n => !TaskRegistry.CanAllow(n)) is { } unknown
             ? throw new CliException($"--allow {unknown} is not a known task. Choose from {string.Join(", ", TaskRegistry.Consents)}.")
             : named;
 

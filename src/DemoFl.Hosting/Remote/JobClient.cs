@@ -54,7 +54,8 @@ internal sealed class JobClient(
     }
 
     /// <summary>Stops a job, and waits a while for its orderly end.</summary>
-    public Task<JobEntry> StopAsync(uint number) => OnceAsync((jobs, options) => StopAsync(jobs, new JobNumber { Number = number }, options));
+    public Task<JobEntry> StopAsync(uint number) =>
+        OnceAsync((jobs, options) => StopAsync(jobs, new JobNumber { Number = number }, options));
 
     public Task<JobEntry> RetryAsync(uint number) =>
         OnceAsync((jobs, options) => RecentAsync(jobs, options, jobs.RetryAsync(new JobNumber { Number = number }, options).ResponseAsync));
@@ -198,9 +199,11 @@ internal sealed class JobClient(
     private static async Task<JobEntry> StopAsync(V1.Jobs.JobsClient jobs, JobNumber number, CallOptions options)
     {
         var job = await jobs.StopAsync(number, options);
-        for (var begun = Stopwatch.StartNew(); job.State == JobState.Running && begun.Elapsed < StopPatience; job = await jobs.ShowAsync(number, options))
+        var begun = Stopwatch.StartNew();
+        while (job.State == JobState.Running && begun.Elapsed < StopPatience)
         {
             await Task.Delay(LookAgain, options.CancellationToken);
+            job = await jobs.ShowAsync(number, options);
         }
 
         return job;

@@ -29,16 +29,25 @@ internal sealed class OperatorConnection(Uri[] servers)
     /// <summary>The token's default for a server on this machine, or null.</summary>
     public string? LocalTokenFile { get; init; }
 
-    public JobClient Jobs(TextWriter notices, CancellationToken cancellation) => new(
-        call => AskServiceAsync(async (server, options) =>
-        {
-            await call(new V1.Jobs.JobsClient(server), options);
-            return true;
-        }, cancellation),
-        servers.Length > 1, notices, cancellation);
+    public JobClient Jobs(TextWriter notices, CancellationToken cancellation) =>
+        new(
+            call =>
+                AskServiceAsync(
+                    async (server, options) =>
+                    {
+                        await call(new V1.Jobs.JobsClient(server), options);
+                        return true;
+                    },
+                    cancellation
+                ),
+            servers.Length > 1,
+            notices,
+            cancellation
+        );
 
     /// <summary>Whether a status is from the server that coordinates: who is there and who leads, only that one knows.</summary>
-    public static bool IsCoordinators(FederationStatus status) => status.Servers.Count == 0 || status.Servers.Any(s => s is { Self: true, Coordinates: true });
+    public static bool IsCoordinators(FederationStatus status) =>
+        status.Servers.Count == 0 || status.Servers.Any(s => s is { Self: true, Coordinates: true });
 
     /// <summary>Calls any service of the server that coordinates.</summary>
     /// <exception cref="CliException">It does not answer, or refuses; the message says why.</exception>
@@ -60,15 +69,34 @@ internal sealed class OperatorConnection(Uri[] servers)
     /// names it has seen the token already, and the same CA must certify it. The caller must not follow with the implicit local token.
     /// </summary>
     public static Uri? NewCoordinator(Uri[] servers, FederationStatus status) =>
-        servers.Length > 1 && !IsCoordinators(status) && Uri.TryCreate(status.CoordinatorUrl, UriKind.Absolute, out var url)
-            && url.Scheme == Uri.UriSchemeHttps && !servers.Contains(url) ? url : null;
+        servers.Length > 1
+        && !IsCoordinators(status)
+        && Uri.TryCreate(status.CoordinatorUrl, UriKind.Absolute, out var url)
+        && url.Scheme == Uri.UriSchemeHttps
+        && !servers.Contains(url)
+            ? url
+            : null;
 
     private async Task<(Uri Server, FederationStatus Status)> StatusAsync(Uri[] asked, CancellationToken cancellation)
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var calls = asked.Select(server => CallAsync(
-            server, async (invoker, options) => (server, await new V1.Coordinator.CoordinatorClient(invoker).GetStatusAsync(new StatusRequest(), options.WithDeadline(DateTime.UtcNow + StatusPatience))),
-            enough.Token, (answer, connection) => AddLocalWarnings(answer.Item2, connection))).ToArray();
+        var calls = asked
+            .Select(server =>
+                CallAsync(
+                    server,
+                    async (invoker, options) =>
+                        (
+                            server,
+                            await new V1.Coordinator.CoordinatorClient(invoker).GetStatusAsync(
+                                new StatusRequest(),
+                                options.WithDeadline(DateTime.UtcNow + StatusPatience)
+                            )
+                        ),
+                    enough.Token,
+                    (answer, connection) => AddLocalWarnings(answer.Item2, connection)
+                )
+            )
+            .ToArray();
         (Uri Server, FederationStatus Status)? first = null;
         await foreach (var ended in Task.WhenEach(calls))
         {
@@ -99,7 +127,7 @@ internal sealed class OperatorConnection(Uri[] servers)
     /// <summary>Found out before anything is asked of it: whoever submits a job to one after another may do so twice.</summary>
     private async Task<Uri> CoordinatorAsync(CancellationToken cancellation)
     {
-        for (var begun = Stopwatch.StartNew(); servers.Length > 1;)
+        for (var begun = Stopwatch.StartNew(); servers.Length > 1; )
         {
             var (server, status) = await StatusAsync(cancellation);
             if (IsCoordinators(status) || begun.Elapsed > ElectionPatience)
@@ -115,13 +143,21 @@ internal sealed class OperatorConnection(Uri[] servers)
     }
 
     private async Task<T> CallAsync<T>(
-        Uri server, Func<CallInvoker, CallOptions, Task<T>> call, CancellationToken cancellation,
-        Action<T, ServerConnection>? answered = null)
+        Uri server,
+        Func<CallInvoker, CallOptions, Task<T>> call,
+        CancellationToken cancellation,
+        Action<T, ServerConnection>? answered = null
+    )
     {
         var authority = Authority is { } file ? PemFiles.LoadCertificates(file) : null;
         var headers = TokenFor(server) is { } token ? new Metadata { { "authorization", $"Bearer {token}" } } : [];
         using var own = Certificate?.LoadChain();
-        using var connection = new ServerConnection(server, tlsAuthority: null) { Authorities = authority, Own = own, Proxy = Proxy };
+        using var connection = new ServerConnection(server, tlsAuthority: null)
+        {
+            Authorities = authority,
+            Own = own,
+            Proxy = Proxy,
+        };
         try
         {
             var answer = await call(new GuardedInvoker(connection.Control), new CallOptions(headers, cancellationToken: cancellation));
@@ -136,16 +172,25 @@ internal sealed class OperatorConnection(Uri[] servers)
         {
             throw e.StatusCode switch
             {
-                StatusCode.Unimplemented => new CliException($"{server} runs one job and takes no others. Start it with --service.", ExitCode.Refused, e),
+                StatusCode.Unimplemented => new CliException(
+                    $"{server} runs one job and takes no others. Start it with --service.",
+                    ExitCode.Refused,
+                    e
+                ),
                 StatusCode.Unauthenticated or StatusCode.PermissionDenied => new CliException(e.Status.Detail, ExitCode.Refused, e),
-                StatusCode.InvalidArgument or StatusCode.NotFound or StatusCode.ResourceExhausted => new CliException(e.Status.Detail, ExitCode.Usage, e),
+                StatusCode.InvalidArgument or StatusCode.NotFound or StatusCode.ResourceExhausted => new CliException(
+                    e.Status.Detail,
+                    ExitCode.Usage,
+                    e
+                ),
                 _ => ServerContact.Explained(e, server, connection),
             };
         }
     }
 
     /// <summary>Another machine's server is shown no token but the one that was named for it.</summary>
-    private string? TokenFor(Uri server) => Token is { } named
-        ? named()
-        : server.IsLoopback && File.Exists(LocalTokenFile) ? AdminToken.Read(LocalTokenFile) : null;
+    private string? TokenFor(Uri server) =>
+        Token is { } named ? named()
+        : server.IsLoopback && File.Exists(LocalTokenFile) ? AdminToken.Read(LocalTokenFile)
+        : null;
 }

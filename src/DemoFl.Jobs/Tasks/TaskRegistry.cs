@@ -33,6 +33,9 @@ internal static class TaskRegistry
 
     public static IEnumerable<PartyHandler> Handlers => All.SelectMany(task => task.Handlers);
 
+    /// <summary>Whether an owner can allow a task by this name.</summary>
+    public static bool CanAllow(string name) => name == Learning.Declarations.Training || Consents.Contains(name);
+
     public static JobTask? Find(string? name) => All.FirstOrDefault(task => task.Name == name);
 
     /// <summary>The task that runs a job.</summary>

@@ -19,6 +19,9 @@ internal sealed class HostLoggers(ILoggerFactory target, LibraryCall call) : ILo
 
     private sealed class Logger(ILogger target, bool isOfNode, HostLoggers owner, LibraryCall call) : ILogger
     {
+        /// <summary>Each party has its own logger. Its later rounds without a finite update are only logged.</summary>
+        private bool _hasWarned;
+
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => target.BeginScope(state);
 
@@ -32,7 +35,7 @@ internal sealed class HostLoggers(ILoggerFactory target, LibraryCall call) : ILo
             Func<TState, Exception?, string> formatter
         )
         {
-            if (eventId.Name == nameof(Node.Log.CountsAsZero))
+            if (eventId.Name == nameof(Node.Log.CountsAsZero) && !Interlocked.Exchange(ref _hasWarned, true))
             {
                 call.Warn($"{formatter(state, exception)}.");
                 return;

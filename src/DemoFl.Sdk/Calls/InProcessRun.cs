@@ -71,7 +71,18 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             Spares = OptionValues.InRange("--spares", options.Spares, 0, LocalLeaders.MaxSpares),
         };
         job = options.Resume ? StartDefaults.ApplyStored(job, folder) : StartDefaults.Apply(job);
+        if (job.Task.NeedsTrainers(job) && Array.Find(parties, party => party.Trainer is null) is { } table)
+        {
+            throw new CliException($"The job trains your own model, and {table.Name} has only a table. Give it a training function.");
+        }
+
         RunCheck.Require(job, run, report: null);
+        if (options.Resume)
+        {
+            // The server would continue without a damaged report.
+            RunReport.Read(Path.Combine(folder, RunReport.FileName));
+        }
+
         return (job, run);
     }
 

@@ -85,9 +85,20 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
             Started = () =>
             {
                 TrustWarning.Write(trust);
+                WarnOfUnusedPolicy();
                 Started();
             },
         };
+    }
+
+    /// <summary>A kit's node.yaml applies the policy beside its roster, and a program does not read that file.</summary>
+    private void WarnOfUnusedPolicy()
+    {
+        string? kit = Path.GetDirectoryName(OptionValues.FullPath(options.RosterFile));
+        if (options.PolicyFile is null && kit is not null && File.Exists(Path.Combine(kit, "policy.yaml")))
+        {
+            call.Warn($"The policy.yaml in {kit} is not applied. Set --policy, or move that file away.");
+        }
     }
 
     private void Report(string line) => call.Report(new(call.Names.In(line)));

@@ -118,6 +118,7 @@ internal sealed partial class LibraryCall
     {
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         ErrorOutput.Current = new LineWriter(Warn);
+        Hosting.Processes.ManagedHeap.LeaveAlone();
         using var stop = new CancellationTokenSource();
         await using var cancelling = cancellation.Register(() => Fail(new OperationCanceledException(cancellation)));
         Token = stop.Token;

@@ -3,7 +3,7 @@ using DemoFl.Tables;
 
 namespace DemoFl.Sdk;
 
-/// <summary>Cancels one call's table reads with it, and passes each of their warnings on once. The events are the whole process's.</summary>
+/// <summary>Cancels one call's table reads with it, and passes each of their warnings on once. The events are process-wide.</summary>
 internal sealed class TableReads : IDisposable
 {
     private static readonly AsyncLocal<TableReads> OfCall = new();

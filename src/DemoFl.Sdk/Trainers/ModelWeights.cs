@@ -16,7 +16,7 @@ public sealed class ModelWeights
 
     internal ParameterLayout Layout => new(_tensors.Values.Select(tensor => tensor.Shape));
 
-    /// <summary>A tensor's values, which you may change in place. Setting a new name adds a vector; other tensors keep their shape.</summary>
+    /// <summary>A tensor's values, which you may change in place. Setting a new name adds a vector; others keep their shape.</summary>
     public float[] this[string name]
     {
         get => Find(name).Values;

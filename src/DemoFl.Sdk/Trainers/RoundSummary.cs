@@ -14,7 +14,7 @@ public sealed class RoundSummary(long examples, double loss)
     /// <summary>The fraction of right answers, from 0 to 1; null if there is no such thing.</summary>
     public double? Accuracy { get; init; }
 
-    /// <summary>Up to 16 further metrics. For those in the job's <c>metrics</c>, the history has the total sum over the total count.</summary>
+    /// <summary>Up to 16 further metrics. For those in the job's <c>metrics</c>, the history has total sum over total count.</summary>
     public IDictionary<string, (double Sum, double Count)> Metrics { get; } = new Dictionary<string, (double, double)>();
 
     /// <summary>The node checks the values, because only it knows whether differential privacy forbids declining the round.</summary>

@@ -18,4 +18,9 @@ internal interface IInProcessTrainer
 }
 
 /// <summary>Passes a model to a trainer and takes its answer, without streaming them. Returns null if the trainer needs a stream.</summary>
-internal delegate Task<TrainSummary?> DirectExchange(TrainHeader header, ReadOnlyMemory<float> model, Memory<float> answer, CancellationToken cancellation);
+internal delegate Task<TrainSummary?> DirectExchange(
+    TrainHeader header,
+    ReadOnlyMemory<float> model,
+    Memory<float> answer,
+    CancellationToken cancellation
+);

@@ -47,7 +47,8 @@ internal static class DocComments
     private static string NameOf(Type type) =>
         type.HasElementType ? NameOf(type.GetElementType()!) + (type.IsByRef ? "@" : "[]")
         : type.IsConstructedGenericType
-            ? $"{PlainNameOf(type.GetGenericTypeDefinition()).Split('`')[0]}{{{string.Join(',', type.GenericTypeArguments.Select(NameOf))}}}"
+            ? $"{PlainNameOf(type.GetGenericTypeDefinition()).Split('`')[0]}"
+                + $"{{{string.Join(',', type.GenericTypeArguments.Select(NameOf))}}}"
         : PlainNameOf(type);
 
     private static string PlainNameOf(Type type) =>

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using static TorchSharp.torch;
@@ -65,9 +66,10 @@ internal static class Guide
 
     public static async Task<IHost> HostAsync(string[] args, Party party)
     {
+        static void Strict(BinderOptions binder) => binder.ErrorOnUnknownConfiguration = true;
         var builder = Host.CreateApplicationBuilder(args);
-        builder.Services.AddDemoFlServer().BindConfiguration("Server");
-        builder.Services.AddDemoFlNode(party.Name, services => party).BindConfiguration("Node");
+        builder.Services.AddDemoFlServer().BindConfiguration("Server", Strict);
+        builder.Services.AddDemoFlNode(party.Name, services => party).BindConfiguration("Node", Strict);
         var host = builder.Build();
         await host.StartAsync();
         return host;
