@@ -16,7 +16,8 @@ namespace DemoFl.Node;
 /// it says, is dropped with a line in the log.
 /// </summary>
 internal sealed class PeerMail(
-    string name, NodeId self, NodeInbox inbox, ServerSession session, NodeChannels channels, RoundTasks rounds, OtherBooks books, ILogger logger)
+    string name, NodeId self, NodeInbox inbox, ServerSession session, NodeChannels channels, RoundTasks rounds, OtherBooks books,
+    ILogger logger)
 {
     private readonly DisclosureHeadExchange _books = new(books, rounds);
 

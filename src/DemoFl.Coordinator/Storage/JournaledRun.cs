@@ -24,7 +24,12 @@ public sealed class JournaledRun(RunFolder folder, Job job) : IDurableRun
 
     public ValueTask KeepAsync(CoordinatorEffect.PrepareClosing closing, RingAggregate sum)
     {
-        folder.Append(RecordOf(closing, folder.SaveClosing(closing.Spec.Round.Value, sum.Vector, sum.Lanes)));
+        // A round with noise has spent the owners' privacy budgets, so not even a power failure may lose it.
+        ulong round = closing.Spec.Round.Value;
+        var saved = closing.Spec.Noise is null
+            ? folder.SaveClosingUnsynced(round, sum.Vector, sum.Lanes)
+            : folder.SaveClosing(round, sum.Vector, sum.Lanes);
+        folder.Append(RecordOf(closing, saved));
         return ValueTask.CompletedTask;
     }
 

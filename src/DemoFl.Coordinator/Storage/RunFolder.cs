@@ -174,8 +174,11 @@ public sealed class RunFolder : IDisposable
         KeepNoMore();
     }
 
+    /// <inheritdoc cref="RunContents.SaveClosing(ulong, RingVector, RingVector)"/>
+    public (string Name, Hash256 Hash) SaveClosing(ulong round, RingVector sum, RingVector lanes) => _contents.SaveClosing(round, sum, lanes);
+
     /// <inheritdoc cref="ClosingSums.SaveUnsynced"/>
-    public (string Name, Hash256 Hash) SaveClosing(ulong round, RingVector sum, RingVector lanes) =>
+    internal (string Name, Hash256 Hash) SaveClosingUnsynced(ulong round, RingVector sum, RingVector lanes) =>
         _contents.SaveClosingUnsynced(round, sum, lanes);
 
     public void ForgetClosing(ulong round) => _contents.ForgetClosing(round);

@@ -213,6 +213,12 @@ internal sealed class CoordinatorService(
     {
         int length = message.CalculateSize();
         traffic.Count(Traffic.ControlDown, length);
+        if (length >= BroadcastThrottle.Long)
+        {
+            // The permit must last until the bytes have left.
+            responses.WriteOptions = null;
+        }
+
         return _longFrames.SendAsync(length, () => responses.WriteInTimeAsync(message, cancellation), cancellation);
     }
 

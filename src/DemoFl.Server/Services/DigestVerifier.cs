@@ -4,7 +4,7 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Relay.Services;
 
-/// <summary>Verifies leaders' digests. Every leader reports all of them, so each slot's last valid one is remembered. Thread-safe.</summary>
+/// <summary>Verifies leaders' digests. Every leader reports all of them, so each slot's last valid one is kept. Thread-safe.</summary>
 internal sealed class DigestVerifier
 {
     private readonly ConcurrentDictionary<int, Verified> _lastBySlot = new();

@@ -102,7 +102,8 @@ public sealed class ClosingRecordTests : FolderTests
 
     private static void Closing(RunFolder folder)
     {
-        var (name, hash) = folder.SaveClosing(1, Words(7, RingWidth.Bits32, Spec.Training.Dimension), Words(9, RingWidth.Bits64, Lanes.Count));
+        var (name, hash) = folder.SaveClosingUnsynced(
+            1, Words(7, RingWidth.Bits32, Spec.Training.Dimension), Words(9, RingWidth.Bits64, Lanes.Count));
         folder.Append(new JournalRecord
         {
             RoundClosing = new RoundClosing
