@@ -1,7 +1,7 @@
 namespace DemoFl.Hosting.Processes;
 
 /// <summary>
-/// Collects small heaps eagerly. The runtime's gen 0 budget is most of the last-level cache: right for large rounds, but several times the
+/// Collects small heaps eagerly. The runtime's budgets for its generations are right for large rounds, but several times the
 /// live data of a small federation's server, and one setting governs both. This class collects sooner while collections are cheap, and
 /// leaves larger heaps to the runtime.
 /// </summary>
