@@ -19,6 +19,7 @@ public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
     [InlineData("s1", FullServer, "--cluster-port=7071", "--key=/run/demofl-keys/s1.key", "--keep=7")]
     [InlineData("north", ChartKits.Site, "--data=/data/data.csv", "--policy=/etc/demofl/policy.yaml")]
     [InlineData("auditor", ChartKits.Spare, "--name=auditor")]
+    [InlineData("auditor", $"{ChartKits.Spare} --set container.args[0]=--log=debug", "--log=debug", "--keys=/var/lib/demofl")]
     [InlineData(
         "north",
         TrainerSite,
@@ -72,11 +73,54 @@ public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
     [InlineData("north", $"{ChartKits.Site} --set backup.claim=backups", "Only a server")]
     [InlineData("s1", $"{ChartKits.Server},files.key=keys/s1.key", "holds a private key")]
     [InlineData("s1", $"{ChartKits.Server} --set backup.clam=backups", "clam")]
+    [InlineData("s1", $"{ChartKits.Server} --set folder=/var/lib/demofl/runs/restored", "without that prefix")]
+    [InlineData("s1", $"{ChartKits.Server},certificate=ca.crt", "certificate is missing")]
+    [InlineData("s1", $@"{ChartKits.Server},files.tls\.crt=ca.crt", "would replace the kit's file")]
+    [InlineData("north", $"{ChartKits.Site} --set-file policy=keys/north.key", "holds a private key")]
+    [InlineData("north", $"{ChartKits.Site} --set container.env[0].name=HTTPS_PROXY", "would block the proxy")]
     public async Task Chart_ValuesThatCannotWork_AreRefused(string name, string options, string cause)
     {
         var (exitCode, _, error) = await kits.HelmAsync($"template {name}", name, options);
         Assert.Equal(1, exitCode);
         Assert.Contains(cause, error, StringComparison.Ordinal);
+    }
+
+    [HelmTheory]
+    [InlineData("config", "name: north\ndata: [a", "not valid YAML")]
+    [InlineData("config", "name: north\nstay: true", "does not use the data volume")]
+    [InlineData("config", "name: north\n'data': a.csv", "cannot replace `data`")]
+    [InlineData("config", "name: north\ndata: a.csv\ntoken: abc", "would expose")]
+    [InlineData("config", "name: north\ndata: a.csv\nproxy: http://me:word@proxy.example:3128", "would expose")]
+    [InlineData("config", "name: north\ndata: a.csv\non-request: mail.sh", "lacks mail.sh")]
+    [InlineData("config", "name: north\ndata: a.csv\nfederation-key: nodes.crt", "lacks nodes.crt")]
+    [InlineData("roster", "#: demofl-roster 1\n#: address hub https://localhost:7070", "no other pod can reach")]
+    public Task Chart_FilesThatCannotWork_AreRefused(string value, string text, string cause)
+    {
+        kits.Folder.Write("north/edited", text);
+        string options = $"{ChartKits.Site} --set-file {value}=edited --set network.egress[0].ports[0].port=3128";
+        return Chart_ValuesThatCannotWork_AreRefused("north", options, cause);
+    }
+
+    /// <summary>The doctor and the owner's commands get this file without the pod's arguments.</summary>
+    [HelmTheory]
+    [InlineData("north", ChartKits.Site, "keys: /var/lib/demofl", "data: /data/data.csv", "stay: true")]
+    [InlineData("s1", ChartKits.Server, "key: /run/demofl-keys/s1.key", "tls-cert: /etc/demofl/tls.crt", "service: true")]
+    public async Task ConfigFile_InThePod_HasThePodsPathsOnce(string name, string options, params string[] expected)
+    {
+        var objects = Overlay.Parse(await kits.RenderAsync(name, options));
+        var files = Assert.Single(objects, o => $"{o["kind"]}" == "ConfigMap")["data"]!;
+        var byKey = $"{files["config.yaml"]}".Split('\n').ToLookup(line => line.Split(':')[0]);
+        Assert.All(expected, line => Assert.Equal(line, Assert.Single(byKey[line.Split(':')[0]])));
+    }
+
+    [HelmTheory]
+    [InlineData("s1", $"{ChartKits.Server} --set service.type=NodePort", "nodePort: 7071")]
+    [InlineData("s1", $"{FullServer},container.image=mine -s templates/backup.yaml", "image: \"mine\"")]
+    [InlineData("north", "--set-file config=gateway.yaml -s templates/network-policy.yaml", "port: 8443")]
+    public async Task Chart_AValue_ReachesEveryObjectThatNeedsIt(string name, string options, string expected)
+    {
+        kits.Folder.Write("north/gateway.yaml", "name: north\nserver: https://gateway.example:8443");
+        Assert.Contains(expected, await kits.RenderAsync(name, options), StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Connections(JsonNode policy, string rules, string direction) =>
