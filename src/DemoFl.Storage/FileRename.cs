@@ -4,24 +4,18 @@ namespace DemoFl.Storage;
 internal static class FileRename
 {
     private const int SharingViolation = unchecked((int)0x8007_0020);
+    private const int AccessDenied = unchecked((int)0x8007_0005);
 
     /// <summary>The pauses double from 10 ms, and add up to about 5 s.</summary>
     private const int Retries = 9;
 
     /// <inheritdoc cref="File.Move(string, string, bool)"/>
-    public static void Move(string source, string target, bool overwrite = false)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            Retry(() => File.Move(source, target, overwrite), Thread.Sleep);
-        }
-        else
-        {
-            File.Move(source, target, overwrite);
-        }
-    }
+    public static void Move(string source, string target, bool overwrite = false) => Run(() => File.Move(source, target, overwrite));
 
-    /// <summary>An open source file gives a sharing violation, and an open target gives "access denied".</summary>
+    /// <inheritdoc cref="Directory.Move(string, string)"/>
+    public static void MoveFolder(string source, string target) => Run(() => Directory.Move(source, target));
+
+    /// <summary>An open source gives a sharing violation. An open target, or an open file in a folder, gives "access denied".</summary>
     public static void Retry(Action move, Action<TimeSpan> pause)
     {
         for (int retry = 0; ; retry++)
@@ -31,10 +25,23 @@ internal static class FileRename
                 move();
                 return;
             }
-            catch (Exception e) when (retry < Retries && e is UnauthorizedAccessException or IOException { HResult: SharingViolation })
+            catch (Exception e)
+                when (retry < Retries && e is UnauthorizedAccessException or IOException { HResult: SharingViolation or AccessDenied })
             {
                 pause(TimeSpan.FromMilliseconds(10 << retry));
             }
+        }
+    }
+
+    private static void Run(Action move)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            Retry(move, Thread.Sleep);
+        }
+        else
+        {
+            move();
         }
     }
 }

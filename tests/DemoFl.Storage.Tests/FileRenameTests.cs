@@ -9,8 +9,9 @@ public sealed class FileRenameTests
     public void Retry_ScannerClosesTheFiles_Succeeds()
     {
         var failures = new Queue<Exception>([new IOException("in use", unchecked((int)0x8007_0020)), new UnauthorizedAccessException()]);
+        failures.Enqueue(new IOException("a file in the folder is open", unchecked((int)0x8007_0005)));
         FileRename.Retry(Move, _pauses.Add);
-        Assert.Equal(2, _pauses.Count);
+        Assert.Equal(3, _pauses.Count);
 
         void Move()
         {

@@ -53,7 +53,7 @@ internal static class RestoreTarget
             marker.Flush(flushToDisk: true);
             foreach (string name in names)
             {
-                Directory.Move(Path.Combine(staging, name), Path.Combine(folder, name));
+                FileRename.MoveFolder(Path.Combine(staging, name), Path.Combine(folder, name));
             }
 
             Directory.Delete(staging);

@@ -1,5 +1,6 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
+using DemoFl.Storage;
 
 namespace DemoFl.Hosting;
 
@@ -33,12 +34,13 @@ internal static class NewFolder
         using var part = new PartialFolder(target);
         await fill(part.Path);
         if (Directory.Exists(target)) MoveInto(target, part.Path);
-        else Directory.Move(part.Path, target);
+        else FileRename.MoveFolder(part.Path, target);
     }
 
     // An empty folder stays the one that it is: somebody may be in it, or it may be a mount.
     private static void MoveInto(string target, string part)
     {
-        foreach (var entry in Directory.GetFileSystemEntries(part)) Directory.Move(entry, Path.Combine(target, Path.GetFileName(entry)));
+        foreach (var entry in Directory.GetFileSystemEntries(part))
+            FileRename.MoveFolder(entry, Path.Combine(target, Path.GetFileName(entry)));
     }
 }

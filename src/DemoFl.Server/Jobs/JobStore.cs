@@ -213,7 +213,7 @@ internal sealed partial class JobStore
         {
             if (Directory.Exists(FolderOf(number)))
             {
-                Directory.Move(FolderOf(number), Path.Combine(trash.Path, "job"));
+                FileRename.MoveFolder(FolderOf(number), Path.Combine(trash.Path, "job"));
                 DurableFile.SyncDirectory(_folder);
             }
 
