@@ -35,6 +35,7 @@ public sealed class ApiServerTests(ChartKits kits) : IClassFixture<ChartKits>
         Assert.Equal(("1", $"{before[0]},3"), (before[1], await api.KubectlAsync(Server).SucceededAsync()));
 
         await ApplyChartAsync(api);
+        await KeepRestoredFolderAsync(api);
     }
 
     private async Task ApplyChartAsync(ApiServer api)
@@ -55,6 +56,24 @@ public sealed class ApiServerTests(ChartKits kits) : IClassFixture<ChartKits>
         string secret = await api.KubectlAsync("-n east get statefulset east -o jsonpath={..secretName}").SucceededAsync();
         string key = await api.KubectlAsync($@"-n east get secret {secret} -o jsonpath={{.data.east\.key}}").SucceededAsync();
         Assert.Equal(File.ReadAllBytes(kits.Folder["east", "keys", "east.key"]), Convert.FromBase64String(key));
+    }
+
+    private async Task KeepRestoredFolderAsync(ApiServer api)
+    {
+        const string Commands = """
+            apply() {
+              helm upgrade --install s1 "$CHART" -n east \
+                --set-file config=server.yaml,certificate=s1-tls.crt,roster=roster.txt,ca=ca.crt "$@" >&2
+              kubectl -n east get statefulset s1 -o 'jsonpath={..args}' | grep -o 'runs/[a-z]*'
+            }
+            apply --set folder=runs/restored
+            apply
+            helm uninstall s1 -n east >&2
+            apply
+            apply --set folder=runs/server
+            """;
+        string folders = await api.TypeAsync(kits.Folder["s1"], Commands);
+        Assert.Equal("runs/restored\nruns/restored\nruns/restored\nruns/server", folders.TrimEnd());
     }
 
     /// <summary>Registers a kind of the Prometheus operator. <see cref="ManifestTypeTests"/> checks its fields.</summary>

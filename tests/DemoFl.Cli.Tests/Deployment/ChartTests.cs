@@ -71,6 +71,7 @@ public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
     [InlineData("north", $"{ChartKits.Site} --set trainer.image=mine", "does not use the trainer")]
     [InlineData("north", $"{ChartKits.Site} --set env[0].name=HTTPS_PROXY", "would block the proxy")]
     [InlineData("north", $"{ChartKits.Site} --set backup.claim=backups", "Only a server")]
+    [InlineData("north", $"{ChartKits.Site} --set folder=runs/restored", "Only a server")]
     [InlineData("s1", $"{ChartKits.Server},files.key=keys/s1.key", "holds a private key")]
     [InlineData("s1", $"{ChartKits.Server} --set backup.clam=backups", "clam")]
     [InlineData("s1", $"{ChartKits.Server} --set folder=/var/lib/demofl/runs/restored", "without that prefix")]
@@ -101,6 +102,25 @@ public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
         return Chart_ValuesThatCannotWork_AreRefused("north", options, cause);
     }
 
+    [HelmTheory]
+    [InlineData("HTTPS_PROXY", "http://me:hidden@proxy.example:3128/", "{ports: [{port: 5432}]}", "3128")]
+    [InlineData("ALL_PROXY", "socks5://proxy.example", "{ports: [{port: 1080, protocol: UDP}]}", "1080")]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT", "http://$(HOST_IP):4317", "{ports: [{port: 4318}]}", "4317")]
+    [InlineData("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "https://otel.example/v1/traces", "{ports: [{port: 80}]}", "443")]
+    [InlineData("HTTPS_PROXY", "proxy.example:3128", "{ports: [{port: 3000, endPort: 3128}]}", "")]
+    [InlineData("HTTPS_PROXY", "proxy.example:3128", "{to: [{podSelector: {}}]}", "")]
+    [InlineData("HTTPS_PROXY", "$(FROM_SECRET)", "{ports: [{port: 3128}]}", "")]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT", "http://otel:4317", "{ports: [{port: otlp}]}", "")]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT", "http://localhost:4317", "", "")]
+    public async Task Egress_ToAProxyOrCollector_NeedsARuleForItsPort(string variable, string address, string rule, string missing)
+    {
+        kits.Folder.Write("auditor/egress.yaml", $"env:\n- name: {variable}\n  value: {address}\nnetwork:\n  egress: [{rule}]");
+        var (exitCode, _, error) = await kits.HelmAsync("template auditor", "auditor", $"{ChartKits.Spare} -f egress.yaml");
+        Assert.Equal(missing.Length == 0 ? 0 : 1, exitCode);
+        Assert.Equal(missing.Length > 0, error.Contains($"[{{port: {missing}}}]", StringComparison.Ordinal));
+        Assert.DoesNotContain("hidden", error, StringComparison.Ordinal);
+    }
+
     /// <summary>The doctor and the owner's commands get this file without the pod's arguments.</summary>
     [HelmTheory]
     [InlineData("north", ChartKits.Site, "keys: /var/lib/demofl", "data: /data/data.csv", "stay: true")]
@@ -108,7 +128,7 @@ public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
     public async Task ConfigFile_InThePod_HasThePodsPathsOnce(string name, string options, params string[] expected)
     {
         var objects = Overlay.Parse(await kits.RenderAsync(name, options));
-        var files = Assert.Single(objects, o => $"{o["kind"]}" == "ConfigMap")["data"]!;
+        var files = Assert.Single(objects, o => $"{o["metadata"]!["name"]}" == $"{name}-kit")["data"]!;
         var byKey = $"{files["config.yaml"]}".Split('\n').ToLookup(line => line.Split(':')[0]);
         Assert.All(expected, line => Assert.Equal(line, Assert.Single(byKey[line.Split(':')[0]])));
     }
