@@ -1,4 +1,4 @@
-using DemoFl.Channels;
+using DemoFl.Node.Sealing;
 
 namespace DemoFl.Hosting.Nodes;
 
@@ -7,7 +7,7 @@ internal static class NodeWarmUp
 {
     private static int _calls;
 
-    /// <summary>Only the first call in a process does the work. Its keys are discarded.</summary>
+    /// <summary>Only the first call in a process does the work.</summary>
     public static void Run()
     {
         if (Interlocked.Increment(ref _calls) > 1)
@@ -18,10 +18,6 @@ internal static class NodeWarmUp
         _ = V1.Coordinator.Descriptor;
         _ = V1.Relay.Descriptor;
         _ = new NodeLine.RoundJoined("", 0).ToJson();
-        using var agreement = AgreementKey.Create();
-        using var key = DecapsulationKey.Create();
-        var (ciphertext, secret) = EncapsulatedSecret.Encapsulate(key.EncapsulationKey.Span);
-        secret.Dispose();
-        key.Decapsulate(ciphertext).Dispose();
+        EphemeralKey.WarmUp();
     }
 }

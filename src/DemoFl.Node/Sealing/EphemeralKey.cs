@@ -13,6 +13,16 @@ internal sealed class EphemeralKey(bool offers) : IHalfKey<PairKeys>
 
     public ReadOnlyMemory<byte> EncapsulationKey => _second?.EncapsulationKey ?? default;
 
+    /// <summary>Loads and compiles the code of a key agreement, with keys that it discards.</summary>
+    public static void WarmUp()
+    {
+        using var agreement = AgreementKey.Create();
+        using var key = DecapsulationKey.Create();
+        var (ciphertext, secret) = EncapsulatedSecret.Encapsulate(key.EncapsulationKey.Span);
+        secret.Dispose();
+        key.Decapsulate(ciphertext).Dispose();
+    }
+
     public ReadOnlyMemory<byte>? Encapsulate(ReadOnlyMemory<byte> encapsulationKey)
     {
         try
