@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Threading.Channels;
 using DemoFl.Node.Connections;
 using DemoFl.V1;
-using DemoFl.Wire;
 using Google.Protobuf;
 using Grpc.Core;
 
