@@ -107,11 +107,8 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
     private async Task HostAsync(JobValues job, RunOptions run)
     {
         using var key = ReadyServer.OpenFolder(run.Folder, keyFile: null);
-        var identities = new LocalIdentities(job, run.Folder, LocalRun.ServerName)
-        {
-            Parties = run.Parties,
-            Spares = new LocalLeaders(job, run).Spares,
-        };
+        var leaders = new LocalLeaders(job, run);
+        var identities = new LocalIdentities(job, run.Folder, LocalRun.ServerName) { Parties = run.Parties, Spares = leaders.Spares };
         var names = identities.Prepare();
         var events = new RunEvents(call, job.Task, names);
         bool isRepeatable = RepeatableRun.Decide(job, run);
@@ -137,7 +134,8 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         };
         try
         {
-            await RunHost.RunAsync(ready, job, isRepeatable, waitsForAll: run.Resume, [.. job.Given.Keys]);
+            var served = leaders.ElectionWindow is { } window ? job.With(DeadlineKeys.Election, window)! : job;
+            await RunHost.RunAsync(ready, served, isRepeatable, waitsForAll: run.Resume, [.. job.Given.Keys]);
         }
         finally
         {
