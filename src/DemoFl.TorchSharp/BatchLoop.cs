@@ -43,14 +43,15 @@ internal sealed class BatchLoop
         ];
         Tensor[] received = plan.Proximal == 0 ? [] : [.. trainable.Select(parameter => parameter.detach().clone())];
         using var optimizer = _optimizer(trainable, plan);
+        OptimizerChecks.Check(optimizer, plan);
         bool trainsBatchNorm = ModuleModes.Layers(_module).Any(layer => layer is BatchNorm { training: true });
         var random = new Random(plan.Seed);
-        var tally = new Tally();
+        var tally = NewTally();
         long[] rows = Rows();
         for (int epoch = 0; epoch < plan.Epochs; epoch++)
         {
             random.Shuffle(rows);
-            tally = new Tally();
+            tally = NewTally();
 
             // A batch norm has no variance for one example.
             bool dropsLast = trainsBatchNorm && rows.Length > 1 && rows.Length % plan.BatchSize == 1;
@@ -88,7 +89,7 @@ internal sealed class BatchLoop
     public RoundSummary Evaluate(RoundPlan plan)
     {
         using var untracked = no_grad();
-        var tally = new Tally();
+        var tally = NewTally();
         foreach (long[] batch in Rows().Chunk(Math.Max(1, plan.BatchSize)))
         {
             using var scope = NewDisposeScope();
@@ -101,9 +102,11 @@ internal sealed class BatchLoop
     private static SGD Sgd(IEnumerable<Parameter> parameters, RoundPlan plan) =>
         optim.SGD(parameters, plan.LearningRate, momentum: plan.Momentum, weight_decay: plan.WeightDecay);
 
+    private BatchTally NewTally() => new(_loss.Target as Loss<Tensor, Tensor, Tensor>);
+
     private long[] Rows() => [.. Enumerable.Range(0, (int)_inputs.shape[0]).Select(row => (long)row)];
 
-    private Tensor Run(long[] batch, Tally tally, RoundPlan plan)
+    private Tensor Run(long[] batch, BatchTally tally, RoundPlan plan)
     {
         plan.CancellationToken.ThrowIfCancellationRequested();
         var device = _module.parameters().First().device;
@@ -114,24 +117,5 @@ internal sealed class BatchLoop
         return loss;
 
         Tensor BatchOf(Tensor all) => all.detach().index_select(0, tensor(batch, device: all.device)).to(device);
-    }
-
-    private sealed class Tally
-    {
-        private long _seen;
-        private double _lossSum;
-        private long? _correct;
-
-        public void Add(Tensor loss, Tensor output, Tensor target)
-        {
-            _seen += target.shape[0];
-            _lossSum += loss.ToDouble() * target.shape[0];
-            if (output.shape is [_, > 1] && target is { ndim: 1, dtype: ScalarType.Int64 })
-            {
-                _correct = _correct.GetValueOrDefault() + output.argmax(1).eq(target).sum().ToInt64();
-            }
-        }
-
-        public RoundSummary For(long examples) => new(examples, _lossSum / _seen) { Accuracy = (double?)_correct / _seen };
     }
 }

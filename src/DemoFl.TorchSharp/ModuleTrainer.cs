@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using DemoFl.Learning;
 
 namespace DemoFl.Sdk;
@@ -12,6 +13,9 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
     /// <summary>Held during a seeded call, because the process has one default generator.</summary>
     private static readonly Lock Seeding = new();
 
+    /// <summary>The checksums of the tensors that a job has left in a module. The next run may have new trainers.</summary>
+    private static readonly ConditionalWeakTable<nn.Module, Dictionary<string, long>> Results = [];
+
     private readonly ModuleModes _modes = new(module);
 
     /// <summary>The party's integer buffers after its last two rounds of <see cref="_run"/>. The last round may be repeated.</summary>
@@ -21,6 +25,12 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
     public bool ChecksFrozen { get; set; } = true;
 
     public override bool Evaluates => evaluate is not null;
+
+    public override bool HoldsResult() => Use(training: true, tensors =>
+        {
+            var byName = ModuleTensor.ByName(tensors);
+            return Results.TryGetValue(module, out var left) && left.All(kept => byName.GetValueOrDefault(kept.Key)?.Checksum() == kept.Value);
+        });
 
     /// <summary>A trainer without data, which only reads and loads weights.</summary>
     public static ModuleTrainer Without(nn.Module module) => new(module, train: null, evaluate: null);
@@ -94,6 +104,15 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
             }
 
             Write(tensors, model, int.MaxValue);
+
+            // Weights that the user loads are a deliberate start.
+            Results.Remove(module);
+            if (train is not null)
+            {
+                var byName = ModuleTensor.ByName(tensors);
+                Results.Add(module, model.Names.ToDictionary(name => name, name => byName[name].Checksum()));
+            }
+
             return model;
         });
 

@@ -12,8 +12,9 @@ public sealed class TorchParty : Party
     private readonly ModuleTrainer _trainer;
 
     /// <summary>
-    /// Trains on shuffled batches of the tensors' rows, as the plan says. The loss is a batch's mean. The optimiser is made anew in each
-    /// round, and is SGD by default.
+    /// Trains on shuffled batches of the tensors' rows, as the plan says. The optimiser is made anew in each round, and is SGD by default.
+    /// If the loss is the <c>call</c> of a TorchSharp loss, the history allows for its reduction, class weights and ignored targets.
+    /// Any other function must return the mean over a batch's rows.
     /// </summary>
     public TorchParty(
         string name,
@@ -33,7 +34,7 @@ public sealed class TorchParty : Party
 
     /// <summary>
     /// Trains and evaluates with your own loops. During a call, the module has the round's weights and the right mode, and a
-    /// dispose scope collects new tensors.
+    /// dispose scope collects new tensors. Make the optimiser inside the call, because its state is not restored with the module.
     /// </summary>
     public TorchParty(string name, nn.Module module, Func<RoundPlan, RoundSummary> train, Func<RoundPlan, RoundSummary>? evaluate)
         : base(name, table: null)

@@ -6,7 +6,7 @@ using static TorchSharp.torch;
 namespace DemoFl.Sdk.Tests;
 
 /// <summary>Batches hold all of a party's rows, so that the plain loop needs no shuffle.</summary>
-public sealed class TorchTests : FolderTests
+public sealed partial class TorchTests : FolderTests
 {
     private readonly Tensor[] _inputs;
 

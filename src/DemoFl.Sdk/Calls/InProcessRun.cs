@@ -101,7 +101,15 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             return null;
         }
 
-        return first.Trainer!.Start() ?? throw new CliException("The job has no initial model. Set JobOptions.Start.");
+        if (first.Trainer!.HoldsResult())
+        {
+            _trainers.Warn(
+                "This run starts from the model that an earlier run left in the first party's module. To compare settings, make a new "
+                    + "module for each run. To continue training without this warning, set JobOptions.Start."
+            );
+        }
+
+        return first.Trainer.Start() ?? throw new CliException("The job has no initial model. Set JobOptions.Start.");
     }
 
     private async Task HostAsync(JobValues job, RunOptions run)

@@ -17,6 +17,9 @@ internal abstract class PartyTrainer
     /// <summary>The initial model of a local run whose job has none, or null.</summary>
     public virtual ModelWeights? Start() => null;
 
+    /// <summary>Whether <see cref="Start"/> would give the final model of an earlier job.</summary>
+    public virtual bool HoldsResult() => false;
+
     /// <summary>The reason why the trainer cannot do a job, or null.</summary>
     public abstract string? Objection(OfferedJob job);
 

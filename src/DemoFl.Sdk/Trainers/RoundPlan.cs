@@ -77,6 +77,11 @@ public sealed class RoundPlan
     /// <summary>Whether this is a local run with an explicit seed and no epsilon.</summary>
     internal bool IsRepeatable { get; private init; }
 
+    internal bool HasReadLearningRate => _read.ContainsKey(nameof(LearningRate));
+
+    /// <summary>A trainer's warning, which is issued only if the job leaves <c>lr</c> at its default.</summary>
+    internal string? WarningIfDefaultRate { get; set; }
+
     internal static RoundPlan Of(TrainHeader header, bool isEvaluation, CancellationToken cancellation)
     {
         var plan = header.Plan;

@@ -119,6 +119,11 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
             return;
         }
 
+        if (plan.WarningIfDefaultRate is { } warning && job.KnowsGivenKeys && !job.GivenKeys.Contains(LocalTrainingKeys.LearningRate.Key))
+        {
+            WarnOnce(warning);
+        }
+
         // A trainer may keep the settings that it read in the first round.
         foreach (var (key, property) in plan.Round == 1 ? plan.Unread().Where(unread => job.GivenKeys.Contains(unread.Key)) : [])
         {

@@ -1,0 +1,65 @@
+using TorchSharp.Modules;
+
+namespace DemoFl.Sdk;
+
+/// <summary>The loss and accuracy of several batches, as if they were one.</summary>
+/// <param name="criterion">The TorchSharp loss whose method the party calls. With null, a loss is the mean over a batch's rows.</param>
+internal sealed class BatchTally(Loss<Tensor, Tensor, Tensor>? criterion)
+{
+    private const long DefaultIgnoreIndex = -100;
+
+    private double _lossSum;
+    private double _divisor;
+    private long _classified;
+    private long _correct;
+
+    private long IgnoreIndex => (criterion as CrossEntropyLoss)?.ignore_index ?? DefaultIgnoreIndex;
+
+    public void Add(Tensor loss, Tensor output, Tensor target)
+    {
+        bool isSummed = criterion?.reduction == nn.Reduction.Sum;
+        double divisor = isSummed ? target.shape[0] : DivisorOf(target);
+
+        // The loss of a batch whose targets are all ignored is NaN.
+        if (divisor > 0)
+        {
+            _lossSum += loss.ToDouble() * (isSummed ? 1 : divisor);
+            _divisor += divisor;
+        }
+
+        if (PredictedClasses(output, target) is { } predicted)
+        {
+            var isCorrect = predicted.eq(target).masked_select(target.ne(IgnoreIndex));
+            _classified += isCorrect.numel();
+            _correct += isCorrect.sum().ToInt64();
+        }
+    }
+
+    public RoundSummary For(long examples) =>
+        new(examples, _lossSum / _divisor) { Accuracy = _classified > 0 ? (double)_correct / _classified : null };
+
+    /// <summary>Cross-entropy and NLL divide by the class weights of the targets that they do not ignore.</summary>
+    private double DivisorOf(Tensor target)
+    {
+        if (criterion is not (CrossEntropyLoss or NLLLoss) || target.dtype != ScalarType.Int64)
+        {
+            return target.shape[0];
+        }
+
+        var counted = target.masked_select(target.ne(IgnoreIndex));
+        var weights = ((WeightedLoss<Tensor, Tensor, Tensor>)criterion).weight;
+        return weights is null ? counted.numel() : weights.index_select(0, counted).sum().ToDouble();
+    }
+
+    /// <summary>Null unless each row has one class. Only the loss tells whether a single score is a logit or a probability.</summary>
+    private Tensor? PredictedClasses(Tensor output, Tensor target)
+    {
+        if (criterion is BCEWithLogitsLoss or BCELoss)
+        {
+            bool isBinary = target.numel() == target.shape[0] && target.eq(0).logical_or(target.eq(1)).all().ToBoolean();
+            return isBinary ? output.gt(criterion is BCELoss ? 0.5 : 0).to_type(target.dtype) : null;
+        }
+
+        return output.shape is [_, > 1] && target is { ndim: 1, dtype: ScalarType.Int64 } ? output.argmax(1) : null;
+    }
+}
