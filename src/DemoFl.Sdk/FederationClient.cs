@@ -130,7 +130,7 @@ public sealed class FederationClient
                 OptionValues.FullPath(_options.TlsKeyFile)
             ),
             Proxy = OptionValues.Proxy(_options.Proxy),
-            Token = () => _options.Token?.Trim() ?? AdminToken.Read(OptionValues.FullPath(_options.TokenFile!)),
+            Token = () => _options.Token?.Trim() ?? AdminToken.Read(OptionValues.FullPath(_options.TokenFile)!),
         };
     }
 }

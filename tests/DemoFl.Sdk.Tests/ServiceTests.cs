@@ -73,6 +73,10 @@ public sealed class ServiceTests : FolderTests
     }
 
     [Fact]
+    public Task Join_EmptyPath_NamesTheOption() =>
+        FailureAsync(Federation.JoinAsync(Parties()[0], new() { PolicyFile = "" }, null, InTime), "option PolicyFile is empty");
+
+    [Fact]
     public async Task Join_KitWithoutItsPolicy_Warns()
     {
         using var closed = new ReservedPorts(1);

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Node.Connections;
 using DemoFl.Tables;
@@ -8,8 +9,15 @@ namespace DemoFl.Sdk;
 /// <summary>Converts options to the hosts' types. Messages name flags, which <see cref="LibraryCall"/> replaces.</summary>
 internal static class OptionValues
 {
+    /// <summary>An empty path is refused, because an unset variable in a configuration must not switch a roster or policy off.</summary>
     [return: NotNullIfNotNull(nameof(path))]
-    public static string? FullPath(string? path) => path is null ? null : Path.GetFullPath(HomePath.Expand(path));
+    public static string? FullPath(string? path, [CallerArgumentExpression(nameof(path))] string option = "") =>
+        path switch
+        {
+            null => null,
+            "" => throw new FederationException($"The option {option.Split('.')[^1]} is empty. Give a path, or leave it unset."),
+            _ => Path.GetFullPath(HomePath.Expand(path)),
+        };
 
     public static ServerProxy Proxy(string? text) => text is null ? ServerProxy.FromEnvironment : ServerProxy.Parse(text);
 
