@@ -29,7 +29,8 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
     public override bool HoldsResult() => Use(training: true, tensors =>
         {
             var byName = ModuleTensor.ByName(tensors);
-            return Results.TryGetValue(module, out var left) && left.All(kept => byName.GetValueOrDefault(kept.Key)?.Checksum() == kept.Value);
+            return Results.TryGetValue(module, out var left)
+                && left.All(kept => byName.GetValueOrDefault(kept.Key)?.Checksum() == kept.Value);
         });
 
     /// <summary>A trainer without data, which only reads and loads weights.</summary>

@@ -20,7 +20,11 @@ internal static class OptimizerChecks
         }
 
         // An equal number that does not come from the plan is the user's own choice.
-        if (UsualRateOf(optimizer) is { } usual && plan.HasReadLearningRate && optimizer.ParamGroups.Any(group => group.LearningRate == plan.LearningRate))
+        if (
+            UsualRateOf(optimizer) is { } usual
+            && plan.HasReadLearningRate
+            && optimizer.ParamGroups.Any(group => group.LearningRate == plan.LearningRate)
+        )
         {
             plan.WarningIfDefaultRate = string.Create(
                 CultureInfo.InvariantCulture,

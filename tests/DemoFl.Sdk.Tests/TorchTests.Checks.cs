@@ -32,8 +32,12 @@ public sealed partial class TorchTests
         {
             var model = nn.Linear(4, 2);
             var result = await RunAsync(
-                i => new(Names[i], model, _inputs[i], TargetsOf(i), Loss, optimizer: (all, plan) => optim.Adam(all, own ?? plan.LearningRate)),
-                new() { Rounds = 2, LearningRate = ofJob });
+                i =>
+                    new(Names[i], model, _inputs[i], TargetsOf(i), Loss, optimizer: (all, plan) =>
+                        optim.Adam(all, own ?? plan.LearningRate)
+                    ),
+                new() { Rounds = 2, LearningRate = ofJob }
+            );
             return result.Warnings;
         }
     }
@@ -79,10 +83,17 @@ public sealed partial class TorchTests
         Federation.RunAsync(Enumerable.Range(0, Names.Length).Select(party), job, null, null, InTime);
 
     /// <summary>Every party trains and validates on the first party's 20 rows.</summary>
-    private async Task<(Tensor Output, IReadOnlyDictionary<string, double> Metrics)> ValidateAsync(Func<Tensor, Tensor, Tensor> loss, Tensor targets, int outputs)
+    private async Task<(Tensor Output, IReadOnlyDictionary<string, double> Metrics)> ValidateAsync(
+        Func<Tensor, Tensor, Tensor> loss,
+        Tensor targets,
+        int outputs
+    )
     {
         var model = nn.Linear(4, outputs);
-        var result = await RunAsync(i => new(Names[i], model, _inputs[0], targets, loss, (_inputs[0], targets)), new() { Rounds = 1, BatchSize = 7 });
+        var result = await RunAsync(
+            i => new(Names[i], model, _inputs[0], targets, loss, (_inputs[0], targets)),
+            new() { Rounds = 1, BatchSize = 7 }
+        );
         return (model.call(_inputs[0]), result.History[1]);
     }
 }
