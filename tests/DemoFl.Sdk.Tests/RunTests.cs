@@ -143,6 +143,7 @@ public sealed class RunTests : FolderTests
     {
         await Federation.RunAsync(Parties(), JobOf(1), null, null, InTime);
         string[] before = [.. Held().Where(held => !held.EndsWith("heavy work", StringComparison.Ordinal))];
+        int unnamed = UnnamedThreads();
         for (int run = 0; run < 10; run++)
         {
             await (
@@ -162,12 +163,24 @@ public sealed class RunTests : FolderTests
 
         SpinWait.SpinUntil(() => !Held().Except(before).Any(), TimeSpan.FromSeconds(10));
         Assert.Equal("", string.Join('\n', Held().Except(before)));
+
+        // The pool may have been starting a thread during the first count. Each kind of run occurs at least twice.
+        Assert.True(SpinWait.SpinUntil(() => UnnamedThreads() <= unnamed + 1, TimeSpan.FromSeconds(10)), "Unnamed threads remain.");
     }
+
+    /// <summary>A thread without a name inherits that of the pool thread that started it.</summary>
+    private static int UnnamedThreads() =>
+        Resources().Count(held => held.EndsWith(".NET TP Worker", StringComparison.Ordinal)) - ThreadPool.ThreadCount;
 
     /// <summary>Open files and sockets, threads and temporary folders, without the runtime's assemblies, pool and compiler.</summary>
     private static string[] Held()
     {
         string[] ofRuntime = [".dll", ".pdb", "/proc/", ".NET TP", ".NET Tiered", ".NET BGC"];
+        return [.. Resources().Where(held => !ofRuntime.Any(held.Contains))];
+    }
+
+    private static string[] Resources()
+    {
         try
         {
             var files = Directory.GetFileSystemEntries("/proc/self/fd").Select(fd => new FileInfo(fd).LinkTarget).OfType<string>();
@@ -175,12 +188,12 @@ public sealed class RunTests : FolderTests
                 .GetDirectories("/proc/self/task")
                 .Select(task => $"{Path.GetFileName(task)} {File.ReadAllText($"{task}/comm").Trim()}");
             string[] folders = Directory.GetDirectories(Path.GetTempPath(), "demofl.sdk-*");
-            return [.. files.Concat(threads).Concat(folders).Where(held => !ofRuntime.Any(held.Contains))];
+            return [.. files, .. threads, .. folders];
         }
         catch (IOException)
         {
             // A thread has just ended.
-            return Held();
+            return Resources();
         }
     }
 }
