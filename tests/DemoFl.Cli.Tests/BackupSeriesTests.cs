@@ -28,4 +28,32 @@ public sealed class BackupSeriesTests : FolderTests
         RunBackup.Verify(made);
         Assert.Equal(kept, Directory.GetFiles(folder).Where(path => path != made).Select(path => Path.GetFileName(path)).Order());
     }
+
+    [Fact]
+    public async Task Create_BeforeTheFirstJob_SucceedsUnlessThereAreEarlierBackups()
+    {
+        Directory.CreateDirectory(Folder["hub/jobs"]);
+        string[] line = ["create", Folder["hub"], Folder["backups"], "--keep", "1"];
+        Assert.Equal("""{"jobs":[]}""", (await BackupCommand.Create().FactsAsync(line)).ToJsonString());
+
+        Directory.CreateDirectory(Folder["backups"]);
+        Folder.Write($"backups/{Oldest}", "");
+        await Assert.ThrowsAsync<CliException>(() => BackupCommand.Create().RunAsync(line));
+        Assert.Equal([Folder["backups", Oldest]], Directory.GetFiles(Folder["backups"]));
+    }
+
+    [Fact]
+    public async Task Create_AfterAllJobsWereDeleted_SavesTheirLastNumber()
+    {
+        var withoutRecord = Directory.CreateDirectory(Folder["hub/jobs/0003"]);
+        Folder.Write("hub/jobs/last-number", "3\n");
+        string[] line = ["create", Folder["hub"], Folder["backups"], "--keep", "1"];
+        await Assert.ThrowsAsync<CliException>(() => BackupCommand.Create().RunAsync(line));
+
+        withoutRecord.Delete();
+        string made = (await BackupCommand.Create().FactsAsync(line)).Text("file");
+
+        await BackupCommand.Create().FactsAsync("restore", made, Folder["again"]);
+        Assert.Equal("3\n", File.ReadAllText(Folder["again/jobs/last-number"]));
+    }
 }

@@ -47,6 +47,14 @@ internal static class BackupCommand
                 < 1 => throw new CliException("--keep would leave no backup. Give 1 or more."),
                 int count => new BackupSeries(path, count),
             };
+
+            // A schedule may begin before the first job. After earlier backups, an unused folder means a lost volume, and is refused.
+            if (series is { IsEmpty: true } && ServiceBackup.IsUnused(from))
+            {
+                Write(parsed, json, Array.Empty<JobBackup>(), $"No backup is needed yet, because {from} has never had a job.");
+                return;
+            }
+
             path = series?.Next ?? path;
             (string, string)[] named = series is null ? [] : [("file", path)];
             if (ServiceBackup.IsOf(from))

@@ -46,7 +46,7 @@ public static class ServiceBackup
     }
 
     /// <summary>Writes a backup durably. The server may be running.</summary>
-    /// <exception cref="IOException">There are no jobs, the file exists already, or something cannot be read or written.</exception>
+    /// <exception cref="IOException">It never had a job, the file exists already, or something cannot be read or written.</exception>
     /// <exception cref="InvalidDataException">A job's file is damaged; the message names the file.</exception>
     public static IReadOnlyList<JobBackup> Create(string folder, string file)
     {
@@ -57,7 +57,7 @@ public static class ServiceBackup
                 .Where(j => File.Exists(Path.Combine(j, Record)))
                 .Order(StringComparer.Ordinal),
         ];
-        if (jobs.Length == 0)
+        if (jobs.Length == 0 && !HasDeletedAllJobs(folder))
         {
             throw new IOException($"There is no job in {folder} yet, and nothing to back up.");
         }
@@ -96,6 +96,15 @@ public static class ServiceBackup
         RestoreTarget.Fill(folder, staging =>
             Each(file, staging, (name, job) => RestoreOf(name, job, Path.Combine(staging, Jobs, name), EntryOf(file, name)))
         );
+
+    /// <summary>Whether the folder belongs to a job service that never had a job.</summary>
+    internal static bool IsUnused(string folder) =>
+        IsOf(folder) && !HasJobFolder(folder) && Directory.GetFiles(Path.Combine(folder, Jobs)).Length == 0;
+
+    private static bool HasDeletedAllJobs(string folder) => !HasJobFolder(folder) && JobFolder.LastNumberIn(Path.Combine(folder, Jobs)) > 0;
+
+    private static bool HasJobFolder(string folder) =>
+        Directory.GetDirectories(Path.Combine(folder, Jobs)).Any(job => Path.GetFileName(job).All(char.IsAsciiDigit));
 
     /// <summary>Jobs are too large for memory. The backup's disk has room for one, but may be read-only.</summary>
     private static PartialFolder ScratchFor(string file)

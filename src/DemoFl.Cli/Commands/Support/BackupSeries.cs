@@ -12,6 +12,8 @@ internal sealed class BackupSeries(string folder, int keep)
     /// <summary>The path of the new backup.</summary>
     public string Next { get; } = Path.Combine(folder, DateTime.UtcNow.ToString(NameFormat, CultureInfo.InvariantCulture));
 
+    public bool IsEmpty => !Directory.Exists(folder) || !Directory.GetFiles(folder).Any(IsMember);
+
     /// <summary>Deletes the oldest backups, once the new one is complete. That one stays even if the clock was set back.</summary>
     public void Prune()
     {
