@@ -16,7 +16,7 @@ build_debian() {
   debian debian minbase $system,iptables,containerd,runc,containernetworking-plugins
 }
 
-# stand_in NAME PROGRAM_OR_LIBRARY...: an image with these files of this machine, and the libraries that they load.
+# stand_in NAME PROGRAM_OR_PATH...: an image with these files of this machine, and the libraries that they load.
 stand_in() {
   local folder=$work/$1 file container
   mkdir -p "$folder/usr/bin" "$folder/etc"
@@ -25,12 +25,13 @@ stand_in() {
   ln -s usr/bin "$folder/bin"
   for file in "${@:2}"; do
     if [[ $file = /* ]]; then
-      cp -L --parents "$file" "$folder"
+      tar -ch -C / "${file#/}" | tar -x -C "$folder"
     else
       file=$(type -P "$file")
       cp -L "$file" "$folder/usr/bin"
     fi
-    { ldd "$file" | grep -o '\s/lib\S*' || true; } | xargs -r cp -L --parents -t "$folder"
+    { find "$file" \( -path "$file" -o -name '*.so' \) -exec ldd {} + | grep -o '\s/lib\S*' || true; } |
+      sort -u | xargs -r cp -L --parents -t "$folder"
   done
   container=$(builder from scratch)
   builder add "$container" "$folder" /

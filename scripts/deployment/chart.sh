@@ -3,14 +3,16 @@ check_chart() {
   need_kubernetes
   step plain_job "chart: the job runs on plain processes, for comparison" boot
   step chart_install "chart: a server and three sites become ready" start_kubernetes
+  step chart_early_backup "chart: the scheduled backup succeeds before the first job" chart_install
   step chart_job "chart: the job finishes while the chaos job deletes a leader's pod" chart_install
   step chart_model "chart: the model equals that of plain processes" chart_job plain_job
   step chart_backups "chart: two backups in a row, and a restore" chart_job
   step chart_upgrade "chart: a rolling upgrade, with the server on the restored folder" chart_backups
   step chart_roster "chart: a new roster admits a node without data, and a certificate is renewed without a restart" chart_install
-  step clear_pods "chart: save the logs" start_kubernetes
+  step chart_clear "chart: save the logs" start_kubernetes
 }
 
+chart_clear() { clear_pods; }
 rolled_out() { kubectl -n "$1" rollout status "statefulset/$1" --timeout="${patience}s"; }
 pod_field() { kubectl -n "$1" get pod "$1-0" -o "jsonpath={$2}"; }
 upgrade() { helm upgrade "$1" "$root/deploy/kubernetes" -n "$1" --reset-then-reuse-values --wait --timeout "${patience}s" "${@:2}"; }
@@ -47,6 +49,8 @@ chart_install() {
   for name in hub "${sites[@]}"; do rolled_out "$name"; done
 }
 
+chart_early_backup() { run_cron_job hub hub-backup early; }
+
 chart_job() {
   local status leader before round
   cd pods
@@ -64,6 +68,8 @@ chart_job() {
   [ "$round" -lt "$(sed -n 's/^rounds: //p' job.yaml)" ]
   note "$leader-0 was deleted after round $round"
   await_job struck
+  await demofl job logs 1 --json >events.jsonl
+  grep '"event":"leaderLost"' events.jsonl
 }
 
 chart_model() {
@@ -79,7 +85,7 @@ chart_backups() {
   run_cron_job hub hub-backup second
   mapfile -t files < <(vm ls /volumes/hub-backups)
   [ ${#files[@]} = 2 ]
-  kubectl -n hub exec hub-0 -- demofl backup restore "/backups/${files[1]}" runs/restored
+  kubectl -n hub exec hub-0 -- demofl backup restore "/backups/${files[-1]}" runs/restored
 }
 
 chart_upgrade() {
@@ -96,7 +102,7 @@ chart_upgrade() {
 served_serial() { openssl s_client -connect hub.hub.svc.cluster.local:443 -alpn h2 | openssl x509 -noout -serial; }
 
 chart_roster() {
-  local name before started='.status.containerStatuses[0].containerID'
+  local before started='.status.containerStatuses[0].containerID'
   cd pods
   before=$(pod_field hub "$started")
   demofl kit request spare auditor --folder auditor

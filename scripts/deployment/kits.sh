@@ -19,7 +19,7 @@ found() {
   demofl data example trial
   demofl data describe trial/north.csv --target died --out schema.json
   # Whole batches make a repeated round equal to its first attempt. The rate is so low that every round shows in the model.
-  printf '%s\n' 'schema: schema.json' 'model: linear' 'parties: 3' 'rounds: 60' 'epochs: 1' 'batch: 4096' 'lr: 0.005' \
+  printf '%s\n' 'schema: schema.json' 'model: linear' 'parties: 3' 'rounds: 100' 'epochs: 1' 'batch: 4096' 'lr: 0.005' \
     'tenure: 0' 'heartbeat: 20s' 'key-deadline: 5m' 'upload-deadline: 5m' 'close-deadline: 5m' >job.yaml
 }
 
@@ -31,11 +31,11 @@ issue() {
   for kit in kits/*.kit; do cp "$kit" "$(basename "$kit" .kit)/"; done
 }
 
-# Starts a site as a plain process outside the machine, until the step ends.
+# start_site NAME [OPTION...]: starts a site as a plain process outside the machine, until the step ends.
 start_site() {
   demofl kit install "$1/$1.kit" --folder "$1"
   cp "trial/$1.csv" "$1/data.csv"
-  demofl node --config "$1/node.yaml" &
+  demofl node --config "$1/node.yaml" "${@:2}" &
   trap 'kill $(jobs -p)' EXIT
 }
 

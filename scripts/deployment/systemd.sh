@@ -59,6 +59,7 @@ units_stop() {
   await submit long --set rounds=100000
   await has_round 2
   for name in s1 north; do
+    vm systemctl is-active demofl-$name
     start=$SECONDS
     vm systemctl stop demofl-$name
     note "$name stopped in $((SECONDS - start)) s"
@@ -82,6 +83,7 @@ units_shipped() {
   send /root -C "$root" deploy/systemd
   vm 'install -D /usr/local/bin/demofl release/linux-x64/demofl'
   manual 'deploy/systemd/*.service' | sed '/^systemd-sysusers/a chown -R demofl: /etc/demofl /var/lib/demofl-node' | vm bash -ex
+  prints '^timeout$' vm systemctl show --value -p Result systemd-time-wait-sync
   await is_site_ready
   vm systemctl stop demofl-server demofl-node@alice
 }
