@@ -29,7 +29,8 @@ internal static class BackupCommand
         var json = Facts.JsonOption();
         var keep = new Option<int?>("--keep")
         {
-            Description = "Treat FILE as a folder: add a backup that is named by its time, then delete all but the newest N.",
+            Description = "Treat FILE as a folder: add a backup that is named by its time, then delete all but the newest N. "
+                + "Before a server's first job, write nothing and succeed.",
             HelpName = "N",
         };
         var command = new Command("create", """

@@ -59,7 +59,7 @@ public static class ServiceBackup
         ];
         if (jobs.Length == 0 && !HasDeletedAllJobs(folder))
         {
-            throw new IOException($"There is no job in {folder} yet, and nothing to back up.");
+            throw new IOException($"There is no job in {folder}. Check the path. If a single server has lost its jobs, restore a backup.");
         }
 
         RunBackup.RequireFree(file);
