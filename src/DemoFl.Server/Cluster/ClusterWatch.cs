@@ -27,7 +27,7 @@ internal sealed class ClusterWatch(
 
     private readonly Lock _gate = new();
     private readonly long _began = clock.GetTimestamp();
-    private long _led = clock.GetTimestamp();
+    private long? _led;
     private long _expected;
 
     public ClusterWarnings Warnings => upkeep.Warnings;
@@ -71,7 +71,12 @@ internal sealed class ClusterWatch(
                 return "this server's folder was empty, and the others have not admitted it yet";
             }
 
-            if (clock.GetElapsedTime(_led) > ElectionPatience)
+            if (_led is not { } led)
+            {
+                return "this server has not heard from a coordinator since its start";
+            }
+
+            if (clock.GetElapsedTime(led) > ElectionPatience)
             {
                 return "no quorum: a majority of the servers is unreachable";
             }

@@ -46,6 +46,26 @@ public sealed class ClusterWatchTests
         await WhenAsync(left, s => s.Servers.All(o => !o.Coordinates));
     }
 
+    /// <summary>An upgrade stops the next server as soon as this one is ready.</summary>
+    [Fact]
+    public async Task Server_Restarted_IsNotReadyBeforeItHasACoordinator()
+    {
+        var job = Some.Job();
+        await using var servers = await ThreeServers.StartAsync(job);
+        await ReadyAsync(servers.Running["s1"], HttpStatusCode.OK);
+        await servers.EndAsync("s2");
+        await servers.EndAsync("s3");
+
+        await servers.RestartAsync("s1", job, heartbeat: TimeSpan.FromMilliseconds(50));
+
+        // Readiness is refreshed every second, and a lone server knows that it votes only after its first election timeout.
+        await WhenAsync(servers.Running["s1"], s => s.Servers.Any(o => o.SilentS > 2));
+
+        using var http = new HttpClient { BaseAddress = servers.Running["s1"].Pages };
+        using var answer = await http.GetAsync("/readyz");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
+    }
+
     /// <summary>Waits until the readiness probe returns this status.</summary>
     private static async Task ReadyAsync(ClusterServer server, HttpStatusCode expected)
     {

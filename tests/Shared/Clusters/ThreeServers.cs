@@ -18,6 +18,7 @@ internal sealed class ThreeServers : IAsyncDisposable
     private readonly IdentityKey[] _keys = [IdentityKey.Create(), IdentityKey.Create(), IdentityKey.Create()];
     private readonly ClusterLog _log = new();
     private readonly Dictionary<string, ClusterServer> _running = [];
+    private readonly Dictionary<string, ClusterSettings> _settings = [];
 
     private ThreeServers() { }
 
@@ -59,6 +60,15 @@ internal sealed class ThreeServers : IAsyncDisposable
     {
         _running.Remove(name, out var server);
         await server!.DisposeAsync();
+    }
+
+    /// <summary>Stops a server abruptly, and starts it on the same folder.</summary>
+    public async Task RestartAsync(string name, Job job, TimeSpan heartbeat)
+    {
+        await EndAsync(name);
+        var resuming = _settings[name].Server with { Resume = true };
+        var settings = _settings[name] with { Server = resuming, Heartbeat = heartbeat };
+        _running[name] = await ClusterServer.StartAsync(settings, job, _log, _book.Configure);
     }
 
     public async ValueTask DisposeAsync()
@@ -108,17 +118,13 @@ internal sealed class ThreeServers : IAsyncDisposable
                 Folder = _place[name],
                 HttpPort = 0,
             };
-            _running[name] = await ClusterServer.StartAsync(
-                new ClusterSettings
-                {
-                    Server = serving,
-                    Servers = list,
-                    Heartbeat = Heartbeat,
-                },
-                job,
-                _log,
-                _book.Configure
-            );
+            _settings[name] = new ClusterSettings
+            {
+                Server = serving,
+                Servers = list,
+                Heartbeat = Heartbeat,
+            };
+            _running[name] = await ClusterServer.StartAsync(_settings[name], job, _log, _book.Configure);
         }
     }
 }
