@@ -44,6 +44,7 @@ internal sealed class InProcessCommand : ChildCommand
     private async Task RunAsync(Func<Task<int>> command, TextReader input)
     {
         StandardStreams.Redirect(input, _output, _error);
+        ManagedHeap.LeaveAlone();
         try
         {
             End(await command());

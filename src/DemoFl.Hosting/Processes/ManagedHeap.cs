@@ -2,7 +2,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Hosting.Processes;
 
-/// <summary>Compacts the heap after a dataset has been read, unless that would pause a program that embeds the hosts.</summary>
+/// <summary>Compacts the heap after a dataset has been read, unless that would pause other hosts or a program that embeds them.</summary>
 internal static class ManagedHeap
 {
     private static readonly AsyncLocal<bool> IsShared = new();

@@ -87,8 +87,8 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         {
             string address = await _address.Task;
             _nodes.ForEach(node => node.Send(address));
-            var failed = FirstFailureAsync();
             using var over = new CancellationTokenSource();
+            var failed = FirstFailureAsync(over.Token);
             var standingStill = _standstill.WatchAsync(Say, LastComplaint, over.Token);
             var first = await Task.WhenAny(server.Completion, failed, interrupted.Task, standingStill, trainerFailed);
             await over.CancelAsync();
@@ -149,7 +149,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     /// The first node process whose end is the end of the run: one that says why it cannot take part, or the first that dies and leaves too few.
     /// Any other that dies is what the protocol is made for.
     /// </summary>
-    private async Task<ChildCommand> FirstFailureAsync()
+    private async Task<ChildCommand> FirstFailureAsync(CancellationToken over)
     {
         var running = _nodes.ToDictionary(n => n.Completion, n => n);
         while (running.Count > 0)
@@ -157,7 +157,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             var ended = await Task.WhenAny(running.Keys);
             running.Remove(ended, out var node);
             int exitCode = await ended;
-            if (exitCode == ExitCode.Success)
+            if (exitCode == ExitCode.Success || over.IsCancellationRequested)
             {
                 // The run is over, and whoever dies now leaves nobody alone.
                 break;

@@ -11,7 +11,8 @@ public sealed class SmallRunTests : FolderTests
     [LinuxFact]
     public async Task Run_SmallTables_StartsNoProcessAndStopsInOrder()
     {
-        string[] parties = [.. Names.Select(name => $"--party={name}={Table(name)}")];
+        // With a fourth party, the run could continue after the first node has stopped.
+        string[] parties = [.. Names.Append("west").Select(name => $"--party={name}={Table(name)}")];
         using var run = Demofl.Start("run --json --set=model=mlp:4 --set=rounds=100000", ["--folder", Folder["run"], .. parties]);
         await run.EventAsync("round");
 
@@ -22,6 +23,24 @@ public sealed class SmallRunTests : FolderTests
         Assert.Equal((ExitCode.Interrupted, ""), (exitCode, error));
         Assert.Single(run.Events("finished"));
         Assert.Empty(run.Events("joined"));
+        Assert.Empty(run.Events("nodeDied"));
+    }
+
+    [Fact]
+    public async Task Run_ServerAndNodesReadOneDoubtfulTable_ReportsTheWarningOfEachNode()
+    {
+        var rows = Enumerable.Range(0, 200).Select(i => $"here,{20 + (i % 61)},{1 + (i % 89)},a,{(i % 2 == 0 ? "true" : "false")}\n");
+        string table = Folder.Write("all.csv", $"site,age,days,arm,died\n{string.Concat(rows)}Total,50,50,a,true\n");
+        string schema = Folder.Write("schema.json", Hosts.SampleJobs.Schema);
+        using var run = Demofl.Start(
+            "run --json --set=model=mlp:4 --set=rounds=1 --set=heartbeat=10s",
+            ["--folder", Folder["run"], $"--set=schema={schema}", $"--set=data={table}", .. Names.Select(name => $"--party={name}={table}")]
+        );
+        await run.EndAsync().SucceededAsync();
+
+        var warnings = run.Events("warning").Select(line => line.Text("reason"));
+        var owners = warnings.Where(text => text.Contains("Line 202", StringComparison.Ordinal)).Select(text => text.Split(':')[0]);
+        Assert.Equal(Names.Order(StringComparer.Ordinal), owners.Order(StringComparer.Ordinal));
     }
 
     [Fact]
