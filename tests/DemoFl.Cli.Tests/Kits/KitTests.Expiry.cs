@@ -85,14 +85,7 @@ public sealed partial class KitTests
         using var owner = new DataOwner(null, Folder["north", "keys"], Folder["north", "keys"]);
         var data = new DataSettings(new Dictionary<string, string>(), new DataPartition(), 1);
         data = data.WithNamed([$"trial={Folder.Write("north/data.csv", "x,y\n1,a\n2,b\n")}"], []);
-        var host = new NodeHost(
-            [],
-            "north",
-            owner,
-            data,
-            new RosterTrust(new RosterStore(Roster)),
-            new NodeLines(TextWriter.Null)
-        )
+        var host = new NodeHost([], "north", owner, data, new RosterTrust(new RosterStore(Roster)), new NodeLines(TextWriter.Null))
         {
             Stays = true,
             TlsAuthority = ServerTrust.Follow(Folder["north", "ca.crt"], _ => { }),
