@@ -4,7 +4,10 @@ import year_metrics
 from year_processes import DATA, eventually, expect
 
 NAMES = ("north", "east", "south")
-DIRECT = ("vectors receive", "relay receive", "relay transmit", "models transmit")
+DIRECT = ("vectors receive", "relay receive", "relay transmit")
+FETCHES = "node_step_duration_seconds_count fetch"
+# The softmax model's 650 parameters, and the most that its frames add.
+MODEL_BYTES, FRAME_BYTES = 650 * 4, 100
 
 
 def check_institutions(federation):
@@ -34,6 +37,7 @@ def find_coordinator(federation):
 
 def compare(federation):
     coordinator = find_coordinator(federation)
+    fetches = sum(year_metrics.scrape(process).get(FETCHES, 0) for process in federation.processes.values())
     for name, process in federation.processes.items():
         events = year_metrics.by_kind(process.events)
         expected = {
@@ -41,11 +45,16 @@ def compare(federation):
             **year_metrics.coordinator_counters(events),
             **year_metrics.node_counters(events),
             "nodes_online": 2 if name == coordinator else 0,
-            # Shares and models take the direct links between the institutions.
-            "node_step_duration_seconds_count fetch": 0,
+            # An institution fetches a model from the coordinator only if the round's request overtakes its own copy.
+            FETCHES: year_metrics.Between(0, len(events["roundJoined"])),
+            "relay_io_bytes_total models transmit": 0,
+            # Shares take the direct links between the institutions.
             **{f"relay_io_bytes_total {account}": 0 for account in DIRECT},
         }
         if name == coordinator:
+            # The stopped institution's fetches are unknown, but it made at most one in a round.
+            most = (fetches + len(events["roundStarted"])) * (MODEL_BYTES + FRAME_BYTES)
+            expected["relay_io_bytes_total models transmit"] = year_metrics.Between(fetches * MODEL_BYTES, most)
             # Without a server's test set, the parties measure the model.
             last = events["round"][-1]
             measured = {**last, "loss": last["trainingLoss"], "accuracy": last["trainingAccuracy"]}
