@@ -133,11 +133,11 @@ internal static class RunCommand
         }
 
         var file = parsed.GetValue(JobPath);
-        string first = Path.GetFullPath(Path.Combine("runs", Path.GetFileNameWithoutExtension(file?.Name ?? "job")));
+        string? given = parsed.GetValue(Folder)?.FullName;
+        string first = given ?? Path.GetFullPath(Path.Combine("runs", Path.GetFileNameWithoutExtension(file?.Name ?? "job")));
         using var numbered = new DefaultFolder(first);
-        string folder = parsed.GetValue(Folder)?.FullName
-            ?? (parsed.GetValue(Resume) ? numbered.Newest() : numbered.Next(claims: !parsed.GetValue(DryRun)));
-        if (parsed.GetValue(Folder) is null && folder != first)
+        string folder = given ?? (parsed.GetValue(Resume) ? numbered.Newest() : numbered.Next(claims: !parsed.GetValue(DryRun)));
+        if (folder != first)
         {
             await parsed.InvocationConfiguration.Error.WriteLineAsync($"Run folder: {folder}");
         }
