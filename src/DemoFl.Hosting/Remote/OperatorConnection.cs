@@ -124,7 +124,7 @@ internal sealed class OperatorConnection(Uri[] servers)
         status.Warnings.Add(connection.LocalExpiries().Where(expiry => expiry.IsDue(now)).Select(expiry => expiry.Warning(now)));
     }
 
-    /// <summary>Found out before anything is asked of it: whoever submits a job to one after another may do so twice.</summary>
+    /// <summary>Finds the coordinator before the call, because trying each server in turn could submit a job twice.</summary>
     private async Task<Uri> CoordinatorAsync(CancellationToken cancellation)
     {
         for (var begun = Stopwatch.StartNew(); servers.Length > 1; )
