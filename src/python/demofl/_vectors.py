@@ -14,6 +14,7 @@ from .trainer import Parameters, Shape
 
 PIECE_BYTES = 64 * 1024
 MAX_PARAMETERS = 1_000_000_000
+_CACHE_LINE_BYTES = 64
 
 _spare: Deque[np.ndarray] = collections.deque(maxlen=1)
 
@@ -66,11 +67,22 @@ def _recycled(length: int) -> np.ndarray:
     except IndexError:
         memory = None
     if memory is None or len(memory) != length:
-        memory = np.empty(length, dtype="<f4")  # NumPy asks for huge pages; a bytearray takes a page fault for every 4 KiB
+        memory = _aligned(length)
     # Every view, and every tensor over a view, keeps this array alive.
     vector = np.asarray(memory.data)
     weakref.finalize(vector, _spare.append, memory).atexit = False
     return vector
+
+
+def _aligned(length: int) -> np.ndarray:
+    """A vector that begins at a cache line.
+
+    A large allocation begins 16 bytes into a page, and on some AMD processors the kernel copies a file to such an address six times slower.
+    """
+    size = 4 * length
+    memory = np.empty(size + _CACHE_LINE_BYTES, np.uint8)  # NumPy asks for huge pages; a bytearray takes a page fault for every 4 KiB
+    start = -memory.ctypes.data % _CACHE_LINE_BYTES
+    return memory[start:start + size].view("<f4")
 
 
 def unpack(pieces: Iterable[bytes], shapes: Mapping[str, Shape]) -> Parameters:

@@ -79,3 +79,9 @@ def test_memory_is_used_again_only_when_no_view_of_it_is_left():
     assert set(kept) == {1} and not np.shares_memory(second, memory)
     del kept
     assert np.shares_memory(receive(3), memory)
+
+
+@pytest.mark.parametrize("length", [1, 1001, 10_000_000])
+def test_the_vector_begins_at_a_cache_line(length):
+    arrays, buffer = _vectors.allocate({"w": (length,)})
+    assert (arrays["w"].ctypes.data % 64, len(buffer)) == (0, 4 * length)
