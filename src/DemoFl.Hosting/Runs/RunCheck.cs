@@ -43,6 +43,14 @@ internal sealed class RunCheck
         var check = new RunCheck();
         check.CheckWithoutData(job, options, report);
         check.RequireNoProblems();
+        foreach (var party in options.Parties.Where(party => party.Trainer is null))
+        {
+            // A mistyped path would otherwise leave a run behind, which --resume takes for the newest.
+            if (Datasets.IsTable(party.Data) && !Path.Exists(Datasets.PlaceOf(party.Data)))
+            {
+                Datasets.Check(party.Data, DatasetLimits.None);
+            }
+        }
     }
 
     /// <summary>Refused where only the nodes' floors stand in the way, else wrong input.</summary>

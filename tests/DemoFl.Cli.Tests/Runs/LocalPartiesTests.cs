@@ -24,6 +24,18 @@ public sealed class LocalPartiesTests : FolderTests
     }
 
     [Fact]
+    public async Task Run_MistypedTable_LeavesNoRun()
+    {
+        string table = Folder.Write("a.csv", "x,y\n1,0\n2,1\n");
+        string[] line = ["--folder", Folder["run"], "--party", table, "--party", table, "--party", Folder["sout.csv"]];
+
+        var error = await Assert.ThrowsAsync<FileNotFoundException>(() => RunCommand.Create().RunAsync(line));
+
+        Assert.Contains("sout.csv", error.Message, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(Folder["run"]));
+    }
+
+    [Fact]
     public void Read_TablesWithOptions_KeepsThemApartFromNames()
     {
         var (job, parties) = LocalParties.Read(null, [], ["a.xlsx,sheet=May", "east=b.csv,test=0.1", "t/year=2020"], [], Folder.Path);
