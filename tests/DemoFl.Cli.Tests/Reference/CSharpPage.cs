@@ -1,10 +1,11 @@
 using System.ComponentModel;
 using System.Reflection;
+using System.Text.RegularExpressions;
 
 namespace DemoFl.Cli.Tests.Reference;
 
 /// <summary>Generates the C# API reference from the assemblies and their XML documentation.</summary>
-internal static class CSharpPage
+internal static partial class CSharpPage
 {
     private const string Introduction = """
         # C# API
@@ -14,7 +15,26 @@ internal static class CSharpPage
 
         The namespace `DemoFl.V1` is generated from the [wire protocol](protocol.md). Other types are public so that
         DemoFl's libraries can call each other: they stay compatible once released, but are hidden from IntelliSense. Each library's
-        `PublicAPI.Shipped.txt` lists its released members.
+        `PublicAPI.Shipped.txt` lists its released members, including those for compatibility that this page omits.
+
+        """;
+
+    private const string Notation = """
+
+        The libraries underneath use the protocol's symbols, and some names that differ from the manual's:
+
+        | In the libraries | Meaning |
+        |---|---|
+        | W_t, W_i, d | the global model of round t, party i's trained model, and their number of parameters |
+        | B, k_min, N_l | the parties in a sum, the job's `k-min`, and its number of `leaders` |
+        | c, C_max, H | the job's `clip`, its `max-samples`, and SHA-256 |
+        | subject, order, layout | task, round request, aggregation mode |
+        | lanes | counters that are aggregated beside an update |
+        | book, record | disclosure log, node log |
+        | authority, vouch for | certificate authority (CA), authenticate |
+        | judge, judgement | evaluate a model or verify a key; a model's metrics |
+        | objection | the reason for a refusal |
+        | pages | the console and the other routes of the HTTP port |
 
         """;
 
@@ -74,6 +94,7 @@ internal static class CSharpPage
         var related = SignatureTypes.ForUsers().Except(listed).OrderBy(type => $"{type.Name} {type.Namespace}", StringComparer.Ordinal);
         return Introduction
             + GeneratedPage.Table(["Purpose", "Types"], index)
+            + Notation
             + string.Concat(sections)
             + "\n## Related types\n"
             + string.Concat(related.Select(Section))
@@ -98,12 +119,12 @@ internal static class CSharpPage
     /// <summary>A nested type, such as one kind of event, is a row with its properties.</summary>
     private static IEnumerable<string[]> RowsOf(Type type)
     {
-        foreach (var member in CSharpSignature.MembersOf(type))
+        foreach (var member in CSharpSignature.MembersOf(type).Where(IsCurrent))
         {
             yield return [$"`{CSharpSignature.Of(member)}`", DocComments.Summary(member)];
         }
 
-        foreach (var nested in type.GetNestedTypes().OrderBy(nested => nested.MetadataToken))
+        foreach (var nested in type.GetNestedTypes().Where<Type>(IsCurrent).OrderBy(nested => nested.MetadataToken))
         {
             var parts = CSharpSignature
                 .MembersOf(nested)
@@ -112,4 +133,9 @@ internal static class CSharpPage
             yield return [$"`{NameOf(type)}.{nested.Name} {{ {string.Join(", ", parts)} }}`", DocComments.Summary(nested)];
         }
     }
+
+    private static bool IsCurrent(MemberInfo member) => !CompatibilityName().IsMatch(member.Name);
+
+    [GeneratedRegex(@"Release\d|^Legacy")]
+    private static partial Regex CompatibilityName();
 }

@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
 namespace DemoFl.Cli.Tests.Reference;
 
 /// <summary>Reads summaries from the XML documentation beside an assembly.</summary>
-internal static class DocComments
+internal static partial class DocComments
 {
     private static readonly ConcurrentDictionary<Assembly, ILookup<string, XElement>> Files = new();
 
@@ -21,8 +22,11 @@ internal static class DocComments
             return contract is null ? "" : $"Implements `{contract.Name.Split('`')[0]}`.";
         }
 
+        var owner = member as Type ?? member.DeclaringType!;
+        string text = string.Join(' ', Markdown(summary, owner).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        text = DesignSection().Replace(text, "[design, section ${number}](../develop/design.md)");
+
         // A primary constructor repeats its type's summary.
-        string text = string.Join(' ', Markdown(summary).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
         return member is ConstructorInfo && text == Summary(member.DeclaringType!) ? "" : text;
     }
 
@@ -54,13 +58,35 @@ internal static class DocComments
     private static string PlainNameOf(Type type) =>
         type.IsGenericParameter ? $"`{type.GenericParameterPosition}" : type.FullName!.Replace('+', '.');
 
-    private static string Markdown(XNode node) =>
+    private static string Markdown(XNode node, Type owner) =>
         node switch
         {
             XText text => text.Value,
             XElement { Name.LocalName: "c" } code => $"`{code.Value}`",
-            XElement { IsEmpty: true, FirstAttribute.Value: var target } => $"`{target.Split('(', '`')[0].Split('.')[^1]}`",
-            XElement element => string.Concat(element.Nodes().Select(Markdown)),
+            XElement { Name.LocalName: "code" } block => CodeLines(block.Value),
+            XElement { Name.LocalName: "item" } item => $"<br>{Content(item, owner)}",
+            XElement { IsEmpty: true, FirstAttribute.Value: var target } => $"`{ShortName(target, owner)}`",
+            XElement element => Content(element, owner),
             _ => "",
         };
+
+    private static string Content(XElement element, Type owner) => string.Concat(element.Nodes().Select(node => Markdown(node, owner)));
+
+    /// <summary>A table's cell cannot hold a fenced block.</summary>
+    private static string CodeLines(string code)
+    {
+        string[] lines = code.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        return string.Concat(lines.Select(line => $"<br>`{line}`")) + "<br>";
+    }
+
+    /// <summary>The name in a cross-reference. A member of another type keeps that type's name.</summary>
+    private static string ShortName(string target, Type owner)
+    {
+        string[] names = [.. target.Split('(')[0].Split('.').Select(name => name.Split('`')[0])];
+        bool isMember = target is ['M' or 'P' or 'F', ':', ..];
+        return isMember && names[^2] != owner.Name.Split('`')[0] ? $"{names[^2]}.{names[^1]}" : names[^1];
+    }
+
+    [GeneratedRegex(@"DESIGN section (?<number>\d+)", RegexOptions.ExplicitCapture)]
+    private static partial Regex DesignSection();
 }

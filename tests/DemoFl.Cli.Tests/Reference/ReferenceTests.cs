@@ -8,9 +8,21 @@ public sealed class ReferenceTests
     private const string PolicyIntroduction = """
         # Policy keys
 
-        A [policy](../operate/data-owners.md#write-a-policy) restricts what a node takes part in. An omitted key restricts nothing, unless
-        a default is given here. The node's `--min-leaders` and `--min-k` also apply, and the stricter value wins.
-        Check a file with `demofl node policy check`.
+        A [policy](../operate/data-owners.md#write-a-policy) limits the jobs that your node takes part in. Check a file with
+        `demofl node policy check`. These limits hold even if you omit their keys, or have no policy:
+
+        | Omitted key | The node accepts |
+        |---|---|
+        | `subjects` | only training, the tasks of `--allow`, and plans that you approve |
+        | `level` | no job at `audited` |
+        | `max-epsilon`, `max-delta` | jobs with noise up to a total epsilon of 10, at a delta of 0.00001 |
+        | `layouts` | `plain` only with `--allow-plain` |
+        | `min-k`, `min-leaders` | at least three parties and two leaders, unless you lower `--min-k` or `--min-leaders` |
+
+        The other keys set a limit only if you write them. The stricter of a key and a node's option wins, except that listing a task or
+        `plain` consents to it.
+
+        ## All keys
 
         """;
 
@@ -29,26 +41,7 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void Page_WhoLearnsWhat_IsUpToDate() =>
-        GeneratedPage.Verify(
-            "reference/who-learns-what.md",
-            $"""
-            # Who learns what
-
-            Every task, [level](../operate/data-owners.md#levels) and layout, by observer. Nodes enforce the same declarations, and
-            `demofl node policy explain TASK` prints them. Read this page with the [threat model](../concepts/threat-model.md).
-
-            Sums are over all parties in a round. The server also sees who takes part, who refuses, and how long each takes. Without a
-            server, the coordinating institution has that role. Training on tables adds the rows on preparation, imputation and evaluation.
-
-            {DisclosureText.Table()}
-
-            ## Caveats
-
-            {DisclosureText.Caveats()}
-            {GeneratedPage.Footer}
-            """
-        );
+    public void Page_WhoLearnsWhat_IsUpToDate() => GeneratedPage.Verify("reference/who-learns-what.md", DisclosurePage.Write());
 
     [PythonFact]
     public async Task Page_PythonApi_IsUpToDate()
