@@ -20,7 +20,7 @@ def run(page: Page, seconds: int, show: bool, reached: Counter[Kind]) -> list[st
     pages = page.with_prerequisites()
     blocks = [block for typed in pages for block in typed.blocks]
     folder = Path(tempfile.mkdtemp(prefix="guide-"))
-    transcript = type_blocks(blocks, folder, seconds)
+    transcript = type_blocks(blocks, folder, seconds, page.python)
 
     faults = []
     latest = ""

@@ -6,12 +6,14 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from pathlib import Path
 
+from guide_python import has_module, python_for
+
 ROOT = Path(__file__).resolve().parents[2]
 MARKER = re.compile(r"<!-- ([a-z ]+?)(?:: (.+?))? -->")
 BLOCK = re.compile(r"(?P<markers>(?:<!--[^\n]*-->\s*)*)^ *```(?P<language>\w*)\n(?P<text>.*?)^ *```", re.MULTILINE | re.DOTALL)
 FILE_NAME = re.compile(r"(?:#|//|--) ([\w/.-]+\.\w+)\n")
 FLAGS = {"varies", "fails"}
-MARKERS_WITH_TEXT = {"not run", "tested by", "warning", "after"}
+MARKERS_WITH_TEXT = {"not run", "tested by", "warning", "after", "needs"}
 
 
 class Kind(Enum):
@@ -62,10 +64,13 @@ class Page:
         self.text = self.path.read_text(encoding="utf-8")
         if last_section:
             self.text = self.text[:self._end_of(last_section)]
+        self.python = python_for(self.marked("needs"))
         self.blocks: list[Block] = []
         for match in BLOCK.finditer(self.text):
             line = self.text.count("\n", 0, match.start("text"))
             markers = dict(MARKER.findall(match["markers"]))
+            if "needs" in markers and not has_module(self.python, markers["needs"]):
+                markers["not run"] = f"needs {markers['needs']}; set DEMOFL_FRAMEWORKS to a Python that has it"
             block = Block(f"{self.name}:{line}", match["language"], textwrap.dedent(match["text"]), markers)
             if block.kind is Kind.OUTPUT and self.blocks and self.blocks[-1].reason:
                 block.markers["not run"] = self.blocks[-1].reason
@@ -103,7 +108,8 @@ class Page:
     def _uses(self, program: Block) -> bool:
         file = Path(program.file_name)
         use = re.compile(rf"{re.escape(file.name)}|(from|import) [\w.]*\b{file.stem}\b|\b{file.stem}:\w")
-        return any(use.search(block.text) for block in self.blocks if block is not program and block.kind is not Kind.LISTED)
+        runnable = [block for block in self.blocks if block.kind is not Kind.LISTED or "needs" in block.markers]
+        return any(use.search(block.text) for block in runnable if block is not program)
 
     def _end_of(self, anchor: str) -> int:
         for section in re.finditer(r"^##+ ([^\n]+).*?(?=^##|\Z)", self.text, re.MULTILINE | re.DOTALL):

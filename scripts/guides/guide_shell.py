@@ -8,7 +8,6 @@ import re
 import shlex
 import site
 import subprocess
-import sys
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -49,11 +48,11 @@ class Transcript:
     """Why the last of those blocks did not finish; empty if all did."""
 
 
-def type_blocks(blocks: list[Block], folder: Path, seconds: int) -> Transcript:
+def type_blocks(blocks: list[Block], folder: Path, seconds: int, python: str) -> Transcript:
     for name in ("work", "home", "tmp", "bin", "blocks"):
         (folder / name).mkdir()
     write_command(folder / "bin/demofl", ["dotnet", os.path.abspath(os.environ["DEMOFL"])])
-    write_command(folder / "bin/python3", [sys.executable])
+    write_command(folder / "bin/python3", [python])
     hosts = {host for block in blocks for host in re.findall(r"[\w.-]+\.example\b(?:\.org)?", block.text)}
     (folder / "hosts").write_text("".join(f"127.0.0.1 {host}\n" for host in ["localhost", os.uname().nodename, *sorted(hosts)]))
     steps = [step_of(block, folder / "blocks" / str(index)) for index, block in enumerate(blocks)]
@@ -109,6 +108,8 @@ def environment(folder: Path) -> dict[str, str]:
         "PYTHONDONTWRITEBYTECODE": "1",
         "PYTHONUNBUFFERED": "1",
         "OMP_NUM_THREADS": "1",
+        "KERAS_BACKEND": "jax",
+        "FLWR_TELEMETRY_ENABLED": "0",
         "GUIDE": str(folder),
         "GUIDE_NOTEBOOK": str(Path(__file__).with_name("guide_notebook.py")),
     }

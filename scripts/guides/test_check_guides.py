@@ -25,6 +25,7 @@ def check(folder: Path, page: str) -> subprocess.CompletedProcess[str]:
     block("sh", "echo loss 0.5 and more") + block("text", "loss 0.61 ...", "varies"),
     block("sh", "false", "fails") + block("sh", "false", "not run: needs Windows") + block("text", "unseen"),
     block("sh", "echo WARNING: a; echo WARNING: bc", "warning: bc") + block("text", "WARNING: a"),
+    block("python", "import absent", "needs: absent") + block("text", "unseen"),
     block("sh", "getent hosts fl.example") + block("text", "127.0.0.1 fl.example"),
     "[First](first.md)\n" + block("sh", "test $x = 1", "after: first.md#one"),
 ])
@@ -38,6 +39,7 @@ def test_correct_page_passes(tmp_path: Path, page: str) -> None:
     (block("sh", "(sleep 0.2; false) &\nwait"), "exit code 1"),
     (block("sh", "exit 0"), "exit code 0"),
     (block("python", "1 / 0"), "ZeroDivisionError"),
+    (block("python", "1 / 0", "needs: json"), "ZeroDivisionError"),
     (block("sh", "true", "fails"), "marked as failing"),
     (block("sh", "echo 0.51") + block("text", "0.5"), "not printed"),
     (block("sh", "echo a; echo b") + block("text", "b\na"), "not printed"),
