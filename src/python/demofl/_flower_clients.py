@@ -17,7 +17,7 @@ from .trainer import Parameters
 
 _log = logging.getLogger("demofl")
 _WEIGHT = "num-examples"
-_TESTED = "1.26 and 1.30"
+_TESTED = "1.26, 1.28 and 1.30"
 _NEWEST_TESTED = (1, 30)
 _SECAGG_MODS = ("secagg_mod", "secaggplus_mod")
 

@@ -47,6 +47,12 @@ class FlowerTrainer:
     ``num-examples``. The metrics ``loss``, and beside it ``accuracy`` or ``acc``, may have the prefix ``train_`` in training, and
     ``eval_``, ``val_`` or ``test_`` in evaluation. An accuracy keeps its unit, a fraction or percent. A client that evaluates no examples
     does not count towards that round's ``k-min``. A ``client_fn`` is also called when the trainer is made, to find its methods.
+
+    In a list of arrays, batch norms are recognised by their pattern, so that their statistics skip a server optimiser. That fails for
+    Keras batch norms that have already been trained. The trainer warns of such arrays, and asks for a dict with names as ``initial``.
+
+    Calling a ``ClientApp`` needs a few of Flower's private names, and the error says which one your version lacks. Support for the
+    ``TaskIdentity`` of Flower 1.38 and later follows Flower's source, and is untested with those releases.
     """
 
     _state_lifetime = Lifetime.RUN  # as in Flower

@@ -86,9 +86,22 @@ def run(
 
     With an explicit ``seed`` and no ``epsilon``, trainers that take turns get seeded global generators, so the run can be repeated.
     The generators are restored after each call. Callbacks wait meanwhile, and the threads of one executor's worker take turns.
+    Persistent ``DataLoader`` workers are seeded only once, and after three aborts in a row a round draws other parties.
+
+    With ``trainer=``, party 0's trainer supplies the start model and receives the final one. The run warns if a party's tensors,
+    ``Subset`` or scikit-learn rows differ between calls; it cannot compare other data. Concurrent trainers may share a PyTorch module, but
+    nothing else that training changes. After an abort or a resume, a party may train twice with the same ``plan.index``, and a class
+    with ``party_state()`` must then return to its earlier state.
+
+    With ``executor=``, a party's state returns with each result, so any worker can take its next round. If a trainer in a list has no
+    ``party_state()`` of its own class, all its attributes return as copies. Your PyTorch modules among them are updated at the end, but not
+    those in a function's closure. A ``PyTorchTrainer``'s data does not return, so without a ``seed`` a ``DataLoader`` with its own
+    generator has the same order in every round.
 
     Trainers and callbacks that are context managers are entered for the run. A trainer's ``load_result(parameters)`` gets the final model.
     After Ctrl-C or a failure, PyTorch and scikit-learn trainers hold the last committed model, or the start model.
+    A second run continues from there, and warns unless you pass that trainer as ``start=``.
+    With trainers, the job defaults to ``model: external``, ``evaluate: false`` and ``upload-deadline: 24h``.
     """
     if resume and folder is None:
         raise ValueError("resume=True needs the folder= of the run to continue")

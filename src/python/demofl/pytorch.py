@@ -55,15 +55,20 @@ class PyTorchTrainer:
         The federation averages the tensors of the job's start file (:meth:`save_start`), by their names in ``state_dict()``.
     dataset
         A ``Dataset``, an ``IterableDataset``, or a ``DataLoader``, which keeps its own batch size and sampler. Examples are tuples that
-        end with the target, or dicts.
+        end with the target, or dicts. A dict is passed by keyword if it matches the module's ``forward``, and whole to a
+        ``forward(self, batch)``. Otherwise the input is ``image``, ``images``, ``img``, ``input``, ``inputs``, ``features``, ``x`` or the
+        only other tensor. The target is ``labels``, ``label``, ``targets``, ``target`` or ``y``, or else ``seg`` or ``mask``.
     loss
         ``loss(output, target)``, such as ``torch.nn.functional.cross_entropy``. None takes the module's own ``output.loss``.
+        PyTorch's own losses get ``output.logits`` if that exists, while your functions get the whole output.
     optimizer
         Makes a round's optimizer from the parameters and the plan; :func:`sgd` by default. Its state does not outlive the round.
-        A class such as ``torch.optim.Adam``, or a ``functools.partial`` of one, gets the plan's settings.
+        A class such as ``torch.optim.Adam``, or a ``functools.partial`` of one, gets the job's ``lr``, and its ``momentum`` and
+        ``weight-decay`` if they are above 0. The keywords of a ``partial`` take precedence.
     holdout
         Validation data. With it the figures are those of the model *as received*, and the trainer answers evaluation rounds. Without it
-        they are those of the last training epoch.
+        they are those of the last training epoch. With class weights or ``ignore_index`` in PyTorch's cross-entropy or NLL, a party's
+        validation loss is that of all its rows as one batch. Parties' losses are then averaged by their numbers of examples.
     device
         Moves the module to this device. If it is not given, the module stays where it is, and batches go to its first parameter.
     correct
@@ -73,13 +78,16 @@ class PyTorchTrainer:
     schedule
         ``schedule(plan)`` gives the round's learning rate.
     steps
-        The optimiser steps of a round, in place of the job's ``epochs``. The data is reshuffled whenever it runs out.
+        The optimiser steps of a round, in place of the job's ``epochs``. The data is reshuffled whenever it runs out, and may be endless.
     max_grad_norm
         Clips each step's gradient to this L2 norm. This is no differential privacy.
     scheduler
         ``scheduler(optimizer)`` or ``scheduler(optimizer, plan)`` makes a round's learning rate scheduler, which steps after every batch.
+        With ``steps=100``, this one decays linearly over the whole job:
+        ``LambdaLR(optimizer, lambda step: 1 - (100 * (plan.index - 1) + step) / (100 * plan.rounds))``.
     local
         Tensors that never leave this party: names of tensors or submodules, with shell wildcards, or module classes.
+        They are rolled back when a round fails or is repeated.
     local_path
         A file for the local tensors. It is written after every round, and read here if it exists. They then continue in every job.
     shared
@@ -89,14 +97,17 @@ class PyTorchTrainer:
     collate_fn
         Makes a batch from a list of examples, as in a ``DataLoader``.
     forward
-        ``forward(model, batch)`` gives ``(output, target)``, for batches of any other form.
+        ``forward(model, batch)`` gives ``(output, target)``, for batches of any other form, as in
+        ``lambda model, batch: (model(batch["scan"]), batch["outcome"])``.
     reduction
         ``"sum"`` if the loss sums over the batch. By default, the loss's own ``reduction``, or else ``"mean"``.
     sample_count
-        The party's weight, in place of its number of examples.
+        The party's weight, in place of its number of examples. For an ``IterableDataset`` or a custom batch sampler, the default is the
+        number of examples that the round has read, up to one pass over the data.
 
-    Where an epoch's last batch would have one example and the module trains a batch norm, that batch is dropped. Frozen layers in
-    ``eval()`` stay so. The plan's seed shuffles a map-style dataset. Other generators are seeded only if the plan is ``repeatable``.
+    Where an epoch's last batch would have one example and the module trains a batch norm, that batch is dropped. A layer in ``eval()``
+    stays so if it is frozen or its parent is training, and all other layers train. A module's own ``training_step`` is ignored, with a
+    warning. The plan's seed shuffles a map-style dataset. Other generators are seeded only if the plan is ``repeatable``.
 
     Trainers that take turns may share a module. Each keeps its own local tensors and integer buffers.
 
@@ -183,7 +194,14 @@ class PyTorchTrainer:
             held_out=validation is not None, has_accuracy=figures.has_accuracy)
 
     def clipped_gradients(self, parameters: Parameters, plan: Plan) -> GradientSum:
-        """One round of differential privacy per record: the sum of a secret Poisson sample's clipped gradients, by ``torch.func``."""
+        """One round of differential privacy per record: the sum of a secret Poisson sample's clipped gradients, by ``torch.func``.
+
+        The check for a loss that couples examples tries up to six of them, and can miss it. Such a loss is still private, but sees each
+        example alone. A gradient that is not finite counts as zero.
+
+        Class weights multiply each example's loss before clipping, and unlike in PyTorch the loss is not divided by their sum. The trainer
+        warns if their average is far from 1. Larger weights need a larger ``gradient-clip``.
+        """
         with self._modes.training(), self._local.evaluation(plan.index):
             selection, own = self._load(parameters)
             count = self._require_per_example(selection, own)
@@ -207,7 +225,16 @@ class PyTorchTrainer:
             return self._validate(self._holdout, plan)
 
     def save_start(self, path: str) -> None:
-        """Writes a job's ``start:`` file: trainable parameters (tied ones once), buffers that training may change, and ``shared``."""
+        """Writes a job's ``start:`` file: trainable parameters (tied ones once), buffers that training may change, and ``shared``.
+
+        These tensors are averaged as float32, and integers are then rounded. A buffer that contains inf or NaN is left out, as is extra
+        state that is not a tensor. A sparse or quantised tensor must be ``local``, and is neither saved nor rolled back. A tensor that is
+        lazy or on the meta device is refused, and so is a job that lacks a trainable tensor that is not ``local``.
+
+        The file also has a fingerprint of the frozen weights: four random projections of a sample from each, which tolerate rounding to 16
+        bits. A trainer with other weights refuses the job, or under an epsilon only warns its owner. Buffers, local tensors, and tensors
+        with fewer than 32 values are not compared.
+        """
         with self._modes.training():
             selection = self._selection()
             if not selection.default():

@@ -51,8 +51,11 @@ def save(
     """Writes the tensors as float32, in their order, by way of a temporary file beside it.
 
     In a start file, ``buffers`` names the tensors that skip the server optimiser, and ``variances`` the buffers that must not become
-    negative. By default both are recognised by their usual names, such as ``running_var``. Among the further ``metadata``,
-    ``job.lr``, ``job.batch`` and ``job.momentum`` are the defaults of a job that starts from the file.
+    negative. By default, buffers are recognised by the names ``running_mean``, ``running_var``, ``num_batches_tracked``, ``moving_mean``,
+    ``moving_variance``, ``_mean``, ``_variance``, ``batch_stats.*`` and ``scaling.*``. One whose name ends with ``var`` or ``variance``
+    counts as a variance, unless the name also has ``log`` or ``ln``, or it starts negative. A variance that would turn negative becomes 0.
+
+    Among the further ``metadata``, ``job.lr``, ``job.batch`` and ``job.momentum`` are the defaults of a job that starts from the file.
     """
     header: Dict[str, Dict[str, Any]] = {"__metadata__": {"format": "pt"}}  # without which transformers refuse the file
     header["__metadata__"].update({key: str(value) for key, value in (metadata or {}).items()})

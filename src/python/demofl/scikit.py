@@ -20,16 +20,27 @@ _SHARES = "class_shares"
 
 
 class SklearnTrainer:
-    """Trains ``estimator`` on ``features`` (n x p) and ``labels`` (n). The columns of DataFrames match by name.
+    """Trains ``estimator`` on ``features`` (n x p) and ``labels`` (n).
+
+    Features must be dense and finite. The columns of DataFrames match by name, and those of arrays by position.
 
     ``LogisticRegression``, ``LinearRegression``, ``Ridge``, ``Lasso`` and ``ElasticNet`` converge to the fit on the pooled data, by one
-    Newton step in each round. They warn of a job that sets ``epochs``, ``lr`` or ``batch``.
+    Newton step in each round. Above 1,000 coefficients, L-BFGS takes over and needs more rounds. They warn of a job that sets ``epochs``,
+    ``lr`` or ``batch``, while ``max_iter``, ``tol`` and a server optimiser have no effect. The fit is in the attribute ``estimator``;
+    ``Result.model`` has fewer digits, and lacks the exact zeros of an L1 penalty.
 
     ``SGDClassifier``, ``SGDRegressor``, ``MLPClassifier`` and ``MLPRegressor`` make ``epochs`` passes at the job's ``lr``, and are
-    averaged. The first two step after every example, so the job's ``batch`` must be 1.
+    averaged. The first two step after every example, so the job's ``batch`` must be 1. These four cannot use ``average=True``,
+    ``early_stopping=True`` or ``solver="lbfgs"``, and only perceptrons with ``solver="sgd"`` take ``momentum``.
 
-    The estimator's penalty and class weights apply. A ``weight-decay`` in the job replaces its ``alpha``; 0 does so only
+    The estimator's penalty and class weights mean what they do on pooled data, but the reported loss includes neither. That loss is exact
+    if all parties have a ``holdout`` or none has. A ``weight-decay`` in the job replaces its ``alpha``; 0 does so only
     as an argument of :func:`demofl.run`. Elsewhere it stands for the default, and gives a warning.
+
+    The pooled fit needs exact means over all parties. Convex regressors, and an ``SGDClassifier`` with ``class_weight="balanced"``,
+    therefore refuse ``fraction``, ``compress``, ``ring: 16``, clipped averaging, a robust ``rule``, ``strategy`` and ``epsilon``. Under
+    these keys a ``LogisticRegression`` warns and averages local fits. Its penalty then counts once for each party, and every party needs
+    every class. No estimator takes ``proximal`` or differential privacy per record.
 
     classes
         For a classifier, all classes of the federation, the same at every party. A party need not have examples of each.

@@ -2,7 +2,6 @@
 
 import os
 import re
-from functools import partial
 from pathlib import Path
 
 import numpy as np
@@ -11,20 +10,20 @@ import pytest
 import demofl
 
 os.environ["KERAS_BACKEND"] = "jax"
-jax = pytest.importorskip("jax", reason="needs JAX: run scripts/test-deps --frameworks")
-keras = pytest.importorskip("keras", reason="needs Keras: run scripts/test-deps --frameworks")
+pytest.importorskip("jax", reason="needs JAX: run scripts/test-deps --frameworks")
+pytest.importorskip("keras", reason="needs Keras: run scripts/test-deps --frameworks")
 
 GUIDE = Path(__file__).resolve().parents[3] / "docs/guides/own-model.md"
 X = np.random.default_rng(1).normal(size=(24, 2)).astype("float32")
-Y = X @ np.float32([[1], [-2]]) + 3
+Y = X @ np.float32([1, -2]) + 3
 
 
 @pytest.fixture
 def run_recipe(tmp_path, monkeypatch):
-    def run(framework, **names):
+    def run(framework):
         code = re.search(rf"\*\*{framework}\*\*.*?```python\n(.*?)```", GUIDE.read_text(encoding="utf-8"), re.DOTALL)[1]
         parts = list(zip(np.split(X, [4, 12]), np.split(Y, [4, 12])))
-        names.update(demofl=demofl, np=np, jax=jax, keras=keras, partial=partial, parts=parts)
+        names = {"demofl": demofl, "parts": parts}
         exec(code, names)
         assert names["result"].warnings == []
         return names
@@ -34,25 +33,19 @@ def run_recipe(tmp_path, monkeypatch):
 
 
 def assert_is_pooled_descent(kernel, bias):
-    rows, weights = np.column_stack([X, np.ones(len(X))]), np.zeros((3, 1))
+    rows, weights = np.column_stack([X, np.ones(len(X))]), np.zeros(3)
     for _ in range(3):
         weights -= 0.1 * 2 * rows.T @ (rows @ weights - Y) / len(rows)
-    np.testing.assert_allclose(np.vstack([kernel, bias]), weights, atol=1e-5)
+    np.testing.assert_allclose(np.append(kernel, bias), weights, atol=1e-5)
 
 
 def test_jax(run_recipe):
-    def loss(params, x, y):
-        kernel, bias = params["dense"]
-        return ((x @ kernel + bias - y) ** 2).mean()
+    params = run_recipe("JAX")["params"]
 
-    names = run_recipe("JAX", params={"dense": (jax.numpy.zeros((2, 1)), jax.numpy.zeros(1))}, loss=loss)
-
-    assert_is_pooled_descent(*names["params"]["dense"])
+    assert_is_pooled_descent(params["kernel"], params["bias"])
 
 
 def test_keras(run_recipe):
-    model = keras.Sequential([keras.Input((2,)), keras.layers.Dense(1, kernel_initializer="zeros")])
-
-    run_recipe("Keras", model=model)
+    model = run_recipe("Keras")["model"]
 
     assert_is_pooled_descent(*model.get_weights())
