@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net;
+using DemoFl.Cli.Commands.Market;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Identity;
 using DemoFl.Institution;
@@ -16,6 +18,7 @@ public sealed class MarketCommandTests
         string[] lines = output.Split('\n');
         Assert.True(Last("     0") > 1.2 * Last("    20"), output);
         Assert.True(Last("  clinic 1") < Last("  clinic 2") || Last("  clinic 1") < Last("  clinic 3"), output);
+        Assert.Contains("Warning: The rows of clinic 1 make the model worse", output, StringComparison.Ordinal);
 
         // The payouts add up to the price of 5 units.
         Assert.Equal(
@@ -46,6 +49,7 @@ public sealed class MarketCommandTests
 
     [Theory]
     [InlineData("serve --welcome -1", "--welcome is {n}; it must be 0 to 1000000000.")]
+    [InlineData("serve --port 0 --open --roster members.txt", "--open admits anybody, and --roster only its accounts. Give one of the two.")]
     [InlineData("serve --patience 1", "{option} is {n}; a market accepts {n} to {n}.")]
     [InlineData("serve --confirmations 2", "--public-ethereum and --confirmations apply only to an Ethereum node. Add --ethereum.")]
     [InlineData("serve --ethereum wss://chain.test/key", "--ethereum needs an HTTP or HTTPS URL, such as http://127.0.0.1:8545.")]
@@ -76,6 +80,14 @@ public sealed class MarketCommandTests
         Assert.Equal(ExitCode.Usage, exitCode);
         Assert.Matches(Assert.Single(ErrorTable.Rows, r => r.Message == message).Pattern, error.Trim());
     }
+
+    [Theory]
+    [InlineData("0.0.0.0", null, false, true)]
+    [InlineData("0.0.0.0", null, true, false)]
+    [InlineData("0.0.0.0", "members.txt", false, false)]
+    [InlineData("127.0.0.1", null, false, false)]
+    public void Serve_WithoutARoster_WarnsIfOthersReachIt(string address, string? roster, bool isOpen, bool warns) =>
+        Assert.Equal(warns, MarketNotices.OfAccess(IPAddress.Parse(address), roster, isOpen) is not null);
 
     [Fact]
     public async Task Serve_UnderAnotherName_SaysWhereToLook()

@@ -7,6 +7,9 @@ namespace DemoFl.Marketplace.Members;
 /// <summary>A decrypted model in the form of the product's tabular models, so that <c>demofl model</c> opens it.</summary>
 internal sealed class BoughtModel
 {
+    /// <summary>With a smaller share of blanks in a column, training has not learned their effect.</summary>
+    private const double LeastBlanks = 0.01;
+
     private readonly ParameterLayout _layout;
     private readonly float[] _values;
     private readonly Dictionary<string, string> _metadata;
@@ -14,11 +17,13 @@ internal sealed class BoughtModel
     /// <param name="columns">Features and target.</param>
     /// <param name="weights">Standardised weights, starting with the intercept.</param>
     /// <param name="means">Standardised means, starting with the target's; null under release 2's rules.</param>
-    public BoughtModel(ModelColumns columns, IReadOnlyList<double> weights, IReadOnlyList<double>? means)
+    /// <param name="ticks">The names of the columns in which a blank means no.</param>
+    public BoughtModel(ModelColumns columns, IReadOnlyList<double> weights, IReadOnlyList<double>? means, params IEnumerable<string> ticks)
     {
         var (task, own, scales) = (new TableTask(SchemaOf(columns)), columns.InOwnUnits(weights), columns.Scales);
         var inputs = task.Inputs.All.Select((input, i) => InputOf(task.Schema.Fields[input.Field], input, own[i + 1], scales[i].Centre));
-        Inputs = [.. inputs.Select((x, i) => means is null ? x : x with { Usual = scales[i].Centre + (scales[i].Spread * means[i + 1]) })];
+        inputs = inputs.Select((x, i) => means is null ? x : x with { Usual = scales[i].Centre + (scales[i].Spread * means[i + 1]) });
+        Inputs = WithTrainedBlanks([.. inputs], [.. ticks]);
         Intercept = own[0];
 
         // The model file encodes a blank date as no month, weekday or hour. Centring each such group makes that the average.
@@ -58,6 +63,14 @@ internal sealed class BoughtModel
         using var file = new MemoryStream();
         Safetensors.Write(file, _layout, _values, _metadata);
         return file.ToArray();
+    }
+
+    /// <summary>Trainers encode a blank category or tick box as zeros. If they had such rows, predictions must do the same.</summary>
+    private static BoughtInput[] WithTrainedBlanks(BoughtInput[] inputs, HashSet<string> ticks)
+    {
+        var oneHot = inputs.Where(x => x is { Level: not null, Otherwise: null } || ticks.Contains(x.Column)).GroupBy(x => x.Column);
+        var trained = oneHot.Where(column => 1 - column.Sum(x => x.Usual) >= LeastBlanks).Select(column => column.Key).ToHashSet();
+        return [.. inputs.Select(x => trained.Contains(x.Column) ? x with { Usual = 0 } : x)];
     }
 
     /// <summary>
@@ -114,7 +127,7 @@ internal sealed class BoughtModel
 
 /// <param name="Name">The feature's name.</param>
 /// <param name="Adds">Coefficient, in original units.</param>
-/// <param name="Usual">The value of a blank input: the mean over the trainers' rows.</param>
+/// <param name="Usual">The value of a blank input: the mean over the trainers' rows, or 0 if they trained on blanks.</param>
 /// <param name="Column">The column or date component that the feature encodes.</param>
 /// <param name="Level">The category that sets the feature to 1; null for a number.</param>
 /// <param name="Otherwise">The other category of a yes/no column.</param>

@@ -53,7 +53,10 @@ internal sealed class BuyerSide
         draft = draft with { Key = key.Public.N, KeyProof = key.ProveModulus() };
         draft.Check();
         var request = SignedText.Of(draft, MarketJson.Default.ModelRequest, _links.Key);
-        var order = new OwnOrder(request.Id(), request, null, BuyerMemory.None, null);
+        var order = new OwnOrder(request.Id(), request, null, BuyerMemory.None, null)
+        {
+            Listings = await ListingsAsync(draft.Columns(), stop),
+        };
         _links.Folder.KeepKey(order.Sale, key);
         _links.Folder.Keep(order);
         _orders[order.Sale] = order;
@@ -185,7 +188,10 @@ internal sealed class BuyerSide
             string text = TermsOf(sale, consents, secrets);
             var terms = Sale.Parse(text);
             var start = new SaleBuyer(terms, _links.Key, _links.Folder.KeyOf(sale.Id), BuyerMemory.None, _ => { }).Start();
-            order = Change(sale.Id, o => o with { Ordered = o.Ordered ?? new OrderedSale(text, start) });
+
+            // An owner may have listed its dataset after the order.
+            var listings = (order.Listings ?? []).UnionBy(await ListingsAsync(sale.Columns, stop), listing => listing.Owner);
+            order = Change(sale.Id, o => o with { Ordered = o.Ordered ?? new OrderedSale(text, start), Listings = [.. listings] });
         }
 
         var ordered = Sale.Parse(order.Ordered!.Terms);
@@ -196,6 +202,9 @@ internal sealed class BuyerSide
         );
         await _links.Client.OrderAsync(sale.Id, order.Ordered, stop);
     }
+
+    private async Task<SharedTable[]> ListingsAsync(ModelColumns columns, CancellationToken stop) =>
+        [.. new OfferedColumns(await _links.Client.TablesAsync(stop)).TablesFor(columns).Where(t => t.Owner != _links.Account)];
 
     /// <summary>Assigns the roles and serialises the terms.</summary>
     private string TermsOf(KnownSale sale, IReadOnlyList<SignedText> consents, IReadOnlyList<string>? secrets)

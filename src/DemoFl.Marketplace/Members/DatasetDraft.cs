@@ -24,6 +24,7 @@ internal sealed class DatasetDraft
         using var rows = SchemaRows.Open(path, _schema, Check.Mapping);
         Usable = [.. _schema.Fields.Where((_, i) => rows.ColumnOf(i) != "").ExceptBy(Check.NotLearned.Select(n => n.Column), f => f.Name)];
         Chosen = [.. Usable.Where(f => columns?.Contains(f.Name) != false)];
+        TickBoxes = TickBoxesIn(rows);
 
         // An inferred schema was agreed with nobody: cells that violate it only count as missing.
         Problems = [.. Check.Findings.Where(f => schema is not null && Chosen.Any(c => c.Name == f.Field)).Select(f => f.Text)];
@@ -40,6 +41,9 @@ internal sealed class DatasetDraft
 
     public IReadOnlyList<SchemaField> Chosen { get; }
 
+    /// <summary>The chosen columns that have only yes or 1, and blanks. The copy has no or 0 for a blank, which keeps its row.</summary>
+    public IReadOnlyList<SchemaField> TickBoxes { get; }
+
     /// <summary>Reasons why the file cannot be shared yet, each with its fix.</summary>
     public IReadOnlyList<string> Problems { get; }
 
@@ -47,11 +51,12 @@ internal sealed class DatasetDraft
     public IEnumerable<string[]> Rows()
     {
         int[] indices = [.. Chosen.Select(f => _schema.Fields.IndexOf(f))];
+        double[] blanks = [.. _schema.Fields.Select(f => TickBoxes.Contains(f) ? 0 : double.NaN)];
         using var rows = SchemaRows.Open(_path, _schema, Check.Mapping);
         (rows.BelievesBounds, rows.Warns) = (true, false);
         while (rows.Read())
         {
-            yield return [.. indices.Select(i => CellOf(_schema.Fields[i], rows[i]))];
+            yield return [.. indices.Select(i => CellOf(_schema.Fields[i], double.IsNaN(rows[i]) ? blanks[i] : rows[i]))];
         }
     }
 
@@ -67,6 +72,21 @@ internal sealed class DatasetDraft
         var lines = Rows().Prepend([.. Chosen.Select(f => f.Name)]);
         File.WriteAllLines(path, lines.Select(cells => string.Join(',', cells.Select(Quoted))));
         return new TableSchema([.. Chosen.Select(Published)], Chosen.LastOrDefault(f => f.IsNumeric)?.Name);
+    }
+
+    private SchemaField[] TickBoxesIn(SchemaRows rows)
+    {
+        var candidates = Chosen.Where(f => f.Indicator && (f.IsNumeric || f.Type == FieldType.YesNo));
+        var indices = candidates.Select(f => _schema.Fields.IndexOf(f)).ToList();
+        var ticked = new HashSet<int>();
+        rows.Warns = false;
+        while (indices.Count > 0 && rows.Read())
+        {
+            indices.RemoveAll(i => rows[i] is not (1 or double.NaN));
+            ticked.UnionWith(indices.Where(i => rows[i] == 1));
+        }
+
+        return [.. indices.Where(ticked.Contains).Select(i => _schema.Fields[i])];
     }
 
     private static string CellOf(SchemaField field, double value)
@@ -101,7 +121,8 @@ internal sealed class DatasetDraft
             Unit = field.Unit,
             Levels = field.Levels,
             Parts = field.Parts,
-            Minimum = field.Minimum,
-            Maximum = field.Maximum,
+            Minimum = field.IsNumeric && TickBoxes.Contains(field) ? 0 : field.Minimum,
+            Maximum = field.IsNumeric && TickBoxes.Contains(field) ? 1 : field.Maximum,
+            Indicator = TickBoxes.Contains(field),
         };
 }

@@ -251,5 +251,8 @@ public sealed class Member : IAsyncDisposable
     internal async Task<OfferedColumns> OfferedAsync(CancellationToken stop) =>
         new((await OthersAsync(stop)).Where(t => t.Owner != Account));
 
+    /// <summary>The reasons to doubt the model of one of this member's orders.</summary>
+    internal string[] WarningsOf(KnownSale sale) => [.. ModelWarnings.Of(sale, _buyer.Find(sale.Id))];
+
     internal KnownSale Known(string sale) => _sales.Find(sale) ?? throw new KeyNotFoundException();
 }

@@ -9,6 +9,8 @@ namespace DemoFl.Marketplace.Members;
 /// <summary>A member's storage: account key, datasets, consents, and purchased models with their keys.</summary>
 internal sealed class MemberFolder
 {
+    public const string KeyFile = "account.key";
+
     private readonly string _path;
 
     /// <exception cref="IOException">The folder cannot be used.</exception>
@@ -20,7 +22,7 @@ internal sealed class MemberFolder
             Directory.CreateDirectory(Path.Combine(_path, part));
         }
 
-        Key = AccountKey.LoadOrCreate(Path.Combine(_path, "account.key"));
+        Key = AccountKey.LoadOrCreate(Path.Combine(_path, KeyFile));
     }
 
     public AccountKey Key { get; }
@@ -148,6 +150,9 @@ internal sealed record OwnOrder(string Sale, SignedText Request, OrderedSale? Or
 {
     /// <summary>The trainers' standardised means of the target and the features; null under release 2's rules.</summary>
     public IReadOnlyList<double>? Means { get; init; }
+
+    /// <summary>The listings with the order's columns, up to its payment. They may be withdrawn later. Null if none were stored.</summary>
+    public IReadOnlyList<SharedTable>? Listings { get; init; }
 
     /// <summary>Shows only the sale's ID.</summary>
     public override string ToString() => Sale;

@@ -54,8 +54,27 @@ internal sealed class OfferedColumns
         Having([.. All.Where(c => columns.Contains(c.Field.Name)).Select(c => ColumnMerge.KeyOf(c.Field))]).Length;
 
     /// <summary>Each owner's largest dataset with a model's columns.</summary>
-    public IEnumerable<SharedTable> TablesFor(ModelColumns columns) =>
-        Having([.. columns.Schema.Fields.Select(ColumnMerge.KeyOf)]).Select(l => l.Table);
+    public IEnumerable<SharedTable> TablesFor(ModelColumns columns) => Having(columns).Select(l => l.Table);
+
+    /// <summary>The published centre and scale of one of a model's columns, for each of <see cref="TablesFor"/>.</summary>
+    public IEnumerable<OwnerScale> ScalesOf(SchemaField field, ModelColumns columns)
+    {
+        foreach (var listing in Having(columns))
+        {
+            if (listing.UsualOf(ColumnMerge.KeyOf(field)) is { } usual)
+            {
+                yield return new OwnerScale(listing.Table.OwnerName, usual);
+            }
+        }
+    }
+
+    /// <summary>The names of a model's columns that some owner lists as a tick box: a binary column with an indicator.</summary>
+    public IEnumerable<string> TickBoxesOf(ModelColumns columns)
+    {
+        var fields = Having(columns).SelectMany(l => l.Fields.Values);
+        var ticks = fields.Where(f => f is { Indicator: true } and ({ Type: FieldType.YesNo } or { Minimum: 0, Maximum: 1 }));
+        return columns.Schema.Fields.IntersectBy(ticks.Select(ColumnMerge.KeyOf), ColumnMerge.KeyOf).Select(f => f.Name);
+    }
 
     /// <summary>Those of <see cref="TablesFor"/> that have enough rows.</summary>
     public IEnumerable<SharedTable> OwnersFor(ModelColumns columns) => TablesFor(columns).Where(t => t.Rows >= 2 * columns.Names.Count);
@@ -93,6 +112,8 @@ internal sealed class OfferedColumns
                 ?? throw new InvalidDataException($"Fewer than {ModelRequest.FewestOwners} other owners have a column '{name}'.")
         );
 
+    private Listing[] Having(ModelColumns columns) => Having([.. columns.Schema.Fields.Select(ColumnMerge.KeyOf)]);
+
     private Listing[] Having(string[] keys) =>
         [.. _listings.Where(l => keys.All(l.Fields.ContainsKey)).GroupBy(l => l.Table.Owner, (_, own) => own.MaxBy(l => l.Table.Rows)!)];
 
@@ -109,3 +130,6 @@ internal sealed class OfferedColumns
         public Usual? UsualOf(string key) => Table.Usual.TryGetValue(Fields[key].Name, out var usual) ? usual : null;
     }
 }
+
+/// <summary>An owner's name, and its published centre and scale of a column.</summary>
+internal sealed record OwnerScale(string Owner, Usual Usual);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
 using DemoFl.Market;
 using DemoFl.Marketplace.Members;
 using DemoFl.Tables;
@@ -25,6 +26,10 @@ public sealed record OwnTable(
     OwnerRules Rules
 )
 {
+    /// <summary>The number of <see cref="DuplicateRows"/>, which listings and consents do not count.</summary>
+    [JsonInclude]
+    internal long Duplicates { get; init; }
+
     /// <summary>Shows only the name.</summary>
     public override string ToString() => Name;
 
@@ -38,7 +43,10 @@ public sealed record OwnTable(
             Member.CountRows(path),
             RandomNumberGenerator.GetBytes(32),
             rules
-        );
+        )
+        {
+            Duplicates = DuplicateRows.CountIn(path),
+        };
 
     /// <summary>Whether the dataset has all requested columns.</summary>
     internal bool Has(ModelColumns columns)
@@ -61,7 +69,12 @@ public sealed record OwnTable(
     }
 
     /// <summary>The public listing, with a rounded row count.</summary>
-    internal SharedTable Shown() => new(Id, default, "", Name, Schema, Usual, Rounded(Rows)) { Protocol = MarketFacts.Protocol };
+    internal SharedTable Shown() =>
+        new(Id, default, "", Name, Schema, Usual, Rounded(Rows - Duplicates)) { Protocol = MarketFacts.Protocol };
+
+    /// <summary>The consent for some of this dataset's rows. Its row count is the owner's weight in training and validation.</summary>
+    internal OwnerConsent WithoutDuplicates(OwnerConsent consent, int rows) =>
+        Duplicates == 0 ? consent : consent with { Rows = Math.Max(1, Rounded(rows * (Rows - Duplicates) / Rows)) };
 
     private static long Rounded(long rows)
     {

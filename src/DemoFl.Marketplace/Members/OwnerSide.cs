@@ -146,6 +146,7 @@ internal sealed partial class OwnerSide
         }
 
         var terms = OwnerConsent.Of(sale.Facts.Request, _links.Account, _links.Name, table.Salt, rows);
+        terms = table.WithoutDuplicates(terms, rows.Rows.Count);
         if (sale.Request.HasGuarantees)
         {
             _ = _links.EscrowOf(sale.Request);

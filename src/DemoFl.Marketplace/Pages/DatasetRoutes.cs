@@ -65,7 +65,10 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
         var dataset = Open(draft, request);
         var check = dataset.Check;
         using var copy = uploads.Create(".csv");
-        var listing = dataset.Problems.Count > 0 ? null : OwnTable.Of(copy.Path, request.Name, dataset.WriteTo(copy.Path), new()).Shown();
+        var table = dataset.Problems.Count > 0 ? null : OwnTable.Of(copy.Path, request.Name, dataset.WriteTo(copy.Path), new());
+        string[] duplicates = table is { Duplicates: > 0 }
+            ? [$"{table.Duplicates} of {table.Rows} rows duplicate others, and do not add to your weight in a sale. Check your export."]
+            : [];
         return new PreviewView(
             [.. dataset.Usable.Select(f => ViewOfMember.Of(f))],
             [.. dataset.Chosen.Select(f => f.Name)],
@@ -75,10 +78,12 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
                 .. check.Proposals.Select(p => $"{p.Field}: {p.What} ({p.Why.Replace(" on request", "", StringComparison.Ordinal)})."),
                 .. check.Findings.Select(f => f.Text).Except(dataset.Problems),
                 .. check.Notes,
+                .. duplicates,
+                .. dataset.TickBoxes.Select(f => $"{f.Name} is read as a tick box: a blank means no."),
                 .. check.NotLearned.Select(n => $"{n.Column} is not shared: {n.Reason}."),
             ],
             check.Mapping.ToJson(),
-            listing is null ? null : ViewOfMember.Of(listing, member)
+            table is null ? null : ViewOfMember.Of(table.Shown(), member)
         );
     }
 

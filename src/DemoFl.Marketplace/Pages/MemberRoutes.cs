@@ -70,6 +70,7 @@ internal sealed class MemberRoutes(Member member)
         [
             isOld ? $"An owner or the server has not upgraded. {EarlierMembers.Warning}" : null,
             SaleWarnings.OfSteps(request.Steps ?? SaleWarnings.UsualSteps, columns, offered.AllowsRamp(columns, member.Links.Client.Facts)),
+            ModelWarnings.OfUnits(offered, columns),
         ];
         return new OrderCheckView(
             [.. able.Select(Of)],

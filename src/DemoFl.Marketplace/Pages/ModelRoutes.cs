@@ -49,10 +49,13 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
         return new ScoresView(count, labelled == 0 ? null : Math.Sqrt(squares / labelled), [.. notes], text.ToString());
     }
 
-    private BoughtModel ModelOf(string sale) =>
-        member.Buyer.Find(sale) is { Weights: { } weights } order
-            ? new BoughtModel(member.Known(sale).Columns, weights, order.Means)
+    private BoughtModel ModelOf(string sale)
+    {
+        var columns = member.Known(sale).Columns;
+        return member.Buyer.Find(sale) is { Weights: { } weights } order
+            ? new BoughtModel(columns, weights, order.Means, new OfferedColumns(order.Listings ?? []).TickBoxesOf(columns))
             : throw new KeyNotFoundException();
+    }
 
     private ModelView View(string sale)
     {
@@ -67,7 +70,8 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
             model.Intercept,
             model.Inputs,
             target.Levels,
-            known.Request.HasGuarantees
+            known.Request.HasGuarantees,
+            member.WarningsOf(known)
         );
     }
 

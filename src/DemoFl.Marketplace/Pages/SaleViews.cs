@@ -27,7 +27,7 @@ internal static class SaleViews
         );
     }
 
-    public static StatusView StatusOf(KnownSale sale, bool isBuyer)
+    public static StatusView StatusOf(KnownSale sale, bool isBuyer, params IEnumerable<string> modelWarnings)
     {
         var facts = sale.Facts;
         string[] notices =
@@ -35,6 +35,7 @@ internal static class SaleViews
             .. facts.Away?.Select(name => $"{name} is offline.") ?? [],
             .. facts.Dropped?.Select(owner => $"Left out: {owner.Reason}") ?? [],
             .. isBuyer ? SaleWarnings.ForBuyer(sale) : [],
+            .. modelWarnings,
         ];
         if (sale.Agreed is not { } terms || facts.Errors is not [{ Error: var baseline }, _, ..])
         {

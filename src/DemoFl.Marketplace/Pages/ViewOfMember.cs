@@ -178,7 +178,7 @@ internal sealed class ViewOfMember(Member member)
     }
 
     private async Task<StatusView> StatusAsync(KnownSale sale, CancellationToken stop) =>
-        StatusOf(sale, isBuyer: sale.Request.Buyer == member.Account) with
+        StatusOf(sale, isBuyer: sale.Request.Buyer == member.Account, member.WarningsOf(sale)) with
         {
             IsRefunded =
                 sale.Facts.Stage == SaleStage.Ended && await EarnedAsync(sale, sale.Request.Buyer, stop) == Units(sale.Request.Money),

@@ -129,7 +129,7 @@ internal sealed record TermsView(
 /// <param name="Best">The checkpoint that would be sold now; null before the first.</param>
 /// <param name="Improvement">Its reduction of the baseline's mean squared error, in percent; null under release 2's rules.</param>
 /// <param name="PaidSoFar">The buyer's cost if training ended now; null under release 2's rules.</param>
-/// <param name="Notices">Sentences about absent and dropped participants, and warnings for the buyer of an unpaid order.</param>
+/// <param name="Notices">Sentences about absent and dropped participants, and warnings for the buyer.</param>
 internal sealed record StatusView(ErrorView? Best, double? Improvement, double? PaidSoFar, IReadOnlyList<string> Notices)
 {
     /// <summary>Whether the buyer paid and got the whole price back.</summary>
@@ -179,6 +179,7 @@ internal sealed record OwnerView(string Name, bool Trains, double? Worth, double
 /// <param name="Inputs">Features and their coefficients.</param>
 /// <param name="Classes">For a yes/no target, the classes at the scores 0 and 1; otherwise empty.</param>
 /// <param name="HasMeans">Whether blank inputs are the trainers' means, and not coarse centres.</param>
+/// <param name="Warnings">Reasons to doubt the model.</param>
 internal sealed record ModelView(
     string Title,
     string Target,
@@ -187,7 +188,8 @@ internal sealed record ModelView(
     double Base,
     IReadOnlyList<BoughtInput> Inputs,
     IReadOnlyList<string> Classes,
-    bool HasMeans
+    bool HasMeans,
+    IReadOnlyList<string> Warnings
 );
 
 /// <param name="Rows">Number of rows scored.</param>

@@ -10,6 +10,8 @@ namespace DemoFl.Marketplace.Desk;
 internal sealed class MarketChain(MarketSettings settings, HttpClient web, Wallet aggregator, ModelMarket first, ModelEscrow escrow)
     : IDisposable
 {
+    public const string KeyFile = "aggregator.key";
+
     private const int AnvilId = 31337,
         DefaultConfirmations = 3;
 
@@ -35,7 +37,7 @@ internal sealed class MarketChain(MarketSettings settings, HttpClient web, Walle
     public static async Task<MarketChain> OpenAsync(MarketSettings settings, HttpClient web, TimeProvider clock, CancellationToken stop)
     {
         string folder = Coordinator.Storage.PrivateFolder.Create(settings.Folder).FullName;
-        var key = AccountKey.LoadOrCreate(Path.Combine(folder, "aggregator.key"));
+        var key = AccountKey.LoadOrCreate(Path.Combine(folder, KeyFile));
         try
         {
             var node = await ConnectAsync(settings, web, stop);

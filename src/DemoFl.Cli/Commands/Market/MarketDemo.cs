@@ -177,11 +177,19 @@ internal static class MarketDemo
             coefficients[input] = adds;
         }
 
+        var warnings = new JsonArray();
+        foreach (string warning in buyer.WarningsOf(buyer.Known(sale)))
+        {
+            text.WriteLine($"Warning: {warning}");
+            warnings.Add((JsonNode)warning);
+        }
+
         return new JsonObject
         {
             ["sold"] = true,
             ["payouts"] = payouts,
             ["coefficients"] = coefficients,
+            ["warnings"] = warnings,
         };
     }
 }

@@ -159,6 +159,7 @@ internal static class MarketJoin
         var logging = ConsoleLog.At(parsed.GetValue(Level));
         using var export = new OtlpExport("demofl-market-member", parsed.GetValue(Name)!);
         using var logs = LoggerFactory.Create(logging);
+        MarketNotices.AskForBackup(parsed.GetValue(Folder)!.FullName, MemberFolder.KeyFile, "your money and models");
         await using var member = new Member(
             new MemberSettings(parsed.GetValue(Name)!, parsed.GetValue(Folder)!.FullName, market)
             {

@@ -65,6 +65,7 @@ internal static class MarketServe
     {
         Description = "File of the accounts that may join, one per line (see `demofl market invite`). Default: anybody may.",
     };
+    private static readonly Option<bool> Open = new("--open") { Description = "Anybody may join: do not warn that there is no --roster." };
     private static readonly Option<int> RateLimit = new("--rate-limit")
     {
         Description = "Sustained calls per second from one IP address.",
@@ -101,7 +102,7 @@ internal static class MarketServe
 
             Examples:
               demofl market serve
-              demofl market serve --listen 0.0.0.0 --tls-cert market.crt --tls-key market.key
+              demofl market serve --listen 0.0.0.0 --tls-cert market.crt --tls-key market.key --roster members.txt
               demofl market serve --ethereum http://127.0.0.1:8545
               demofl market serve --peers peers.yaml --name clinic-a
             """
@@ -118,6 +119,7 @@ internal static class MarketServe
             Contract,
             Patience,
             Roster,
+            Open,
             RateLimit,
             Peers,
             Keys,
@@ -139,6 +141,8 @@ internal static class MarketServe
         PortCheck.Require(settings.Address, ("--port", settings.Port));
         using var export = new OtlpExport("demofl-market", parsed.GetValue(Name)!);
         await using var others = await JoinAsync(parsed, settings);
+        HostWarnings.Write(parsed, MarketNotices.OfAccess(settings.Address, settings.Roster, parsed.GetValue(Open)));
+        MarketNotices.AskForBackup(settings.Folder, MarketChain.KeyFile, "the market's fees and sales");
         await using var server = await MarketServer.StartAsync(
             others is null ? settings : settings with { Chain = others.Chain },
             ConsoleLog.At(parsed.GetValue(Level)),
@@ -155,6 +159,13 @@ internal static class MarketServe
         {
             Console.WriteLine($"The market is open at {server.Address}, its escrow contract at {server.Facts.Escrow}.");
             Console.WriteLine($"Members join it by: demofl market join --market {server.Address}");
+        }
+
+        if (settings.Ethereum is not null)
+        {
+            Console.Error.WriteLine(
+                $"Fees stay in the contract until the account {server.Facts.Aggregator} ({MarketChain.KeyFile}) calls its fetch()."
+            );
         }
 
         var stopped = Task.Delay(Timeout.InfiniteTimeSpan, stop.Token);
@@ -209,6 +220,11 @@ internal static class MarketServe
         if (parsed.GetValue(Ethereum) is null && (parsed.GetValue(PublicEthereum), parsed.GetValue(Confirmations)) is not (null, null))
         {
             throw new CliException("--public-ethereum and --confirmations apply only to an Ethereum node. Add --ethereum.");
+        }
+
+        if (parsed.GetValue(Open) && parsed.GetValue(Roster) is not null)
+        {
+            throw new CliException("--open admits anybody, and --roster only its accounts. Give one of the two.");
         }
 
         decimal welcome = parsed.GetValue(Welcome);

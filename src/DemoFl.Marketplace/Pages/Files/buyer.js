@@ -14,7 +14,7 @@ export function drawOrders({ orders }) {
     const [state, kind] = orderState(o)
     set(card.querySelector('a'), { text: o.title })
     set(card.querySelector('.chip'), { text: state, 'data-kind': kind })
-    set(card.querySelector('.facts'), { text: [detailOf(o), ...o.stage === 'Asking' ? o.status.notices : []].join(' · ') })
+    set(card.querySelector('.facts'), { text: [detailOf(o), ...['Asking', 'Paid'].includes(o.stage) ? o.status.notices : []].join(' · ') })
   })
   set($('no-models'), { hidden: orders.length > 0 })
 }
@@ -98,6 +98,7 @@ function drawErrors(o) {
   const about = [
     percent !== null && `Measured by mean squared error, at the best checkpoint: step ${best.steps}.`,
     `The curve shows the RMSE of “${o.target}”${o.unit ? `, in ${o.unit},` : ''} on the validators’ rows.`,
+    percent !== null && best.steps < o.errors.at(-1).steps && 'The same rows chose the checkpoint, so its error is slightly optimistic.',
     o.terms.largestError !== null && `Your quality threshold is ${o.terms.largestError}.`,
   ]
   set($('improvement'), { text: percent === null ? '' : improvement(percent) })

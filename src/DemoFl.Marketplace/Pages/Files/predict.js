@@ -21,7 +21,7 @@ export async function openModel(id) {
   const meaning = yes
     ? `The score is fitted to 0 for “${no}” and 1 for “${yes}”. It is not a probability, and can be below 0 or above 1.`
     : `The validators’ RMSE was ${withUnit(model.off, model.unit)}.`
-  const blank = model.hasMeans ? 'the mean over the trainers’ rows' : 'a rough centre, or all categories equally'
+  const blank = model.hasMeans ? 'the mean over the trainers’ rows, unless they trained on such blanks' : 'a rough centre, or all categories equally'
   set($('answer-about'), { text: `${meaning} An empty field uses ${blank}.` })
   set($('download'), { href: `api/orders/${id}/model.csv` })
   set($('model-file'), { href: `api/orders/${id}/model.safetensors` })

@@ -1,0 +1,138 @@
+using DemoFl.Market;
+using static System.FormattableString;
+
+namespace DemoFl.Marketplace.Members;
+
+/// <summary>
+/// Reasons why a model may fall short of least squares on the pooled rows. They follow from listings, consents and validation errors,
+/// which every member sees. Differences of errors are measured in R²: as shares of the error of predicting the mean.
+/// </summary>
+internal static class ModelWarnings
+{
+    private const double LeastGain = 0.01,
+        LargestLoss = 0.03,
+        LargestRise = 0.1,
+        LargestLateGain = 0.002;
+
+    /// <summary>Row counts have two significant digits, so rounding alone can lose a tenth.</summary>
+    private const double LeastShareOfRows = 0.85;
+
+    /// <summary>Skewed columns in one unit often have scales that differ tenfold.</summary>
+    private const double LargestScaleRatio = 15;
+
+    /// <summary>The distance between two owners' centres, over the sum of their scales.</summary>
+    private const double LargestDistance = 1.6;
+
+    /// <summary>The warnings for the buyer, as far as the sale has come.</summary>
+    public static IEnumerable<string> Of(KnownSale sale, OwnOrder? order)
+    {
+        if (order is null || sale.Facts.Stage is SaleStage.Stopped or SaleStage.Ended)
+        {
+            return [];
+        }
+
+        var listings = order.Listings ?? [];
+        var consents = sale.Agreed?.Consents.Values ?? sale.Consents;
+        List<string?> warnings = [OfUnits(new(listings), sale.Columns), OfDroppedRows(listings, consents, sale.Request.Sample)];
+
+        // Under the first contract, the first error is that of random weights.
+        if (sale is { Request.HasGuarantees: true, Agreed: { } terms, Facts.Found: { } found })
+        {
+            long training = terms.Terms.Trainers.Sum(trainer => terms.Consents[trainer].Rows);
+            warnings.Add(OfErrors(found, sale.Facts.Errors, [.. terms.Terms.Trainers.Select(terms.NameOf)]));
+            warnings.Add(OfFewRows(found, terms.Order.Columns, training, terms.Consents.Values.Sum(consent => consent.Rows)));
+        }
+
+        return warnings.OfType<string>();
+    }
+
+    /// <summary>Every listed owner counts: even one that does not take part widens the order's scale, which slows training.</summary>
+    public static string? OfUnits(OfferedColumns offered, ModelColumns columns)
+    {
+        var differences = new List<string>();
+        foreach (var field in columns.Schema.Fields.Where(field => field.IsNumeric))
+        {
+            if (DifferenceOf([.. offered.ScalesOf(field, columns)]) is { } difference)
+            {
+                differences.Add($"'{field.Name}' is {difference}");
+            }
+        }
+
+        return differences.Count == 0
+            ? null
+            : $"The owners may use different units: {string.Join("; ", differences)}. If so, the model and the pay by contribution are "
+                + "wrong. Ask them to share their datasets in one unit, or order with other columns.";
+    }
+
+    public static string? OfDroppedRows(IEnumerable<SharedTable> listings, IEnumerable<OwnerConsent> consents, double sample)
+    {
+        var owners = consents.Join(listings, c => c.Owner, l => l.Owner, (c, l) => (Used: c.Rows, Listed: sample * l.Rows)).ToList();
+        double share = owners.Sum(owner => (double)owner.Used) / owners.Sum(owner => owner.Listed);
+        return share < LeastShareOfRows
+            ? Invariant($"About {100 * (1 - share):0} % of the owners' rows are left out for missing values. The model and its error ")
+                + "describe only complete rows. To use more rows, order without the columns that have gaps."
+            : null;
+    }
+
+    /// <summary>The most specific finding in the validation errors, or null.</summary>
+    public static string? OfErrors(Findings found, IReadOnlyList<ErrorAt> errors, IReadOnlyList<string> trainers)
+    {
+        double baseline = found.First;
+        var (worst, without) = found.Others.Index().MinBy(other => other.Item);
+        bool isUseless = baseline - found.Last < LeastGain * baseline;
+        if (Math.Min(found.Last, baseline) - without > LargestLoss * baseline)
+        {
+            return Invariant(
+                    $"The rows of {trainers[worst]} make the model worse: its R² on the validators' rows is {R2(found.Last):0.00}, "
+                ) + Invariant($"and {R2(without):0.00} without them. Ask that owner to check its units and labels.");
+        }
+
+        if (isUseless)
+        {
+            return Invariant(
+                    $"The model does not clearly beat predicting the mean: its R² on the validators' rows is {R2(found.Last):0.00}. "
+                ) + "Order with other features, and set a quality threshold so that such a model is not sold.";
+        }
+
+        var last = errors[^1];
+        if (last.Error - found.Last > LargestRise * baseline)
+        {
+            return Invariant($"The trainers' and validators' rows disagree: further training lowered R² from {R2(found.Last):0.00} to ")
+                + Invariant($"{R2(last.Error):0.00}, so an early checkpoint is sold. Ask the owners to check their units and outliers.");
+        }
+
+        // Errors have three significant digits, and rounding alone can change the last.
+        var earlier = errors.LastOrDefault(error => error.Steps <= 0.8 * last.Steps);
+        double rounding = Math.Pow(10, Math.Floor(Math.Log10(earlier.Error)) - 2);
+        if (earlier.Steps > 0 && earlier.Error - last.Error > rounding + (LargestLateGain * baseline))
+        {
+            string advice = last.Steps < SaleWarnings.UsualSteps ? "Order more steps" : "Order without features that nearly repeat others";
+            return Invariant($"Training has not converged: the error still fell between steps {earlier.Steps} and {last.Steps}. {advice}.");
+        }
+
+        return null;
+
+        double R2(long error) => 1 - (error / baseline);
+    }
+
+    /// <summary>Least squares with d weights and n rows has an expected excess error of about d / n times the noise.</summary>
+    public static string? OfFewRows(Findings found, int weights, long training, long all)
+    {
+        double loss = found.Last * (double)weights * ((1.0 / training) - (1.0 / all));
+        return loss > LargestLoss * found.First
+            ? Invariant($"The trainers have only about {training} of the {all} rows, which is few for {weights} weights. ")
+                + "Order with fewer features or more owners."
+            : null;
+    }
+
+    private static string? DifferenceOf(OwnerScale[] owners)
+    {
+        OwnerScale[] sorted = [.. owners.OrderBy(owner => owner.Usual.Spread)];
+        var scaled = sorted.Zip(sorted.Skip(1)).Where(pair => pair.Second.Usual.Spread > LargestScaleRatio * pair.First.Usual.Spread);
+        var shifted = sorted.SelectMany(low => sorted.Where(high => IsFarBelow(low.Usual, high.Usual)).Select(high => (low, high)));
+        return scaled.Concat(shifted).Select(pair => $"{Shown(pair.Item1)}, but {Shown(pair.Item2)}").FirstOrDefault();
+
+        static bool IsFarBelow(Usual low, Usual high) => high.Centre - low.Centre > LargestDistance * (low.Spread + high.Spread);
+        static string Shown(OwnerScale own) => Invariant($"about {own.Usual.Centre + 0.0:g12} ± {own.Usual.Spread:g12} at {own.Owner}");
+    }
+}
