@@ -5,7 +5,9 @@ from guide_page import Block, Kind, Page
 
 TIME = re.compile(r"\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:[\d.]+)?Z?)?|\d\d:\d\d:\d\d|\b\d[\d.]* m?s\b")
 NUMBER = re.compile(r"-?\d+(,\d{3})*(\.\d+)?([eE][-+]?\d+)?")
-WARNING = re.compile(r"WARNING|[Ww]arning:|^\s*[Ww]arn(ing)?\b")
+WARNING = re.compile(r"WARNING|[Ww]arning:|^\s*[Ww]arn(ing)?\b| (warn|fail|crit): ")
+# Pages start a server and its nodes at once, so whether a node has to retry is a matter of timing.
+SERVER_IS_STARTING = re.compile(r"does not answer \(Connection refused\); trying again|No server coordinates a run yet")
 
 
 def normalised(text: str, quote: Block) -> str:
@@ -28,7 +30,7 @@ def missing_line(quote: Block, output: str) -> str:
 
 
 def unexplained_warnings(output: str, pages: list[Page]) -> list[str]:
-    warnings = dict.fromkeys(line for line in output.splitlines() if WARNING.search(line))
+    warnings = dict.fromkeys(line for line in output.splitlines() if WARNING.search(line) and not SERVER_IS_STARTING.search(line))
     return [warning for warning in warnings if not any(explains(page, warning) for page in pages)]
 
 
