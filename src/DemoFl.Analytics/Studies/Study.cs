@@ -315,6 +315,7 @@ internal sealed class Study
         (details["sites"], details["level"], details["where"]) = (sites, question.Level, question.Where);
         details["merged"] = Labels.MergedToJson();
         string ofPersons = CountsPersons ? $" of {Persons:N0} persons" : "";
+        string leftOut = missing.IsExact || IsSome(missing.Rows) ? $"{missing}" : "few or none";
         string rowsUsed = $"{Rows:N0} rows{ofPersons} used{(question.Where is { } where ? $" where {where}" : "")}";
         return result with
         {
@@ -335,7 +336,7 @@ internal sealed class Study
             Notes =
             [
                 .. result.Notes,
-                $"{rowsUsed}; {missing} left out for missing values; {sites} sites; protection level {question.Level}.",
+                $"{rowsUsed}; {leftOut} left out for missing values; {sites} sites; protection level {question.Level}.",
             ],
         };
     }

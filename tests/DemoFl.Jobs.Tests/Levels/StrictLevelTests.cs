@@ -8,6 +8,18 @@ public sealed class StrictLevelTests : FolderTests
 {
     private Hospitals Sites => field ??= new(Folder);
 
+    [Theory]
+    [InlineData(0, "strict", @"; (few or none|~([5-9]|\d\d)) left out")]
+    [InlineData(40, "strict", @"; ~\d+ left out")]
+    [InlineData(0, "audited", "; 0 left out")]
+    public async Task TableOne_MissingRows_AreCountedUnlessNoiseExplainsThem(int missing, string level, string expected)
+    {
+        var sites = new Hospitals(Folder) { KeepsBooks = false };
+        sites.Rows[0].AddRange(Enumerable.Repeat(",,cook,f,50", missing));
+
+        Assert.Matches(expected, string.Join(' ', (await sites.AskAsync($"table-one columns=age level={level}")).Notes));
+    }
+
     [Fact]
     public async Task Statistics_APlantedPatient_ShowsInNoExactSum()
     {
