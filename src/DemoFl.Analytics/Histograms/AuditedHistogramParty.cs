@@ -28,8 +28,10 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
         if (_read?.Column != state.Column)
         {
             var (values, opened) = (column(state.Column).ToArray(), new QueryLog(source()));
-            var persons = ReadPersons(state.Column, values.Length, cancellation);
-            _read = (state.Column, opened, OwnerTable.Of(values.Length, [(state.Column, values)], opened.Book.Salt, persons));
+            using var file = source().OpenByName?.Invoke(new TableSchema([new SchemaField(state.Column, FieldType.Number)], null, null));
+            var persons = file is null ? null : ReadPersons(file, values.Length, cancellation);
+            var read = OwnerTable.Of(values.Length, [(state.Column, values)], opened.Book.Salt, persons, file?.MappingOf(0).Column);
+            _read = (state.Column, opened, read);
         }
 
         var (_, log, table) = _read.Value;
@@ -57,17 +59,11 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
     }
 
     /// <summary>The persons of a column's rows, which are read without a schema.</summary>
-    private Persons? ReadPersons(string name, int rows, CancellationToken cancellation)
+    private Persons? ReadPersons(SchemaRows file, int rows, CancellationToken cancellation)
     {
         var dataset = source();
-        using var file = dataset.OpenUnmapped?.Invoke(new TableSchema([new SchemaField(name, FieldType.Number)], null, null));
-        if (file is null)
-        {
-            return null;
-        }
-
         var reader = new PersonReader(file.Table, dataset.Person);
-        while (reader.HasCandidates && file.Table.Read())
+        while (reader.HasCandidates && file.Read())
         {
             cancellation.ThrowIfCancellationRequested();
             reader.Add();

@@ -38,7 +38,7 @@ internal sealed class PrivateQueryParty(Func<OwnerTableSource> source) : IPartyS
     private OwnerTable Read(PrivateQuery query, PrivateQueryLayout layout, CancellationToken cancellation)
     {
         var from = source();
-        using var rows = query.Bins > 0 && from.OpenUnmapped is { } open ? open(layout.Schema) : from.Open(layout.Schema, layout.Fields);
+        using var rows = query.Bins > 0 && from.OpenByName is { } open ? open(layout.Schema) : from.Open(layout.Schema, layout.Fields);
         rows.Clamps = true;
         rows.TrackPersons(from.Person);
         return OwnerTable.Read(rows, layout.Fields, from.Path, salt: 0, row => row % from.Parts == from.Part, cancellation);

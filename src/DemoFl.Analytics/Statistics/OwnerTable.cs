@@ -120,12 +120,18 @@ internal sealed class OwnerTable
     }
 
     /// <summary>A table of numeric columns that are already in memory. Fields are numbered in this order.</summary>
-    public static OwnerTable Of(int rows, IEnumerable<(string Name, double[] Values)> columns, ulong salt, Persons? persons = null)
+    public static OwnerTable Of(
+        int rows,
+        IEnumerable<(string Name, double[] Values)> columns,
+        ulong salt,
+        Persons? persons = null,
+        string? nameInFile = null
+    )
     {
         var table = new OwnerTable(rows, salt) { Persons = persons };
         foreach (var (index, (name, values)) in columns.Index())
         {
-            table.Take(index, new SchemaField(name, FieldType.Number), name, values);
+            table.Take(index, new SchemaField(name, FieldType.Number), nameInFile ?? name, values);
         }
 
         return table;

@@ -15,8 +15,8 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>This party's zero-based shard index.</summary>
     public int Part { get; init; }
 
-    /// <summary>Opens the file for a schema that uses the file's own column names, as a histogram does; null if it has no mapping.</summary>
-    internal Func<TableSchema, SchemaRows>? OpenUnmapped { get; init; }
+    /// <summary>Opens the file for a histogram's schema, which lacks the mapping's other fields; null if it has no mapping.</summary>
+    internal Func<TableSchema, SchemaRows>? OpenByName { get; init; }
 
     /// <summary>Whether trees may read it with this row filter, or with none for null.</summary>
     internal Func<string?, bool> AdmitsFilter { get; init; } = _ => true;

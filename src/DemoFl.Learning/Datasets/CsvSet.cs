@@ -52,7 +52,7 @@ internal sealed class CsvSet
 
     /// <summary>Loads the train/test split within the owner's limits. Scaling is fitted on permitted training data only.</summary>
     public TrainTest Load(DatasetLimits limits) =>
-        Deal(TableExamples.Read(_path, _label, _classes, limits.Columns, MappedOptions()), limits);
+        Deal(TableExamples.Read(_path, _label, _classes, limits.Columns, OptionsWithoutSchema(limits)), limits);
 
     /// <summary>Reads the rows for copying, with the same split of their labels. Null if scaled values are asked for.</summary>
     public (TableCopy Rows, TrainTest Labels)? Copy(bool keepsOrder)
@@ -75,6 +75,8 @@ internal sealed class CsvSet
         var copy = new TableCopy(table, rows, TableExamples.LabelColumn(table, _label), _classes, keepsOrder, person);
         foreach (string note in rows.RowNotes())
             TableRead.Warn(_path, note);
+        if (mapping.Fields.Values.Any(entry => entry.ChangesValues))
+            TableRead.Warn(_path, "Its cells are copied without the mapping's changes, so the copies need these changes in a mapping too.");
         return (copy, Deal(copy.Labels, DatasetLimits.None));
     }
 
@@ -128,7 +130,7 @@ internal sealed class CsvSet
         task.DrawsByPerson && !TestsAllRows ? PersonFile.Read(_path, book: null) : PersonChoice.EachRow;
 
     /// <summary>Validates the file's header before the task is known.</summary>
-    public void Check(DatasetLimits limits) => TableExamples.Check(_path, _label, limits.Columns, MappedOptions());
+    public void Check(DatasetLimits limits) => TableExamples.Check(_path, _label, limits.Columns, ReadMapping().Complete(_options));
 
     /// <summary>Opens the cells without a schema.</summary>
     public TableReader OpenCells() => TableReader.Open(_path, MappedOptions());
@@ -139,19 +141,16 @@ internal sealed class CsvSet
     /// <summary>The data source for statistics, restricted to the columns that the owner allows.</summary>
     public OwnerTableSource Source(DatasetLimits limits)
     {
-        return new OwnerTableSource(_path, Open) { OpenUnmapped = OpenUnmapped };
+        return new OwnerTableSource(_path, Open)
+        {
+            OpenByName = schema => NamedColumn.Open(_path, schema, ReadMapping(), _options, limits),
+        };
 
         SchemaRows Open(TableSchema schema, IReadOnlyList<int> fields)
         {
             var mapping = MappingTo(schema);
             Require(fields.Select(f => schema.Fields[f].Name).Select(f => mapping.Of(f).Column ?? f));
             return SchemaRows.Open(_path, schema, mapping, _options, [.. fields]);
-        }
-
-        SchemaRows OpenUnmapped(TableSchema schema)
-        {
-            Require(schema.Fields.Select(f => f.Name));
-            return SchemaRows.Open(_path, schema, options: MappedOptions());
         }
 
         void Require(IEnumerable<string> columns)
@@ -164,12 +163,36 @@ internal sealed class CsvSet
     /// <summary>The format options, completed by those saved in the mapping.</summary>
     private TableOptions MappedOptions() => _mapping.Length == 0 ? _options : TableMapping.Read(_mapping).Complete(_options);
 
+    /// <summary>The format options for reading cells as they are written. Warns of the mapping's changes, which are lost.</summary>
+    private TableOptions OptionsWithoutSchema(DatasetLimits limits)
+    {
+        var mapping = ReadMapping();
+        foreach (var (name, entry) in mapping.Fields)
+        {
+            if (entry.ChangesValues && limits.Columns?.Contains(entry.Column ?? name) != false)
+                TableRead.Warn(
+                    _path,
+                    $"Without a schema, '{name}' is read as written, and not by its mapping. Use a job or model with a schema."
+                );
+        }
+
+        return mapping.Complete(_options);
+    }
+
+    private TableMapping ReadMapping()
+    {
+        if (_mapping.Length > 0)
+            return TableMapping.Read(_mapping);
+        CheckedMapping.WarnIfOmitted(_path);
+        return TableMapping.None;
+    }
+
     private TableMapping MappingTo(TableTask task) => MappingTo(task.Schema);
 
     /// <summary>The owner's column mapping, with a label named on the command line mapped to the target.</summary>
     private TableMapping MappingTo(TableSchema schema)
     {
-        var mapping = _mapping.Length == 0 ? TableMapping.None : TableMapping.Read(_mapping);
+        var mapping = ReadMapping();
         return
             _label == TableExamples.LastColumn
             || schema.Target is not { } target
@@ -185,46 +208,25 @@ internal sealed class CsvSet
     /// <summary>Loads all rows in file order for a model of this shape, scaled as by <see cref="Load(DatasetLimits)"/>.</summary>
     public TableRows LoadRows(int inputs, int outputs)
     {
-        var rows = TableRows.Read(_path, _label, _classes, MappedOptions(), inputs, outputs);
+        var rows = TableRows.Read(_path, _label, _classes, OptionsWithoutSchema(DatasetLimits.None), inputs, outputs);
         return _scale == "none" ? rows : rows with { Examples = ScaleOf(rows.Examples).Apply(rows.Examples, asked: _scale == "standard") };
     }
 
     /// <summary>Loads one numeric column, with NaN for missing values.</summary>
     /// <exception cref="NoAnswerException">There is no such column.</exception>
-    public double[] LoadColumn(string column)
+    public double[] LoadColumn(string column, DatasetLimits limits)
     {
         try
         {
-            return ReadColumn(column);
+            var schema = new TableSchema([new SchemaField(column, FieldType.Number)], null, null);
+            using var rows = NamedColumn.Open(_path, schema, ReadMapping(), _options, limits);
+            return NamedColumn.Read(rows);
         }
         catch (Exception e) when (e is InvalidDataException or IOException)
         {
             TableFailure.Mark(e);
             throw;
         }
-    }
-
-    private double[] ReadColumn(string column)
-    {
-        using var table = TableReader.Open(_path, MappedOptions() with { HasNames = true });
-        var index = table.IndexOf(column);
-        if (index < 0)
-            throw new NoAnswerException($"its dataset has no column '{column}'");
-        var values = new List<double>();
-        while (table.Read())
-        {
-            if (table.IsMissing(index))
-                values.Add(double.NaN);
-            else if (table.TryGetNumber(index, out double value) && double.IsFinite(value))
-                values.Add(value);
-            else
-                throw TableFailure.Mark(
-                    table.Malformed(index, "which is neither a number nor missing; correct it or name another column"),
-                    new Misfit(MisfitKind.NoNumber, new SchemaField(column, FieldType.Number), "", table.Line, 1)
-                );
-        }
-
-        return [.. values];
     }
 
     private ColumnScale ScaleOf(Dataset rows) => new(rows.View(HoldOut.Deal(rows.Count, _testShare, _seed).Train));

@@ -144,18 +144,17 @@ public static class Datasets
         return Cifar10Reader.ReadDirectory(directory);
     }
 
-    /// <summary>One numeric column of a table, row by row in the file's order, as it is there; NaN where a cell is empty or says that the value is missing.</summary>
+    /// <summary>One numeric column of a table, row by row in the file's order, through its mapping; NaN where a cell is empty or says that the value is missing.</summary>
     /// <param name="spec">As for <see cref="Load(string)"/>; only <c>csv:FILE</c> has columns.</param>
-    /// <param name="column">Its name in the header.</param>
+    /// <param name="column">Its name in the mapping or the header.</param>
     /// <param name="limits">What may be used at all.</param>
     /// <exception cref="NoAnswerException">There is no such column, or it may not be read.</exception>
     /// <inheritdoc cref="Load(string)" path="/exception"/>
     public static double[] LoadColumn(string spec, string column, DatasetLimits limits)
     {
-        if (limits.Columns?.Contains(column) == false) throw new NoAnswerException($"its owner does not let the column '{column}' be read");
         if (limits.TrainingShare < 1) throw new NoAnswerException("its owner allows only a fraction of the examples to be used, and this query needs all of them");
         return Canonical(spec).Split(':', 2) is ["csv", { Length: > 0 } rest]
-            ? Csv(spec, rest).LoadColumn(column)
+            ? Csv(spec, rest).LoadColumn(column, limits)
             : throw new NoAnswerException("its data have no columns with names; only a table has");
     }
 

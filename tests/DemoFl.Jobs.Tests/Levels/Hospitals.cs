@@ -46,6 +46,9 @@ internal sealed class Hospitals
     /// <summary>Makes a site's dataset from its file, for each question.</summary>
     public Func<string, OwnerTableSource> Offer { get; set; } = path => Datasets.TableOf($"csv:{path}", DatasetLimits.None);
 
+    /// <summary>Appended to each file's path, as in <c>,mapping=FILE</c>.</summary>
+    public string Options { get; init; } = "";
+
     public bool HasOldNode { get; set; }
 
     public bool HasRelease3Node { get; set; }
@@ -69,7 +72,7 @@ internal sealed class Hospitals
     public OwnerTableSource SourceOf(int site)
     {
         string path = _folder.Write($"{site}.csv", $"{_header}\n{string.Join('\n', Rows[site])}\n");
-        return Offer(path) with { IsAudited = IsAudited, Tell = line => Findings.Enqueue((site, line)) };
+        return Offer(path + Options) with { IsAudited = IsAudited, Tell = line => Findings.Enqueue((site, line)) };
     }
 
     public static TableSchema ParsedSchema() => TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(Schema));
@@ -166,7 +169,12 @@ internal sealed class Hospitals
     private Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source) =>
         TaskRegistry.HandlersFor(
             TaskRegistry.Queries.Select(task => task.Name),
-            new PartyDataset(name => Datasets.LoadColumn($"csv:{source.Path}", name, DatasetLimits.None), () => source, 10, KeepsBooks)
+            new PartyDataset(
+                name => Datasets.LoadColumn($"csv:{source.Path}{Options}", name, DatasetLimits.None),
+                () => source,
+                10,
+                KeepsBooks
+            )
             {
                 Author = "analyst",
             }

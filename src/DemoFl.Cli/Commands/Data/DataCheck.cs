@@ -80,7 +80,9 @@ internal static class DataCheck
         }
 
         Acceptance.Record(parsed, table, schema, check.Mapping, warns: true);
-        Acceptance.Keep(parsed, table, StoredCheck.Of(table.Path, parsed.GetRequiredValue(Schema), check));
+        bool changesValues = (path is null ? mapping : check.Mapping)?.Fields.Values.Any(entry => entry.ChangesValues) == true;
+        string? needed = changesValues ? path ?? given : null;
+        Acceptance.Keep(parsed, table, StoredCheck.Of(table.Path, parsed.GetRequiredValue(Schema), check), needed);
         string? written = path ?? (check.Proposals.IsEmpty ? given : null);
         Facts.Write(parsed, Json, FactsOf(check), output => Write(output, table, schema, check, written));
         return check.Fits ? ExitCode.Success : ExitCode.Failed;

@@ -74,12 +74,14 @@ internal sealed class SchemaAcceptance
         }
     }
 
-    /// <summary>Keeps the findings about an accepted schema for the owner's page.</summary>
-    public void Keep(ParseResult parsed, OwnTable table, StoredCheck check)
+    /// <summary>Keeps the findings about an accepted schema for the owner's page, and the path of a mapping that changes values.</summary>
+    public void Keep(ParseResult parsed, OwnTable table, StoredCheck check, string? mapping)
     {
         if (!parsed.GetValue(_skip))
         {
-            TryWrite(PlaceOf(parsed, table), check.Write);
+            var place = PlaceOf(parsed, table);
+            TryWrite(place, check.Write);
+            TryWrite(place.Beside, book => CheckedMapping.Write(book, mapping));
         }
     }
 
