@@ -24,6 +24,7 @@ from ._job_states import JobStates
 from ._module_turns import turn_with
 from ._originals import OriginalModels
 from ._program import POLL_SECONDS
+from ._resumed_strategy import ResumedStrategy
 from ._router import Router
 from ._seeding import Seeded
 from ._service import TrainerService
@@ -139,10 +140,12 @@ class Host(contextlib.ExitStack):
             if hasattr(trainer, "load_result"):
                 trainer.load_result(parameters)
 
-    def offer_strategy(self, strategy: Any) -> str:
+    def offer_strategy(self, strategy: Any, resumes: bool = False) -> str:
         """The address for the job key ``strategy``. An exception in its step always ends the run."""
         if isinstance(strategy, type) or not callable(getattr(strategy, "step", None)):
             raise TypeError(f"strategy= takes an object with step(model, mean, round), or an address, not a {type(strategy).__name__}")
+        if resumes:
+            strategy = ResumedStrategy(strategy, self._warnings or JobWarnings())
         return self.enter_context(_listen(_HostedStrategy(strategy, self._strategy_failures.append), self._address())).address
 
     @contextlib.contextmanager

@@ -141,6 +141,16 @@ class JobStates:
             self._is_set_by_owner = True
         self._is_released = False
 
+    def check_loaded(self, parameters: Parameters) -> None:
+        """Warns if the owner loads an intermediate model of the last run beside that run's final local tensors."""
+        if not (self._is_released and self._has_local_tensors and self._runs):
+            return
+        run = list(self._runs.values())[-1]
+        if run.result and sha256_of(parameters) in run.models - {run.start, run.result}:
+            warn(
+                "The local tensors belong to the run's final model, and this is an earlier one. Load the final model, "
+                "or train again with fewer rounds.")
+
     def _leave(self, trainer: Any) -> None:
         run = self._current
         if run is not None and run.indexes:

@@ -6,15 +6,22 @@ import contextlib
 import copy
 import inspect
 import pickle
+import re
 import sys
 from typing import Any, Callable, Dict, Iterator, List, Mapping, NamedTuple, Optional, Set
 
 import numpy as np
 
+from ._warnings import warn
+
 # Larger containers and arrays are taken for data, which training does not change.
 _MAX_ITEMS = 4096
 _MAX_VALUES = 1 << 24
 _MAX_DEPTH = 3
+
+# A bare "epsilon" is as often a rate of exploration, or the last report of an accountant.
+_BUDGET_NAME = re.compile(
+    r"_*((total|spent|used|remaining)_(eps|epsilon|budget)|(eps|epsilon|budget|privacy)_(total|spent|used|remaining|left|budget)|budget)")
 
 
 class Attributes:
@@ -46,6 +53,10 @@ class Attributes:
         attributes = _attributes_of(holder)
         for name in self._changed:
             saved = self._saved.get(name, _ABSENT)
+            if _BUDGET_NAME.fullmatch(name) and not same(saved, _save_attribute(holder, name)):
+                warn(
+                    f"Each job resets the attribute '{name}' of {type(holder).__name__}. If it counts a spent privacy budget, "
+                    "keep it in an object of your own class, whose numbers are not reset.")
             if saved is _ABSENT:
                 attributes.pop(name, None)
             else:

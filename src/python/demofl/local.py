@@ -136,7 +136,7 @@ def run(
             if "data" in keys:
                 keys["data"] = host.table(keys["data"])
             if not isinstance(keys.get("strategy", ""), str):
-                keys["strategy"] = host.offer_strategy(keys["strategy"])
+                keys["strategy"] = host.offer_strategy(keys["strategy"], resume)
             if host.trainers and "start" not in keys and keys.get("model", "external") == "external" and not _has_begun(place):
                 _save_default_start(host.trainers[0], job, place)
             watcher.keys = {} if _settings.is_path(job) else keys

@@ -10,7 +10,7 @@ import torch
 from torch.utils.data import DataLoader, Dataset
 
 from . import scaling
-from ._job_states import Lifetime
+from ._job_states import JobStates, Lifetime
 from ._torch import originals
 from ._torch.data import Collate, Source
 from ._torch.forward import DefaultForward, Forward
@@ -244,6 +244,7 @@ class PyTorchTrainer:
 
     def load_result(self, parameters: Parameters) -> None:
         """Puts the federation's model and this party's local tensors into the module. :func:`demofl.run` ends with this call."""
+        JobStates.of(self).check_loaded(parameters)
         with self._modes.training():
             self._local.settle()
             selection, _ = self._load(parameters)

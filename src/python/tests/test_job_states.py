@@ -188,3 +188,16 @@ def test_a_clients_privacy_accountant_never_goes_back(stay):
     node.job(START)
     node.job(START)
     assert client.accountant.steps == 4
+
+
+@pytest.mark.parametrize("name, count", [("epsilon_spent", 1), ("epsilon", 0), ("time_spent", 0)])
+def test_a_budget_that_a_new_job_resets_warns(stay, recwarn, name, count):
+    class Private(CountingClient):
+        def fit(self, parameters, config):
+            setattr(self, name, getattr(self, name, 0) + 1)
+            return super().fit(parameters, config)
+
+    node = stay(FlowerTrainer(Private()))
+    node.job(START)
+    node.job(START)
+    assert sum("spent privacy budget" in str(warning.message) for warning in recwarn) == count

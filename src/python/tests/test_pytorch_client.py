@@ -1,11 +1,16 @@
 """A PyTorch module in a script's own loop."""
 
+import sys
+
 import numpy as np
 import pytest
 from own_loop import plan, script
+from torch_reference import X, nn, pytorch, torch
 
 import demofl
 from demofl import safetensors
+from demofl._torch.exchange import ModuleExchange
+from demofl._warnings import JobWarnings, sent_to
 
 SOURCE = """
     import torch
@@ -32,3 +37,44 @@ def test_frozen_and_local_tensors_stay_and_a_repeated_round_is_rolled_back(tmp_p
     assert list(safetensors.load(tmp_path / "start")) == ["adapter"]
     assert [dict(update.parameters) for update in updates] == [{"adapter": [11]}, {"adapter": [12]}, {"adapter": [12]}]
     assert (evaluation.loss_sum, evaluation.metrics, updates[0].metrics) == (10, {"training": (0, 1)}, {"training": (1, 1)})
+
+
+def warnings_of(model, indexes, body):
+    exchange, issued = ModuleExchange(model, (), None, (), True), JobWarnings()
+    with sent_to(issued.add):
+        for index in indexes:
+            with exchange.training(pytorch.tensors_of(model), plan(index)):
+                body(index)
+    return issued.texts
+
+
+@pytest.mark.filterwarnings("ignore::demofl.RunWarning")
+@pytest.mark.parametrize("seeds, draws, has_trainer, count", [
+    ((42, 42), (9, 9), False, 1), ((1, 1), (9, 9), True, 1), ((42, 43), (9, 9), True, 0), ((42, None), (9, 9), False, 0),
+    ((42, 42), (0, 0), False, 0), ((None, None), (9, 0), False, 0)])
+def test_only_the_same_draws_in_every_round_warn(seeds, draws, has_trainer, count, monkeypatch):
+    def body(index):
+        if seeds[index - 1]:
+            torch.manual_seed(seeds[index - 1])
+        torch.rand(draws[index - 1])
+
+    monkeypatch.setitem(sys.modules, "transformers.trainer", None)
+    if not has_trainer:
+        monkeypatch.delitem(sys.modules, "transformers.trainer")
+    torch.manual_seed(1)
+    assert ["same seed" in text for text in warnings_of(nn.Linear(3, 2), (1, 2), body)] == [True] * count
+
+
+@pytest.mark.filterwarnings("ignore::demofl.RunWarning")
+@pytest.mark.parametrize("indexes, momentum, is_new, count", [
+    ((1, 1), 0.9, False, 1), ((1, 2), 0.9, False, 0), ((1, 1), 0, False, 0), ((1, 1), 0.9, True, 0)])
+def test_only_an_optimizers_state_from_a_repeated_round_warns(indexes, momentum, is_new, count):
+    model, optimizers = nn.Linear(3, 2), []
+
+    def body(index):
+        if is_new or not optimizers:
+            optimizers.append(torch.optim.SGD(model.parameters(), 0.1, momentum))
+        model(X).sum().backward()
+        optimizers[-1].step()
+
+    assert ["inside the loop" in text for text in warnings_of(model, indexes, body)] == [True] * count

@@ -188,3 +188,17 @@ def test_the_module_moves_only_when_asked():
     trainer_of(model)
     trainer_of(model, device="cpu")
     assert moves == ["cpu"]
+
+
+def test_an_earlier_model_beside_the_final_local_tensors_warns():
+    trainer = trainer_of(normed(), local="2")
+    start = start_of(trainer)
+    with Host() as host:
+        node = StayingNode(host.offer(trainer, "ada"))
+        best = node.job(start, [1])
+        final = node.rounds(best, [2])
+        host.load_result(final)
+    trainer.load_result(final)
+    trainer.load_result(start)
+    with pytest.warns(demofl.RunWarning, match="this is an earlier one"):
+        trainer.load_result(best)

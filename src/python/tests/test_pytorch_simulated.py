@@ -13,6 +13,7 @@ from torch_reference import F, PAIRS, assert_matches, normed, plan, start_of, to
 
 import demofl
 from demofl._hosting import Host
+from demofl._warnings import JobWarnings, sent_to
 from demofl.pytorch import PyTorchTrainer
 
 OPTIONS = {"local": "2", "optimizer": torch.optim.Adam}
@@ -143,3 +144,17 @@ def test_scaffold_equals_the_papers_algorithm(tmp_path):
 
     for name, expected in plain_scaffold(samples).items():
         assert model[name] == pytest.approx(expected, abs=1e-5)
+
+
+@pytest.mark.filterwarnings("ignore::demofl.RunWarning")
+@pytest.mark.parametrize("is_made, repeatable, count", [(True, False, 1), (False, False, 0), (True, True, 0)])
+def test_a_loaders_generator_that_restarts_warns(is_made, repeatable, count, tmp_path):
+    def new(index):
+        return trainer_of(torch.nn.Linear(3, 2), torch.utils.data.DataLoader(PAIRS, 4, shuffle=True, generator=torch.Generator()))
+
+    issued = JobWarnings()
+    with Host(parallel=False) as host, sent_to(issued.add):
+        party = host.maker(new, tmp_path).party(0) if is_made else new(0)
+        for index in (1, 2):
+            party.train(start_of(new(0)), plan(round=index, seed=index, repeatable=repeatable))
+    assert ["own generator restarts" in text for text in issued.texts] == [True] * count

@@ -22,6 +22,7 @@ class CheckedBatches:
         self._source, self._plan, self._steps = source, plan, steps
         self._may_skip_rows = steps is not None and not source.is_indexed
         self._read = self._checksum = 0
+        self._first_state = _shuffle_state(source.loader)
 
     def epoch(self, order: torch.Generator) -> Iterator[Batch]:
         for batch in self._source.batches(self._plan.batch_size, order):
@@ -40,6 +41,7 @@ class CheckedBatches:
             warn_if_set(
                 "batch", "The job sets batch, but a DataLoader keeps its own batch size. Give the trainer the Dataset, or leave batch out.")
         if not self._may_skip_rows or self._has_read_all():
+            self._check_shuffle()
             return
         # Random augmentation changes the batches, but not the order of a sequential sampler.
         is_sequential = loader is not None and _is_sequential(loader)
@@ -49,12 +51,25 @@ class CheckedBatches:
                 "the DataLoader, or let the dataset shuffle itself with a new seed for each pass.",
                 plan, None if is_sequential else self._checksum)
 
+    def _check_shuffle(self) -> None:
+        if not self._plan.repeatable and self._read > self._plan.epochs and _shuffle_state(self._source.loader) != self._first_state:
+            warn_if_repeated(
+                "The DataLoader's own generator restarts in every round, as it does with executor= or trainer=, so the order of the "
+                "batches repeats. Leave generator= out, or give the run a seed.", self._plan, self._first_state)
+
     def _has_read_all(self) -> bool:
         count = self._source.batch_count(self._plan.batch_size, drop_single=True)
         if count is None and self._source.loader is not None:
             with contextlib.suppress(TypeError):  # a stream has no length
                 count = len(self._source.loader)
         return count is not None and self._read >= count
+
+
+def _shuffle_state(loader: Optional[DataLoader]) -> Optional[int]:
+    """A checksum of the sampler's own generator; None without one."""
+    sampler = None if loader is None else getattr(loader.batch_sampler, "sampler", loader.sampler)
+    generator = getattr(sampler, "generator", None)
+    return _checksum(generator.get_state(), 0) if isinstance(generator, torch.Generator) else None
 
 
 def _is_sequential(loader: DataLoader) -> bool:

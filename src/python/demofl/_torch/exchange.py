@@ -10,6 +10,7 @@ import torch
 
 from ..trainer import Job, Parameters, Plan, Shape
 from .local import LocalState
+from .loop_checks import LoopChecks
 from .modes import Modes
 from .selection import Patterns, Selection
 from .state import spelling
@@ -24,6 +25,7 @@ class ModuleExchange:
     def __init__(self, model: torch.nn.Module, local: Patterns, local_path: Optional[str], shared: Patterns, check_frozen: bool) -> None:
         self._checks_frozen = check_frozen
         self._model, self._modes = model, Modes(model)
+        self._checks = LoopChecks(model)
         self._patterns = [given if isinstance(given, (str, type)) else list(given) for given in (local, shared)]
         with self._selection() as selection:
             selection.require_supported()
@@ -65,7 +67,8 @@ class ModuleExchange:
     @contextmanager
     def training(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
         with self._local.training(plan), self._load(parameters).guard_absent(spelling(parameters, self._model)):
-            yield
+            with self._checks.random_numbers(plan), self._checks.optimizers(plan):
+                yield
 
     @contextmanager
     def evaluation(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
