@@ -36,6 +36,7 @@ internal static class CommandLine
                 return Fail($"{string.Join(Environment.NewLine, parsed.Errors.Select(e => e.Message))}{Environment.NewLine}See {Path(parsed.CommandResult)} --help.", ExitCode.Usage);
             }
 
+            HostWarnings.Write(parsed, HostWarnings.OfProxyLogin(args));
             return parsed.Action is AsynchronousCommandLineAction && StandardStreams.OwnsProcess
                 ? await Termination.RunAsync(cancellation => parsed.InvokeAsync(Configuration, cancellation))
                 : await parsed.InvokeAsync(Configuration);

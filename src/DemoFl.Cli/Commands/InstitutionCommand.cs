@@ -123,6 +123,7 @@ internal static class InstitutionCommand
         JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
         HostWarnings.Write(parsed, ServerExposure.OfFolder(folder));
         HostWarnings.Write(parsed, settings.BeginsWithMajority ? InstitutionNotes.OfMajorityStart(folder) : null);
+        new ConsentNotices(owner, name, parsed.GetValue(Allow)!, Console.Error.WriteLine).AtOwnJob(values, job.Table is not null);
         if (!StoredJob.HasRun(folder))
         {
             JobRecord.Write(folder, values);

@@ -3,6 +3,7 @@ using System.Net;
 using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
 using DemoFl.Cli.OwnerPage;
+using DemoFl.Hosting.Kits;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Processes;
 using DemoFl.Hosting.Runs;
@@ -87,12 +88,12 @@ internal static class NodeCommand
         DefaultValueFactory = _ => [],
     };
 
-    private static readonly Option<bool> RequireApproval = new("--require-approval")
+    private static readonly Option<bool> RequireApproval = new(Flags.RequireApproval)
     {
         Description = "Join a job only after its approval with `demofl approve`.",
     };
 
-    private static readonly Option<bool> ApproveRoster = new("--approve-roster")
+    private static readonly Option<bool> ApproveRoster = new(Flags.ApproveRoster)
     {
         Description = "Trust the new members of a signed roster only after `demofl approve`. Removals apply at once.",
     };
@@ -182,6 +183,7 @@ internal static class NodeCommand
             Started = () =>
             {
                 TrustWarning.Write(trust);
+                HostWarnings.Write(parsed, UnusedKit(parsed));
                 if (parsed.GetValue(WithText))
                 {
                     events?.Write(new NodeLine.Started());
@@ -203,6 +205,24 @@ internal static class NodeCommand
         }
 
         return outcomes.All(o => o.Succeeded) ? ExitCode.Success : ExitCode.Failed;
+    }
+
+    /// <summary>A configuration file states the owner's choice, and the nodes of a local run have no kit.</summary>
+    private static string? UnusedKit(ParseResult parsed)
+    {
+        if (parsed.GetValue<string?>(Flags.Config) is not null || parsed.GetValue(NoBook))
+        {
+            return null;
+        }
+
+        var floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin));
+        var unused = new UnusedKitSettings(parsed.GetValue(Name)!, floors, parsed.GetValue(MinRows))
+        {
+            HasPolicy = parsed.GetValue<FileInfo?>(Flags.Policy) is not null,
+            RequiresApproval = parsed.GetValue(RequireApproval),
+            ApprovesRoster = parsed.GetValue(ApproveRoster),
+        };
+        return unused.WarningFor(parsed.GetValue<FileInfo?>(Flags.Roster)?.FullName);
     }
 
     /// <exception cref="OperationCanceledException">The parent has closed the input, because its server did not start.</exception>

@@ -87,7 +87,7 @@ internal static class NodePolicyCommand
     private static void Write(
         TextWriter output, string path, string job, IReadOnlyList<(PolicySetting Setting, string Value)> settings, PolicyRefusal[]? refusals, string[] unknown)
     {
-        output.WriteLine(TextTable.Printable($"{path} {(settings.Count == 0 ? "limits nothing." : "says:")}"));
+        output.WriteLine(TextTable.Printable($"{path} {(settings.Count == 0 ? "sets no key, so only the defaults apply." : "says:")}"));
         foreach (var (setting, value) in settings)
         {
             output.WriteLine($"  {setting.Key,-20} {TextTable.Printable(value)}");
@@ -98,8 +98,9 @@ internal static class NodePolicyCommand
             return;
         }
 
+        string accepted = unknown.Length == 0 ? "would be accepted" : "would be accepted, as far as a job file shows";
         output.WriteLine();
-        output.WriteLine(TextTable.Printable(refusals.Length == 0 ? $"{job} would be accepted." : $"{job} would be refused:"));
+        output.WriteLine(TextTable.Printable(refusals.Length == 0 ? $"{job} {accepted}." : $"{job} would be refused:"));
         foreach (var refusal in refusals)
         {
             output.WriteLine(TextTable.Printable($"  {refusal}"));

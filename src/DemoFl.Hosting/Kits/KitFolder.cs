@@ -15,6 +15,9 @@ namespace DemoFl.Hosting.Kits;
 internal sealed record Installation(ParticipantKind Kind, SignedRoster Roster, IReadOnlyList<string> Written, IReadOnlyList<string> Kept)
 {
     public IReadOnlyList<CertificateExpiry> Expiries { get; init; } = [];
+
+    /// <summary>Whether an earlier server.yaml has changed, which a running server does not reload.</summary>
+    public bool NeedsRestart { get; init; }
 }
 
 /// <summary>A participant's folder: private keys under <c>keys</c>, and the files of an installed kit.</summary>
@@ -113,8 +116,14 @@ internal sealed class KitFolder
         }
 
         roster.Save(rosterPath);
+        string config = Path.Combine(_folder, "server.yaml");
+        string? earlier = kind == ParticipantKind.Server && File.Exists(config) ? File.ReadAllText(config) : null;
         var (written, kept) = WriteUnedited(files);
-        return new Installation(kind, roster, [rosterPath, .. written], kept) { Expiries = [.. kit.Expiries()] };
+        return new Installation(kind, roster, [rosterPath, .. written], kept)
+        {
+            Expiries = [.. kit.Expiries()],
+            NeedsRestart = earlier is not null && earlier != File.ReadAllText(config),
+        };
     }
 
     private static string Pem(byte[] certificate) => PemEncoding.WriteString("CERTIFICATE", certificate) + "\n";

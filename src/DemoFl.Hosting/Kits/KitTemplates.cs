@@ -8,12 +8,12 @@ internal static class KitTemplates
 {
     public const string Policy = """
         # This site's policy. It is yours: no kit overwrites your edits. Check it with `demofl node policy check policy.yaml`.
-        # A key that is left out restricts nothing.
+        # A key that is left out has its default, which `demofl node policy check --help` lists.
         layouts: masked       # secure aggregation only
         min-leaders: 2
         min-k: 3              # at least three sites in every sum
         level: strict         # the weakest protection accepted for queries
-        # subjects: [statistics, regression]   # tasks allowed besides training
+        # subjects: [statistics, regression]   # tasks allowed besides training; none by default
         # columns: [age, dose, outcome]        # the only columns that may be read
         # max-rounds-a-day: 500
 

@@ -1,3 +1,4 @@
+using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
@@ -13,6 +14,9 @@ namespace DemoFl.Hosting.Nodes;
 /// <param name="tell">Shows the owner a line.</param>
 internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList<string> named, Action<string> tell)
 {
+    /// <summary>Whether the owner reads what each job reveals before approving it, and so needs no notice about a single job.</summary>
+    public bool ApprovesJobs { get; init; }
+
     private string Folder => OwnerFolder.PathOf(owner.State, node);
 
     private string[] Allowed => [.. named.Union(owner.Subjects).Order(StringComparer.Ordinal)];
@@ -21,7 +25,7 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
     public void AtStart(IEnumerable<string> datasets)
     {
         var exact = Allowed.Select(Declarations.Find).OfType<Declaration>().Where(declared => declared.ShowsSingleRows);
-        foreach (var declared in datasets.Any(IsStrict) ? exact : [])
+        foreach (var declared in !ApprovesJobs && datasets.Any(IsStrict) ? exact : [])
         {
             TellOnce(
                 $"Note: allowing {declared.Task} includes exact answers without a minimum count, which can show the server a single row. "
@@ -54,7 +58,7 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
             return;
         }
 
-        if (Models.IsStandardized(model) && !hasEpsilon && owner.LevelOf(dataset) is null)
+        if (!ApprovesJobs && Models.IsStandardized(model) && !hasEpsilon && owner.LevelOf(dataset) is null)
         {
             TellOnce(
                 "WARNING: this job sets standardize, which sums each column exactly, without disclosure control. "
@@ -72,14 +76,39 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
     }
 
     /// <summary>Reviews training on a table without an epsilon.</summary>
-    public void AtExactTraining(string? dataset)
+    public void AtExactTraining(string? dataset) =>
+        TellOfExactTraining(dataset, "To decide on each job, pass --require-approval; to accept them all, pass --allow training.");
+
+    /// <summary>Reviews an institution's job. Its owner has started it, so training after a job with an epsilon is not refused.</summary>
+    public void AtOwnJob(JobValues job, bool hasTable)
     {
-        if (IsStrict(dataset) && !Allowed.Contains(Declarations.Training))
+        bool hasEpsilon = job.Task.CostOf(job) is not null;
+        bool trainsExactly = job.Task.DeclarationOf(job).TrainsWeights && !hasEpsilon;
+        AtStart([DataSettings.Unnamed]);
+        if (trainsExactly && hasTable)
         {
-            TellOnce(
-                "Note: level strict does not cover training. Its sums are exact, and can show the count of a rare category by class. "
-                    + "To decide on each job, pass --require-approval; to accept them all, pass --allow training."
-            );
+            TellOfExactTraining(dataset: null, "To refuse such jobs, set `level: dp` in a policy.");
+        }
+
+        try
+        {
+            AtJob(dataset: null, job.Standardize ? Models.Standardized(job.Model) : job.Model, hasEpsilon);
+            var latch = EpsilonLatch.In(Folder);
+            if (hasEpsilon)
+            {
+                latch.Set(dataset: null);
+            }
+            else if (trainsExactly && latch.IsSet(dataset: null) && !Allowed.Contains(Declarations.Training))
+            {
+                tell(
+                    "WARNING: this institution has joined a job with an epsilon, and this job trains without noise. No epsilon covers it. "
+                        + "To refuse such jobs, set `level: dp` in a policy; to accept them, pass --allow training."
+                );
+            }
+        }
+        catch (RecordException)
+        {
+            // With --no-log, an institution needs no writable state folder.
         }
     }
 
@@ -91,6 +120,17 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
             TellOnce(
                 "WARNING: with --no-book, a remote server can compare answers to expose single rows, and no privacy budget is kept. "
                     + "Leave the option out, unless you own all parties' data."
+            );
+        }
+    }
+
+    private void TellOfExactTraining(string? dataset, string advice)
+    {
+        if (!ApprovesJobs && IsStrict(dataset) && !Allowed.Contains(Declarations.Training))
+        {
+            TellOnce(
+                "Note: level strict does not cover training. Its sums are exact, and can show the count of a rare category by class. "
+                    + advice
             );
         }
     }

@@ -80,8 +80,9 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <summary>The floors under the present policy.</summary>
     public NodePolicy FloorsNow => Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain };
 
-    /// <summary>Null if one person owns all parties' data, or if the owner reads what each job reveals before approving it.</summary>
-    public ConsentNotices? Notices => KeepsBook && !RequiresApproval ? new(Owner, NameOf(0), Allowed, Messages.WriteLine) : null;
+    /// <summary>Null if one person owns all parties' data.</summary>
+    public ConsentNotices? Notices =>
+        KeepsBook ? new(Owner, NameOf(0), Allowed, Messages.WriteLine) { ApprovesJobs = RequiresApproval } : null;
 
     public string NameOf(int party)
     {

@@ -39,6 +39,7 @@ internal static class Flags
     public const string Port = "--port";
     public const string Proxy = "--proxy";
     public const string Resume = "--resume";
+    public const string RequireApproval = "--require-approval";
     public const string Roster = "--roster";
     public const string Server = "--server";
     public const string ServerFromInput = "--server-from-input";
@@ -53,6 +54,7 @@ internal static class Flags
     public const string WaitForAll = "--wait-for-all";
 
     /// <summary>The hidden option of <c>node</c> for <see cref="Nodes.NodeHost.Beside"/>.</summary>
+    public const string ApproveRoster = "--approve-roster";
     public const string Beside = "--beside";
 
     /// <summary>The hidden option of <c>server</c> and <c>node</c>. It is no job key, because only a node's owner may choose it.</summary>

@@ -166,7 +166,7 @@ public sealed record OwnerPolicy
             (ProtectionLevel.Dp, _) when !job.HasNoise => ("the job has no epsilon, and the dataset's level is dp", AskWithNoise),
             (null or ProtectionLevel.Strict, Protection.Audited) => (
                 "the job's level is audited, and the dataset's is strict; put `level: audited` into the policy to accept that",
-                "ask at level strict or dp, or have the owner set level audited"),
+                "leave level out, or set an epsilon instead, or have the owner set level audited"),
             ({ } named, Protection.Release2) => (
                 $"the job uses rounds of release 2, which lack the rules of level {named.Name()}; leave level out to accept them",
                 "start a new job with a schema on an upgraded server"),

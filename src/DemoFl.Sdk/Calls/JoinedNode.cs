@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Kits;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Protocol;
@@ -85,19 +86,23 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
             Started = () =>
             {
                 TrustWarning.Write(trust);
-                WarnOfUnusedPolicy();
+                WarnOfUnusedKit();
                 Started();
             },
         };
     }
 
-    /// <summary>A kit's node.yaml applies the policy beside its roster, and a program does not read that file.</summary>
-    private void WarnOfUnusedPolicy()
+    private void WarnOfUnusedKit()
     {
-        string? kit = Path.GetDirectoryName(OptionValues.FullPath(options.RosterFile));
-        if (options.PolicyFile is null && kit is not null && File.Exists(Path.Combine(kit, "policy.yaml")))
+        var unused = new UnusedKitSettings(party.Name, new NodePolicy(options.MinLeaders, options.MinK), options.MinRows)
         {
-            call.Warn($"The policy.yaml in {kit} is not applied. Set --policy, or move that file away.");
+            HasPolicy = options.PolicyFile is not null,
+            RequiresApproval = options.RequireApproval,
+            ApprovesRoster = options.ApproveRoster,
+        };
+        if (unused.WarningFor(OptionValues.FullPath(options.RosterFile)) is { } warning)
+        {
+            call.Warn(warning);
         }
     }
 

@@ -24,7 +24,10 @@ public sealed class ErrorProxyTests : FolderTests
         foreach (string[] line in new string[][] { ["status", .. way], ["node", .. way, "--keys", Folder["keys"], "--data", Bad.Grey] })
         {
             var (exitCode, _, error) = await ConsoleRun.InvokeAsync(line);
-            ErrorTable.AssertSays(row, exitCode, error);
+            string[] lines = error.Split('\n', 2);
+            Assert.StartsWith("Warning: Other users of this machine can see the login in --proxy.", lines[0], StringComparison.Ordinal);
+            Assert.DoesNotContain("secret", error, StringComparison.Ordinal);
+            ErrorTable.AssertSays(row, exitCode, lines[1]);
             Assert.Contains($"The proxy {proxy.Place} ", error, StringComparison.Ordinal);
         }
     }

@@ -5,6 +5,17 @@ namespace DemoFl.Cli.Tests.Keys;
 public sealed class RosterAndTokenTests : FolderTests
 {
     [Fact]
+    public async Task RosterAndPeers_Made_AskForAComparison()
+    {
+        string[] names = ["alice", "bob", "carol"];
+        await MakeNodesAsync(names);
+        var peers = names.Select(name => $"{Folder[$"{name}.pub"]}=https://{name}.example:7070");
+
+        Assert.Matches("confirm these ids", (await RunAsync("roster", "--out", Folder["roster.txt"], Folder["alice.pub"])).Output);
+        Assert.Matches("confirm the digest", (await RunAsync(["peers", "--run", "a", "--out", Folder["peers.yaml"], .. peers])).Output);
+    }
+
+    [Fact]
     public async Task Roster_MadeThenExtended_KeepsOrderAndComments()
     {
         await MakeNodesAsync("alice", "bob", "carol");

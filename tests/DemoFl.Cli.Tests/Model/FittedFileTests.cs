@@ -71,6 +71,11 @@ public sealed class FittedFileTests : FolderTests
 
         Assert.Contains("2 rows, first line 2, fail the model's filter", all, StringComparison.Ordinal);
         Assert.Empty(inside);
+
+        Folder.Write("t.csv", "dose\n3\n");
+        var (withoutAge, _) = await ModelCommand.Create().RunAsync([.. predict, "--index", "0"]);
+
+        Assert.Equal(isFormula, withoutAge.Contains("not checked, as the table has no column 'age'", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -1,5 +1,7 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
+using DemoFl.Identity;
+using DemoFl.Jobs;
 using DemoFl.Node.Owner;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -57,6 +59,41 @@ public sealed class ConsentNoticesTests : FolderTests
         watch.Reload(Folder.Write("policy.yaml", "min-k: 1"));
 
         Assert.Contains("min-k was 10, and is now 1. WARNING: it no longer sets level.", Assert.Single(told), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Notices_OwnerApprovesEachJob_TellOnlyOfWhatNoRequestShows()
+    {
+        using var told = new StringWriter();
+        using var owner = new DataOwner(PolicyReader.Read(Folder.Write("policy.yaml", "data-share: 0.5\nsubjects: trees")), Folder.Path);
+        var host = new NodeHost([], "north", owner, DataSettings.Empty, new FirstUseTrust(), new NodeLines(told))
+        {
+            RequiresApproval = true,
+            Messages = told,
+        };
+
+        host.Notices?.AtStart([DataSettings.Unnamed]);
+        host.Notices?.AtExactTraining(dataset: null);
+        host.Notices?.AtJob(dataset: null, "softmax", hasEpsilon: true);
+
+        Assert.Matches(@"^WARNING: data-share.*\nNote: your data answers with an epsilon.*\n$", told.ToString());
+    }
+
+    [Theory]
+    [InlineData("", "min-k: 3", true, "does not cover training")]
+    [InlineData("cox", "data-share: 0.5", false, "data-share limits only training")]
+    [InlineData("", "min-k: 3", false, null)]
+    public void AtOwnJob_AnInstitution_IsToldLikeANode(string allowed, string policy, bool hasTable, string? expected) =>
+        AssertTold(allowed, policy, expected, notices => notices.AtOwnJob(JobFile.Read(null, []), hasTable));
+
+    [Theory]
+    [InlineData("", "this job trains without noise")]
+    [InlineData("training", null)]
+    public void AtOwnJob_TrainingAfterAnEpsilon_WarnsUnlessAllowed(string allowed, string? expected)
+    {
+        var jobs = new Queue<JobValues>([JobFile.Read(null, ["epsilon=1"]), JobFile.Read(null, [])]);
+
+        AssertTold(allowed, "level: audited", expected, notices => notices.AtOwnJob(jobs.Dequeue(), hasTable: false));
     }
 
     private void AssertTold(string allowed, string policy, string? expected, Action<ConsentNotices> act)

@@ -20,7 +20,7 @@ public sealed class PolicyCheckTests : FolderTests
         string job = Folder.Write("job.yaml", "model: mlp:64\nleaders: 5\n");
         var (exitCode, output, _) = await CheckAsync("models: mlp:*\nmin-leaders: 5\nservers: fl\nmax-rounds: 20\n", "--job", job);
         Assert.Equal(ExitCode.Success, exitCode);
-        Assert.Contains($"{job} would be accepted.", output, StringComparison.Ordinal);
+        Assert.Contains($"{job} would be accepted, as far as a job file shows.", output, StringComparison.Ordinal);
         Assert.Contains("servers, max-rounds.", output, StringComparison.Ordinal);
     }
 

@@ -38,6 +38,8 @@ internal static class KeysRoster
             {
                 output.WriteLine($"{path}: {roster.Entries.Count} entries.");
                 if (roster.Entries.Count > 0) RosterFacts.Table(roster).Write(output);
+                if (parsed.GetRequiredValue(published).Length > 0)
+                    output.WriteLine("Before first use, owners confirm these ids with each other by phone.");
             });
         });
         return command;

@@ -24,6 +24,7 @@ internal static class PeersFacts
         var table = new TextTable("short id", "address", "id");
         foreach (var peer in list.Members) table.Add(ShortIdOf(peer), peer.Address.OriginalString, IdOf(peer));
         table.Write(output);
+        output.WriteLine("Before first use, all peers confirm the digest with each other by phone.");
     }
 
     private static string IdOf(Peer peer) => Convert.ToHexStringLower(IdentityPublicKey.IdOf(peer.PublicKey.Span));

@@ -116,6 +116,8 @@ internal static class KitCommand
             output.WriteLine(
                 done.Kind switch
                 {
+                    ParticipantKind.Server when done.NeedsRestart =>
+                        "server.yaml has changed. Restart the server with: demofl server --config server.yaml",
                     ParticipantKind.Server => "Start with: demofl server --config server.yaml",
                     ParticipantKind.Site =>
                         "Name your data in node.yaml, review policy.yaml, and start with: demofl node --config node.yaml",

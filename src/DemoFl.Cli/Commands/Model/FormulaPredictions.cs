@@ -44,7 +44,7 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
             var known = Numbers.Zip(numbers).Where(n => !double.IsNaN(n.Second)).Select(n => $"{n.First} {ResultTable.TextOf(n.Second)}");
             string text =
                 $"example {index} of the rows of {data} (line {rows.Line}): {string.Join(", ", known.DefaultIfEmpty("undefined"))}";
-            Report(facts, text);
+            Report(rows, facts, text);
             return;
         }
 
@@ -78,16 +78,24 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
             ["count"] = count,
             ["warnings"] = Warn(rows, undefined, rows.OutsideLines),
         };
-        Report(facts, $"{path}: {count} predictions of {_model.Model.Formula} for the rows of {data}, in their order.");
+        Report(rows, facts, $"{path}: {count} predictions of {_model.Model.Formula} for the rows of {data}, in their order.");
     }
 
-    private void Report(JsonObject facts, string text)
+    private void Report(SchemaRows rows, JsonObject facts, string text)
     {
         List<string> lines = [TextTable.Printable(text)];
         if (_model.Times is not null)
         {
             facts["note"] = RelativeHazard;
             lines.Add(RelativeHazard);
+        }
+
+        if (_model.Filter is { } filter && rows.Population is null)
+        {
+            string absent = _model.Schema.Fields[filter.Fields.First(field => rows.PositionOf(field) < 0)].Name;
+            string note = $"The model was fitted where {_model.Model.Where}. That was not checked, as the table has no column '{absent}'.";
+            facts["filterNote"] = note;
+            lines.Add(TextTable.Printable(note));
         }
 
         Facts.Write(parsed, json, facts, output => lines.ForEach(output.WriteLine));

@@ -17,6 +17,17 @@ internal static class HostWarnings
         }
     }
 
+    /// <summary>Takes the words of the command line itself, without those of a configuration file or profile.</summary>
+    public static string? OfProxyLogin(string[] args)
+    {
+        var proxies = args.Where(
+            (word, i) => word.StartsWith(Flags.Proxy, StringComparison.Ordinal) || (i > 0 && args[i - 1] == Flags.Proxy)
+        );
+        return proxies.Any(proxy => proxy.Contains('@', StringComparison.Ordinal))
+            ? "Other users of this machine can see the login in --proxy. Put the proxy into HTTPS_PROXY, a configuration file or a profile."
+            : null;
+    }
+
     public static string? OfInstitutionConsole(IPAddress address, int? httpPort) =>
         httpPort is null || IPAddress.IsLoopback(address)
             ? null
