@@ -14,6 +14,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))  # a checkout that is not installed
 IN_CHECKOUT = HERE.parent.parent.parent / "scripts" / "demofl"
 DEMOFL = os.environ["DEMOFL"].split() if "DEMOFL" in os.environ else [str(IN_CHECKOUT) if IN_CHECKOUT.exists() else "demofl"]
+if len(DEMOFL) == 1 and DEMOFL[0].endswith(".dll"):
+    DEMOFL.insert(0, "dotnet")
 
 
 def run(folder, settings, trainers, on_round, server_options=()):

@@ -50,3 +50,10 @@ def test_importing_the_package_gives_its_modules_and_loads_no_framework():
     code = "import demofl, sys; demofl.client.rounds, demofl.arrays, demofl.tracking; print('torch' in sys.modules, hasattr(demofl, 'x'))"
 
     assert output_of("-c", code) == "False False\n"
+
+
+def test_the_examples_start_an_assembly_with_dotnet_as_the_package_does(monkeypatch):
+    monkeypatch.setenv("DEMOFL", "build/demofl.dll")
+    monkeypatch.chdir(os.path.join(os.path.dirname(__file__), "..", "examples"))
+
+    assert output_of("-c", "import federation; print(*federation.DEMOFL)") == "dotnet build/demofl.dll\n"
