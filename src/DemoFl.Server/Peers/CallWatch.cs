@@ -43,8 +43,9 @@ internal sealed class CallWatch(HostLimits limits, AccessGate access, AuditLog a
         finally
         {
             origin.Close();
-            var ending = origin.Ending ?? EndingOf(http, origin);
-            connection.CallEnded(abandoned: ending is null && http.RequestAborted.IsCancellationRequested);
+            bool hasLeft = http.RequestAborted.IsCancellationRequested || WasResetEarly(http);
+            var ending = origin.Ending ?? EndingOf(http, origin, hasLeft);
+            connection.CallEnded(abandoned: ending is null && hasLeft);
             if (ending is { } told)
             {
                 audit.Record(new AuditEvent(told.Kind, connection.Peer, origin.Session, http.Request.Path.Value ?? "", told.Reason), connection.Address);
@@ -53,7 +54,7 @@ internal sealed class CallWatch(HostLimits limits, AccessGate access, AuditLog a
     }
 
     /// <summary>Null for calls that went well, or that their caller or the other end of the relay ended.</summary>
-    private static (AuditKind Kind, string Reason)? EndingOf(HttpContext http, CallOrigin origin)
+    private static (AuditKind Kind, string Reason)? EndingOf(HttpContext http, CallOrigin origin, bool hasLeft)
     {
         if (Value(http, StatusHeader) is not { } text || !int.TryParse(text, CultureInfo.InvariantCulture, out int number))
         {
@@ -62,9 +63,32 @@ internal sealed class CallWatch(HostLimits limits, AccessGate access, AuditLog a
 
         // Unknown is also what a service's surprise at the caller's leaving becomes.
         return (StatusCode)number is var code && code is StatusCode.OK or StatusCode.Cancelled or StatusCode.Unavailable
-            || (code == StatusCode.Unknown && http.RequestAborted.IsCancellationRequested)
+            || (code == StatusCode.Unknown && hasLeft)
             ? null
             : (KindOf(code, origin), Uri.UnescapeDataString(Value(http, MessageHeader) ?? code.ToString()));
+    }
+
+    /// <summary>A reset fails the request's body at once, whereas RequestAborted can follow after the call has ended.</summary>
+    private static bool WasResetEarly(HttpContext http)
+    {
+        if (!Enum.TryParse(Value(http, StatusHeader), out StatusCode code) || code != StatusCode.Unknown)
+        {
+            return false;
+        }
+
+        try
+        {
+            if (http.Request.BodyReader.TryRead(out var read))
+            {
+                http.Request.BodyReader.AdvanceTo(read.Buffer.Start);
+            }
+
+            return false;
+        }
+        catch (Exception e) when (e is IOException or InvalidOperationException or OperationCanceledException)
+        {
+            return e is IOException and not BadHttpRequestException;
+        }
     }
 
     private static AuditKind KindOf(StatusCode code, CallOrigin origin) => code switch

@@ -68,6 +68,30 @@ public sealed class CallEndingTests : FolderTests
         Assert.Empty(AuditReader.Text(Folder["audit.jsonl"]));
     }
 
+    [Fact]
+    public async Task Reset_RightAfterTheHeaders_IsNotAudited()
+    {
+        await using var jobs = await ScriptedJobs.StartAsync(Folder.Path);
+        byte[] check = CallHeaders("/grpc.health.v1.Health/Check", ScriptedJobs.Authorization);
+        await using (var connection = await RawConnection.GreetAsync(jobs.Address))
+        {
+            // The server reuses the streams of answered calls, and cancels their tokens on another thread.
+            for (int stream = 1; stream < 800; stream += 4)
+            {
+                await connection.SayAsync([
+                    .. Of(Headers, EndHeaders, stream, check),
+                    .. Of(RstStream, 0, stream, Number(Cancel)),
+                    .. Of(Headers, EndHeaders, stream + 2, check),
+                    .. Of(Data, EndStream, stream + 2, [0, .. Number(0)]),
+                ]);
+                await connection.ExpectAsync(Data);
+            }
+        }
+
+        await jobs.StopAsync();
+        Assert.Empty(AuditReader.Text(Folder["audit.jsonl"]));
+    }
+
     private static byte[] Message(IMessage message) => [0, .. Number(message.CalculateSize()), .. message.ToByteArray()];
 
     /// <summary>A connection with a call on stream 1 that the service has begun.</summary>
