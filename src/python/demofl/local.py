@@ -96,7 +96,7 @@ def run(
     With ``executor=``, a party's state returns with each result, so any worker can take its next round. If a trainer in a list has no
     ``party_state()`` of its own class, all its attributes return as copies. Your PyTorch modules among them are updated at the end, but not
     those in a function's closure. A ``PyTorchTrainer``'s data does not return, so without a ``seed`` a ``DataLoader`` with its own
-    generator has the same order in every round.
+    generator has the same order in every round, which gives a warning.
 
     Trainers and callbacks that are context managers are entered for the run. A trainer's ``load_result(parameters)`` gets the final model.
     After Ctrl-C or a failure, PyTorch and scikit-learn trainers hold the last committed model, or the start model.
