@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -14,6 +15,9 @@ namespace DemoFl.Hosting.Nodes;
 /// <param name="tell">Shows the owner a line.</param>
 internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList<string> named, Action<string> tell)
 {
+    /// <summary>An institution's entry in the latch. No dataset has this name, so a node with the same folder is not affected.</summary>
+    private const string OwnJobs = "(institution)";
+
     /// <summary>Whether the owner reads what each job reveals before approving it, and so needs no notice about a single job.</summary>
     public bool ApprovesJobs { get; init; }
 
@@ -82,6 +86,11 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
     /// <summary>Reviews an institution's job. Its owner has started it, so training after a job with an epsilon is not refused.</summary>
     public void AtOwnJob(JobValues job, bool hasTable)
     {
+        if (owner.Policy?.Refuses(JobFileFacts.Of(job)).Any() == true)
+        {
+            return;
+        }
+
         bool hasEpsilon = job.Task.CostOf(job) is not null;
         bool trainsExactly = job.Task.DeclarationOf(job).TrainsWeights && !hasEpsilon;
         AtStart([DataSettings.Unnamed]);
@@ -96,9 +105,9 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
             var latch = EpsilonLatch.In(Folder);
             if (hasEpsilon)
             {
-                latch.Set(dataset: null);
+                latch.Set(OwnJobs);
             }
-            else if (trainsExactly && latch.IsSet(dataset: null) && !Allowed.Contains(Declarations.Training))
+            else if (trainsExactly && latch.IsSet(OwnJobs) && !Allowed.Contains(Declarations.Training))
             {
                 tell(
                     "WARNING: this institution has joined a job with an epsilon, and this job trains without noise. No epsilon covers it. "

@@ -5,6 +5,7 @@ internal static class Flags
 {
     public const string Allow = "--allow";
     public const string AllowPlain = "--allow-plain";
+    public const string ApproveRoster = "--approve-roster";
     public const string Cluster = "--cluster";
     public const string ClusterPort = "--cluster-port";
     public const string Config = "--config";
@@ -54,7 +55,6 @@ internal static class Flags
     public const string WaitForAll = "--wait-for-all";
 
     /// <summary>The hidden option of <c>node</c> for <see cref="Nodes.NodeHost.Beside"/>.</summary>
-    public const string ApproveRoster = "--approve-roster";
     public const string Beside = "--beside";
 
     /// <summary>The hidden option of <c>server</c> and <c>node</c>. It is no job key, because only a node's owner may choose it.</summary>

@@ -13,7 +13,7 @@ internal static class CheckedMapping
     {
         if (file is not null)
         {
-            DurableFile.WriteShared(PathOf(book), stream => stream.Write(Encoding.UTF8.GetBytes(Path.GetFileName(file))));
+            DurableFile.WriteShared(PathOf(book), stream => stream.Write(Encoding.UTF8.GetBytes(Path.GetFullPath(file))));
         }
         else
         {
@@ -24,11 +24,11 @@ internal static class CheckedMapping
     /// <summary>Warns the owner if a table that is read without a mapping was checked with one.</summary>
     public static void WarnIfOmitted(string table)
     {
-        if (Path.Exists(table) && Read(table) is { } name)
+        if (Path.Exists(table) && Read(table) is { } mapping)
         {
             TableRead.Warn(
                 table,
-                $"It was checked with the mapping {name}, which changes its values, but is read without it. Append ,mapping={name} "
+                $"It was checked with a mapping that changes its values, but is read without it. Append ,mapping={mapping} "
                     + "to its path. If it needs none, run `demofl data check` without --mapping and --out."
             );
         }

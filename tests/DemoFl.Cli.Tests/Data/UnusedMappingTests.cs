@@ -15,7 +15,7 @@ public sealed class UnusedMappingTests : FolderTests
         string schema = Folder.Write("s.json", """{"fields": [{"name": "dose", "type": "number"}]}""");
         await DataCommand.Create().RunAsync("check", Mapped(entry), "--schema", schema);
 
-        Assert.Equal(warnings, Count("Append ,mapping=m.json", () => Datasets.Check(Table, DatasetLimits.None)));
+        Assert.Equal(warnings, Count($",mapping={Folder["m.json"]}", () => Datasets.Check(Table, DatasetLimits.None)));
         Assert.Equal(0, Count("mapping", () => Datasets.Check(Mapped(entry), DatasetLimits.None)));
 
         await DataCommand.Create().RunAsync("check", Table, "--schema", schema);

@@ -83,6 +83,7 @@ public sealed class ConsentNoticesTests : FolderTests
     [InlineData("", "min-k: 3", true, "does not cover training")]
     [InlineData("cox", "data-share: 0.5", false, "data-share limits only training")]
     [InlineData("", "min-k: 3", false, null)]
+    [InlineData("", "min-k: 99", true, null)]
     public void AtOwnJob_AnInstitution_IsToldLikeANode(string allowed, string policy, bool hasTable, string? expected) =>
         AssertTold(allowed, policy, expected, notices => notices.AtOwnJob(JobFile.Read(null, []), hasTable));
 
@@ -94,6 +95,7 @@ public sealed class ConsentNoticesTests : FolderTests
         var jobs = new Queue<JobValues>([JobFile.Read(null, ["epsilon=1"]), JobFile.Read(null, [])]);
 
         AssertTold(allowed, "level: audited", expected, notices => notices.AtOwnJob(jobs.Dequeue(), hasTable: false));
+        Assert.False(EpsilonLatch.In(OwnerFolder.PathOf(Folder.Path, "north")).IsSet(dataset: null));
     }
 
     private void AssertTold(string allowed, string policy, string? expected, Action<ConsentNotices> act)
