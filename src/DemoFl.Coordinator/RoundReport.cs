@@ -3,24 +3,24 @@ using DemoFl.Learning;
 namespace DemoFl.Relay;
 
 /// <summary>
-/// One committed round for people and files. Loss and accuracy are on the held-out set, NaN without one; the training figures are the
-/// sums that the lanes revealed, NaN when parties judged nothing, as in the rounds before training. Bytes are counted at the server, as gRPC messages with their framing.
+/// The report of a committed round. Loss and accuracy are on the held-out set, and NaN without one. The training metrics are aggregated
+/// over the parties, and NaN if they measured none. Bytes are counted at the server, as gRPC messages with their framing.
 /// </summary>
 public sealed record RoundReport(
     Round Round, int Parties, int Intersection, int Leaders, double Seconds, double Loss, double Accuracy, double TrainingLoss,
     double TrainingAccuracy, double ClippedShare, TrafficCount Traffic,
     TrainingStage Stage = TrainingStage.Training)
 {
-    /// <summary>What the round was about, where that was not training; null where it was.</summary>
+    /// <summary>The round's task; null for training.</summary>
     public string? Subject { get; init; }
 
     /// <summary>Whether the parties measured a model in this round.</summary>
     internal bool HasPartyFigures => Subject is null && Stage == TrainingStage.Training;
 
-    /// <summary>What the round's subject has to show, or null.</summary>
+    /// <summary>The task's bar chart, or null.</summary>
     public Plot? Plot { get; init; }
 
-    /// <summary>A drawing (SVG) of its, or null.</summary>
+    /// <summary>The task's drawing as SVG, or null.</summary>
     public string? Drawing { get; init; }
 
     /// <summary>Whether the parties' figures are of the model as they received it, on their validation data.</summary>

@@ -48,7 +48,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     /// <summary>Whether the table was read for a job with these columns.</summary>
     internal bool HasRead(JobTerms job) => _trainer is not null && _table == (job.Table?.Text, job.Noise is null);
 
-    /// <summary>Reads it, unless it was read for a job with these columns.</summary>
+    /// <summary>Reads the table, unless it was read for a job with these columns.</summary>
     /// <exception cref="InvalidDataException">The table does not fit the job; the message lists every mismatch.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="NoAnswerException">The job's filter, or its schema's reading of a column, is refused.</exception>

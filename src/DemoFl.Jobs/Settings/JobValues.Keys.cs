@@ -59,7 +59,7 @@ public sealed partial class JobValues
             .Select(s => s.Key)
             .Except(Task.KeysInState);
 
-    /// <summary>Reads a schema file for this job; see <see cref="WithRelease2Schema"/>.</summary>
+    /// <summary>Reads a schema file for this job. A resumed run reads it as the version that stored the run did.</summary>
     /// <exception cref="InvalidDataException">The schema is missing or invalid.</exception>
     public TableSchema ReadSchema(string path) => SchemaReader(path);
 

@@ -55,7 +55,7 @@ internal static class TreeDeclarations
             Server = $"{JointView}, but no sums",
             Leader = JointLeader,
             Result = JointResult,
-            Caveat = $"{Overlap} Unless the policy names a level, the server can use the rounds of release 2 instead.",
+            Caveat = $"{Overlap} Unless the policy names a level, the server can use weaker rounds instead.",
             SumsStaySecret = true,
             PartiesLead = true,
         },

@@ -25,7 +25,7 @@ public sealed class ServerProxy
     public static ServerProxy FromEnvironment { get; } = Of(Environment.GetEnvironmentVariable);
 
     /// <summary>
-    /// Reads what a person names: <c>http://HOST:PORT</c>, <c>socks5://HOST:PORT</c>, either with <c>NAME:PASSWORD@</c> before the host, or
+    /// Parses <c>http://HOST:PORT</c>, <c>socks5://HOST:PORT</c>, either with <c>NAME:PASSWORD@</c> before the host, or
     /// <c>none</c>.
     /// </summary>
     /// <exception cref="FormatException">The text is invalid. The message gives the syntax without quoting the input.</exception>
