@@ -32,8 +32,15 @@ public sealed class LedgerFolder(string path)
     /// <inheritdoc cref="Verify()" path="/exception"/>
     public LedgerStart Open()
     {
-        var states = States().ToArray();
-        return new LedgerStart(states[^1], [.. states.Select(s => s.Title)]);
+        List<Protocol.BlockMessage.Found> titles = [];
+        LedgerState? last = null;
+        foreach (var state in States())
+        {
+            titles.Add(state.Title);
+            last = state;
+        }
+
+        return new LedgerStart(last!, titles);
     }
 
     /// <summary>

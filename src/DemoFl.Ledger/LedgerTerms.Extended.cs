@@ -5,11 +5,12 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Ledger;
 
-// The terms of versions 3 and 4. A ledger is written in the lowest version that holds its terms, so that earlier parties can take part.
+// The terms of versions 3 to 5. A ledger is written in the lowest version that holds its terms, so that earlier parties can take part.
 public sealed partial record LedgerTerms
 {
     private const int ExtendedVersion = 3,
-        StepVersion = 4;
+        StepVersion = 4,
+        AdaptiveVersion = 5;
 
     /// <summary>Units of each hidden layer; empty for a linear model.</summary>
     internal ImmutableArray<int> Hidden { get; init; } = [];
@@ -37,6 +38,14 @@ public sealed partial record LedgerTerms
 
     /// <summary>The paper's lambda: the writer adds this multiple of the weights to the aggregated gradient (equation 7).</summary>
     internal double L2Penalty { get; init; }
+
+    /// <summary>Ascending indices of the features that a schema's bounds scale. Only adaptive terms store and use them.</summary>
+    internal ImmutableArray<int> BoundedColumns { get; init; } = [];
+
+    internal bool IsAdaptive => RateSchedule == LearningRateSchedule.Adaptive;
+
+    /// <summary>Whether the first block holds <see cref="ColumnScales"/>. Never with noise, as epsilon would not cover them.</summary>
+    internal bool Standardises => IsAdaptive && !BoundedColumns.IsEmpty && Epsilon == 0 && Schedule is null;
 
     internal bool IsExtended =>
         !Hidden.IsEmpty
@@ -75,8 +84,9 @@ public sealed partial record LedgerTerms
         && MinGradients <= DataHolders
         && Reward is >= 0 and <= 1e9
         && (RateSchedule != LearningRateSchedule.EpsilonSquared || Schedule is { Decays: true })
-        && L2Penalty >= 0
-        && L2Penalty * LearningRate <= 1;
+        && BoundedColumns.All(column => column >= 0 && column < Columns)
+        && L2Penalty is >= 0 and < double.PositiveInfinity
+        && (IsAdaptive || L2Penalty * LearningRate <= 1);
 
     internal bool HasData(int party) => party >= 0 && party < Holders.Length && !ComputingNodes.Contains(party);
 
@@ -114,6 +124,12 @@ public sealed partial record LedgerTerms
             json["l2Penalty"] = L2Penalty;
         }
 
+        if (IsAdaptive)
+        {
+            json["version"] = AdaptiveVersion;
+            json["boundedColumns"] = new JsonArray([.. BoundedColumns.Select(column => (JsonNode)column)]);
+        }
+
         return json;
     }
 
@@ -143,5 +159,6 @@ public sealed partial record LedgerTerms
                         $"its lr-schedule is '{json["learningRateSchedule"]}', which this program does not know; a later release may"
                     ),
                 L2Penalty = (double)json["l2Penalty"]!,
+                BoundedColumns = (int)json["version"]! < AdaptiveVersion ? [] : [.. json["boundedColumns"]!.AsArray().Select(c => (int)c!)],
             };
 }

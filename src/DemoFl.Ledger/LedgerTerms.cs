@@ -98,10 +98,10 @@ public sealed partial record LedgerTerms
         try
         {
             var json = JsonNode.Parse(bytes)!;
-            if ((int)json["version"]! is < Version or > StepVersion)
+            if ((int)json["version"]! is < Version or > AdaptiveVersion)
             {
                 throw new InvalidDataException(
-                    $"the ledger has version {json["version"]}, and this program reads {Version} to {StepVersion}; "
+                    $"the ledger has version {json["version"]}, and this program reads {Version} to {AdaptiveVersion}; "
                         + "use the program that wrote it, or a later one"
                 );
             }

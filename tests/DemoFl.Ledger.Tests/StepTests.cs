@@ -60,7 +60,7 @@ public sealed class StepTests
     [InlineData("epsilon-squared", "cosine")]
     [InlineData("\"decays\": true", "\"decays\": false")]
     [InlineData("\"l2Penalty\": 0", "\"l2Penalty\": 11")]
-    [InlineData("\"version\": 4", "\"version\": 5")]
+    [InlineData("\"version\": 4", "\"version\": 6")]
     public void Read_InvalidStep_IsRefused(string valid, string invalid)
     {
         using var made = new SyntheticLedger();

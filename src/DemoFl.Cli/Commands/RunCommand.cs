@@ -153,7 +153,11 @@ internal static class RunCommand
             options = options with { InProcess = CommandLine.InvokeAsync };
         }
 
-        if (options.Resume)
+        if (!job.Task.HasServer)
+        {
+            job = Release4Step.Resolve(job, folder);
+        }
+        else if (options.Resume)
         {
             job = StartDefaults.ApplyStored(job, folder);
         }

@@ -10,7 +10,7 @@ internal static class Release3Step
 {
     /// <summary>The terms that release 3 derives from the same job; null if they are these, or if it refuses the job.</summary>
     public static LedgerTerms? TermsOf(JobValues job, LedgerTerms terms) =>
-        new LedgerKeys(job) is { NamedRateSchedule: null, L2Penalty: 0 } && terms.RateSchedule != LearningRateSchedule.Sqrt
+        new LedgerKeys(job) is { NamedRateSchedule: null, L2Penalty: 0 } && terms.RateSchedule == LearningRateSchedule.EpsilonSquared
             ? terms with
             {
                 RateSchedule = LearningRateSchedule.Sqrt,
@@ -20,7 +20,7 @@ internal static class Release3Step
     /// <summary>Warns if a ledger has kept the earlier step in place of the job's.</summary>
     public static void Warn(LedgerTerms wanted, LedgerTerms used)
     {
-        if (used.RateSchedule != wanted.RateSchedule)
+        if (used.RateSchedule != wanted.RateSchedule && !wanted.IsAdaptive)
         {
             Console.Error.WriteLine(
                 "Warning: this ledger keeps lr-schedule sqrt, because it or a peer is from an earlier release. With a decaying epsilon, "

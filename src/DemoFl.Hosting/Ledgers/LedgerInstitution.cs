@@ -50,13 +50,15 @@ internal sealed record LedgerInstitution
         // The privacy budget is checked block by block, because a resumed ledger has fewer blocks ahead.
         var others = Peers.Members.Where(m => m.Name != Name).Select(m => (m.Name, Hash256.Of(m.PublicKey.Span)));
         Gate?.AdmitLedger(JobFileFacts.Of(Job) with { Cost = null }, others);
+        var lines = new LedgerLines(output, json, Data.Test);
+        string? announced = null;
         var holders = Terms.Holders;
         var settings = new LedgerMemberSettings
         {
             Peers = Peers,
             Key = Key,
             Terms = Terms,
-            EarlierTerms = Release3Step.TermsOf(Job, Terms),
+            EarlierTerms = Release4Step.TermsOf(Job, Terms, Data.Train) ?? Release3Step.TermsOf(Job, Terms),
             Stop = Stop,
             Holder = new Holder(holders.Index().First(h => h.Item.Name == Name).Index, Key, Data.Train),
             Blocks = Job.Rounds,
@@ -68,8 +70,18 @@ internal sealed record LedgerInstitution
             Heartbeat = Job.Heartbeat,
             Farewell = Farewell,
             Release = (block, own) => Gate?.ReleaseBlock(block, MemoryMarshal.AsBytes(own.Vector.AsSpan())),
+            LostVotes = block =>
+                lines.Warn(
+                    $"{Folder} is an older copy: block {block} has a vote of this institution that the folder lacks. It catches up, but "
+                        + "may vote twice on the open block. Compare the last hash with a peer's, by ledger verify --expect."
+                ),
             Reaches = json ? null : reached => output.WriteLine($"{reached.Count} of {holders.Length - 1} others are reachable"),
         };
+        if (Gate is not null)
+        {
+            WarnAtStart(LedgerWarnings.OfExactGradients(Job));
+        }
+
         const string Waiting = "Waiting for every peer, to agree on lr-schedule. To begin without one, set that key at all institutions.";
         if (
             await StepAgreement.ChooseAsync(settings, (at, pages) => Announce(at, pages, Waiting), ConsoleLog.At(level), stop)
@@ -80,13 +92,18 @@ internal sealed record LedgerInstitution
         }
 
         Release3Step.Warn(Terms, terms);
+        if (Terms.IsAdaptive && !terms.IsAdaptive)
+        {
+            WarnAtStart(Release4Step.Fallback);
+        }
+
+        WarnAtStart(LedgerWarnings.OfNoise(Job, terms, Data.Train.Count));
         settings = settings with
         {
             Terms = terms,
             Charge = Gate is null ? null : new LedgerBudget(Gate, terms, Job.Rounds, Path.Combine(Folder, "holder", "charged")).Charge,
         };
-        var lines = new LedgerLines(output, json, Data.Test);
-        var recorder = new LedgerRecorder(Folder, terms, LedgerModel.For(Terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
+        var recorder = new LedgerRecorder(Folder, terms, LedgerModel.For(terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
         await using var member = await LedgerMember.StartAsync(settings, recorder, ConsoleLog.At(level));
         Announce(member.Address, member.Pages, Job.Task.DeclarationOf(Job).Sentence(Layout.Plain));
         var interrupted = Task.Delay(Timeout.Infinite, stop);
@@ -97,6 +114,12 @@ internal sealed record LedgerInstitution
 
         await LedgerFailure.ExplainAsync(member.Completion);
         var (model, stopped) = (recorder.Export(member.State), Stop?.ReasonAt(member.State));
+        if (stopped is null)
+        {
+            var ledger = new LedgerFolder(Path.Combine(Folder, LedgerMember.FolderName));
+            lines.Warn(LedgerWarnings.OfResult(Job, ledger, member.State, Data.Train, arePooled: false));
+        }
+
         var finished = new LedgerLine.Finished(true, stopped ?? "all rounds are done", member.State.Height, model, $"{member.State.Last}");
         output.WriteLine(
             json ? finished.ToJson()
@@ -105,9 +128,23 @@ internal sealed record LedgerInstitution
         );
         return ExitCode.Success;
 
-        void Announce(Uri address, Uri? pages, string sentence) =>
-            output.WriteLine(
-                json ? new RunLine.Listening(address.ToString(), pages?.ToString()).ToJson() : $"Listening on {address}. {sentence}"
-            );
+        void Announce(Uri address, Uri? pages, string sentence)
+        {
+            string line = json ? new RunLine.Listening($"{address}", pages?.ToString()).ToJson() : $"Listening on {address}. {sentence}";
+            if (line != announced)
+            {
+                output.WriteLine(line);
+                announced = line;
+            }
+        }
+    }
+
+    /// <summary>These warnings are no events, because the first event gives the listener's address.</summary>
+    private static void WarnAtStart(params IEnumerable<string> warnings)
+    {
+        foreach (string warning in warnings)
+        {
+            Console.Error.WriteLine($"Warning: {warning}");
+        }
     }
 }

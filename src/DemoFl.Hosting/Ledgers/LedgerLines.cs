@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Coordinator.Events;
 using DemoFl.Learning;
 using DemoFl.Ledger;
 using DemoFl.Protocol;
@@ -13,6 +14,26 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
 {
     /// <summary>Number of rejected blocks.</summary>
     public int Refused { get; private set; }
+
+    /// <summary>The warnings so far, as sentences.</summary>
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>Prints each sentence as an event, or as text to standard error.</summary>
+    public void Warn(params IEnumerable<string> warnings)
+    {
+        foreach (string warning in warnings)
+        {
+            Warnings.Add(warning);
+            if (json)
+            {
+                output.WriteLine(new RunLine.Warning(warning.TrimEnd('.')).ToJson());
+            }
+            else
+            {
+                Console.Error.WriteLine($"Warning: {warning}");
+            }
+        }
+    }
 
     public void On(LedgerEvent happened)
     {

@@ -73,9 +73,24 @@ internal sealed class LedgerModel
         static IEnumerable<(string, string)> Shapes(ParameterLayout of) => of.Tensors.Select(t => (t.Name, string.Join(',', t.Dimensions)));
     }
 
-    public float[] ValuesAt(LedgerState state) => [.. _fixed, .. state.Network.ToTensors()];
+    public float[] ValuesAt(LedgerState state)
+    {
+        float[] preparation = [.. _fixed];
+        if (Task is { IsAgreed: true })
+        {
+            PreparationLayer.Split(preparation.AsSpan(), out var centers, out var factors, out var fills, out _);
+            foreach (var (column, centre, spread) in state.Scales.Columns)
+            {
+                centers[column] = (float)(centers[column] + (centre / factors[column]));
+                factors[column] = (float)(factors[column] / spread);
+                fills[column] = centers[column];
+            }
+        }
 
-    /// <summary>Applies the file's first layer to rows that were loaded with <see cref="Task"/>.</summary>
+        return [.. preparation, .. state.Network.ToTensors()];
+    }
+
+    /// <summary>Turns rows that were loaded with <see cref="Task"/> into the inputs of a block's network.</summary>
     public Dataset Prepare(Dataset rows)
     {
         if (!Models.IsStandardized(_spec))

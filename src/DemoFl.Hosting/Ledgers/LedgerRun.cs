@@ -48,10 +48,18 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
                 );
             }
 
+            lines.Warn(LedgerWarnings.OfNoise(job, terms, data.Train.Count / terms.DataHolders));
             var state = await LedgerFailure.ExplainAsync(
                 LocalLedger.RunUntilAsync(stop, start, holders, job.Rounds, new Keeper(_ledger, recorder), cancellation)
             );
-            return End(state, stop?.ReasonAt(state), recorder.Export(state), lines, report ?? Path.Combine(options.Folder, "report.json"));
+            string exported = recorder.Export(state);
+            string? stopped = stop?.ReasonAt(state);
+            if (stopped is null && state.Height >= job.Rounds)
+            {
+                lines.Warn(LedgerWarnings.OfResult(job, _ledger, state, data.Train, arePooled: true));
+            }
+
+            return End(state, stopped, exported, lines, report ?? Path.Combine(options.Folder, "report.json"));
         }
         finally
         {
@@ -103,6 +111,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             ["refusedBlocks"] = lines.Refused,
             ["error"] = lines.ErrorOf(state),
             ["epsilonSpent"] = state.Spent,
+            ["warnings"] = new JsonArray([.. job.Task.Warnings(job).Concat(lines.Warnings).Select(warning => (JsonNode)warning)]),
         };
         File.WriteAllText(report, facts.ToJsonString(JsonOutput.Indented) + "\n");
         if (!json)

@@ -55,7 +55,7 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     {
         if (LedgerJob.TaskOf(job) is { } task)
         {
-            return Partition.Split(LedgerJob.Prepare(task, Datasets.Load(Spec, task, Limits)), 1)[0];
+            return Partition.Split(LedgerJob.Prepare(job, task, Datasets.Load(Spec, task, Limits)), 1)[0];
         }
 
         var shape = Datasets.Load(job.Data).Train;

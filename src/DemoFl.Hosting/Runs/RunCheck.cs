@@ -167,7 +167,9 @@ internal sealed class RunCheck
                 : job.HasSchema ? StoredJob.Match(options.Folder, job.WithInputsIn(options.Folder), JobFactory.Make).Values
                 : job.WithInputsIn(options.Folder);
             _warnings.AddRange(job.Task.Warnings(job));
-            return job.Task.Plan(job, options.Folder, options.OlderCheckpoints);
+            var plan = job.Task.Plan(job, options.Folder, options.OlderCheckpoints);
+            _warnings.AddRange(plan.Warnings);
+            return plan;
         }
         catch (Exception e) when (Refusals.IsExpected(e) && !InternalError.Is(e))
         {

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Institution.Ledgers;
 
 /// <summary>
-/// Chooses between a job's terms and the <see cref="LedgerMemberSettings.EarlierTerms"/> that release 3 derives from it. All peers
+/// Chooses between a job's terms and the <see cref="LedgerMemberSettings.EarlierTerms"/> of an earlier release. All peers
 /// greet with the earlier terms and announce their choice in their heartbeats. The choice precedes the first gradient, because starting
 /// again under other terms would spend that gradient's epsilon twice.
 /// </summary>
@@ -25,8 +25,15 @@ internal static class StepAgreement
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The heartbeat's value for a member that has its terms.</summary>
-    public static uint AnnouncementOf(LedgerMemberSettings settings) =>
-        settings.EarlierTerms is { } earlier && earlier.Hash != settings.Terms.Hash ? Newer : AsGreeted;
+    public static uint AnnouncementOf(LedgerMemberSettings settings)
+    {
+        if (settings.EarlierTerms is not { } earlier || earlier.Hash == settings.Terms.Hash)
+        {
+            return AsGreeted;
+        }
+
+        return settings.Terms.IsAdaptive ? new AdaptiveVote(settings.Terms, earlier).FinalAnnouncement : Newer;
+    }
 
     /// <summary>The folder's terms; else those of a peer that has chosen; else the newer ones, once every peer knows them.</summary>
     /// <param name="settings">This institution's settings.</param>
@@ -55,23 +62,22 @@ internal static class StepAgreement
         await using var host = new PeerHost(settings, LedgerMember.GreetingOf(settings), settings.Reaches, LoggerFactory.Create(logging));
         try
         {
-            host.Others.LedgerStep = Undecided;
+            var vote = settings.Terms.IsAdaptive ? new AdaptiveVote(settings.Terms, earlier) : null;
+            long began = TimeProvider.System.GetTimestamp();
+            host.Others.LedgerStep = vote?.Announcement ?? Undecided;
             await host.ListenAsync((keys, greeting) => new HeartbeatService(keys, greeting, host.Others, closing.Token), logging);
             waits(host.Listener.Address, host.Listener.Pages);
             host.Others.Start();
             while (!stop.IsCancellationRequested)
             {
                 uint[] heard = host.Others.LedgerSteps;
-                if (heard.Contains(AsGreeted) && !heard.Contains(Newer))
+                var chosen = vote is null ? ChooseDecaying(settings, heard) : vote.Hear(heard, TimeProvider.System.GetElapsedTime(began));
+                if (chosen is not null)
                 {
-                    return earlier;
+                    return chosen;
                 }
 
-                if (heard.Contains(Newer) || heard.Length == host.Others.Count)
-                {
-                    return settings.Terms;
-                }
-
+                host.Others.LedgerStep = vote?.Announcement ?? Undecided;
                 await Task.Delay(PollInterval, CancellationToken.None);
             }
 
@@ -81,6 +87,16 @@ internal static class StepAgreement
         {
             await closing.CancelAsync();
         }
+    }
+
+    private static LedgerTerms? ChooseDecaying(LedgerMemberSettings settings, uint[] heard)
+    {
+        if (heard.Contains(AsGreeted) && !heard.Contains(Newer))
+        {
+            return settings.EarlierTerms;
+        }
+
+        return heard.Contains(Newer) || heard.Length + 1 == settings.Terms.Holders.Length ? settings.Terms : null;
     }
 
     /// <summary>Hears only heartbeats. Peers that have begun repeat their other messages.</summary>

@@ -57,6 +57,7 @@ public sealed class LedgerMember : IAsyncDisposable
                 Observer = observer,
                 Charge = settings.Charge,
                 Release = settings.Release,
+                LostVotes = settings.LostVotes,
                 Stop = settings.Stop,
                 Patience = 4 * settings.Heartbeat,
                 Beat = settings.Heartbeat,

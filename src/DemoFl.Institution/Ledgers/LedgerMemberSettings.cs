@@ -32,6 +32,9 @@ public sealed record LedgerMemberSettings : PeerPlace
     /// <inheritdoc cref="LedgerNodeSettings.Release"/>
     internal Action<long, Contribution>? Release { get; init; }
 
+    /// <inheritdoc cref="LedgerNodeSettings.LostVotes"/>
+    internal Action<long>? LostVotes { get; init; }
+
     /// <inheritdoc cref="LedgerNodeSettings.Stop"/>
     internal StopCriterion? Stop { get; init; }
 

@@ -15,6 +15,9 @@ internal interface IRunPlan
     /// <summary>Estimated disk usage in bytes.</summary>
     long FolderBytes { get; }
 
+    /// <summary>The warnings that depend on the size of the data.</summary>
+    IEnumerable<string> Warnings => [];
+
     /// <summary>Estimated memory of all processes in bytes.</summary>
     long Memory { get; }
 

@@ -30,12 +30,17 @@ public sealed class LedgerState
     public ImmutableArray<string> LeftOut { get; private init; } = [];
 
     /// <summary>The current model.</summary>
-    public LinearModel Model => _model ??= new LinearModel(Terms, _parameters);
+    public LinearModel Model => _model ??= new LinearModel(this);
 
     /// <summary>Total epsilon per example over all blocks, by basic composition; null without noise, which gives no guarantee.</summary>
     public double? Spent => Terms.SpentAfter(Height);
 
-    internal DenseNetwork Network => _network ??= new DenseNetwork(Terms, _parameters);
+    internal DenseNetwork Network => _network ??= new DenseNetwork(Terms, _parameters) { Scales = Scales };
+
+    internal ColumnScales Scales { get; private init; } = ColumnScales.None;
+
+    /// <summary>Whether the next block's vectors are column statistics in place of gradients.</summary>
+    internal bool AwaitsScales => Height == 0 && Terms.Standardises;
 
     /// <summary>Party index of the last block's writer.</summary>
     internal int Writer { get; private init; }
@@ -45,6 +50,9 @@ public sealed class LedgerState
 
     /// <summary>Indices of the data holders without a vector in the last block; empty under pseudonyms.</summary>
     internal ImmutableArray<int> Omitted { get; private init; } = [];
+
+    /// <summary>The adaptive step's averages; null at genesis and under other schedules.</summary>
+    private AdaptiveStep? Averages { get; init; }
 
     /// <summary>The genesis state, with the initial model.</summary>
     public static LedgerState Begin(LedgerTerms terms) =>
@@ -67,7 +75,7 @@ public sealed class LedgerState
             return (null, objection);
         }
 
-        var (leftOut, parameters) = Step(contributions);
+        var (leftOut, parameters, averages, scales) = Step(contributions);
         if (HeadOf(contributions, head.Writer, parameters) != head with { Time = 0, Difficulty = 0, Nonce = 0 })
         {
             return (null, "its model does not match the one recomputed from its vectors");
@@ -76,6 +84,8 @@ public sealed class LedgerState
         var named = Terms.HasPseudonyms ? [] : Enumerable.Range(0, Terms.Holders.Length).Where(Terms.HasData);
         var next = new LedgerState(Terms, head.Title, parameters)
         {
+            Averages = averages,
+            Scales = scales,
             Writer = head.Writer,
             Vectors = contributions.Count,
             LeftOut = [.. leftOut.Select(i => NameOf(contributions[i]))],
@@ -92,15 +102,31 @@ public sealed class LedgerState
         return (objection ?? Terms.Writers.ObjectionTo(this, block)) is { } complaint ? throw new InvalidDataException(complaint) : next!;
     }
 
-    private (int[] LeftOut, long[] Parameters) Step(IReadOnlyList<Contribution> contributions)
+    private StepResult Step(IReadOnlyList<Contribution> contributions)
     {
-        var aggregate = Terms.Rule.Of([.. contributions.Select(c => c.Vector)]);
+        ImmutableArray<long>[] vectors = [.. contributions.Select(c => c.Vector)];
+        if (AwaitsScales)
+        {
+            var (scales, leftOut) = ColumnScales.Of(Terms, vectors);
+            return new(leftOut, _parameters, Averages, scales);
+        }
+
+        if (Terms.IsAdaptive)
+        {
+            var outcome = AdaptiveStep.Aggregate(Terms.Rule, vectors);
+            var (averages, parameters) = (Averages ?? AdaptiveStep.Begin(Terms)).Next(Terms, Height + 1, _parameters, outcome);
+            return new(outcome.LeftOut, parameters, averages, Scales);
+        }
+
+        var aggregate = Terms.Rule.Of(vectors);
         double rate = Terms.RateSchedule.At(Height + 1, Terms.LearningRate),
             step = rate / aggregate.Count * (VectorUnits.OfParameter / VectorUnits.OfGradient),
             decay = rate * Terms.L2Penalty;
-        return (
+        return new(
             aggregate.LeftOut,
-            [.. _parameters.Select((weight, i) => weight - (long)Math.Round(step * aggregate.Sum[i]) - (long)Math.Round(decay * weight))]
+            [.. _parameters.Select((weight, i) => weight - (long)Math.Round(step * aggregate.Sum[i]) - (long)Math.Round(decay * weight))],
+            Averages,
+            Scales
         );
     }
 
@@ -156,4 +182,6 @@ public sealed class LedgerState
 
     private static bool AreAuthorsAscending(IReadOnlyList<Contribution> contributions) =>
         contributions.Zip(contributions.Skip(1)).All(pair => string.CompareOrdinal(pair.First.Author, pair.Second.Author) < 0);
+
+    private sealed record StepResult(int[] LeftOut, long[] Parameters, AdaptiveStep? Averages, ColumnScales Scales);
 }

@@ -36,5 +36,6 @@ public class Holder(int place, IdentityKey key, Dataset examples)
     internal SignedWord Sign(BlockMessage message) => SignedWord.Say(place, message, key);
 
     /// <summary>The vector to contribute, before fixed-point encoding.</summary>
-    protected virtual double[] VectorFor(LedgerState state) => NoisyGradient.Of(state, examples);
+    protected virtual double[] VectorFor(LedgerState state) =>
+        state.AwaitsScales ? ColumnScales.VectorOf(state.Terms, examples) : NoisyGradient.Of(state, examples);
 }

@@ -25,6 +25,8 @@ internal sealed class DenseNetwork
         }
     }
 
+    public ColumnScales Scales { get; init; } = ColumnScales.None;
+
     private int Layers => _offsets.Length;
 
     /// <summary>The genesis parameters: zeros for a linear model, otherwise He's uniform initialisation from the terms' seed.</summary>
@@ -95,6 +97,9 @@ internal sealed class DenseNetwork
         return sum;
     }
 
+    /// <summary>The dot product of the parameters with a vector; 0 if it is empty.</summary>
+    public double Dot(double[] vector) => Dot(vector, _parameters);
+
     /// <summary>Each layer's weights, then its biases, as in a model file. Of two classes, the first has the logit 0.</summary>
     public float[] ToTensors()
     {
@@ -119,11 +124,7 @@ internal sealed class DenseNetwork
 
     private void Forward(ReadOnlySpan<float> features, double[][] activations)
     {
-        for (int i = 0; i < features.Length; i++)
-        {
-            activations[0][i] = features[i];
-        }
-
+        Scales.Apply(features, activations[0]);
         for (int layer = 0; layer < Layers; layer++)
         {
             for (int unit = 0; unit < _widths[layer + 1]; unit++)

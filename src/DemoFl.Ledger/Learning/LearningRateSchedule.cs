@@ -16,7 +16,10 @@ internal sealed record LearningRateSchedule(string Name)
     /// </summary>
     public static readonly LearningRateSchedule EpsilonSquared = new("epsilon-squared");
 
-    public static readonly LearningRateSchedule[] All = [Sqrt, Constant, EpsilonSquared];
+    /// <summary>An addition to the paper: the <see cref="AdaptiveStep"/>, at the learning rate divided by 1 + (t / 50)^2.</summary>
+    public static readonly LearningRateSchedule Adaptive = new("adaptive");
+
+    public static readonly LearningRateSchedule[] All = [Sqrt, Constant, EpsilonSquared, Adaptive];
 
     /// <summary>The schedule of this name, or null.</summary>
     public static LearningRateSchedule? Parse(string name) => Array.Find(All, schedule => schedule.Name == name);
@@ -28,6 +31,12 @@ internal sealed record LearningRateSchedule(string Name)
         {
             double epsilonRatio = 2 / (block * (block + 1.0));
             return first * epsilonRatio * epsilonRatio;
+        }
+
+        if (this == Adaptive)
+        {
+            double progress = block / 50.0;
+            return first / (1 + (progress * progress));
         }
 
         return this == Sqrt ? first / Math.Sqrt(block) : first;

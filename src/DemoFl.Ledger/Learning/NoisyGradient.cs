@@ -23,6 +23,10 @@ internal static class NoisyGradient
         return samples ? Array.ConvertAll(gradient, value => value / rate) : gradient;
     }
 
+    /// <summary>The standard deviation of each coordinate of one party's noise; 0 for an epsilon of 0, which means no noise.</summary>
+    public static double StandardDeviation(LedgerTerms terms, double epsilon) =>
+        epsilon > 0 ? 2 * terms.Clip / epsilon * Math.Sqrt(terms.Length + 1) : 0;
+
     /// <summary>
     /// Inverts amplification by sampling without replacement, epsilon = ln(1 + rate (exp(e) - 1)) (Balle, Barthe, Gaboardi 2018), in a
     /// form that cannot overflow.

@@ -17,6 +17,9 @@ internal sealed class StopCriterion(Dataset validation, double accuracy, double 
     /// <summary>The parties of one process share their states, so each is evaluated once.</summary>
     private readonly ConditionalWeakTable<LedgerState, Lazy<string?>> _reasons = [];
 
+    /// <summary>Whether the examples come from <see cref="PublicBounds.Prepared"/>.</summary>
+    public bool HasImputed { get; init; }
+
     /// <summary>The reason to stop after this state's block, or null.</summary>
     public string? ReasonAt(LedgerState state) =>
         state.Height == 0 ? null : _reasons.GetValue(state, s => new Lazy<string?>(() => Evaluate(s))).Value;
@@ -28,7 +31,9 @@ internal sealed class StopCriterion(Dataset validation, double accuracy, double 
         hash.AppendData(MemoryMarshal.AsBytes(validation.Labels));
         for (int i = 0; i < validation.Count; i++)
         {
-            hash.AppendData(MemoryMarshal.AsBytes(validation.FeaturesOf(i)));
+            // Peers hash an imputed midpoint as 0, without the sign that marks it.
+            float[] features = [.. validation.FeaturesOf(i).ToArray().Select(x => HasImputed && PublicBounds.IsImputed(x) ? 0 : x)];
+            hash.AppendData(MemoryMarshal.AsBytes(features.AsSpan()));
         }
 
         string examples = Convert.ToHexStringLower(hash.GetHashAndReset())[..16];

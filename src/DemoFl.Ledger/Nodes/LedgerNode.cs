@@ -25,6 +25,10 @@ public sealed class LedgerNode
     private readonly List<BlockEffect> _effects = [];
     private CancellationToken _stop;
 
+    /// <summary>The greatest height at which this party knows that it voted. Votes are stored before they are sent.</summary>
+    private long _votedHeight;
+    private bool _hasLostVotes;
+
     /// <summary>Completes with the next block.</summary>
     private volatile TaskCompletionSource _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -43,6 +47,7 @@ public sealed class LedgerNode
             new PseudonymIssuer(settings.Holder)
         );
         var promise = settings.Memory.Promise;
+        _votedHeight = promise?.Promise.Height ?? 0;
         promise?.Proof.ToList().ForEach(_messages.Add);
         _machine = Terms.Writers.Begin(
             new BlockRules(settings.Holder.Place, Terms.Holders.Length, settings.Patience, settings.Beat)
@@ -209,6 +214,7 @@ public sealed class LedgerNode
         switch (effect)
         {
             case BlockEffect.Save m:
+                _votedHeight = m.Promise.Height;
                 _settings.Memory.Save(
                     new SavedPromise(m.Promise, [.. m.Promise.Proof.Select(p => _messages.Find(p.From, p.Vote)).OfType<SignedWord>()]),
                     m.Promise.Locked is { } locked ? Find(locked.Block) : null
@@ -309,6 +315,11 @@ public sealed class LedgerNode
             foreach (var (block, state) in news)
             {
                 _chain.Add(block, state);
+                if (!_hasLostVotes && state.Height > _votedHeight && block.Signatures.Any(s => s.Holder == _settings.Holder.Place))
+                {
+                    _hasLostVotes = true;
+                    _settings.LostVotes?.Invoke(state.Height);
+                }
             }
 
             Step(new BlockInput.Moved(_chain.State.Height, _chain.State.Last));

@@ -34,6 +34,9 @@ public sealed record LedgerNodeSettings
     /// <summary>Records a new vector, with its block number, before it is stored or sent. Throws if it must not leave.</summary>
     internal Action<long, Contribution>? Release { get; init; }
 
+    /// <summary>Receives, once, the height of a peer's block with a vote of this party that its storage lacks.</summary>
+    internal Action<long>? LostVotes { get; init; }
+
     /// <summary>Timeout for late vectors and votes, 5 s by default. It grows with each attempt at a block.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -60,7 +60,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     /// <summary>Whether this member announces only what release 3 did; for tests of a rolling upgrade.</summary>
     internal bool PosesAsRelease3 { get; set; }
 
-    /// <summary>This member's <see cref="V1.Standing.LedgerStep"/>; set before <see cref="Start"/>.</summary>
+    /// <summary>This member's <see cref="V1.Standing.LedgerStep"/>, which every heartbeat carries.</summary>
     internal uint LedgerStep { get; set; }
 
     /// <summary>The latest <see cref="V1.Standing.LedgerStep"/> of each peer that has been heard.</summary>

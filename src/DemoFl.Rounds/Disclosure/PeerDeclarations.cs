@@ -7,8 +7,8 @@ internal static class PeerDeclarations
     {
         Title = "Ledger",
         Server = "there is no server",
-        Parties = "every party's exact gradient in every block",
-        Result = "all of those gradients, to anyone who reads the ledger",
+        Parties = "every party's exact gradient in every block, and with a schema its columns' coarse means and standard deviations",
+        Result = "all of that, to anyone who reads the ledger",
         OwnLayout = ("ledger", "none is needed"),
     };
 

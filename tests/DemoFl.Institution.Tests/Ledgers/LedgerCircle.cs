@@ -63,6 +63,7 @@ internal sealed class LedgerCircle : IAsyncDisposable
             Address = IPAddress.Loopback,
             Heartbeat = TimeSpan.FromMilliseconds(100),
             Farewell = TimeSpan.FromSeconds(20),
+            LostVotes = block => Seen[member].LostVotes.Add(block),
             Reaches = reached => Seen[member].Reached.Add(reached.Count),
         };
         if (newStep)
@@ -105,6 +106,8 @@ internal sealed class LedgerCircle : IAsyncDisposable
 
         /// <summary>Successive counts of reachable peers.</summary>
         public EventLog<int> Reached { get; } = new();
+
+        public List<long> LostVotes { get; } = [];
 
         public void On(LedgerEvent happened) => Events.Add(happened);
 

@@ -26,6 +26,21 @@ public sealed class LedgerMemberTests
         Assert.All(chains, c => Assert.Equal(chains[0].Titles, c.Titles));
         Assert.Equal(30, chains[0].State.Height);
         Assert.DoesNotContain(circle.Seen.SelectMany(s => s.Events.All), e => e is LedgerEvent.Caught or LedgerEvent.Refused);
+        Assert.Empty(circle.Seen.SelectMany(s => s.LostVotes));
+    }
+
+    /// <summary>With two of three online, every block has the votes of both.</summary>
+    [Fact]
+    public async Task Member_WhoseFolderLacksItsVotes_IsToldOnce()
+    {
+        await using var circle = new LedgerCircle(institutions: 3, blocks: 2);
+        await Task.WhenAll(circle.StartAsync(0), circle.StartAsync(1));
+        await circle.Seen[0].ReachesAsync(2);
+        await circle.StopAsync(1);
+        Directory.Delete(circle.FolderOf(1), recursive: true);
+        await Task.WhenAll(circle.StartAsync(1), circle.StartAsync(2));
+        await circle.Member(1).Completion.WaitAsync(Patience);
+        Assert.Single(circle.Seen[1].LostVotes);
     }
 
     /// <summary>Two of four are no quorum; once the partition heals, all continue on one chain.</summary>

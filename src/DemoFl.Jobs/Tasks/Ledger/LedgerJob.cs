@@ -36,16 +36,22 @@ public static class LedgerJob
         }
 
         return Datasets.IsTable(job.Data)
-            ? Prepare(task, Datasets.Load(job.Data, task, DatasetLimits.None))
+            ? Prepare(job, task, Datasets.Load(job.Data, task, DatasetLimits.None))
             : throw new SettingsException(
                 $"schema is set, and data is {job.Data}, which is not a table. Set data to the path of a table, or let each owner start a node with a file of its own."
             );
     }
 
     /// <summary>Preprocesses an owner's dataset by the schema's public bounds.</summary>
-    public static TrainTest Prepare(TableTask task, TrainTest rows)
+    public static TrainTest Prepare(TableTask task, TrainTest rows) => Prepare(task, rows, hasNoise: true);
+
+    /// <summary>The same for a job. Without noise, wide bounds need no warning, because the finished model is evaluated.</summary>
+    internal static TrainTest Prepare(JobValues job, TableTask task, TrainTest rows) =>
+        Prepare(task, rows, hasNoise: new LedgerKeys(job).Cost is not null);
+
+    private static TrainTest Prepare(TableTask task, TrainTest rows, bool hasNoise)
     {
-        PublicBounds.WarnOfLooseBounds("the ledger's data", task, rows.Train);
+        PublicBounds.WarnOfLooseBounds("the ledger's data", task, rows.Train, checksSpan: hasNoise);
         return new(PublicBounds.Prepared(task, rows.Train), PublicBounds.Prepared(task, rows.Test));
     }
 
@@ -64,12 +70,14 @@ public static class LedgerJob
             throw new SettingsException($"computing-nodes is {given}, but must name institutions. Use names from the peers file.");
         }
 
+        var task = TaskOf(job);
         var terms = new LedgerTerms
         {
             Holders = holders,
             Columns = examples.Input.Length,
             Classes = examples.Classes,
-            Table = TaskOf(job)?.Hash,
+            Table = task?.Hash,
+            BoundedColumns = task is null ? [] : [.. PublicBounds.ScaledFeatures(task)],
             Clip = job.ExampleClip,
             LearningRate = job.LearningRate,
             Epsilon = job.RoundEpsilon,
@@ -103,7 +111,7 @@ public static class LedgerJob
     /// <exception cref="SettingsException">There are no such examples.</exception>
     internal static StopCriterion? StopOf(JobValues job, Func<Dataset?> validation) =>
         job is { StopAccuracy: 0, StopLoss: 0 } ? null
-        : validation() is { Count: > 0 } examples ? new StopCriterion(examples, job.StopAccuracy, job.StopLoss)
+        : validation() is { Count: > 0 } examples ? new StopCriterion(examples, job.StopAccuracy, job.StopLoss) { HasImputed = job.HasSchema }
         : throw new SettingsException(
             "stop-accuracy and stop-loss need held-out examples that every party has. Set data to a shared table with a test split."
         );

@@ -52,6 +52,13 @@ internal sealed partial class LedgerKeys(JobValues job)
         1e6,
         "ledger: the regulariser; this multiple of the weights is added to the aggregate of the parties' gradient sums"
     );
+    private static readonly JobSetting<string> Rate = QueryKey.Choice(
+        RateKey,
+        "ledger: the step of block t; sqrt: lr / sqrt(t); constant: lr; epsilon-squared: lr (2 / (t (t + 1)))^2; adaptive: Adam, with "
+            + "its own defaults for lr, example-clip and l2-penalty; auto: epsilon-squared with the decaying epsilon-schedule, sqrt if "
+            + "lr or l2-penalty is set, otherwise adaptive",
+        [Automatic, .. LearningRateSchedule.All.Select(schedule => schedule.Name)]
+    );
     public static readonly JobSetting<string> Computing = new(
         NodesKey,
         "0",
@@ -82,12 +89,7 @@ internal sealed partial class LedgerKeys(JobValues job)
             Computing,
             BlockReward,
             Gradients,
-            QueryKey.Choice(
-                RateKey,
-                "ledger: the learning rate of block t; sqrt: lr / sqrt(t); constant: lr; epsilon-squared: lr (2 / (t (t + 1)))^2; auto: "
-                    + "epsilon-squared with the decaying epsilon-schedule, otherwise sqrt",
-                [Automatic, .. LearningRateSchedule.All.Select(schedule => schedule.Name)]
-            ),
+            Rate,
             Penalty,
         ];
 
@@ -156,7 +158,7 @@ internal sealed partial class LedgerKeys(JobValues job)
                 return $"{RateKey} is epsilon-squared, which needs {ScheduleKey} decaying. Set that, or leave {RateKey} out.";
             }
 
-            if (L2Penalty * job.LearningRate > 1)
+            if (L2Penalty * job.LearningRate > 1 && RateSchedule != LearningRateSchedule.Adaptive)
             {
                 return "l2-penalty times lr is above 1, so each block would flip the weights' signs. Lower either.";
             }
@@ -181,6 +183,29 @@ internal sealed partial class LedgerKeys(JobValues job)
             ("garbage", job.Garbage),
             ("rule", Math.Min(job.Parties, job.Rule.OfVectors.LeastHolders)),
         ];
+
+    /// <summary>The job with the adaptive step and its defaults written out, unless its keys are meant for another step.</summary>
+    public JobValues WithAdaptiveDefaults()
+    {
+        bool isOpen = NamedRateSchedule is null && !Decays && !job.IsGiven(LocalTrainingKeys.LearningRate.Key) && !job.IsGiven(Penalty.Key);
+        if (!isOpen && NamedRateSchedule != LearningRateSchedule.Adaptive)
+        {
+            return job;
+        }
+
+        var resolved = job.With(Rate, LearningRateSchedule.Adaptive.Name)!;
+        SetDefault(LocalTrainingKeys.LearningRate, Hidden is [] ? 1 : 0.2);
+
+        // Clipping biases the probabilities, so without noise it only limits outliers.
+        SetDefault(LedgerLayout.ExampleClip, Cost is null ? 100 : 2);
+
+        // The aggregate is one party's gradient sum, so this is scikit-learn's default penalty on the pooled rows.
+        SetDefault(Penalty, Math.Round(1.0 / DataHolders, 4));
+        return resolved;
+
+        void SetDefault(JobSetting setting, double value) =>
+            resolved = job.IsGiven(setting.Key) ? resolved : resolved.With(setting, value.ToString(CultureInfo.InvariantCulture))!;
+    }
 
     /// <summary>Valid settings that are unlikely to do what the user expects.</summary>
     public IEnumerable<string> Warnings()

@@ -79,15 +79,23 @@ public static class PublicBounds
             labels[row] = rows.LabelOf(row);
             for (int column = 0; column < to.Length; column++)
             {
-                to[column] = ((float.IsNaN(from[column]) ? fills[column] : from[column]) - centers[column]) * scales[column];
+                bool isMissing = float.IsNaN(from[column]);
+                float value = ((isMissing ? fills[column] : from[column]) - centers[column]) * scales[column];
+                to[column] = isMissing && value == 0 ? float.NegativeZero : value + 0f; // Adding 0 turns a measured -0 into 0.
             }
         }
 
         return new Dataset(rows.Input, rows.Classes, features, labels);
     }
 
+    /// <summary>Whether <see cref="Prepared"/> imputed a scaled number. It then writes the midpoint as -0, which computes like 0.</summary>
+    internal static bool IsImputed(float prepared) => prepared == 0 && float.IsNegative(prepared);
+
+    /// <summary>The indices of the features that are scaled by their bounds.</summary>
+    internal static IEnumerable<int> ScaledFeatures(TableTask task) => InputsOf(task).Where(i => i.Item.IsScaled).Select(i => i.Index);
+
     /// <summary>Tells the table's owner, and nobody else, of columns that their public constants leave nearly constant or huge.</summary>
-    internal static void WarnOfLooseBounds(string path, TableTask task, Dataset rows)
+    internal static void WarnOfLooseBounds(string path, TableTask task, Dataset rows, bool checksSpan = true)
     {
         foreach (var (feature, input) in InputsOf(task).Where(i => i.Item.IsScaled))
         {
@@ -134,7 +142,7 @@ public static class PublicBounds
             // The middle 90 % of the distinct values, because a heavy tail fills its bounds with a few.
             float[] values = [.. Values(valueOf).Distinct().Order()];
             int tail = values.Length / 20;
-            if (values.Length > 1 && 100 * (values[^(tail + 1)] - values[tail]) < field.Maximum - field.Minimum)
+            if (checksSpan && values.Length > 1 && 100 * (values[^(tail + 1)] - values[tail]) < field.Maximum - field.Minimum)
             {
                 TableRead.Warn(
                     path,

@@ -1,5 +1,6 @@
 """Takes a drawn table through `describe`, training, `evaluate` and `predict`, as its owners would."""
 
+import functools
 import json
 import warnings
 
@@ -43,7 +44,14 @@ class TableRun:
             keys["class-weights"] = "/".join(weights[name] for name in self.fields[table.target].get("categories", self._classes))
         data = [f"{site}" if test_share is None else f"{site},test={test_share}" for site in sites]
         self.messages = self._train_in_processes(keys, data) if in_processes else self._train(keys, data)
-        self.result = demofl.Result(folder / "run")
+
+    @functools.cached_property
+    def result(self):
+        return demofl.Result(self.folder / "run")
+
+    @property
+    def model_path(self):
+        return self.result.model_path
 
     def command(self, *arguments):
         done = self.host.run(*arguments, "--json")
@@ -54,7 +62,7 @@ class TableRun:
     def predict(self, frame):
         """The command's predictions and warnings."""
         data, out = write_csv(frame, self.folder / "new.csv"), self.folder / "predictions.csv"
-        done = self.command("model", "predict", self.result.model_path, f"--data={data}", "--all", f"--out={out}")
+        done = self.command("model", "predict", self.model_path, f"--data={data}", "--all", f"--out={out}")
         return self._predictions(pd.read_csv(out, float_precision="round_trip")), "\n".join(done.errors)
 
     def predict_in_python(self, frame):

@@ -1,0 +1,95 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Ledger;
+
+/// <summary>Evaluates a finished ledger without noise, from its blocks and the rows at hand.</summary>
+internal sealed class LedgerReview
+{
+    /// <summary>The tolerated excess log loss, as a share of a constant prediction's.</summary>
+    private const double Tolerance = 0.02;
+
+    /// <summary>The least loss that counts as a constant prediction's, because a party may have only one class.</summary>
+    private const double MinEntropy = 0.1;
+
+    /// <summary>The first two mean gradients and the last, each with the model at which it was computed.</summary>
+    private readonly List<(DenseNetwork Model, double[] Mean)> _gradients = [];
+
+    /// <param name="chain">The genesis state, then each block with the state after it.</param>
+    /// <param name="last">The final state.</param>
+    public LedgerReview(IEnumerable<(LedgerState State, Block? Block)> chain, LedgerState last)
+    {
+        Last = last;
+        Tally = new LedgerTally(last.Terms);
+        var before = last;
+        foreach (var (state, block) in chain)
+        {
+            if (block is not null)
+            {
+                Tally.Add(state);
+                if (!before.AwaitsScales && (_gradients.Count < 2 || state.Height == last.Height))
+                {
+                    _gradients.Add((before.Network, MeanOf(block)));
+                }
+            }
+
+            before = state;
+        }
+    }
+
+    public LedgerState Last { get; }
+
+    public LedgerTally Tally { get; }
+
+    /// <summary>The model's log loss on training rows and a logistic regression's, if the model is clearly worse; otherwise null.</summary>
+    /// <param name="rows">Training rows.</param>
+    /// <param name="arePooled">Whether they are those of all parties.</param>
+    public (double Loss, double Possible)? ShortfallOn(Dataset rows, bool arePooled)
+    {
+        if (rows.Count == 0)
+        {
+            return null;
+        }
+
+        var fit = new ReferenceFit(Last.Terms, Last.Scales, rows);
+        double loss = Last.Network.Evaluate(rows).Loss;
+        double possible = fit.Minimum(penalty: 1, tilt: []);
+        double allowed = Tolerance * Math.Max(MinEntropy, EntropyOf(rows));
+        bool fallsShort = loss - possible > allowed && (arePooled || PooledGain(fit, rows, loss - possible) > allowed);
+        return fallsShort ? (loss, possible) : null;
+    }
+
+    /// <summary>
+    /// Estimates how far the loss of all parties' rows could fall, since one party's rows always prefer a model of their own. Its loss
+    /// supplies the curvature, and is tilted to have the slope of the last block's vectors, including the excluded ones.
+    /// </summary>
+    private double PooledGain(ReferenceFit fit, Dataset rows, double ownGain)
+    {
+        var terms = Last.Terms;
+        if (!terms.Hidden.IsEmpty || terms.Batch > 0 || _gradients.Count < 2)
+        {
+            // The vectors give no exact slope of a linear model, so only the gain by chance is removed, as in Akaike's criterion.
+            return ownGain - ((double)terms.Rows * terms.RowLength / rows.Count);
+        }
+
+        double size = RelativeSize(rows);
+        var (model, mean) = _gradients[^1];
+        double[] tilt = [.. mean.Zip(model.GradientOn(rows), (all, own) => (size * all) - own)];
+        return model.Evaluate(rows).Loss + (model.Dot(tilt) / rows.Count) - fit.Minimum(size / terms.DataHolders, tilt);
+    }
+
+    /// <summary>These rows over an average party's. No counts are sent, but the first step changes a gradient sum in proportion.</summary>
+    private double RelativeSize(Dataset rows)
+    {
+        double own = Distance(_gradients[0].Model.GradientOn(rows), _gradients[1].Model.GradientOn(rows));
+        double average = Distance(_gradients[0].Mean, _gradients[1].Mean);
+        return own > 0 && average > 0 ? Math.Min(own / average, Last.Terms.DataHolders) : 1;
+    }
+
+    private static double Distance(double[] a, double[] b) => Math.Sqrt(a.Zip(b, (x, y) => (x - y) * (x - y)).Sum());
+
+    private static double EntropyOf(Dataset rows) =>
+        -rows.Labels.ToArray().CountBy(label => label).Select(count => (double)count.Value / rows.Count).Sum(p => p * Math.Log(p));
+
+    private double[] MeanOf(Block block) =>
+        [.. Enumerable.Range(0, Last.Terms.Length).Select(i => block.Contributions.Average(c => c.Vector[i] / VectorUnits.OfGradient))];
+}

@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+using DemoFl.Learning;
+
+namespace DemoFl.Ledger;
+
+/// <summary>
+/// Standardises the columns that a schema's bounds have scaled to [-1, 1], where they are often nearly constant. In the first block of a
+/// ledger that <see cref="LedgerTerms.Standardises"/>, each vector has a party's coarse means and standard deviations. Their medians are
+/// the scales, which a Byzantine minority cannot move beyond the honest values.
+/// </summary>
+internal sealed record ColumnScales(ImmutableArray<(int Column, double Centre, double Spread)> Columns)
+{
+    public static readonly ColumnScales None = new([]);
+
+    /// <summary>A coordinate is a mean in units of 2^-32, followed by a code c in six bits for the standard deviation 2^(1 - c).</summary>
+    private const int MeanBits = 32,
+        CodeBits = 6,
+        MaxCode = (1 << CodeBits) - 1;
+
+    /// <summary>A smaller spread is below the precision of float32: the column is constant at most parties.</summary>
+    private const double MinSpread = 1.0 / (1 << 24);
+
+    /// <summary>A party's vector for the first block. Coordinates are 0 for other parameters, and for columns without values.</summary>
+    public static double[] VectorOf(LedgerTerms terms, Dataset examples)
+    {
+        double[] vector = new double[terms.Length];
+        foreach (int column in terms.BoundedColumns)
+        {
+            var all = Enumerable.Range(0, examples.Count).Select(row => examples.FeaturesOf(row)[column]);
+            double[] values = [.. all.Where(value => !PublicBounds.IsImputed(value)).Select(value => Math.Clamp(value, -1.0, 1.0))];
+            if (values.Length == 0)
+            {
+                continue;
+            }
+
+            double mean = values.Average();
+            double deviation = Math.Sqrt(values.Average(value => (value - mean) * (value - mean)));
+            int code = (int)Math.Clamp(1 - Math.Round(Math.Log2(deviation)), 1, MaxCode);
+            double grid = Math.ScaleB(1, 1 - code) / 8;
+            long centre = (long)Math.ScaleB(Math.Round(mean / grid) * grid, MeanBits);
+            vector[column] = ((centre << CodeBits) + code) / VectorUnits.OfGradient;
+        }
+
+        return vector;
+    }
+
+    /// <summary>The scales from the first block, and the indices of its vectors that do not have the form of statistics.</summary>
+    public static (ColumnScales Scales, int[] LeftOut) Of(LedgerTerms terms, ImmutableArray<long>[] vectors)
+    {
+        int[] leftOut = [.. Enumerable.Range(0, vectors.Length).Where(i => vectors[i].AsSpan()[terms.Columns..].ContainsAnyExcept(0))];
+        var valid = vectors.Where((_, i) => !leftOut.Contains(i)).ToArray();
+        return (new([.. terms.BoundedColumns.Select(column => ScaleOf(column, valid))]), leftOut);
+    }
+
+    /// <summary>Writes a row's model inputs. A missing number becomes the centre.</summary>
+    public void Apply(ReadOnlySpan<float> features, Span<double> inputs)
+    {
+        for (int i = 0; i < features.Length; i++)
+        {
+            inputs[i] = features[i];
+        }
+
+        foreach (var (column, centre, spread) in Columns)
+        {
+            inputs[column] = PublicBounds.IsImputed(features[column]) ? 0 : (features[column] - centre) / spread;
+        }
+    }
+
+    private static (int Column, double Centre, double Spread) ScaleOf(int column, ImmutableArray<long>[] vectors)
+    {
+        var parties = vectors.Select(vector => vector[column]).Where(value => value != 0).Select(Decode).ToArray();
+        if (parties.Length == 0)
+        {
+            return (column, 0, 1);
+        }
+
+        double centre = Median(parties.Select(p => p.Mean));
+        double spread = Median(parties.Select(p => Math.Sqrt((p.Deviation * p.Deviation) + ((p.Mean - centre) * (p.Mean - centre)))));
+        return (column, centre, spread < MinSpread ? 1 / AdaptiveStep.BoundWidth : spread);
+    }
+
+    private static (double Mean, double Deviation) Decode(long value) =>
+        (Math.Clamp(Math.ScaleB(value >> CodeBits, -MeanBits), -1, 1), Math.ScaleB(1, 1 - (int)(value & MaxCode)));
+
+    private static double Median(IEnumerable<double> values)
+    {
+        double[] sorted = [.. values.Order()];
+        return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
+    }
+}

@@ -1,0 +1,88 @@
+using DemoFl.Learning;
+using DemoFl.Ledger;
+
+namespace DemoFl.Cli.Tests;
+
+/// <summary>A ledger's defaults give a good model, or a warning.</summary>
+[Collection(nameof(ConsoleCollection))]
+public sealed class LedgerDefaultsTests : FolderTests
+{
+    private LedgerState Last => new LedgerFolder(Folder["run", "ledger"]).Open().State;
+
+    /// <summary>The risks 0.1, 0.5 and 0.9 are linear in the logit, so the best log loss is the mean of the groups' entropies.</summary>
+    [Theory]
+    [InlineData("parties=3")]
+    [InlineData("parties=4 garbage=1")]
+    public async Task Run_WideBoundsAndMissingValues_ReachesTheBestLossWithoutAWarning(string settings)
+    {
+        Assert.Empty(await WarningsAsync($"rounds=60 {settings}"));
+
+        double best = (Math.Log(2) - (0.1 * Math.Log(0.1)) - (0.9 * Math.Log(0.9))) / 2;
+        string measures = await SucceedAsync("model", "evaluate", Folder["run", "model.safetensors"], "--data", Folder["t.csv"], "--json");
+        Assert.Equal(best, (double)JsonNode.Parse(measures)!["loss"]!, 0.01);
+        await SucceedAsync("ledger", "verify", Folder["run"]);
+    }
+
+    [Theory]
+    [InlineData("rounds=2", "has not converged")]
+    [InlineData("rounds=2 epsilon=0.1", "The noise may keep")]
+    [InlineData("rounds=2 epsilon=1000", "may not converge in 2 blocks")]
+    [InlineData("rounds=2 epsilon=1000 lr=1 rule=nearest", "the last step is too large")]
+    [InlineData("rounds=2 epsilon=1000 lr=0.01", "compares only directions")]
+    public async Task Run_PoorSettings_WarnsOnce(string settings, string expected) =>
+        Assert.Contains(expected, Assert.Single(await WarningsAsync(settings)), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("lr=0.02", "sqrt", 1, false)]
+    [InlineData("l2-penalty=1", "sqrt", 1, false)]
+    [InlineData("example-clip=1", "adaptive", 1, true)]
+    [InlineData("epsilon=9", "adaptive", 2, false)]
+    [InlineData("epsilon-round=9", "adaptive", 2, false)]
+    public async Task Run_ExplicitKeys_AreKeptAndNoiseForbidsScalesFromRows(string settings, string schedule, double clip, bool hasScales)
+    {
+        await WarningsAsync($"rounds=1 {settings}");
+        Assert.Equal((schedule, clip, hasScales), (Last.Terms.RateSchedule.Name, Last.Terms.Clip, !Last.Scales.Columns.IsEmpty));
+    }
+
+    [Fact]
+    public async Task Resume_LedgerWithTheEarlierDefaults_KeepsItsTerms()
+    {
+        await WarningsAsync("rounds=1 lr=0.02");
+        await WarningsAsync("rounds=2", "--resume");
+        Assert.Equal((2, false), (Last.Height, Last.Terms.IsExtended));
+    }
+
+    [Fact]
+    public async Task ToSoftmax_StandardisedColumn_TakesInputsThatTheBoundsScale()
+    {
+        await WarningsAsync("rounds=3");
+        const float Input = (2021 - 2500) / 2500f;
+        float[] softmax = Last.Model.ToSoftmax();
+        double loss = Last.Network.Evaluate(new Dataset(new InputShape(1, 1, 1), 2, [Input], [1])).Loss;
+        Assert.Equal(loss, Math.Log(1 + Math.Exp(-((softmax[1] * Input) + softmax[3]))), 1e-3);
+    }
+
+    private static async Task<string> SucceedAsync(params string[] arguments)
+    {
+        var (code, output, error) = await ConsoleRun.InvokeAsync(arguments);
+        Assert.True(code == ExitCode.Success, error);
+        return output;
+    }
+
+    private async Task<string[]> WarningsAsync(string settings, params string[] options)
+    {
+        (string Year, int Ill)[] groups = [("2019", 10), ("2020", 50), ("2021", 90), ("", 50)];
+        var rows = groups.SelectMany(group => Enumerable.Range(0, 100).Select(i => $"{group.Year},{i < group.Ill}\n"));
+        string table = Folder.Write("t.csv", "year,ill\n" + string.Concat(rows));
+        string schema = Folder.Write(
+            "schema.json",
+            """
+            {"target": "ill", "fields": [
+              {"name": "year", "type": "number", "constraints": {"minimum": 0, "maximum": 5000}}, {"name": "ill", "type": "boolean"}]}
+            """
+        );
+        string job = Folder.Write("job.yaml", $"layout: ledger\nparties: 3\nschema: {schema}\ndata: csv:{table},test=0\n");
+        await SucceedAsync(["run", job, "--json", "--folder", Folder["run"], .. settings.Split(' ').Select(s => $"--set={s}"), .. options]);
+        return [.. JsonNode.Parse(File.ReadAllText(Folder["run", "report.json"]))!["warnings"]!.AsArray().Select(w => (string)w!)];
+    }
+}
