@@ -84,7 +84,10 @@ internal sealed class ReferenceFit
             parameters[bias] -= parameters[i] * _centres[column];
         }
 
-        return new DenseNetwork(_linear, Array.ConvertAll(parameters, value => (long)Math.Round(value * VectorUnits.OfParameter))) { Scales = _columns };
+        return new DenseNetwork(_linear, Array.ConvertAll(parameters, value => (long)Math.Round(value * VectorUnits.OfParameter)))
+        {
+            Scales = _columns,
+        };
     }
 
     /// <summary>Each weight's index among the parameters, its column, and the index of its class's bias.</summary>

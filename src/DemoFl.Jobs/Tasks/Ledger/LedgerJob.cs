@@ -111,7 +111,8 @@ public static class LedgerJob
     /// <exception cref="SettingsException">There are no such examples.</exception>
     internal static StopCriterion? StopOf(JobValues job, Func<Dataset?> validation) =>
         job is { StopAccuracy: 0, StopLoss: 0 } ? null
-        : validation() is { Count: > 0 } examples ? new StopCriterion(examples, job.StopAccuracy, job.StopLoss) { HasImputed = job.HasSchema }
+        : validation() is { Count: > 0 } examples
+            ? new StopCriterion(examples, job.StopAccuracy, job.StopLoss) { HasImputed = job.HasSchema }
         : throw new SettingsException(
             "stop-accuracy and stop-loss need held-out examples that every party has. Set data to a shared table with a test split."
         );
