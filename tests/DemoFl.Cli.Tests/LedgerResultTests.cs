@@ -32,7 +32,8 @@ public sealed class LedgerResultTests : FolderTests
 
     [Theory]
     [InlineData("weight", "its weights differ from those of block 2")]
-    [InlineData("scales", "its columns or scales differ")]
+    [InlineData("scales", "its columns or scales differ", "sqrt")]
+    [InlineData("scales", "its architecture or schema differs")]
     [InlineData("spec", "its architecture or schema differs")]
     [InlineData("earlier", "it is from block 1, and block 2 was exported")]
     [InlineData("last-block", "tip.json names block 2")]
@@ -40,9 +41,9 @@ public sealed class LedgerResultTests : FolderTests
     [InlineData("last-block no-tip", "model.safetensors names block 2")]
     [InlineData("last-block no-model no-tip", "No block has the hash")]
     [InlineData("last-block no-model lower-tip", "tip.json has an invalid signature")]
-    public async Task Verify_ChangedFolder_SaysWhatIsWrong(string changes, string complaint)
+    public async Task Verify_ChangedFolder_SaysWhatIsWrong(string changes, string complaint, string schedule = "auto")
     {
-        await RunAsync("rounds=2");
+        await RunAsync($"rounds=2 lr-schedule={schedule}");
         string[] verify = ["ledger", "verify", Folder["run"], "--expect", (await VerifyAsync())["sha256"]!.ToString()];
         await JsonAsync(verify);
         var (layout, values, facts) = CheckpointFile.Read(Model);
