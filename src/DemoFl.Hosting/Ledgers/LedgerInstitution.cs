@@ -82,9 +82,11 @@ internal sealed record LedgerInstitution
             WarnAtStart(LedgerWarnings.OfExactGradients(Job));
         }
 
-        const string Waiting = "Waiting for every peer, to agree on lr-schedule. To begin without one, set that key at all institutions.";
+        string waiting =
+            "Waiting for every peer, to agree on lr-schedule. To begin without one, set that key at all institutions."
+            + (Terms.IsAdaptive ? " Otherwise a quorum waits 20 s, and then uses sqrt in place of adaptive." : "");
         if (
-            await StepAgreement.ChooseAsync(settings, (at, pages) => Announce(at, pages, Waiting), ConsoleLog.At(level), stop)
+            await StepAgreement.ChooseAsync(settings, (at, pages) => Announce(at, pages, waiting), ConsoleLog.At(level), stop)
             is not { } terms
         )
         {

@@ -38,19 +38,20 @@ class InstitutionsLedger(LocalLedger):
     def _train(self, keys, data):
         names, folder = [f"site-{i}" for i in range(len(data))], self.folder
         for name in names:
-            self.command("keys", "node", f"--name={name}", f"--out={folder}")
+            self.command("keys", "node", f"--name={name}", f"--out={folder / name}-keys")
         with contextlib.ExitStack() as stack:
             ports = [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in names]
-        addresses = [f"{folder / name}.pub=https://127.0.0.1:{port}" for name, port in zip(names, ports)]
+        addresses = [f"{folder / name}-keys/{name}.pub=https://127.0.0.1:{port}" for name, port in zip(names, ports)]
         self.command("keys", "peers", "--run=drawn", f"--out={folder / 'peers.yaml'}", *addresses)
         common = [
-            *_settings(keys), f"--peers={folder / 'peers.yaml'}", f"--keys={folder}", "--listen=127.0.0.1", "--allow-ledger", "--no-log",
+            *_settings(keys), f"--peers={folder / 'peers.yaml'}", "--listen=127.0.0.1", "--allow-ledger", "--no-log",
             "--stay=2s", "--json", "--exit-with-input"]
         if float(keys["epsilon"]):
             (folder / "policy.yaml").write_text("max-epsilon: 1000\n")
             common.append(f"--policy={folder / 'policy.yaml'}")
         commands = [
-            self.host.start("institution", f"--name={name}", f"--data={table}", f"--folder={folder / place}", *common)
+            self.host.start(
+                "institution", f"--name={name}", f"--keys={folder / name}-keys", f"--data={table}", f"--folder={folder / place}", *common)
             for name, table, place in zip(names, data, ["run", *names[1:]])]
         try:
             for command in commands:
