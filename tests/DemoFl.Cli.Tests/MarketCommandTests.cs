@@ -49,7 +49,10 @@ public sealed class MarketCommandTests
 
     [Theory]
     [InlineData("serve --welcome -1", "--welcome is {n}; it must be 0 to 1000000000.")]
-    [InlineData("serve --port 0 --open --roster members.txt", "--open admits anybody, and --roster only its accounts. Give one of the two.")]
+    [InlineData(
+        "serve --port 0 --open --roster members.txt",
+        "--open admits anybody, and --roster only its accounts. Give one of the two."
+    )]
     [InlineData("serve --patience 1", "{option} is {n}; a market accepts {n} to {n}.")]
     [InlineData("serve --confirmations 2", "--public-ethereum and --confirmations apply only to an Ethereum node. Add --ethereum.")]
     [InlineData("serve --ethereum wss://chain.test/key", "--ethereum needs an HTTP or HTTPS URL, such as http://127.0.0.1:8545.")]

@@ -60,6 +60,35 @@ public sealed class ModelQualityTests : FolderTests
         );
     }
 
+    [Theory]
+    [InlineData(60, 60)]
+    [InlineData(120, 0)]
+    public void Duplicates_OfDistinctCustomers_AreNone(int customers, int expected)
+    {
+        var draft = DraftOf("customer,age,premium", i => $"C{i % customers},{i % 60}.5,{i % 60 * 3}.5", ["age", "premium"]);
+        Assert.Equal(expected, draft.TableAt(Folder["copy.csv"], "Tariffs", new()).Duplicates);
+    }
+
+    [Theory]
+    [InlineData("yes")]
+    [InlineData("1")]
+    public void TickBox_InTheLastColumn_HasNoBlanks(string tick) =>
+        Assert.DoesNotContain("", DraftOf("cost,smokes", i => $"{i}.5,{(i % 3 == 0 ? tick : "")}").Rows().Select(row => row[1]));
+
+    [Fact]
+    public void Dataset_WithAColumnOfAnotherType_NamesIt()
+    {
+        var table = DraftOf("grade,cost", i => $"{i % 7}.5,{i}.5").TableAt(Folder["copy.csv"], "Visits", new());
+        Assert.StartsWith("'grade' has another type", table.MismatchWith(ColumnsWith("grade")), StringComparison.Ordinal);
+        Assert.Null(table.MismatchWith(ColumnsWith("ward")));
+
+        static ModelColumns ColumnsWith(string category)
+        {
+            var field = new SchemaField(category, FieldType.Category) { Levels = ["1", "2", "3"] };
+            return new(new TableSchema([field, new("cost", FieldType.Number)], "cost"), new Dictionary<string, Usual>());
+        }
+    }
+
     /// <summary>The cost is almost a function of the columns, in which a blank has its own effect.</summary>
     [Fact]
     public async Task Sale_OfTickBoxesBlankCategoriesAndDuplicates_PredictsWellWithoutAWarning()
@@ -116,6 +145,9 @@ public sealed class ModelQualityTests : FolderTests
             useless => Assert.StartsWith("The model does not clearly beat", useless, StringComparison.Ordinal)
         );
     }
+
+    private DatasetDraft DraftOf(string heading, Func<int, string> line, string[]? columns = null) =>
+        new(Folder.Write("rows.csv", string.Join('\n', Enumerable.Range(0, 120).Select(line).Prepend(heading))), null, null, columns);
 
     private static async Task<string> SellAsync(TriedMarket market, int steps)
     {

@@ -9,6 +9,8 @@ namespace DemoFl.Marketplace.Members;
 /// </summary>
 internal sealed class DatasetDraft
 {
+    private const int LeastUnticked = 10;
+
     private readonly string _path;
     private readonly TableSchema _schema;
 
@@ -24,7 +26,7 @@ internal sealed class DatasetDraft
         using var rows = SchemaRows.Open(path, _schema, Check.Mapping);
         Usable = [.. _schema.Fields.Where((_, i) => rows.ColumnOf(i) != "").ExceptBy(Check.NotLearned.Select(n => n.Column), f => f.Name)];
         Chosen = [.. Usable.Where(f => columns?.Contains(f.Name) != false)];
-        TickBoxes = TickBoxesIn(rows);
+        TickBoxes = TickBoxesIn(rows, isInferred: schema is null);
 
         // An inferred schema was agreed with nobody: cells that violate it only count as missing.
         Problems = [.. Check.Findings.Where(f => schema is not null && Chosen.Any(c => c.Name == f.Field)).Select(f => f.Text)];
@@ -74,19 +76,33 @@ internal sealed class DatasetDraft
         return new TableSchema([.. Chosen.Select(Published)], Chosen.LastOrDefault(f => f.IsNumeric)?.Name);
     }
 
-    private SchemaField[] TickBoxesIn(SchemaRows rows)
+    /// <summary>Writes the copy and describes it. Rows that differ only in columns that are not shared are no duplicates.</summary>
+    public OwnTable TableAt(string path, string name, OwnerRules rules)
     {
-        var candidates = Chosen.Where(f => f.Indicator && (f.IsNumeric || f.Type == FieldType.YesNo));
+        var table = OwnTable.Of(path, name, WriteTo(path), rules);
+        long inFile = table.Duplicates == 0 ? 0 : DuplicateRows.CountIn(_path, Check.Mapping.Complete(null));
+        return table with { Duplicates = Math.Min(table.Duplicates, inFile) };
+    }
+
+    /// <summary>Inference gives no indicator to the last column, which it takes for the target, so the blanks are counted here.</summary>
+    private SchemaField[] TickBoxesIn(SchemaRows rows, bool isInferred)
+    {
+        var candidates = Chosen.Where(f => (isInferred || f.Indicator) && (f.IsNumeric || f.Type == FieldType.YesNo));
         var indices = candidates.Select(f => _schema.Fields.IndexOf(f)).ToList();
-        var ticked = new HashSet<int>();
+        long[] ticks = new long[_schema.Fields.Length];
+        long count = 0;
         rows.Warns = false;
         while (indices.Count > 0 && rows.Read())
         {
+            count++;
             indices.RemoveAll(i => rows[i] is not (1 or double.NaN));
-            ticked.UnionWith(indices.Where(i => rows[i] == 1));
+            foreach (int i in indices.Where(i => rows[i] == 1))
+            {
+                ticks[i]++;
+            }
         }
 
-        return [.. indices.Where(ticked.Contains).Select(i => _schema.Fields[i])];
+        return [.. indices.Where(i => ticks[i] > 0 && count - ticks[i] >= LeastUnticked).Select(i => _schema.Fields[i])];
     }
 
     private static string CellOf(SchemaField field, double value)

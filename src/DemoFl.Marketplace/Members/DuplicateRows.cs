@@ -18,9 +18,9 @@ internal static class DuplicateRows
     private const int ChanceMargin = 10;
 
     /// <summary>The number of surplus rows in a file.</summary>
-    public static long CountIn(string path)
+    public static long CountIn(string path, TableOptions? options = null)
     {
-        int[] counts = [.. RowsOf(path).CountBy(HashOf).Select(row => row.Value)];
+        int[] counts = [.. RowsOf(path, options).CountBy(HashOf).Select(row => row.Value)];
         int repeated = counts.Count(count => count > 1);
         if (repeated < LeastRepeated)
         {
@@ -29,7 +29,7 @@ internal static class DuplicateRows
 
         long rows = counts.Sum(count => (long)count);
         double pairs = counts.Length * (counts.Length - 1.0) / 2;
-        double byChance = pairs * ChanceOfEqualRows([.. RowsOf(path).DistinctBy(HashOf).Take(MostSampled)]);
+        double byChance = pairs * ChanceOfEqualRows([.. RowsOf(path, options).DistinctBy(HashOf).Take(MostSampled)]);
         if (repeated > LeastRepeated + (ChanceMargin * byChance))
         {
             return rows - counts.Length;
@@ -53,9 +53,9 @@ internal static class DuplicateRows
 
     private static long HashOf(string[] row) => BitConverter.ToInt64(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', row))));
 
-    private static IEnumerable<string[]> RowsOf(string path)
+    private static IEnumerable<string[]> RowsOf(string path, TableOptions? options)
     {
-        using var table = TableReader.Open(path);
+        using var table = TableReader.Open(path, options);
         while (table.Read())
         {
             yield return [.. Enumerable.Range(0, table.Columns.Count).Select(table.TextOf)];

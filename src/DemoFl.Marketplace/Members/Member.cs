@@ -82,9 +82,11 @@ public sealed class Member : IAsyncDisposable
     /// <param name="rules">The owner's policy.</param>
     /// <param name="stop">Cancels the request.</param>
     /// <exception cref="InvalidDataException">The file is not a table, or has no rows.</exception>
-    public async Task<OwnTable> ShareAsync(string path, string name, TableSchema? schema, OwnerRules rules, CancellationToken stop)
+    public async Task<OwnTable> ShareAsync(string path, string name, TableSchema? schema, OwnerRules rules, CancellationToken stop) =>
+        await ShareAsync(OwnTable.Of(path, name, schema ?? TableDescription.Of(path), rules), path, stop);
+
+    internal async Task<OwnTable> ShareAsync(OwnTable table, string path, CancellationToken stop)
     {
-        var table = OwnTable.Of(path, name, schema ?? TableDescription.Of(path), rules);
         await _owner.ShareAsync(table, path, stop);
         _worker.Ring();
         return table;

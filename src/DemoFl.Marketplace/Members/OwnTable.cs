@@ -55,6 +55,17 @@ public sealed record OwnTable(
         return own.Select(ColumnMerge.KeyOf).ToHashSet().IsSupersetOf(columns.Schema.Fields.Select(ColumnMerge.KeyOf));
     }
 
+    /// <summary>The reason why a dataset with all the requested names does not match; null if it matches, or lacks a name.</summary>
+    internal string? MismatchWith(ModelColumns columns)
+    {
+        var own = TableSchema.Parse(Encoding.UTF8.GetBytes(Schema)).Fields;
+        bool lacksName = columns.Schema.Fields.ExceptBy(own.Select(f => NameKey.Of(f.Name)), f => NameKey.Of(f.Name)).Any();
+        var other = columns.Schema.Fields.ExceptBy(own.Select(ColumnMerge.KeyOf), ColumnMerge.KeyOf).FirstOrDefault();
+        return lacksName || other is null
+            ? null
+            : $"'{other.Name}' has another type or unit in your dataset '{Name}'. Share it again with the schema of another listing.";
+    }
+
     /// <summary>Reads, standardises and samples the rows for a request.</summary>
     /// <param name="path">Path of the dataset's file.</param>
     /// <param name="request">The buyer's request.</param>

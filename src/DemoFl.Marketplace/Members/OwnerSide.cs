@@ -98,7 +98,8 @@ internal sealed partial class OwnerSide
         var table = _tables.Values.Where(t => t.Has(sale.Columns)).MaxBy(t => (t.Rules.ObjectionTo(sale.Request) is null, t.Rows));
         if (table is null)
         {
-            return (RequestState.Waiting, null, "You share no dataset with these columns.");
+            string? mismatch = Tables.Select(t => t.MismatchWith(sale.Columns)).FirstOrDefault(reason => reason is not null);
+            return (RequestState.Waiting, null, mismatch ?? "You share no dataset with these columns.");
         }
 
         if (_declined.ContainsKey(sale.Id))

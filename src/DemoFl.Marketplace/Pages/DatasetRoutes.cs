@@ -65,7 +65,7 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
         var dataset = Open(draft, request);
         var check = dataset.Check;
         using var copy = uploads.Create(".csv");
-        var table = dataset.Problems.Count > 0 ? null : OwnTable.Of(copy.Path, request.Name, dataset.WriteTo(copy.Path), new());
+        var table = dataset.Problems.Count > 0 ? null : dataset.TableAt(copy.Path, request.Name, new());
         string[] duplicates = table is { Duplicates: > 0 }
             ? [$"{table.Duplicates} of {table.Rows} rows duplicate others, and do not add to your weight in a sale. Check your export."]
             : [];
@@ -90,9 +90,8 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
     private async Task<TableView> ShareAsync(ShareTableRequest request, CancellationToken stop)
     {
         using var copy = uploads.Create(".csv");
-        var schema = Open(request.Draft, new PreviewRequest(request.Name, request.Columns, request.Schema, request.Mapping))
-            .WriteTo(copy.Path);
-        var table = await member.ShareAsync(copy.Path, request.Name, schema, Of(request.Rules), stop);
+        var dataset = Open(request.Draft, new PreviewRequest(request.Name, request.Columns, request.Schema, request.Mapping));
+        var table = await member.ShareAsync(dataset.TableAt(copy.Path, request.Name, Of(request.Rules)), copy.Path, stop);
         File.Delete(uploads.PathOf(request.Draft));
         return ViewOfMember.Of(table, member);
     }

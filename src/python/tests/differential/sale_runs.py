@@ -55,10 +55,14 @@ class Member:
 
 
 class SaleRun:
-    """`order` is the buyer's view of the finished sale, and `previews` are the owners' views of their uploads, by site."""
+    """`order` is the buyer's view of the finished sale, and `previews` are the owners' views of their uploads, by site.
+
+    The buyer starts without the sites that cannot agree, and `absent` has their reasons.
+    """
 
     def __init__(self, host, table, folder):
         self._host, self._folder, self._commands = host, folder, []
+        self.absent = {}
         folder.mkdir(parents=True)
         try:
             market = self._start("serve", "market", "--rate-limit=100000")["address"]
@@ -77,7 +81,7 @@ class SaleRun:
 
     @property
     def owners(self):
-        """Each site's role and pay."""
+        """Each participating site's role and pay."""
         return sorted(self.order["owners"], key=lambda owner: owner["name"])
 
     def predict(self, frame):
@@ -95,13 +99,18 @@ class SaleRun:
             raise Refusal(" ".join(command.errors))
         return json.loads(command.events[0])
 
-    @staticmethod
-    def _buy(buyer, owners, table):
+    def _buy(self, buyer, owners, table):
         wish = {"title": "drawn", "purpose": "research", "target": table.target, "columns": table.inputs, "money": PRICE}
         sale = buyer.call("orders", {**wish, "owners": len(owners)})["id"]
-        for owner in owners:
+        for site, owner in enumerate(owners):
             owner.until(lambda state: state["requests"])
-            owner.call(f"requests/{sale}/yes", b"")
+            try:
+                owner.call(f"requests/{sale}/yes", b"")
+            except Refusal as refusal:
+                self.absent[site] = str(refusal)
+        if self.absent:
+            buyer.until(lambda state: [order["agreed"] for order in state["orders"]] == [len(owners) - len(self.absent)])
+            buyer.call(f"orders/{sale}/begin", b"")
         order, = buyer.until(lambda state: any(order["hasModel"] or order["reason"] for order in state["orders"]))["orders"]
         if not order["hasModel"]:
             raise Refusal(order["reason"])

@@ -45,11 +45,13 @@ def as_scores(table):
 def payment_faults(run, table):
     """The guide's rules of pay. `table` has no duplicated rows, which must not add to an owner's weight."""
     order, faults = run.order, []
-    minimum = 0.15 * PRICE / len(run.owners)
+    minimum = 0.15 * PRICE / len(table.sites)
     trainers = sum(owner["trains"] for owner in run.owners)
     gain = max(0, 1 - (order["status"]["best"]["off"] / order["errors"][0]["off"]) ** 2)
     bonus = gain * (0.7 * PRICE - trainers * minimum)
-    for owner, preview, rows in zip(run.owners, run.previews, table.sites):
+    present = [site for site in range(len(table.sites)) if site not in run.absent]
+    for owner, site in zip(run.owners, present):
+        preview, rows = run.previews[site], table.sites[site]
         due = minimum + bonus * owner["worth"] if owner["trains"] else 0.2 * PRICE / (len(run.owners) - trainers)
         if not np.isclose(owner["earned"], due):
             faults.append(f"{owner['name']} earns {owner['earned']:.4f} instead of {due:.4f}")
@@ -75,6 +77,7 @@ def check(host, seed, folder):
             has_mistake = kind == "other units" or outcome.reference < CLOSE
             outcome.verdict = verdict_of(outcome.reference - outcome.score, bool(warnings), has_mistake)
         pay = ", ".join(f"{owner['earned']:.2f}{'' if owner['trains'] else ' (validates)'}" for owner in run.owners)
+        outcome.lines += [f"without site-{site}: {reason}" for site, reason in run.absent.items()]
         outcome.lines += [f"pay by site: {pay}", *warnings, *faults]
     except Refusal as refusal:
         outcome.lines.append(f"refused: {refusal}")
