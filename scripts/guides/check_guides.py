@@ -48,6 +48,15 @@ def run(page: Page, seconds: int, show: bool, reached: Counter[Kind]) -> list[st
     return []
 
 
+def verdict_of(page: Page, faults: list[str]) -> str:
+    """A page is only "ok" if it has blocks, and none of them is left out."""
+    if faults:
+        return "FAILED"
+    if all(block.kind is Kind.LISTED for block in page.blocks):
+        return "none"
+    return "partly" if any(block.kind is Kind.LISTED for block in page.blocks) else "ok"
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="scripts/check-guides", description=__doc__)
     parser.add_argument("pages", nargs="*", type=Path, metavar="PAGE", help=f"a Markdown file (default: all of {', '.join(SECTIONS)})")
@@ -68,7 +77,7 @@ def main() -> int:
         faults = page.markup_faults()
         if page.blocks and not options.list:
             faults += run(page, options.seconds, options.show, reached)
-        print(f"{'FAILED' if faults else 'ok':6} {page.name} ({time.monotonic() - start:.0f} s)", *faults, sep="\n  ", flush=True)
+        print(f"{verdict_of(page, faults):6} {page.name} ({time.monotonic() - start:.0f} s)", *faults, sep="\n  ", flush=True)
         failed += bool(faults)
 
     blocks = [block for page in pages for block in page.blocks]

@@ -41,6 +41,7 @@ def explains(page: Page, warning: str) -> bool:
         if quote.kind is not Kind.OUTPUT:
             continue
         for line in filter(WARNING.search, quote.text.splitlines()):
-            if all(normalised(part, quote) in normalised(warning, quote) for part in line.split("...")):
+            has_text = re.search(r"\w", WARNING.sub("", line))
+            if has_text and all(normalised(part, quote) in normalised(warning, quote) for part in line.split("...")):
                 return True
     return False

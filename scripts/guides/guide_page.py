@@ -11,6 +11,7 @@ from guide_python import has_module, python_for
 ROOT = Path(__file__).resolve().parents[2]
 MARKER = re.compile(r"<!-- ([a-z ]+?)(?:: (.+?))? -->")
 BLOCK = re.compile(r"(?P<markers>(?:<!--[^\n]*-->\s*)*)^ *```(?P<language>\w*)\n(?P<text>.*?)^ *```", re.MULTILINE | re.DOTALL)
+FENCE = re.compile(r"^ *(?:```|~~~)", re.MULTILINE)
 FILE_NAME = re.compile(r"(?:#|//|--) ([\w/.-]+\.\w+)\n")
 FLAGS = {"varies", "fails"}
 MARKERS_WITH_TEXT = {"not run", "tested by", "warning", "after", "needs"}
@@ -98,7 +99,11 @@ class Page:
         for test in self.marked("tested by"):
             if not is_test(test):
                 faults.append(f"{self.name}: there is no test or script named {test}.")
+        if len(FENCE.findall(self.text)) != 2 * len(self.blocks):
+            faults.append(f"{self.name}: a fence is not understood. Write three backticks and at most a language.")
         for block in self.blocks:
+            if block.kind is Kind.OUTPUT and not block.text.replace("...", "").strip():
+                faults.append(f"{block.place}: the block shows no output.")
             if block.kind is Kind.UNKNOWN:
                 faults.append(f"{block.place}: the block is neither run nor listed. Give it a language, a file name or a marker.")
             if block.kind is Kind.FILE and block.language in ("python", "r") and not self._uses(block):

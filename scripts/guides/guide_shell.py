@@ -28,6 +28,20 @@ wait() {
 guide_killed=
 kill() { guide_killed+=" $*"; builtin kill "$@"; }
 
+guide_fails() {
+  local code=0
+  "$@" || code=$?
+  case $code in 0 | 126 | 127) echo 'The block is marked as failing, but it succeeded or its command was not found.'; exit 1 ;; esac
+}
+
+# No page waits for a server or a node that stays. Such a process may be refused later, but its command line must be valid.
+guide_check_background() {
+  local id
+  for id in $(jobs -p); do
+    [ -e /proc/$id ] || builtin wait $id || case $? in 2 | 126 | 127) echo 'A command in the background is invalid.'; exit 1 ;; esac
+  done
+}
+
 guide_python() {
   if [ ! -p "$GUIDE/request" ]; then
     mkfifo "$GUIDE/request" "$GUIDE/reply"
@@ -56,6 +70,7 @@ def type_blocks(blocks: list[Block], folder: Path, seconds: int, python: str) ->
     hosts = {host for block in blocks for host in re.findall(r"[\w.-]+\.example\b(?:\.org)?", block.text)}
     (folder / "hosts").write_text("".join(f"127.0.0.1 {host}\n" for host in ["localhost", os.uname().nodename, *sorted(hosts)]))
     steps = [step_of(block, folder / "blocks" / str(index)) for index, block in enumerate(blocks)]
+    steps[-1] += "\nguide_check_background"
     (folder / "script").write_text(f"\nprintf '{SEPARATOR}'\n".join([PREAMBLE, *steps, ""]))
 
     with open(folder / "output", "ab") as output:
@@ -83,7 +98,7 @@ def step_of(block: Block, file: Path) -> str:
         return ""
     command = f". {path}" if block.kind is Kind.SHELL else f"guide_python {path}"
     if "fails" in block.markers:
-        return f"if {command}; then echo 'The block succeeded, but is marked as failing.'; exit 1; fi"
+        return f"guide_fails {command}"
     return command
 
 

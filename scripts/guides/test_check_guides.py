@@ -26,6 +26,7 @@ def check(folder: Path, page: str) -> subprocess.CompletedProcess[str]:
     block("sh", "false", "fails") + block("sh", "false", "not run: needs Windows") + block("text", "unseen"),
     block("sh", "echo WARNING: a; echo WARNING: bc", "warning: bc") + block("text", "WARNING: a"),
     block("python", "import absent", "needs: absent") + block("text", "unseen"),
+    block("sh", "sleep 60 &\nsleep 60 &\nkill $!"),
     block("sh", "getent hosts fl.example") + block("text", "127.0.0.1 fl.example"),
     "[First](first.md)\n" + block("sh", "test $x = 1", "after: first.md#one"),
 ])
@@ -44,6 +45,11 @@ def test_correct_page_passes(tmp_path: Path, page: str) -> None:
     (block("sh", "echo 0.51") + block("text", "0.5"), "not printed"),
     (block("sh", "echo a; echo b") + block("text", "b\na"), "not printed"),
     (block("sh", "echo WARNING: a; echo WARNING: b > node.log") + block("text", "WARNING: a"), "explain: WARNING: b"),
+    (block("sh", "echo WARNING: a") + block("text", "WARNING: ..."), "explain: WARNING: a"),
+    (block("sh", "true") + block("text", "..."), "shows no output"),
+    (block("sh", "absent", "fails"), "marked as failing"),
+    (block("sh", "absent &\nwhile [ -e /proc/$! ]; do sleep 0.01; done"), "in the background"),
+    (block("sh title=a", "false"), "fence is not understood"),
     (block("", "true"), "neither run nor listed"),
     (block("python", "# unused.py"), "no block runs"),
     (block("sh", "true", "not run"), "incomplete"),
@@ -54,6 +60,10 @@ def test_faulty_page_fails(tmp_path: Path, page: str, fault: str) -> None:
     result = check(tmp_path, page)
     assert result.returncode == 1
     assert fault in result.stdout
+
+
+def test_page_with_a_missing_module_is_not_reported_as_ok(tmp_path: Path) -> None:
+    assert check(tmp_path, block("sh", "true") + block("python", "import absent", "needs: absent")).stdout.startswith("partly")
 
 
 def test_hanging_page_fails_and_its_detached_process_ends(tmp_path: Path) -> None:
