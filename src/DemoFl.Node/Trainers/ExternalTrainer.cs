@@ -258,11 +258,16 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
     }
 
+    /// <summary>A Flower client's accuracy can also keep its own name, for jobs that list it. It is aggregated either way.</summary>
+    private static bool RepeatsAccuracy(MetricSum metric, TrainingResult result) =>
+        result.HasAccuracy && metric.Count == result.Evaluated && Math.Abs(metric.Sum - result.Correct - result.AccuracyRemainder) < 1e-6;
+
     /// <summary>Warns once if the trainer's metrics are not the job's. With validation data it may measure them only there.</summary>
     private void WarnOfMetrics(RoundSpec spec, TrainingResult result)
     {
         var (wanted, reported) = (spec.Details?.Metrics ?? default, result.Metrics.Select(m => m.Name).ToArray());
-        var (missing, unlisted) = (string.Join(", ", wanted.Except(reported)), string.Join(", ", reported.Except(wanted)));
+        string missing = string.Join(", ", wanted.Except(reported));
+        string unlisted = string.Join(", ", result.Metrics.Where(m => !RepeatsAccuracy(m, result)).Select(m => m.Name).Except(wanted));
         bool areDue = spec.Purpose == RoundPurpose.Evaluation || (!HasValidationData && spec.Training.Stage == TrainingStage.Training);
         if (areDue && missing.Length > 0 && missing != _metricsWarned.Missing)
         {

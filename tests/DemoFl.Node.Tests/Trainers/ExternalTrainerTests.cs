@@ -1,6 +1,7 @@
 using DemoFl.Node.Trainers;
 using DemoFl.V1;
 using Grpc.Core;
+using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Node.Tests.Trainers;
 
@@ -39,6 +40,23 @@ public sealed class ExternalTrainerTests : FolderTests
 
         Assert.Equal(Enumerable.Range(0, 15).Select(i => (i / 4f) + 1), parameters);
         Assert.Equal(new TrainingResult(100, 50, 60, 90), result);
+    }
+
+    [Fact]
+    public async Task TrainAsync_UnlistedMetrics_AreNamedUnlessTheyRepeatTheAccuracy()
+    {
+        var summary = FakeTrainer.GoodSummary();
+        summary.HasAccuracy = true;
+        summary.Metrics.Add(new Metric { Name = "eval_acc", Sum = summary.Correct, Count = summary.Evaluated });
+        summary.Metrics.Add(new Metric { Name = "mae", Sum = 7, Count = summary.Evaluated });
+        await using var fake = await new FakeTrainer((_, model, reply, _) => FakeTrainer.ReplyAsync(reply, model, summary)).StartAsync();
+        using var log = new LogBook(LogLevel.Warning);
+        using var trainer = new ExternalTrainer("ada", fake.Address, log.CreateLogger<ExternalTrainer>());
+        await trainer.ObjectionAsync(FakeTrainer.Job, CancellationToken.None);
+
+        await trainer.TrainAsync(new float[15], Some.Spec(), CancellationToken.None);
+
+        Assert.Contains("metrics mae stay", Assert.Single(log.Lines.All).Text, StringComparison.Ordinal);
     }
 
     [Fact]
