@@ -28,7 +28,8 @@ internal static class OpenQuestions
         if (names is not [])
         {
             yield return $"The bounds and scales of {Listed(names)} were drafted from an owner's rows, which epsilon does not cover. "
-                + "Replace them with public knowledge, and remove each \"drafted\" from the schema.";
+                + "Replace them with public knowledge, and remove each \"drafted\" from the schema. "
+                + "Keep the bounds narrow, because wide ones can leave little but noise.";
         }
     }
 
