@@ -17,11 +17,11 @@ internal sealed class OwnersTreesSuite : ISuite
     /// <summary>Per dataset: XGBoost's median over as many seeds, and the acceptance threshold.</summary>
     private static readonly (string Name, double Pooled, double Wanted)[] References =
     [
-        ("heart", 0.882, 0.877),
-        ("churn", 0.856, 0.851),
-        ("churn-by-contract", 0.857, 0.852),
-        ("students", 2.16, 2.21),
-        ("bike", 221, 225.4),
+        ("heart", 0.884, 0.877),
+        ("churn", 0.855, 0.851),
+        ("churn-by-contract", 0.856, 0.852),
+        ("students", 2.18, 2.21),
+        ("bike", 220, 225.4),
     ];
 
     public string Name => "trees-owners";
