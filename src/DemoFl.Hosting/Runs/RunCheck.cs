@@ -46,10 +46,7 @@ internal sealed class RunCheck
         foreach (var party in options.Parties.Where(party => party.Trainer is null))
         {
             // A mistyped path would otherwise leave a run behind, which --resume takes for the newest.
-            if (Datasets.IsTable(party.Data) && !Path.Exists(Datasets.PlaceOf(party.Data)))
-            {
-                Datasets.Check(party.Data, DatasetLimits.None);
-            }
+            Datasets.CheckPaths(party.Data);
         }
     }
 

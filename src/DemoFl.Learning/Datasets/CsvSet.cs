@@ -132,6 +132,13 @@ internal sealed class CsvSet
     /// <summary>Validates the file's header before the task is known.</summary>
     public void Check(DatasetLimits limits) => TableExamples.Check(_path, _label, limits.Columns, ReadMapping().Complete(_options));
 
+    /// <summary>Throws the reader's error if the table or its mapping does not exist. Otherwise it opens neither.</summary>
+    public void CheckPaths()
+    {
+        if (!Path.Exists(_path) || (_mapping.Length > 0 && !Path.Exists(_mapping)))
+            Check(DatasetLimits.None);
+    }
+
     /// <summary>Opens the cells without a schema.</summary>
     public TableReader OpenCells() => TableReader.Open(_path, MappedOptions());
 

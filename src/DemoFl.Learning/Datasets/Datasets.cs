@@ -83,6 +83,12 @@ public static class Datasets
         if (IsTable(spec)) Table(spec).Check(limits);
     }
 
+    /// <inheritdoc cref="CsvSet.CheckPaths"/>
+    internal static void CheckPaths(string spec)
+    {
+        if (IsTable(spec)) Table(spec).CheckPaths();
+    }
+
     /// <summary>Opens a table's cells without a schema; null for other data.</summary>
     internal static Func<TableReader>? ReaderOf(string spec) => IsTable(spec) ? () => Table(spec).OpenCells() : null;
 

@@ -23,15 +23,17 @@ public sealed class LocalPartiesTests : FolderTests
         Assert.Contains(ErrorTable.Rows, row => row.ExitCode == error.ExitCode && row.Pattern.IsMatch(error.Message));
     }
 
-    [Fact]
-    public async Task Run_MistypedTable_LeavesNoRun()
+    [Theory]
+    [InlineData("sout.csv", typeof(FileNotFoundException), "sout.csv")]
+    [InlineData("a.csv,mapping=sout.json", typeof(InvalidDataException), "sout.json")]
+    public async Task Run_MistypedPath_LeavesNoRun(string party, Type failure, string path)
     {
         string table = Folder.Write("a.csv", "x,y\n1,0\n2,1\n");
-        string[] line = ["--folder", Folder["run"], "--party", table, "--party", table, "--party", Folder["sout.csv"]];
+        string[] line = ["--folder", Folder["run"], "--party", table, "--party", table, "--party", Folder[party]];
 
-        var error = await Assert.ThrowsAsync<FileNotFoundException>(() => RunCommand.Create().RunAsync(line));
+        var error = await Assert.ThrowsAsync(failure, () => RunCommand.Create().RunAsync(line));
 
-        Assert.Contains("sout.csv", error.Message, StringComparison.Ordinal);
+        Assert.Contains(path, error.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(Folder["run"]));
     }
 
