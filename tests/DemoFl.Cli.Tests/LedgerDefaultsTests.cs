@@ -7,6 +7,8 @@ namespace DemoFl.Cli.Tests;
 [Collection(nameof(ConsoleCollection))]
 public sealed class LedgerDefaultsTests : FolderTests
 {
+    private string _errors = "";
+
     private LedgerState Last => new LedgerFolder(Folder["run", "ledger"]).Open().State;
 
     /// <summary>The risks 0.1, 0.5 and 0.9 are linear in the logit, so the best log loss is the mean of the groups' entropies.</summary>
@@ -45,6 +47,17 @@ public sealed class LedgerDefaultsTests : FolderTests
     }
 
     [Fact]
+    public async Task Run_LittleNoiseAndAPoorModel_TellsTheOwnerButNotTheReport()
+    {
+        Assert.Empty(await WarningsAsync("rounds=50 epsilon=1000"));
+        Assert.Contains("fits the training rows on this machine poorly", _errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Run_LargePenalty_IsNoFailureToConverge() =>
+        Assert.Empty(await WarningsAsync("rounds=40 lr-schedule=adaptive l2-penalty=100"));
+
+    [Fact]
     public async Task Resume_LedgerWithTheEarlierDefaults_KeepsItsTerms()
     {
         await WarningsAsync("rounds=1 lr=0.02");
@@ -62,10 +75,11 @@ public sealed class LedgerDefaultsTests : FolderTests
         Assert.Equal(loss, Math.Log(1 + Math.Exp(-((softmax[1] * Input) + softmax[3]))), 1e-3);
     }
 
-    private static async Task<string> SucceedAsync(params string[] arguments)
+    private async Task<string> SucceedAsync(params string[] arguments)
     {
         var (code, output, error) = await ConsoleRun.InvokeAsync(arguments);
         Assert.True(code == ExitCode.Success, error);
+        _errors += error;
         return output;
     }
 

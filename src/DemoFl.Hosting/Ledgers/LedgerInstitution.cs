@@ -77,9 +77,11 @@ internal sealed record LedgerInstitution
                 ),
             Reaches = json ? null : reached => output.WriteLine($"{reached.Count} of {holders.Length - 1} others are reachable"),
         };
+
+        // Warnings at the start are no events, because the first event gives the listener's address.
         if (Gate is not null)
         {
-            WarnAtStart(LedgerWarnings.OfExactGradients(Job));
+            LedgerLines.WarnLocally(LedgerWarnings.OfExactGradients(Job));
         }
 
         string waiting =
@@ -96,10 +98,10 @@ internal sealed record LedgerInstitution
         Release3Step.Warn(Terms, terms);
         if (Terms.IsAdaptive && !terms.IsAdaptive)
         {
-            WarnAtStart(Release4Step.Fallback);
+            LedgerLines.WarnLocally(Release4Step.Fallback);
         }
 
-        WarnAtStart(LedgerWarnings.OfNoise(Job, terms, Data.Train.Count));
+        LedgerLines.WarnLocally(LedgerWarnings.OfNoise(Job, terms, Data.Train.Count));
         settings = settings with
         {
             Terms = terms,
@@ -120,6 +122,7 @@ internal sealed record LedgerInstitution
         {
             var ledger = new LedgerFolder(Path.Combine(Folder, LedgerMember.FolderName));
             lines.Warn(LedgerWarnings.OfResult(Job, ledger, member.State, Data.Train, arePooled: false));
+            LedgerLines.WarnLocally(LedgerWarnings.OfNoisyResult(Job, ledger, member.State, Data.Train, arePooled: false));
         }
 
         var finished = new LedgerLine.Finished(true, stopped ?? "all rounds are done", member.State.Height, model, $"{member.State.Last}");
@@ -138,15 +141,6 @@ internal sealed record LedgerInstitution
                 output.WriteLine(line);
                 announced = line;
             }
-        }
-    }
-
-    /// <summary>These warnings are no events, because the first event gives the listener's address.</summary>
-    private static void WarnAtStart(params IEnumerable<string> warnings)
-    {
-        foreach (string warning in warnings)
-        {
-            Console.Error.WriteLine($"Warning: {warning}");
         }
     }
 }

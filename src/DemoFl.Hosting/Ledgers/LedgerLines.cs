@@ -18,6 +18,15 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
     /// <summary>The warnings so far, as sentences.</summary>
     public List<string> Warnings { get; } = [];
 
+    /// <summary>Prints each sentence to standard error only, so that it is in no event or report.</summary>
+    public static void WarnLocally(params IEnumerable<string> warnings)
+    {
+        foreach (string warning in warnings)
+        {
+            Console.Error.WriteLine($"Warning: {warning}");
+        }
+    }
+
     /// <summary>Prints each sentence as an event, or as text to standard error.</summary>
     public void Warn(params IEnumerable<string> warnings)
     {
@@ -30,7 +39,7 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
             }
             else
             {
-                Console.Error.WriteLine($"Warning: {warning}");
+                WarnLocally(warning);
             }
         }
     }

@@ -57,6 +57,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             if (stopped is null && state.Height >= job.Rounds)
             {
                 lines.Warn(LedgerWarnings.OfResult(job, _ledger, state, data.Train, arePooled: true));
+                LedgerLines.WarnLocally(LedgerWarnings.OfNoisyResult(job, _ledger, state, data.Train, arePooled: true));
             }
 
             return End(state, stopped, exported, lines, report ?? Path.Combine(options.Folder, "report.json"));

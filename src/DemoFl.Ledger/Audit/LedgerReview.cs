@@ -2,11 +2,14 @@ using DemoFl.Learning;
 
 namespace DemoFl.Ledger;
 
-/// <summary>Evaluates a finished ledger without noise, from its blocks and the rows at hand.</summary>
+/// <summary>Evaluates a finished ledger from its blocks and the rows at hand.</summary>
 internal sealed class LedgerReview
 {
     /// <summary>The tolerated excess log loss, as a share of a constant prediction's.</summary>
     private const double Tolerance = 0.02;
+
+    /// <summary>The same for one party's rows under noise, which hides whether the other parties' rows merely differ.</summary>
+    private const double NoisyTolerance = 0.1;
 
     /// <summary>The least loss that counts as a constant prediction's, because a party may have only one class.</summary>
     private const double MinEntropy = 0.1;
@@ -40,6 +43,11 @@ internal sealed class LedgerReview
 
     public LedgerTally Tally { get; }
 
+    /// <summary>The reference's penalty on the pooled rows: scikit-learn's default, unless the job asks for more.</summary>
+    private double Penalty => Math.Max(1, Last.Terms.L2Penalty * Last.Terms.DataHolders);
+
+    private bool HasNoise => Last.Spent is not null;
+
     /// <summary>The model's log loss on training rows and a logistic regression's, if the model is clearly worse; otherwise null.</summary>
     /// <param name="rows">Training rows.</param>
     /// <param name="arePooled">Whether they are those of all parties.</param>
@@ -50,10 +58,11 @@ internal sealed class LedgerReview
             return null;
         }
 
-        var fit = new ReferenceFit(Last.Terms, Last.Scales, rows);
+        // With noise, the ledger imputes the bounds' midpoint. The reference must not share that handicap.
+        var fit = new ReferenceFit(Last.Terms, HasNoise ? ColumnScales.OfOwnRows(Last.Terms, rows) : Last.Scales, rows);
         double loss = Last.Network.Evaluate(rows).Loss;
-        double possible = fit.Minimum(penalty: 1, tilt: []);
-        double allowed = Tolerance * Math.Max(MinEntropy, EntropyOf(rows));
+        double possible = fit.Minimum(Penalty, tilt: []);
+        double allowed = (HasNoise && !arePooled ? NoisyTolerance : Tolerance) * Math.Max(MinEntropy, EntropyOf(rows));
         bool fallsShort = loss - possible > allowed && (arePooled || PooledGain(fit, rows, loss - possible) > allowed);
         return fallsShort ? (loss, possible) : null;
     }
@@ -65,7 +74,7 @@ internal sealed class LedgerReview
     private double PooledGain(ReferenceFit fit, Dataset rows, double ownGain)
     {
         var terms = Last.Terms;
-        if (!terms.Hidden.IsEmpty || terms.Batch > 0 || _gradients.Count < 2)
+        if (HasNoise || !terms.Hidden.IsEmpty || terms.Batch > 0 || _gradients.Count < 2)
         {
             // The vectors give no exact slope of a linear model, so only the gain by chance is removed, as in Akaike's criterion.
             return ownGain - ((double)terms.Rows * terms.RowLength / rows.Count);
@@ -74,7 +83,7 @@ internal sealed class LedgerReview
         double size = RelativeSize(rows);
         var (model, mean) = _gradients[^1];
         double[] tilt = [.. mean.Zip(model.GradientOn(rows), (all, own) => (size * all) - own)];
-        return model.Evaluate(rows).Loss + (model.Dot(tilt) / rows.Count) - fit.Minimum(size / terms.DataHolders, tilt);
+        return model.Evaluate(rows).Loss + (model.Dot(tilt) / rows.Count) - fit.Minimum(Penalty * size / terms.DataHolders, tilt);
     }
 
     /// <summary>These rows over an average party's. No counts are sent, but the first step changes a gradient sum in proportion.</summary>

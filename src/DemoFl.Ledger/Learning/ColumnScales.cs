@@ -6,7 +6,7 @@ namespace DemoFl.Ledger;
 /// <summary>
 /// Standardises the columns that a schema's bounds have scaled to [-1, 1], where they are often nearly constant. In the first block of a
 /// ledger that <see cref="LedgerTerms.Standardises"/>, each vector has a party's coarse means and standard deviations. Their medians are
-/// the scales, which a Byzantine minority cannot move beyond the honest values.
+/// the scales. They stay within the honest values if most of the parties that report a column are honest.
 /// </summary>
 internal sealed record ColumnScales(ImmutableArray<(int Column, double Centre, double Spread)> Columns)
 {
@@ -51,6 +51,10 @@ internal sealed record ColumnScales(ImmutableArray<(int Column, double Centre, d
         var valid = vectors.Where((_, i) => !leftOut.Contains(i)).ToArray();
         return (new([.. terms.BoundedColumns.Select(column => ScaleOf(column, valid))]), leftOut);
     }
+
+    /// <summary>The scales of one party's rows alone, for its own evaluation.</summary>
+    public static ColumnScales OfOwnRows(LedgerTerms terms, Dataset examples) =>
+        Of(terms, [ImmutableArray.Create(VectorUnits.Of(VectorOf(terms, examples)))]).Scales;
 
     /// <summary>Writes a row's model inputs. A missing number becomes the centre.</summary>
     public void Apply(ReadOnlySpan<float> features, Span<double> inputs)

@@ -4,7 +4,7 @@ using static System.FormattableString;
 
 namespace DemoFl.Jobs;
 
-/// <summary>The warnings that a ledger's model is poor. With noise they follow from the settings; without, from the result.</summary>
+/// <summary>The warnings that a ledger's model is poor, from its settings and from its result.</summary>
 internal static class LedgerWarnings
 {
     /// <summary>The L2 norm of the noise in the mean gradient of all rows and blocks, above which drawn tables begin to suffer.</summary>
@@ -46,8 +46,7 @@ internal static class LedgerWarnings
         }
         else if (terms.IsAdaptive && job.Rounds < MinBlocks)
         {
-            yield return $"The model may not converge in {job.Rounds} blocks, which is not checked under an epsilon. "
-                + $"Set rounds to {MinBlocks} or more.";
+            yield return $"The model may not converge in {job.Rounds} blocks. Set rounds to {MinBlocks} or more.";
         }
 
         if (terms.IsAdaptive || terms.RateSchedule == LearningRateSchedule.EpsilonSquared)
@@ -111,6 +110,27 @@ internal static class LedgerWarnings
 
         string MostlyLeftOut(Func<LedgerTally.Account, int?> blocks) =>
             string.Join(", ", honest.Where(a => blocks(a) > MaxShareLeftOut * last.Height).Select(a => $"{a.Name} from {blocks(a)}"));
+    }
+
+    /// <summary>
+    /// The warning after an adaptive ledger with noise whose settings gave none. Epsilon does not cover it, so it is only for the rows'
+    /// owner, and belongs in no event or report. The parameters are those of <see cref="OfResult"/>.
+    /// </summary>
+    public static IEnumerable<string> OfNoisyResult(JobValues job, LedgerFolder ledger, LedgerState last, Dataset rows, bool arePooled)
+    {
+        int rowsOfParty = arePooled ? rows.Count / last.Terms.DataHolders : rows.Count;
+        if (last.Spent is null || !last.Terms.IsAdaptive || OfNoise(job, last.Terms, rowsOfParty).Any())
+        {
+            yield break;
+        }
+
+        if (new LedgerReview(ledger.Verify(), last).ShortfallOn(rows, arePooled) is var (loss, possible))
+        {
+            yield return Invariant($"The model fits the training rows on this machine poorly: its log loss is {loss:0.000}, ")
+                + Invariant($"and a logistic regression on them reaches {possible:0.000}. Epsilon does not cover these figures. ")
+                + "Use a schema with narrow public bounds around typical values, because missing numbers become their midpoint. "
+                + "Compare the parties' units and classes, too.";
+        }
     }
 
     private static string AdviceFor(LedgerState last)
