@@ -67,7 +67,11 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
         using var copy = uploads.Create(".csv");
         var table = dataset.Problems.Count > 0 ? null : dataset.TableAt(copy.Path, request.Name, new());
         string[] duplicates = table is { Duplicates: > 0 }
-            ? [$"{table.Duplicates} of {table.Rows} rows duplicate others, and do not add to your weight in a sale. Check your export."]
+            ?
+            [
+                $"{table.Duplicates} of {table.Rows} rows duplicate others, and do not add to your weight in a sale. Check your export. "
+                    + "If they are different cases, add a column that numbers them; you need not share it.",
+            ]
             : [];
         return new PreviewView(
             [.. dataset.Usable.Select(f => ViewOfMember.Of(f))],
