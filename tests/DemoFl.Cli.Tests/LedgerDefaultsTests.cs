@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Ledger;
 
 namespace DemoFl.Cli.Tests;
