@@ -45,6 +45,28 @@ public sealed class LedgerDefaultsTests : FolderTests
         Assert.Equal((schedule, clip, hasScales), (Last.Terms.RateSchedule.Name, Last.Terms.Clip, !Last.Scales.Columns.IsEmpty));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Run_Network_IsOverfittedOnlyWithRandomLabels(bool isRandom)
+    {
+        var random = new Random(1);
+        List<string> lines = ["a,b,c,d,e,f,g,h,label"];
+        for (int row = 0; row < 300; row++)
+        {
+            int[] cells = [.. Enumerable.Range(0, 8).Select(_ => random.Next(100))];
+            int cause = isRandom ? random.Next(100) : cells[0];
+            lines.Add($"{string.Join(',', cells)},{cause / 50}");
+        }
+
+        string table = Folder.Write("t.csv", string.Join('\n', lines));
+        string job = Folder.Write("job.yaml", $"layout: ledger\nparties: 3\nrounds: 60\nmodel: mlp:32\ndata: csv:{table},test=0.5\n");
+
+        await SucceedAsync("run", job, "--folder", Folder["run"]);
+
+        Assert.Equal(isRandom, _errors.Contains("is overfitted", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Run_LittleNoiseAndAPoorModel_TellsTheOwnerButNotTheReport()
     {

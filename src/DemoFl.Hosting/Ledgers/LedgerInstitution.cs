@@ -122,6 +122,7 @@ internal sealed record LedgerInstitution
         {
             var ledger = new LedgerFolder(Path.Combine(Folder, LedgerMember.FolderName));
             lines.Warn(LedgerWarnings.OfResult(Job, ledger, member.State, Data.Train, arePooled: false));
+            lines.Warn(LedgerWarnings.OfOverfitting(member.State, Data));
             LedgerLines.WarnLocally(LedgerWarnings.OfNoisyResult(Job, ledger, member.State, Data.Train, arePooled: false));
         }
 

@@ -57,6 +57,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             if (stopped is null && state.Height >= job.Rounds)
             {
                 lines.Warn(LedgerWarnings.OfResult(job, _ledger, state, data.Train, arePooled: true));
+                lines.Warn(LedgerWarnings.OfOverfitting(state, data));
                 LedgerLines.WarnLocally(LedgerWarnings.OfNoisyResult(job, _ledger, state, data.Train, arePooled: true));
             }
 

@@ -13,6 +13,9 @@ internal static class LedgerWarnings
     /// <summary>The intercept's curvature is up to rows / 4, and gradient descent is stable below a rate of 2 / curvature.</summary>
     private const double MaxRateTimesRows = 8;
 
+    /// <summary>The tolerated excess log loss on held-out rows, as a share of an untrained model's.</summary>
+    private const double MaxOverfit = 0.1;
+
     private const double MaxShareLeftOut = 0.8;
     private const int MinBlocks = 50;
 
@@ -130,6 +133,26 @@ internal static class LedgerWarnings
                 + Invariant($"and a logistic regression on them reaches {possible:0.000}. Epsilon does not cover these figures. ")
                 + "Use a schema with narrow public bounds around typical values, because missing numbers become their midpoint. "
                 + "Compare the parties' units and classes, too.";
+        }
+    }
+
+    /// <summary>The warning after a neural network's last block without noise, from the rows at hand.</summary>
+    public static IEnumerable<string> OfOverfitting(LedgerState last, TrainTest rows)
+    {
+        if (last.Spent is not null || last.Terms.Hidden.IsEmpty || rows.Train.Count == 0 || rows.Test.Count == 0)
+        {
+            yield break;
+        }
+
+        double training = last.Network.Evaluate(rows.Train).Loss;
+        double heldOut = last.Network.Evaluate(rows.Test).Loss;
+
+        // Two standard errors, since the log loss of a row has a standard deviation of up to about 1.
+        double byChance = 2 / Math.Sqrt(rows.Test.Count);
+        if (heldOut - training > (MaxOverfit * Math.Log(last.Terms.Classes)) + byChance)
+        {
+            yield return Invariant($"The model is overfitted: its log loss is {training:0.000} on the training rows at hand, ")
+                + Invariant($"but {heldOut:0.000} on the held-out ones. Use fewer units or rounds, or the model softmax.");
         }
     }
 
