@@ -39,6 +39,17 @@ public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
         Assert.Empty(expected.Except(lines.SelectMany(line => line)));
     }
 
+    [HelmTheory]
+    [InlineData("s1", ChartKits.Server, true)]
+    [InlineData("north", ChartKits.Site, false)]
+    public async Task Notes_EachRole_NameTheStepsThatTheChartCannotTake(string name, string options, bool isInCluster)
+    {
+        string notes = await kits.HelmAsync($"install --dry-run=client {name}", name, options).SucceededAsync();
+
+        Assert.Contains($"delete pod {name}-0", notes, StringComparison.Ordinal);
+        Assert.Equal(isInCluster, notes.Contains($"rollout status statefulset/{name}", StringComparison.Ordinal));
+    }
+
     /// <summary>No test has a network plugin that enforces policies, so each role's connections are listed here.</summary>
     [HelmTheory]
     [InlineData(

@@ -64,7 +64,8 @@ internal static class KeysNode
     [
         (facts.Key, "private; it stays with the node."),
         (facts.Public, "the line for the roster (`demofl keys roster`)."),
-        (facts.Certificate, "beside the node's key, it proves membership under --federation-key."),
+        (facts.Certificate, "beside the node's key, it proves membership under --federation-key. "
+            + "Only a signed roster can revoke it, so without one keep --days short."),
     ];
 
     private static KeyFacts Make(Files files, string name)
