@@ -96,9 +96,12 @@ public sealed class TableTests : IDisposable
                 )
             )
         );
+
+        // Each bin's count has noise, which in a small table can carry the median across the gap between the ages.
+        var tables = Enumerable.Range(0, Owners.Length).Select(owner => RowsOf(150, owner));
         Row[][] owners =
         [
-            .. Owners.Select(rows =>
+            .. tables.Select(rows =>
                 rows.Select((r, i) => r with { Age = i % 3 == 0 ? 79 : 30 + (i % 5), Pain = i % 4 == 0 ? "" : "some" }).ToArray()
             ),
         ];
