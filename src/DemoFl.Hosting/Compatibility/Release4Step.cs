@@ -3,7 +3,7 @@ using DemoFl.Ledger;
 
 namespace DemoFl.Hosting.Ledgers;
 
-/// <summary>Releases up to 4 lack the adaptive step. Their stored ledgers, and those with their peers, keep a job's plain defaults.</summary>
+/// <summary>Releases up to 4 lack the adaptive step. Their ledgers, and those with their peers, keep a job's plain defaults.</summary>
 internal static class Release4Step
 {
     public const string Fallback =

@@ -29,7 +29,7 @@ internal static class LedgerWarnings
         }
     }
 
-    /// <summary>The warnings before a ledger with noise. They use only the settings and a row count, which epsilon does not cover.</summary>
+    /// <summary>The warnings before a ledger with noise. They use the settings and a row count, which epsilon does not cover.</summary>
     /// <param name="job">The job's settings.</param>
     /// <param name="terms">The ledger's terms.</param>
     /// <param name="rows">The training rows of one party; 0 for a computing node.</param>
