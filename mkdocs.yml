@@ -69,6 +69,7 @@ nav:
       - operate/high-availability.md
       - operate/without-a-server.md
       - operate/deployment.md
+      - operate/overlays.md
       - operate/monitoring.md
       - operate/backup.md
       - operate/upgrading.md
@@ -90,5 +91,6 @@ nav:
       - develop/design.md
       - develop/rounds.md
       - develop/consensus.md
+      - develop/formats.md
       - develop/extending.md
       - develop/testing.md

@@ -46,5 +46,5 @@ finish() {
 # Prints the code block of the deployment guides that contains a text.
 manual() {
   awk -v text="$1" '/^```/ { if (inside && index(block, text)) printf "%s", block; inside = !inside; block = ""; next }
-    { block = block $0 "\n" }' "$root/docs/operate/deployment.md" "$root/deploy/README.md" | grep .
+    { block = block $0 "\n" }' "$root/docs/operate/deployment.md" "$root/docs/operate/overlays.md" | grep .
 }

@@ -13,6 +13,8 @@ from guide_page import ROOT, Kind, Page
 from guide_shell import type_blocks
 
 SECTIONS = ("start", "guides", "operate", "concepts")
+# Uses the files that the deployment page only shows.
+SEQUEL = Path(__file__).with_name("deployment-sequel.md")
 
 
 def run(page: Page, seconds: int, show: bool, reached: Counter[Kind]) -> list[str]:
@@ -67,8 +69,8 @@ def main() -> int:
     for path in options.pages:
         if not path.is_file():
             parser.error(f"{path} is not a file. Name a page such as docs/guides/tables.md.")
-    paths = options.pages or [path for section in SECTIONS for path in sorted((ROOT / "docs" / section).glob("*.md"))]
-    pages = [Page(path) for path in paths]
+    manual = [path for section in SECTIONS for path in sorted((ROOT / "docs" / section).glob("*.md"))]
+    pages = [Page(path) for path in options.pages or [*manual, SEQUEL]]
 
     failed = 0
     reached: Counter[Kind] = Counter()

@@ -12,7 +12,7 @@ internal sealed partial class Guide
     public static readonly string StandIns = Path.Combine(Repository.Root, "tests", "DemoFl.Cli.Tests", "Deployment", "StandIns");
 
     /// <summary>The pages that install or upgrade a deployment.</summary>
-    public static readonly string Page = Read("docs/operate/deployment.md") + Read("docs/operate/upgrading.md") + Read("deploy/README.md");
+    public static readonly string Page = Read("deployment.md") + Read("upgrading.md") + Read("overlays.md");
 
     private readonly TemporaryFolder _folder;
 
@@ -50,7 +50,7 @@ internal sealed partial class Guide
     /// <summary>Starts the commands without waiting for them.</summary>
     public Started Start(string text) => new(Shell(text));
 
-    private static string Read(string page) => File.ReadAllText(Path.Combine(Repository.Root, page));
+    private static string Read(string page) => File.ReadAllText(Path.Combine(Repository.Root, "docs", "operate", page));
 
     private ProcessStartInfo Shell(string text)
     {

@@ -1,6 +1,6 @@
 namespace DemoFl.Cli.Tests.Deployment;
 
-/// <summary>After the steps of docs/operate/deployment.md, the overlays' command lines train as plain processes.</summary>
+/// <summary>After the steps of docs/operate/overlays.md, the overlays' command lines train as plain processes.</summary>
 [Collection(nameof(ProcessCollection))]
 [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
 public sealed class LocalPodsTests : FolderTests
@@ -56,7 +56,7 @@ public sealed class LocalPodsTests : FolderTests
         }
     }
 
-    /// <summary>The claim that docs/operate/deployment.md describes.</summary>
+    /// <summary>The claim that docs/operate/overlays.md describes.</summary>
     private async Task ShareDataAsync(LocalPods pods)
     {
         await Demofl.RunAsync("data split generated:train=500,test=50 --parties 5 --out", Folder["parts"]).SucceededAsync();

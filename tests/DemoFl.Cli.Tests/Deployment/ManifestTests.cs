@@ -5,7 +5,7 @@ namespace DemoFl.Cli.Tests.Deployment;
 /// <summary>What deploy/kubernetes comes to, as far as a machine without a cluster can tell.</summary>
 public sealed partial class ManifestTests
 {
-    /// <summary>Made by whoever deploys; docs/operate/deployment.md says how.</summary>
+    /// <summary>Made by whoever deploys; docs/operate/overlays.md says how.</summary>
     private static readonly string[] MadeByHand = ["demofl-server-keys", "demofl-node-keys", "demofl-trust", "demofl-data", "demofl-institution-keys", "demofl-peers", "demofl-servers"];
 
     [KustomizeTheory]

@@ -1,4 +1,4 @@
-# TLS, certificates signed by a federation key that is not here, and data of the nodes' own. docs/operate/deployment.md says how the Secrets and the ConfigMap are made.
+# TLS, certificates signed by a federation key that is not here, and data of the nodes' own. docs/operate/overlays.md says how the Secrets and the ConfigMap are made.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: demofl

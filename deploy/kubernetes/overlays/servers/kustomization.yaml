@@ -1,5 +1,5 @@
 # The production overlay with three replicated servers, which tolerates the loss of one.
-# deploy/README.md says how their keys and their list are made.
+# docs/operate/overlays.md says how their keys and their list are made.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: demofl
