@@ -83,18 +83,27 @@ internal sealed class LedgerReview
         double size = RelativeSize(rows);
         var (model, mean) = _gradients[^1];
         double[] tilt = [.. mean.Zip(model.GradientOn(rows), (all, own) => (size * all) - own)];
-        return model.Evaluate(rows).Loss + (model.Dot(tilt) / rows.Count) - fit.Minimum(Penalty * size / terms.DataHolders, tilt);
+        double share = size / terms.DataHolders;
+        double loss = model.Evaluate(rows).Loss;
+        double estimate = loss + (model.Dot(tilt) / rows.Count) - fit.Minimum(Penalty * share, tilt);
+
+        // Clipping hides the slope of rows in other units, but they alone can make the pooled loss exceed an untrained model's.
+        return Math.Max(estimate, (share * loss) - Math.Log(terms.Classes));
     }
 
-    /// <summary>These rows over an average party's. No counts are sent, but the first step changes a gradient sum in proportion.</summary>
-    private double RelativeSize(Dataset rows)
+    /// <summary>
+    /// These rows over an average party's. No counts are sent, but the first step changes a gradient sum in proportion. An outlier can
+    /// dominate the change in its column, so this takes the median over the parameters.
+    /// </summary>
+    public double RelativeSize(Dataset rows)
     {
-        double own = Distance(_gradients[0].Model.GradientOn(rows), _gradients[1].Model.GradientOn(rows));
-        double average = Distance(_gradients[0].Mean, _gradients[1].Mean);
-        return own > 0 && average > 0 ? Math.Min(own / average, Last.Terms.DataHolders) : 1;
+        var own = Changes(_gradients[0].Model.GradientOn(rows), _gradients[1].Model.GradientOn(rows));
+        var average = Changes(_gradients[0].Mean, _gradients[1].Mean);
+        double[] ratios = [.. own.Zip(average, (a, b) => a / b).Where(ratio => ratio > 0 && double.IsFinite(ratio)).Order()];
+        return ratios is [] ? 1 : Math.Min(ratios[ratios.Length / 2], Last.Terms.DataHolders);
     }
 
-    private static double Distance(double[] a, double[] b) => Math.Sqrt(a.Zip(b, (x, y) => (x - y) * (x - y)).Sum());
+    private static IEnumerable<double> Changes(double[] before, double[] after) => before.Zip(after, (a, b) => Math.Abs(b - a));
 
     private static double EntropyOf(Dataset rows) =>
         -rows.Labels.ToArray().CountBy(label => label).Select(count => (double)count.Value / rows.Count).Sum(p => p * Math.Log(p));
