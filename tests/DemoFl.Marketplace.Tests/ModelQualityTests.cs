@@ -144,6 +144,22 @@ public sealed class ModelQualityTests : FolderTests
             gaps => Assert.StartsWith("About 33 % of the owners' rows are left out", gaps, StringComparison.Ordinal),
             useless => Assert.StartsWith("The model does not clearly beat", useless, StringComparison.Ordinal)
         );
+        Assert.All(market.Buyer.WarningsOf(market.Buyer.Sales.Single()), warning =>
+            Assert.Single(market.Logged, line => line.Text.Contains(warning, StringComparison.Ordinal))
+        );
+    }
+
+    [Fact]
+    public void Rows_MostlyIncomplete_NameTheColumnWithTheMostGaps()
+    {
+        var schema = new TableSchema(
+            [new("age", FieldType.Number), new("weight", FieldType.Number), new("cost", FieldType.Number)],
+            "cost"
+        );
+        var columns = new ModelColumns(schema, new Dictionary<string, Usual>());
+        string path = Folder.Write("rows.csv", "age,weight,cost\n,1,1\n1,,1\n2,,1\n1,1,1\n");
+        var refusal = Assert.Throws<InvalidDataException>(() => columns.Read(path));
+        Assert.EndsWith("order without 'weight', which is missing in 2 rows.", refusal.Message, StringComparison.Ordinal);
     }
 
     private DatasetDraft DraftOf(string heading, Func<int, string> line, string[]? columns = null) =>

@@ -128,6 +128,7 @@ public sealed class ModelColumns
         using var rows = Open(path, Schema, mapping, options);
         var (prepared, labels, leftOut) = (new List<double[]>(), new List<double>(), 0);
         float[] inputs = new float[_inputs.All.Length];
+        int[] gaps = new int[Schema.Fields.Length];
         while (rows.Read())
         {
             _inputs.Write(rows, inputs);
@@ -135,6 +136,12 @@ public sealed class ModelColumns
             if (double.IsNaN(label) || Array.Exists(inputs, float.IsNaN))
             {
                 leftOut++;
+                gaps[_target] += double.IsNaN(label) ? 1 : 0;
+                foreach (int field in _inputs.All.Where((_, i) => float.IsNaN(inputs[i])).Select(input => input.Field).Distinct())
+                {
+                    gaps[field]++;
+                }
+
                 continue;
             }
 
@@ -142,11 +149,17 @@ public sealed class ModelColumns
             labels.Add(label);
         }
 
-        return prepared.Count >= leftOut
-            ? new PreparedRows(prepared, labels, leftOut)
-            : throw new InvalidDataException(
-                $"Only {prepared.Count} of {prepared.Count + leftOut} rows have a value in every column{(rows.Misfits.All is [var first, ..] ? $"; {first}" : "")}. Drop the columns with the most missing values."
-            );
+        if (prepared.Count >= leftOut)
+        {
+            return new PreparedRows(prepared, labels, leftOut);
+        }
+
+        var (worst, missing) = gaps.Index().MaxBy(gap => gap.Item);
+        string misfit = rows.Misfits.All is [var first, ..] ? $"; {first}" : "";
+        throw new InvalidDataException(
+            $"Only {prepared.Count} of {prepared.Count + leftOut} rows have a value in every column, and a sale needs half{misfit}. "
+                + $"Ask the buyer to order without '{Schema.Fields[worst].Name}', which is missing in {missing} rows."
+        );
     }
 
     /// <summary>Predicts a standardised row's target, in the target's original unit.</summary>

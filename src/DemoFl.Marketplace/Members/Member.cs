@@ -22,7 +22,7 @@ public sealed class Member : IAsyncDisposable
     /// <param name="settings">The member's name, folder and market.</param>
     /// <param name="web">The HTTP client; owned by the caller.</param>
     /// <param name="clock">Time source.</param>
-    /// <param name="log">The logger.</param>
+    /// <param name="log">The logger. It also gets the warnings about a purchased model, when that is delivered.</param>
     /// <exception cref="IOException">The folder cannot be used.</exception>
     /// <exception cref="InvalidDataException">A file in it is damaged.</exception>
     public Member(MemberSettings settings, HttpClient web, TimeProvider clock, ILogger log)

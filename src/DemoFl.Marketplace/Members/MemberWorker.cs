@@ -96,7 +96,16 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
     private async Task ReactAsync(KnownSale sale, CancellationToken stop)
     {
         await owner.ReactAsync(sale, stop);
+        bool hadModel = buyer.Find(sale.Id)?.Weights is not null;
         await buyer.ReactAsync(sale, stop);
+        if (!hadModel && buyer.Find(sale.Id) is { Weights: not null } delivered)
+        {
+            foreach (string warning in ModelWarnings.Of(sale, delivered))
+            {
+                log.ModelIsDoubtful(sale.Id, warning);
+            }
+        }
+
         Ring();
         if (sale.Facts.Stage is SaleStage.Paid or SaleStage.Ended)
         {

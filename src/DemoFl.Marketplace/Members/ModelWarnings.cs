@@ -60,8 +60,9 @@ internal static class ModelWarnings
 
         return differences.Count == 0
             ? null
-            : $"The owners may use different units: {string.Join("; ", differences)}. If so, the model and the pay by contribution are "
-                + "wrong. Ask them to share their datasets in one unit, or order with other columns.";
+            : $"The owners differ in their units or in their populations: {string.Join("; ", differences)}. Ask them which it is. "
+                + "Different units make the model and the pay by contribution wrong, so have the datasets shared again in one unit. "
+                + "With different populations the model is valid, but its error and the pay depend on which owners validate.";
     }
 
     public static string? OfDroppedRows(IEnumerable<SharedTable> listings, IEnumerable<OwnerConsent> consents, double sample)

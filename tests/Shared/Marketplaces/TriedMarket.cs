@@ -34,6 +34,8 @@ internal sealed class TriedMarket : IAsyncDisposable
 
     public string Folder => _folder.Path;
 
+    public IEnumerable<LogLine> Logged => _logs.Lines.All;
+
     public Member Buyer => _members["buyer"];
 
     public IEnumerable<Member> Owners => _members.Where(m => m.Key != "buyer").Select(m => m.Value);
