@@ -41,7 +41,11 @@ internal static class InstitutionCommand
     private static readonly Option<LogLevel> Level = SharedOptions.Log();
     private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
-    private static readonly Option<bool> AllowLedger = new("--allow-ledger") { Description = "Allow ledger jobs, in which all institutions see each other's gradients, which are exact without an epsilon." };
+    private static readonly Option<bool> AllowLedger = new("--allow-ledger")
+    {
+        Description = "Allow ledger jobs, in which all institutions see each other's gradients, which are exact without an epsilon.",
+    };
+
     private static readonly Option<string[]> Allow = AllowedTasks.Option();
     private static readonly Option<int> MinRows = new(Flags.MinRows)
     {
@@ -188,7 +192,9 @@ internal static class InstitutionCommand
         string? objection = job.Parties != peers.Members.Length ? $"parties is {job.Parties}, and the peers file has {peers.Members.Length} institutions. Leave it out."
             : job.Garbage + job.Liars > 0 ? "garbage and liars simulate Byzantine parties and work only with demofl run. Remove them."
             : !hasData && Data.IsGiven(parsed) ? $"{name} is in computing-nodes, which have no data. Leave --data and --trainer out."
-            : hasData && !parsed.GetValue(AllowLedger) && !owner.AllowsPlain ? "layout is ledger, where all institutions see this one's gradients, which are exact without an epsilon; give --allow-ledger to accept that."
+            : hasData && !parsed.GetValue(AllowLedger) && !owner.AllowsPlain
+                ? "layout is ledger, where all institutions see this one's gradients, which are exact without an epsilon; "
+                    + "give --allow-ledger to accept that."
             : null;
         if (objection is not null)
         {
@@ -200,7 +206,8 @@ internal static class InstitutionCommand
         var source = Data.Read(parsed).SourceFor(owner)
             ?? throw new CliException("A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out.");
         var data = hasData ? source.LoadForLedger(job) : LedgerJob.WithoutExamples(job);
-        var terms = LedgerJob.TermsOf(Release4Step.Resolve(job, folder), data.Train, Institution.Ledgers.LedgerMemberSettings.HoldersOf(peers));
+        var holders = Institution.Ledgers.LedgerMemberSettings.HoldersOf(peers);
+        var terms = LedgerJob.TermsOf(Release4Step.Resolve(job, folder), data.Train, holders);
         var criterion = LedgerJob.StopOf(job, () => job.IsGiven(CommonKeys.Data.Key) ? LedgerJob.Load(job).Test : null);
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(Keys)!.FullName, $"{name}.key"));
         RunPlace.MakePrivate(folder);
@@ -211,7 +218,10 @@ internal static class InstitutionCommand
         {
             Data.WarnIfSynthetic(parsed);
             var (rules, record, _) = owner.Open(name);
-            gate = new DisclosureGate(rules, record, source.SpendingOf(0, owner.Budget));
+
+            // Without noise nothing is charged, so the disclosure log is not opened.
+            var spending = new LedgerKeys(job).Cost is null ? null : source.SpendingOf(0, owner.Budget);
+            gate = new DisclosureGate(rules, record, spending);
         }
 
         return await new LedgerInstitution

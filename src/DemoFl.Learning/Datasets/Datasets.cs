@@ -150,7 +150,10 @@ public static class Datasets
         return Cifar10Reader.ReadDirectory(directory);
     }
 
-    /// <summary>One numeric column of a table, row by row in the file's order, through its mapping; NaN where a cell is empty or says that the value is missing.</summary>
+    /// <summary>
+    /// One numeric column of a table, row by row in the file's order, through its mapping; NaN where a cell is empty or says that the
+    /// value is missing.
+    /// </summary>
     /// <param name="spec">As for <see cref="Load(string)"/>; only <c>csv:FILE</c> has columns.</param>
     /// <param name="column">Its name in the mapping or the header.</param>
     /// <param name="limits">What may be used at all.</param>

@@ -132,7 +132,8 @@ public sealed class FolderMemory : ILedgerMemory
         catch (Exception e) when (e is InvalidProtocolBufferException or WireFormatException or InvalidCastException)
         {
             throw new InvalidDataException(
-                $"{PromiseFile} is damaged, and without it this party could vote twice. Restore it from a copy that was made after the party last ran, or take part in a ledger with another key.",
+                $"{PromiseFile} is damaged, and without it this party could vote twice. "
+                    + "Restore it from a copy that was made after the party last ran, or take part in a ledger with another key.",
                 e
             );
         }

@@ -40,7 +40,8 @@ internal static class CasesOfInstitutions
         ["layout is {layout}, and without a server it is rotating. Leave it out."] = f => Run(f, "--name", "a", "--set", "layout=masked"),
         ["A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out."] = f => Ledger(f, "--trainer", "unix:trainer.sock"),
         ["--data has {n} columns and {n} classes, and the job's has {n} and {n}. Set schema in the job, or data to a table like those of all institutions."] = f => Ledger(f, "--data", "generated:size=4"),
-        ["layout is ledger, where all institutions see this one's gradients, which are exact without an epsilon; give --allow-ledger to accept that."] = f => Run(f, "--name", "a", "--set", "layout=ledger"),
+        ["layout is ledger, where all institutions see this one's gradients, which are exact without an epsilon; "
+            + "give --allow-ledger to accept that."] = f => Run(f, "--name", "a", "--set", "layout=ledger"),
         ["{name} is in computing-nodes, which have no data. Leave --data and --trainer out."] =
             f => Ledger(f, "--set", "computing-nodes=a", "--data", "generated"),
         ["computing-nodes is {value}, but must name institutions. Use names from the peers file."] =
