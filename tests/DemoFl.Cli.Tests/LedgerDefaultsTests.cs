@@ -46,9 +46,10 @@ public sealed class LedgerDefaultsTests : FolderTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Run_Network_IsOverfittedOnlyWithRandomLabels(bool isRandom)
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Run_Network_IsOverfittedOnlyWithRandomLabelsAndASmallPenalty(bool isRandom, bool hasSmallPenalty)
     {
         var random = new Random(1);
         List<string> lines = ["a,b,c,d,e,f,g,h,label"];
@@ -61,10 +62,11 @@ public sealed class LedgerDefaultsTests : FolderTests
 
         string table = Folder.Write("t.csv", string.Join('\n', lines));
         string job = Folder.Write("job.yaml", $"layout: ledger\nparties: 3\nrounds: 60\nmodel: mlp:32\ndata: csv:{table},test=0.5\n");
+        string[] penalty = hasSmallPenalty ? ["--set=lr-schedule=adaptive", "--set=l2-penalty=0.3"] : [];
 
-        await SucceedAsync("run", job, "--folder", Folder["run"]);
+        await SucceedAsync(["run", job, "--folder", Folder["run"], .. penalty]);
 
-        Assert.Equal(isRandom, _errors.Contains("is overfitted", StringComparison.Ordinal));
+        Assert.Equal(isRandom && hasSmallPenalty, _errors.Contains("is overfitted", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -72,6 +74,30 @@ public sealed class LedgerDefaultsTests : FolderTests
     {
         Assert.Empty(await WarningsAsync("rounds=50 epsilon=1000"));
         Assert.Contains("fits the training rows on this machine poorly", _errors, StringComparison.Ordinal);
+    }
+
+    /// <summary>The policy ends the institution just before it would listen.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Institution_NewData_HearsOfItsDisclosureLogOnlyWithNoise(int epsilon)
+    {
+        foreach (char name in "abc")
+        {
+            await SucceedAsync("keys", "node", $"--name={name}", "--out", Folder.Path);
+        }
+
+        var peers = "abc".Select((name, i) => $"{Folder[$"{name}.pub"]}=https://localhost:{i + 1}");
+        await SucceedAsync(["keys", "peers", "--run=trial", "--out", Folder["peers.yaml"], .. peers]);
+        string table = Folder.Write("t.csv", "x,y\n" + string.Concat(Enumerable.Range(0, 100).Select(i => $"{i % 7}.5,{i % 2}\n")));
+        string job = Folder.Write("job.yaml", $"layout: ledger\ndata: {table}\nepsilon: {epsilon}\n");
+        string[] places = ["--peers", Folder["peers.yaml"], "--keys", Folder.Path, "--folder", Folder["run"], "--data", table];
+        string policy = Folder.Write("policy.yaml", "models: cnn");
+
+        var (_, _, error) = await ConsoleRun.InvokeAsync(["institution", job, "--name=a", "--allow-ledger", "--policy", policy, .. places]);
+
+        Assert.Contains("does not send its gradient", error, StringComparison.Ordinal);
+        Assert.Equal(epsilon > 0, error.Contains("begins empty", StringComparison.Ordinal));
     }
 
     [Fact]

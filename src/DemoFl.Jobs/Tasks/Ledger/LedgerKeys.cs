@@ -199,8 +199,10 @@ internal sealed partial class LedgerKeys(JobValues job)
         // Clipping biases the probabilities, so without noise it only limits outliers.
         SetDefault(LedgerLayout.ExampleClip, Cost is null ? 100 : 2);
 
-        // The aggregate is one party's gradient sum, so this is scikit-learn's default penalty on the pooled rows.
-        SetDefault(Penalty, Math.Round(1.0 / DataHolders, 4));
+        // The aggregate is one party's gradient sum, so the penalty on the pooled rows is divided. A logistic regression has
+        // scikit-learn's default, with which a network overfits tables of up to a few thousand rows.
+        double pooledPenalty = Hidden is [] ? 1 : 5;
+        SetDefault(Penalty, Math.Round(pooledPenalty / DataHolders, 4));
         return resolved;
 
         void SetDefault(JobSetting setting, double value) =>

@@ -152,7 +152,8 @@ internal static class LedgerWarnings
         if (heldOut - training > (MaxOverfit * Math.Log(last.Terms.Classes)) + byChance)
         {
             yield return Invariant($"The model is overfitted: its log loss is {training:0.000} on the training rows at hand, ")
-                + Invariant($"but {heldOut:0.000} on the held-out ones. Use fewer units or rounds, or the model softmax.");
+                + Invariant($"but {heldOut:0.000} on the held-out ones. ")
+                + Invariant($"Use fewer columns or units, or lr-schedule adaptive with an l2-penalty above {last.Terms.L2Penalty}.");
         }
     }
 
