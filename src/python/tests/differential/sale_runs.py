@@ -17,6 +17,14 @@ class Refusal(Exception):
     """The market has sold no model, and has said why."""
 
 
+class TooFewOwners(Refusal):
+    """The sale cannot begin. `absent` has the reasons of the sites that cannot agree, and `notices` are the buyer's."""
+
+    def __init__(self, message, absent, notices):
+        super().__init__(message)
+        self.absent, self.notices = absent, notices
+
+
 class Member:
     """A signed-in user of a member's pages."""
 
@@ -109,8 +117,11 @@ class SaleRun:
             except Refusal as refusal:
                 self.absent[site] = str(refusal)
         if self.absent:
-            buyer.until(lambda state: [order["agreed"] for order in state["orders"]] == [len(owners) - len(self.absent)])
-            buyer.call(f"orders/{sale}/begin", b"")
+            waiting = buyer.until(lambda state: [order["agreed"] for order in state["orders"]] == [len(owners) - len(self.absent)])
+            try:
+                buyer.call(f"orders/{sale}/begin", b"")
+            except Refusal as refusal:
+                raise TooFewOwners(str(refusal), self.absent, waiting["orders"][0]["status"]["notices"]) from None
         order, = buyer.until(lambda state: any(order["hasModel"] or order["reason"] for order in state["orders"]))["orders"]
         if not order["hasModel"]:
             raise Refusal(order["reason"])

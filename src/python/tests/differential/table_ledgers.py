@@ -17,7 +17,10 @@ from table_generator import draw_table, write_csv
 from table_owners import CLOSE, OWNERS, skill, verdict_of, with_owner
 from table_runs import Refusal, TableRun
 
-Outcome = collections.namedtuple("Outcome", "shortfall verdict has_noise text")
+Outcome = collections.namedtuple("Outcome", "shortfall verdict group text")
+
+LINEAR, NETWORKS = 60, 12  # So many seeds of each follow each other.
+REPEATS = 12
 
 
 class LocalLedger(TableRun):
@@ -29,7 +32,8 @@ class LocalLedger(TableRun):
 
     def _train(self, keys, data):
         pooled = write_csv(self.table.rows, self.folder / "pooled.csv")
-        return _warnings(self.command("run", f"--folder={self.folder / 'run'}", *_settings({**keys, "data": f"csv:{pooled},test=0"})))
+        split = data[0].rpartition(",")[2]
+        return _warnings(self.command("run", f"--folder={self.folder / 'run'}", *_settings({**keys, "data": f"csv:{pooled},{split}"})))
 
 
 class InstitutionsLedger(LocalLedger):
@@ -84,18 +88,40 @@ def check(host, seed, folder, overrides):
     keys = {"layout": "ledger", "epsilon": int(random.choice([1, 10, 100])) if seed % 5 == 4 else 0}
     if is_local:
         keys.update(parties=int(random.choice([3, 3, 5])), partition=str(random.choice(["iid", "iid", "dirichlet:1"])))
+    if seed % (LINEAR + NETWORKS) >= LINEAR:
+        keys["model"] = str(random.choice(["mlp:8", "mlp:32", "mlp:16,8"]))
     keys.update(overrides)
-    has_noise = float(keys["epsilon"]) > 0
+    is_network = keys.get("model", "softmax") != "softmax"
+    group = "of a network" if is_network else "without noise"
+    if float(keys["epsilon"]):
+        group = "with noise"
     place = "local" if is_local else f"institutions, {'alike' if odd_site is None else owner}"
     text = f"seed {seed}: {table}; {place}; {' '.join(f'{key}={value}' for key, value in keys.items() if key != 'layout')}"
+    # A network's warning of overfitting needs held-out rows.
+    held_out = 0.2 if is_network else 0
+    reference = skill(table, (references.network if is_network else references.linear)(table, keys, seed, held_out))
+    if is_network:
+        reference = max(reference, skill(table, references.linear(table, keys, seed, held_out)))
+
+    def train(place):
+        run = (LocalLedger if is_local else InstitutionsLedger)(host, table, place, keys, test_share=held_out)
+        run.command("ledger", "verify", place / "run")
+        return reference - skill(table, run.predict(table.fresh)[0]), list(dict.fromkeys(run.messages))
+
     try:
-        run = (LocalLedger if is_local else InstitutionsLedger)(host, table, folder, keys, test_share=0)
-        run.command("ledger", "verify", folder / "run")
-        shortfall = skill(table, references.linear(table, {}, seed, 0)) - skill(table, run.predict(table.fresh)[0])
+        shortfall, messages = train(folder)
+        verdict = verdict_of(shortfall, is_warned=bool(messages), has_mistake=odd_site is not None)
+        # A forecast says what the noise may do, so one lucky run does not refute it.
+        if verdict == "failed" and messages and all("The noise may keep" in message for message in messages):
+            for repeat in range(1, REPEATS + 1):
+                again, _ = train(folder / f"repeat-{repeat}")
+                if again > CLOSE:
+                    verdict = "warned"
+                    messages.append(f"The forecast holds: with new noise, repeat {repeat} falls short by {again:.3f}.")
+                    break
     except Refusal as refusal:
-        return Outcome(np.inf, "failed", has_noise, f"{text}\n    {refusal}")
-    verdict = verdict_of(shortfall, is_warned=bool(run.messages), has_mistake=odd_site is not None)
-    return Outcome(shortfall, verdict, has_noise, "\n    ".join([text, *dict.fromkeys(run.messages)]))
+        return Outcome(np.inf, "failed", group, f"{text}\n    {refusal}")
+    return Outcome(shortfall, verdict, group, "\n    ".join([text, *messages]))
 
 
 def show(outcome):
@@ -115,7 +141,7 @@ def main():
     parser = argparse.ArgumentParser(prog="scripts/differential ledgers", description="Compares drawn ledgers with scikit-learn.")
     parser.add_argument("--host", required=True, help="DemoFl.CommandHost.dll, which the script supplies")
     parser.add_argument("--first", type=int, default=0, help="the first seed")
-    parser.add_argument("--draws", type=int, default=60, help="the number of ledgers")
+    parser.add_argument("--draws", type=int, default=LINEAR + NETWORKS, help="the number of ledgers")
     parser.add_argument("--local", action="store_true", help="skip the draws among institutions")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a job key for every draw, such as garbage=1")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep the tables, schemas and runs here")
@@ -128,8 +154,8 @@ def main():
             with tempfile.TemporaryDirectory(prefix="demofl-") as temporary:
                 outcomes.append(check(host, seed, (options.keep or Path(temporary)).absolute() / str(seed), overrides))
             show(outcomes[-1])
-    summarise("without noise", [outcome for outcome in outcomes if not outcome.has_noise])
-    summarise("with noise", [outcome for outcome in outcomes if outcome.has_noise])
+    for group in dict.fromkeys(outcome.group for outcome in outcomes):
+        summarise(group, [outcome for outcome in outcomes if outcome.group == group])
     return int(any(outcome.verdict == "failed" for outcome in outcomes))
 
 

@@ -4,12 +4,16 @@ Each reference takes a table, the job's keys and a seed, and returns its predict
 It holds out persons, with all their rows.
 """
 
+import warnings
+
 import numpy as np
 import pandas as pd
 import xgboost
 from scipy.special import softmax
 from sklearn import metrics
+from sklearn.exceptions import ConvergenceWarning
 from sklearn.linear_model import LogisticRegression, Ridge
+from sklearn.neural_network import MLPClassifier
 from sklearn.tree import ExtraTreeRegressor
 
 from table_generator import ONE_VALUE
@@ -94,6 +98,22 @@ def randomly_split(table, keys, seed):
 
 
 def linear(table, keys, seed, held_out):
+    features, labels, weights, fresh = _standard_rows(table, keys, seed, held_out)
+    model = LogisticRegression(tol=1e-8, max_iter=2000) if classes_of(table) else Ridge()
+    model.fit(features, labels, weights)
+    return model.predict_proba(fresh) if classes_of(table) else model.predict(fresh)
+
+
+def network(table, keys, seed, held_out):
+    """A classifier with the job's hidden layers, and otherwise scikit-learn's defaults."""
+    features, labels, _, fresh = _standard_rows(table, keys, seed, held_out)
+    model = MLPClassifier([int(units) for units in keys["model"].removeprefix("mlp:").split(",")], random_state=seed)
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", ConvergenceWarning)
+        return model.fit(features, labels).predict_proba(fresh)
+
+
+def _standard_rows(table, keys, seed, held_out):
     """Numbers are standardised, categories are one-hot, yes and ticks are 1, and other gaps get the mean."""
     labels = labels_of(table, table.rows)
     is_kept = np.random.default_rng(seed).random(len(labels))[table.person] >= held_out
@@ -109,9 +129,7 @@ def linear(table, keys, seed, held_out):
             unit = 1 if kind in ("flag", "yes_no", "constant") else np.nanstd(known)
             columns.append(np.nan_to_num((values - np.nanmean(known)) / unit))
     features, fresh = np.split(np.column_stack(columns).astype(float), [len(labels)])
-    model = LogisticRegression(tol=1e-8, max_iter=2000) if classes_of(table) else Ridge()
-    model.fit(features[is_kept], labels[is_kept], _weights(keys, labels)[is_kept])
-    return model.predict_proba(fresh) if classes_of(table) else model.predict(fresh)
+    return features[is_kept], labels[is_kept], _weights(keys, labels)[is_kept], fresh
 
 
 def _weights(keys, labels):

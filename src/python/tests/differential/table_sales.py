@@ -12,9 +12,9 @@ import numpy as np
 
 import table_references as references
 from command_host import CommandHost
-from sale_runs import PRICE, Refusal, SaleRun
-from table_generator import COLUMNS, CONTINUOUS, draw_table
-from table_owners import CLOSE, OWNERS, skill, verdict_of, with_owner
+from sale_runs import PRICE, Refusal, SaleRun, TooFewOwners
+from table_generator import COLUMNS, CONTINUOUS, ONE_VALUE, draw_table
+from table_owners import CLOSE, GOOD, OWNERS, skill, verdict_of, with_owner
 
 TARGETS = ("number", "binary", "tiny", "counts", "offset")
 WIDE = ("many", "date")  # The cost of encryption grows with the square of the inputs.
@@ -62,6 +62,25 @@ def payment_faults(run, table):
     return faults
 
 
+def is_due(refusal, table):
+    """The guide's rule: three owners need half of their rows complete. The others must be told a column that has gaps."""
+    needed = [name for name in table.inputs if table.kinds[name] not in (*ONE_VALUE, "category")]
+    gaps = {site: rows[needed].isna() for site, rows in enumerate(table.sites)}
+    worst = {site: blank.sum().idxmax() for site, blank in gaps.items() if blank.any(axis=1).mean() > 0.5}
+    are_told = all(f"'{name}'" in refusal.absent.get(site, "") for site, name in worst.items())
+    return len(gaps) - len(worst) < 3 and are_told
+
+
+def validated_skill(run, table, seed):
+    """The R² that scikit-learn would get with this sale's roles: on the validators' rows, against the trainers' mean."""
+    def has_role(trains):
+        return np.isin(table.site, [int(owner["name"].removeprefix("site-")) for owner in run.owners if owner["trains"] == trains])
+
+    split = dataclasses.replace(table, rows=table.rows[has_role(True)], fresh=table.rows[has_role(False)])
+    labels, mean = split.fresh[table.target], split.rows[table.target].mean()
+    return 1 - np.mean((labels - references.linear(split, {}, seed, 0)) ** 2) / np.mean((labels - mean) ** 2)
+
+
 def check(host, seed, folder):
     table, kind = draw_sale(seed), OWNERS[seed % len(OWNERS)]
     held, odd = with_owner(table, kind, seed)
@@ -75,10 +94,17 @@ def check(host, seed, folder):
         if not faults:
             # Ordering a model that cannot beat the mean is a mistake too. Duplicated rows must change nothing.
             has_mistake = kind == "other units" or outcome.reference < CLOSE
+            if len(warnings) == 1 and "beat predicting the mean" in warnings[0]:
+                validated = validated_skill(run, scored, seed)
+                outcome.lines.append(f"scikit-learn's R2 with these roles: {validated:.3f}")
+                has_mistake |= validated < GOOD
             outcome.verdict = verdict_of(outcome.reference - outcome.score, bool(warnings), has_mistake)
         pay = ", ".join(f"{owner['earned']:.2f}{'' if owner['trains'] else ' (validates)'}" for owner in run.owners)
         outcome.lines += [f"without site-{site}: {reason}" for site, reason in run.absent.items()]
         outcome.lines += [f"pay by site: {pay}", *warnings, *faults]
+    except TooFewOwners as refusal:
+        outcome.verdict = "refused" if is_due(refusal, held) else "failed"
+        outcome.lines += [str(refusal), *refusal.notices, *(f"site-{site}: {reason}" for site, reason in refusal.absent.items())]
     except Refusal as refusal:
         outcome.lines.append(f"refused: {refusal}")
     except Exception:
@@ -106,8 +132,10 @@ def main():
                 outcomes.append(check(host, seed, (options.keep or Path(temporary)).absolute() / str(seed)))
             print(headline(outcomes[-1]), *outcomes[-1].lines, sep="\n  ", flush=True)
     verdicts = collections.Counter(outcome.verdict for outcome in outcomes)
-    print(f"\n{len(outcomes)} sales: {verdicts['close']} close, {verdicts['warned']} warned, {verdicts['failed']} failed; the worst:")
-    for outcome in sorted(outcomes, key=lambda outcome: np.nan_to_num(outcome.score - outcome.reference, nan=-np.inf))[:3]:
+    counts = ", ".join(f"{verdicts[verdict]} {verdict}" for verdict in ("close", "warned", "refused", "failed"))
+    print(f"\n{len(outcomes)} sales: {counts}; the worst:")
+    ranked = [outcome for outcome in outcomes if outcome.verdict != "refused"]
+    for outcome in sorted(ranked, key=lambda outcome: np.nan_to_num(outcome.score - outcome.reference, nan=-np.inf))[:3]:
         print(f"  {headline(outcome)}")
     return int(verdicts["failed"] > 0)
 
