@@ -83,12 +83,12 @@ internal sealed class LedgerReview
         double size = RelativeSize(rows);
         var (model, mean) = _gradients[^1];
         double[] tilt = [.. mean.Zip(model.GradientOn(rows), (all, own) => (size * all) - own)];
-        double share = size / terms.DataHolders;
         double loss = model.Evaluate(rows).Loss;
-        double estimate = loss + (model.Dot(tilt) / rows.Count) - fit.Minimum(Penalty * share, tilt);
+        double estimate = loss + (model.Dot(tilt) / rows.Count) - fit.Minimum(Penalty * size / terms.DataHolders, tilt);
 
-        // Clipping hides the slope of rows in other units, but they alone can make the pooled loss exceed an untrained model's.
-        return Math.Max(estimate, (share * loss) - Math.Log(terms.Classes));
+        // Rows in other units saturate the model, which hides their slope and their number.
+        // Counted as at least an average party's, they alone can make the pooled loss exceed an untrained model's.
+        return Math.Max(estimate, (loss * Math.Max(1, size) / terms.DataHolders) - Math.Log(terms.Classes));
     }
 
     /// <summary>
