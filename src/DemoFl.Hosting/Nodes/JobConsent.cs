@@ -83,7 +83,9 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
         }
         else if (host.RequiresApproval)
         {
-            RequireJob(OwnerRequest.OfJob(JobRequests.Of(job) with { Guarantee = new OwnerGuarantee(host, name, job).OfJob() }));
+            var request = JobRequests.Of(job);
+            var summary = request.Summary! with { Also = JobRequests.MissingLimits(job, host.Owner.Policy) };
+            RequireJob(OwnerRequest.OfJob(request with { Summary = summary, Guarantee = new OwnerGuarantee(host, name, job).OfJob() }));
         }
     }
 

@@ -1,5 +1,6 @@
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 
@@ -52,6 +53,24 @@ internal static class JobRequests
                     : "The analyst, the server's users and the other sites get the results.",
             },
         };
+    }
+
+    /// <summary>Names the limits that neither the job's announcement nor the policy enforces; empty if there are none.</summary>
+    public static string MissingLimits(JobOffer offer, OwnerPolicy? policy)
+    {
+        // The privacy budget limits rounds with noise, and training announces its columns.
+        bool limitsRounds = policy?.MaxRounds is not null || offer.Terms.Noise is not null;
+        bool limitsColumns = policy?.Columns is not null || offer.Declaration.TrainsWeights;
+        return (limitsRounds, limitsColumns) switch
+        {
+            (false, false) => Advice("rounds or columns", "max-rounds and columns"),
+            (false, true) => Advice("rounds", "max-rounds"),
+            (true, false) => Advice("columns", "columns"),
+            _ => "",
+        };
+
+        static string Advice(string terms, string keys) =>
+            $"Approval does not bind the server to the stated {terms}. To limit them over all jobs, set {keys} in your policy.";
     }
 
     /// <summary>Rates a job by the terms that the node enforces.</summary>

@@ -21,5 +21,5 @@ internal sealed record RequestFinding(Risk Risk, string Text, string Advice);
 /// <param name="Persons">The persons whose data is used, such as "250 of your 300 persons"; empty if no data is.</param>
 /// <param name="Columns">The columns that are used, if the node knows them.</param>
 /// <param name="Answers">A sentence on who gets the answers; empty for the exact totals of a query.</param>
-/// <param name="Also">A sentence on what else the details have, or empty.</param>
+/// <param name="Also">A remark on further details or on the limits of an approval, or empty.</param>
 internal sealed record RequestSummary(RequestFinding Worst, string Persons, string[] Columns, string Answers = "", string Also = "");
