@@ -2,13 +2,14 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using DemoFl.Hosting.Processes;
+using DemoFl.Storage;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli;
 
 /// <summary>
 /// Reports the progress of slow table reads, and cancels them after SIGTERM or Ctrl-C. A read that takes less than a second is left
-/// alone, so that a node which is shutting down can still finish its round. Prints each reader warning once.
+/// alone, so that a node which is shutting down can still finish its round. Prints each warning about a table or scratch file once.
 /// </summary>
 internal sealed class ReadingMonitor : IDisposable
 {
@@ -27,12 +28,14 @@ internal sealed class ReadingMonitor : IDisposable
         _signals = [PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop), PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop)];
         TableRead.Started += Watch;
         TableRead.Warned += Warn;
+        MappedMemory.Warned += Warn;
     }
 
     public void Dispose()
     {
         TableRead.Started -= Watch;
         TableRead.Warned -= Warn;
+        MappedMemory.Warned -= Warn;
         Array.ForEach(_signals, signal => signal.Dispose());
     }
 

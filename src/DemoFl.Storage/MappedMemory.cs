@@ -13,6 +13,8 @@ internal sealed unsafe partial class MappedMemory : MemoryManager<float>
     /// <summary>MADV_HUGEPAGE.</summary>
     private const int HugePages = 14;
 
+    private const string Remedy = "Set TMPDIR (TMP on Windows) to a folder on a local disk.";
+
     private readonly MemoryMappedViewAccessor _view;
     private readonly int _length;
 
@@ -31,6 +33,9 @@ internal sealed unsafe partial class MappedMemory : MemoryManager<float>
         // Dead mappings hold disk space, of which the collector knows nothing.
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
     }
+
+    /// <summary>Raised for each scratch allocation that takes memory instead of disk space.</summary>
+    public static event Action<string>? Warned;
 
     /// <summary>The folders for scratch files, by preference. /tmp is often in memory, and read-only in a container.</summary>
     public static IEnumerable<string> ScratchFolders =>
@@ -66,6 +71,11 @@ internal sealed unsafe partial class MappedMemory : MemoryManager<float>
             {
                 using var file = new FileStream(Path.Combine(folder, $"demofl-{Guid.NewGuid():N}"), options);
                 file.SetLength(options.PreallocationSize);
+                if (IsInMemory(folder))
+                {
+                    Warned?.Invoke($"The scratch folder {folder} is a tmpfs, so large models stay in memory. {Remedy}");
+                }
+
                 return new MappedMemory(file, MemoryMappedFileAccess.ReadWrite).Memory;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -74,6 +84,7 @@ internal sealed unsafe partial class MappedMemory : MemoryManager<float>
             }
         }
 
+        Warned?.Invoke($"No scratch folder is writable and has room, so large models stay in memory. {Remedy}");
         return new float[length];
     }
 
@@ -84,6 +95,19 @@ internal sealed unsafe partial class MappedMemory : MemoryManager<float>
     public override void Unpin() { }
 
     protected override void Dispose(bool disposing) => _view.Dispose();
+
+    private static bool IsInMemory(string folder)
+    {
+        try
+        {
+            return OperatingSystem.IsLinux() && new DriveInfo(Path.GetFullPath(folder)).DriveFormat is "tmpfs";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The folder is usable although its file system is unknown.
+            return false;
+        }
+    }
 
     [LibraryImport("libc", EntryPoint = "madvise")]
     private static partial int Advise(void* start, nuint length, int advice);

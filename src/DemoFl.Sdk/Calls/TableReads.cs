@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
+using DemoFl.Storage;
 using DemoFl.Tables;
 
 namespace DemoFl.Sdk;
 
-/// <summary>Cancels one call's table reads with it, and passes each of their warnings on once. The events are process-wide.</summary>
+/// <summary>Cancels one call's table reads with it, and passes on each table or scratch warning once. Events are process-wide.</summary>
 internal sealed class TableReads : IDisposable
 {
     private static readonly AsyncLocal<TableReads> OfCall = new();
@@ -17,12 +18,14 @@ internal sealed class TableReads : IDisposable
         OfCall.Value = this;
         TableRead.Started += Watch;
         TableRead.Warned += Warn;
+        MappedMemory.Warned += Warn;
     }
 
     public void Dispose()
     {
         TableRead.Started -= Watch;
         TableRead.Warned -= Warn;
+        MappedMemory.Warned -= Warn;
     }
 
     private void Warn(string warning)
