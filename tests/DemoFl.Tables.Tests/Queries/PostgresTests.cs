@@ -34,6 +34,17 @@ public sealed class PostgresTests(PostgresServer server) : FolderTests, IClassFi
         Assert.Equal(["id", "1"], Cells.Of(Query("SELECT id FROM kept")));
     }
 
+    [PostgresFact]
+    public void Read_OnlyAsASuperuser_Warns()
+    {
+        using var warnings = new OwnerWarnings(Folder.Path);
+        Cells.Of(Query("SELECT 1 AS id"));
+        Assert.False(warnings.Has("superuser"));
+
+        Cells.Of(Query("SELECT 1 AS id", $"Username={PostgresServer.Superuser}"));
+        Assert.True(warnings.Has("superuser"));
+    }
+
     /// <summary>Unread rows are not drained; draining these would time out.</summary>
     [PostgresFact]
     public void Open_EndlessAnswer_IsLeftAtOnce()

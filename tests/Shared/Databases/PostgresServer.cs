@@ -7,6 +7,7 @@ namespace DemoFl.Tests;
 public sealed class PostgresServer : IAsyncLifetime, IDisposable
 {
     public const string User = "reader",
+        Superuser = "postgres",
         Password = "correct horse; battery=staple";
 
     private readonly TemporaryFolder _folder = new();
@@ -46,7 +47,7 @@ public sealed class PostgresServer : IAsyncLifetime, IDisposable
                     "-D",
                     _folder["data"],
                     "-U",
-                    User,
+                    Superuser,
                     "--pwfile",
                     password,
                     "-A",
@@ -72,13 +73,19 @@ public sealed class PostgresServer : IAsyncLifetime, IDisposable
             )
         );
         await _server.ErrorLineAsync(line => line.Contains("ready to accept connections", StringComparison.Ordinal));
+        Execute($"CREATE ROLE {User} LOGIN PASSWORD '{Password}'; GRANT ALL ON SCHEMA public TO {User}", Superuser);
     }
 
     /// <summary>Executes SQL.</summary>
-    internal void Execute(string sql)
+    internal void Execute(string sql, string user = User)
     {
         using var connection = new NpgsqlConnection(
-            new NpgsqlConnectionStringBuilder(Connection) { Password = Password, Pooling = false }.ConnectionString
+            new NpgsqlConnectionStringBuilder(Connection)
+            {
+                Username = user,
+                Password = Password,
+                Pooling = false,
+            }.ConnectionString
         );
         connection.Open();
         using var command = new NpgsqlCommand(sql, connection);

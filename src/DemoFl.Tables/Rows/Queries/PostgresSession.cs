@@ -128,6 +128,14 @@ internal sealed class PostgresSession : QuerySession
             );
         }
 
+        if (_connection.PostgresParameters.GetValueOrDefault("is_superuser") == "on")
+        {
+            Query.Warn(
+                "The query runs as a PostgreSQL superuser, whose functions can change the server even in a read-only transaction. "
+                    + "Set Username to a role that may only SELECT."
+            );
+        }
+
         await using (var begin = new NpgsqlCommand("BEGIN READ ONLY; SET LOCAL DateStyle = ISO", _connection))
         {
             await begin.ExecuteNonQueryAsync(Cancellation);
