@@ -123,6 +123,29 @@ public sealed class ExactAveragingTests
         Assert.Equal((long)clipping.Values, clipping.Tensors.Sum(t => (long)t.Value));
     }
 
+    /// <summary>The first range is 0.5 / 64 for a rotated value, so a change of 0.005 has an eighth of its values clipped.</summary>
+    [Theory]
+    [InlineData("rounds=3", 0.005f, 0.005f, false)]
+    [InlineData("rounds=1", 0.003f, 0.003f, false)]
+    [InlineData("rounds=1", 0.005f, 0.005f, true)]
+    [InlineData("rounds=2 clip-max=0.5", 0.005f, 0.005f, true)]
+    [InlineData("rounds=2", 0.05f, 0.05f, true)]
+    [InlineData("rounds=2", 0.05f, 0f, true)]
+    public async Task Run_Compressed_WarnsOnlyOfClippingThatIsNotMadeUpFor(string settings, float small, float large, bool warns)
+    {
+        using var folder = new TemporaryFolder();
+        var layout = new ParameterLayout([new TensorShape("small", [4096]), new TensorShape("large", [7, 4096])]);
+        Safetensors.Write(folder["start"], layout, new float[layout.Length]);
+        var job = ExternalJob.Of(1, ["compress=8", $"start={folder["start"]}", .. settings.Split(' ')]);
+        await using var federation = await Federation.StartAsync(job);
+
+        federation.JoinAll(Enumerable.Range(0, 3).Select(party => StubTrainer.Moving((_, i) => i < 4096 ? small : large, 1000)));
+        await federation.CompleteAsync();
+
+        Assert.NotEqual(0UL, Report(federation).Rounds[0].Clipping!.Values);
+        Assert.Equal(warns ? 1UL : null, federation.Events.All.OfType<CoordinatorEvent.Clipped>().FirstOrDefault()?.Round.Value);
+    }
+
     [Fact]
     public async Task Run_RoundsAsOlderNodesKnowThem_NamesTheTensorsThatAllClipped()
     {

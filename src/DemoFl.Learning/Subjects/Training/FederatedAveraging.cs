@@ -51,7 +51,13 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             Beside = beside,
             History = history with { Limits = limits },
         };
-        return new SubjectStep(after, totals) { Clipping = ClippingReport.Of(spec, sum, totals, layout), Warning = warning };
+        var clipping = ClippingReport.Of(spec, sum, totals, layout);
+        return new SubjectStep(after, totals)
+        {
+            Clipping = clipping,
+            IsClippingHarmless = clipping is not null && ClippingReport.IsHarmless(clipping, spec, sum.Parties, clip.Clip, layout),
+            Warning = warning,
+        };
     }
 
     public SubjectReport Show(TrainingState state) => _selection.Show(state);
