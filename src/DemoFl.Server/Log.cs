@@ -16,8 +16,8 @@ internal static partial class Log
     [LoggerMessage(2, LogLevel.Information, "Node {Name}-{Node} left")]
     public static partial void NodeLeft(ILogger logger, string name, NodeId node);
 
-    [LoggerMessage(3, LogLevel.Warning, "{What} from {Who} at {Peer} refused ({Kind}): {Reason}")]
-    public static partial void Refused(ILogger logger, string what, string who, string peer, AuditKind kind, string reason);
+    [LoggerMessage(EventId = 3, Message = "{What} from {Who} at {Peer} refused ({Kind}): {Reason}")]
+    public static partial void Refused(ILogger logger, LogLevel level, string what, string who, string peer, AuditKind kind, string reason);
 
     [LoggerMessage(110, LogLevel.Information, "Roster version {Version} is in force")]
     public static partial void RosterAdopted(ILogger logger, long version);
@@ -61,8 +61,8 @@ internal static partial class Log
     [LoggerMessage(90, LogLevel.Warning, "{Name} did not receive the final model: {Reason}")]
     public static partial void ModelNotDelivered(ILogger logger, string name, string reason);
 
-    [LoggerMessage(91, LogLevel.Warning, "{Name} has not joined {Job}: {Reason}")]
-    public static partial void JobHeld(ILogger logger, string name, string job, string reason);
+    [LoggerMessage(EventId = 91, Message = "{Name} has not joined {Job}: {Reason}")]
+    public static partial void JobHeld(ILogger logger, LogLevel level, string name, string job, string reason);
 
     [LoggerMessage(70, LogLevel.Warning, "The files of job {Job} cannot be used on this server: {Reason}")]
     public static partial void JobFilesUnusable(ILogger logger, uint job, string reason);

@@ -100,6 +100,9 @@ public sealed record ServerSettings
     /// <summary>Whether this is a server's second port, for its peers. It has no gauges, which would overwrite the first port's.</summary>
     internal bool IsClusterPort { get; init; }
 
+    /// <summary>Whether the other servers may still have another membership, so that calls with an unlisted key are expected.</summary>
+    internal Func<bool> ArePeersChanging { get; init; } = () => false;
+
     internal static Storage.OptionNames Names => new()
     {
         ["--tls-cert"] = nameof(Certificate), ["--tls-key"] = "its private key", ["--insecure"] = nameof(Insecure),

@@ -52,6 +52,7 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
     {
         if (users.Identify(http, out bool isOutOfSync) is not { } caller)
         {
+            origin.IsRefusalExpected = users.ShowsAnnouncedToken(http);
             return isOutOfSync ? Refused(StatusCode.Unavailable, Authenticator.OutOfSync) : Refused(StatusCode.Unauthenticated, NoToken);
         }
 
@@ -75,6 +76,7 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
     {
         if (settings.ClientKeys?.TryFind(http.Connection.ClientCertificate, out _) != true)
         {
+            origin.IsRefusalExpected = settings.ArePeersChanging();
             return Refused(StatusCode.Unauthenticated, "Only the institutions of this federation may call this service.");
         }
 

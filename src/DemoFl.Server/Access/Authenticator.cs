@@ -43,6 +43,14 @@ internal sealed class Authenticator(ServerSettings settings, TokenStore tokens, 
             : null;
     }
 
+    /// <summary>Whether a request has another server's admin token, which is valid here only once the cluster has committed it.</summary>
+    public bool ShowsAnnouncedToken(HttpContext http)
+    {
+        string header = http.Request.Headers.Authorization.ToString();
+        return header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
+            && tokens.IsAnnounced(TokenRules.HashOf(header[Scheme.Length..]));
+    }
+
     private bool HasExpired(AccessToken token) =>
         token.ExpiresUnixMs > 0 && token.ExpiresUnixMs <= clock.GetUtcNow().ToUnixTimeMilliseconds();
 }

@@ -29,6 +29,9 @@ internal sealed class TokenStore
     /// <summary>Set once by a cluster's server.</summary>
     public TokenReplicator? Replicator { get; set; }
 
+    /// <summary>Whether a hash is that of another server's admin token; set once by a cluster's server. It grants no access.</summary>
+    public Func<ByteString, bool> IsAnnounced { get; set; } = _ => false;
+
     /// <summary>Oldest first.</summary>
     public IReadOnlyList<AccessToken> All => [.. _entries.Select(e => e.Token)];
 

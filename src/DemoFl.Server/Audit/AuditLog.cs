@@ -52,7 +52,10 @@ internal sealed class AuditLog : IDisposable
 
         // Printable: a peer's text must not forge lines of the log.
         string who = happened.Session?.ToString() ?? "somebody";
-        Log.Refused(_logger, AuditText.Printable(happened.What), who, happened.Peer, happened.Kind, AuditText.Printable(happened.Reason));
+        string what = AuditText.Printable(happened.What);
+        string reason = AuditText.Printable(happened.Reason);
+        var level = happened.IsExpected ? LogLevel.Information : LogLevel.Warning;
+        Log.Refused(_logger, level, what, who, happened.Peer, happened.Kind, reason);
     }
 
     /// <summary>Records a user's action. Not rate-limited: a flood of refusals must not hide it.</summary>

@@ -153,7 +153,8 @@ public sealed partial class ClusterServer : IAsyncDisposable
         _work.Meet(_loop, _host.Others, _follower, _files, _listener);
         var steering = new MembershipSteering(_settings, _origin, _members, _host, _loop, _observer);
         var adminTokens = new SharedAdminTokens(_settings, _members, _host.Others, _follower);
-        _upkeep = new ClusterUpkeep(_settings, steering, adminTokens, _loop, _host.Others, _follower, _files, _listener, _logger);
+        _listener.Tokens.IsAnnounced = adminTokens.IsAnnounced;
+        _upkeep = new ClusterUpkeep(_settings, steering, adminTokens, _loop, _host.Others, _follower, _files, _listener, _clock, _logger);
         _upkeep.Update();
         var watch = new ClusterWatch(_settings, _loop, _host.Others, _follower, _upkeep, _clock);
         (_host.Others.Agreement, _listener.Current.Servers, _meter) = (
@@ -186,7 +187,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
         var arriving = _arrival?.TellAsync(_loop, _follower, _clock, ending.Token) ?? Task.CompletedTask;
         var catching = _work.CatchUpAsync(ending.Token);
         _host.Others.Start();
-        var staying = _upkeep.RunAsync(_clock, ending.Token);
+        var staying = _upkeep.RunAsync(ending.Token);
         using var rosters = new RosterGossip(_settings.Server.Rosters, _host.Others, _clock);
         try
         {

@@ -18,10 +18,16 @@ internal sealed partial class ClusterUpkeep(
     ClusterFollower follower,
     ClusterFiles files,
     Listener listener,
+    TimeProvider clock,
     ILogger logger
 )
 {
+    /// <summary>A step of a membership change becomes a warning when it has lasted this long.</summary>
+    private static readonly TimeSpan StepPatience = TimeSpan.FromMinutes(5);
+
     private Task _sharing = Task.CompletedTask;
+    private long _advisedAt;
+    private LogLevel _adviceLevel;
 
     /// <summary>The state of a membership change, or a warning about the list or the tokens; from any thread.</summary>
     public string? Advice { get; private set; }
@@ -30,7 +36,7 @@ internal sealed partial class ClusterUpkeep(
 
     /// <summary>Runs until this server is removed from the cluster.</summary>
     /// <exception cref="OperationCanceledException">The server stops.</exception>
-    public async Task RunAsync(TimeProvider clock, CancellationToken stop)
+    public async Task RunAsync(CancellationToken stop)
     {
         while (!steering.IsRemoved)
         {
@@ -62,23 +68,37 @@ internal sealed partial class ClusterUpkeep(
             CertificateEndsUnixS = uint.CreateSaturating(listener.Readiness.CertificateEnds?.Invoke().ToUnixTimeSeconds() ?? 0),
             KeptJobs = (uint)(settings.Server.KeptJobs ?? int.MaxValue),
         };
-        string? advice = steering.Advice ?? adminTokens.Advice;
-        if (advice is not null && advice != Advice)
-        {
-            Say(logger, advice);
-        }
-
+        UpdateAdvice();
         foreach (string warning in Warnings.Update())
         {
-            Say(logger, warning);
+            Say(logger, LogLevel.Warning, warning);
         }
 
-        Advice = advice;
         return target;
     }
 
-    [LoggerMessage(209, LogLevel.Warning, "{Advice}")]
-    private static partial void Say(ILogger logger, string advice);
+    private void UpdateAdvice()
+    {
+        string? advice = steering.Problem ?? steering.Progress ?? adminTokens.Advice;
+        bool isNew = advice != Advice;
+        if (isNew)
+        {
+            _advisedAt = clock.GetTimestamp();
+        }
+
+        bool isStep = steering is { Problem: null, Progress: not null };
+        var level = isStep && clock.GetElapsedTime(_advisedAt) < StepPatience ? LogLevel.Information : LogLevel.Warning;
+        if (advice is not null && (isNew || level != _adviceLevel))
+        {
+            Say(logger, level, advice);
+        }
+
+        Advice = advice;
+        _adviceLevel = level;
+    }
+
+    [LoggerMessage(EventId = 209, Message = "{Advice}")]
+    private static partial void Say(ILogger logger, LogLevel level, string advice);
 
     private void Share()
     {

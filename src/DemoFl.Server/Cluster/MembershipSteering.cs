@@ -34,8 +34,11 @@ internal sealed class MembershipSteering(
     private ulong _listedIn = settings.Servers.Version;
     private (Configuration? Configuration, PeerList Founders)? _shown;
 
-    /// <summary>The state of a change, or the reason that this server's list is not followed; null if there is nothing to say.</summary>
-    public string? Advice { get; private set; }
+    /// <summary>The reason that a server list is not followed, or null.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>The current step of a change, or null.</summary>
+    public string? Progress { get; private set; }
 
     /// <summary>Whether the committed membership has dropped this server.</summary>
     public bool IsRemoved { get; private set; }
@@ -70,7 +73,9 @@ internal sealed class MembershipSteering(
 
         // A new server cannot judge the voters' releases before it has met them.
         bool waits = objection is not null && pending.Voters.Any(m => m.Id == _self);
-        Advice = waits ? $"Version {newest!.Version} of the server list waits: {objection}." : AdviceFor(current);
+        Problem = waits ? $"Version {newest!.Version} of the server list waits: {objection}." : AnyListProblem();
+        string? step = _rules.ProgressOf(current);
+        Progress = step is null ? null : $"The servers are changing to version {current.Version} of their list: {step}.";
         return newest is null || objection is not null ? null : MembershipRules.TargetOf(newest, pending.Voters);
     }
 
@@ -124,12 +129,9 @@ internal sealed class MembershipSteering(
         }
     }
 
-    private string? AdviceFor(CommittedServers current) =>
+    private string? AnyListProblem() =>
         ListProblem()
-        ?? Others.Peers.Select(p => Others.Reaches(p.Id) ? Others.ViewOf(p.Id)?.ListProblem : null).FirstOrDefault(p => p?.Length > 0)
-        ?? (
-            _rules.ProgressOf(current) is { } step ? $"The servers are changing to version {current.Version} of their list: {step}." : null
-        );
+        ?? Others.Peers.Select(p => Others.Reaches(p.Id) ? Others.ViewOf(p.Id)?.ListProblem : null).FirstOrDefault(p => p?.Length > 0);
 
     /// <summary>The reason that this server's own list is ignored, or null.</summary>
     private string? ListProblem()

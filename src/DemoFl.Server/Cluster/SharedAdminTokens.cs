@@ -33,6 +33,9 @@ internal sealed class SharedAdminTokens(ClusterSettings settings, ClusterMembers
 
     private string? EarlierServer => members.Current.All.FirstOrDefault(m => others.HasFixedMembership(m.Id))?.Name;
 
+    /// <summary>Whether another server has announced this hash, whether or not it is committed.</summary>
+    public bool IsAnnounced(ByteString hash) => members.Current.Wanted.Any(s => s.Id != _self && others.ViewOf(s.Id)?.AdminToken == hash);
+
     /// <summary>The entry that a coordinator should propose now, or null.</summary>
     public ClusterNote? Change() => EarlierServer is null && Wanted() is { } tokens ? new ClusterNote { AdminTokens = tokens } : null;
 

@@ -72,7 +72,7 @@ internal sealed class HttpPages(
                 http.Response.Headers.Vary = "Accept";
                 return http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase)
                     ? ConsoleFiles.WriteAsync(http, ConsoleFiles.Page)
-                    : WriteAsync(http, StatusCodes.Status200OK, "text/plain", Describe(current.Status));
+                    : WriteAsync(http, StatusCodes.Status200OK, "text/plain", Describe(current.Status, current.Nodes));
             case "/healthz":
                 return WriteAsync(http, StatusCodes.Status200OK, "text/plain", "ok\n");
             case "/status.json":
@@ -104,12 +104,16 @@ internal sealed class HttpPages(
         return HttpMethods.IsHead(http.Request.Method) ? Task.CompletedTask : http.Response.Body.WriteAsync(content).AsTask();
     }
 
-    private static string Describe(FederationStatus status) => $"""
+    private static string CountOf(FederationStatus status, IEnumerable<OnlineNode> nodes) => status.Phase == Cluster.ClusterWatch.Idle
+        ? $"{nodes.Count(node => !node.Left)} online"
+        : $"{status.NodesPresent} present, {status.NodesKeyed} with keys";
+
+    private static string Describe(FederationStatus status, IEnumerable<OnlineNode> nodes) => $"""
         phase     {status.Phase}
         round     {StatusFigures.Progress(status)}
         term      {status.Term}
         leaders   {string.Join(", ", status.Leaders)}
-        nodes     {status.NodesPresent} present, {status.NodesKeyed} with keys
+        nodes     {CountOf(status, nodes)}
         accuracy  {StatusFigures.Accuracy(status)}
         {string.Concat(status.Servers.Select(s => $"server    {s.Name}: {s.Words}\n"))}{(status.Advice.Length > 0 ? $"advice    {status.Advice}\n" : "")}
         """;

@@ -31,6 +31,7 @@ internal sealed class Readiness : IDisposable
     private string? _servers;
     private string? _certificate;
     private bool _ended;
+    private bool _hasJustLapsed;
     private int _looking;
 
     public Readiness(HealthService health, ServerSettings settings, TimeProvider clock, ILogger<Readiness> logger)
@@ -64,7 +65,8 @@ internal sealed class Readiness : IDisposable
     }
 
     /// <summary>Asks from now on what the other servers have against this one, too.</summary>
-    public void Ask(Func<string?> servers) => _serversTimer = _clock.CreateTimer(_ => Say(ref _servers, servers()), null, TimeSpan.Zero, ServersInterval);
+    public void Ask(Func<string?> servers) =>
+        _serversTimer = _clock.CreateTimer(_ => SayOfServers(servers()), null, TimeSpan.Zero, ServersInterval);
 
     /// <summary>The process stops: not ready from now on.</summary>
     public void End()
@@ -97,18 +99,34 @@ internal sealed class Readiness : IDisposable
         }
     }
 
+    /// <summary>A busy follower is often behind at one look, so only a second objection in a row is a warning.</summary>
+    private void SayOfServers(string? objection)
+    {
+        lock (_gate)
+        {
+            bool warns = _hasJustLapsed;
+            _hasJustLapsed = IsReady && objection is not null;
+            Say(ref _servers, objection, warns);
+        }
+    }
+
     private void Say(ref string? known, string? objection)
     {
         lock (_gate)
         {
-            known = objection;
-            if (IsReady && objection is not null && !_ended)
-            {
-                Log.NotReady(_logger, objection);
-            }
-
-            Tell(_disk is null && _servers is null && _certificate is null && !_ended);
+            Say(ref known, objection, warns: IsReady);
         }
+    }
+
+    private void Say(ref string? known, string? objection, bool warns)
+    {
+        known = objection;
+        if (warns && objection is not null && !_ended)
+        {
+            Log.NotReady(_logger, objection);
+        }
+
+        Tell(_disk is null && _servers is null && _certificate is null && !_ended);
     }
 
     private void Tell(bool ready)

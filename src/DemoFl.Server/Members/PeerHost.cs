@@ -15,12 +15,16 @@ namespace DemoFl.Relay.Members;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerHost : IAsyncDisposable
 {
+    /// <summary>The time after a start or a change in which a cluster's servers come to list the same peers.</summary>
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(30);
+
     private readonly PeerPlace _place;
     private readonly Greeting _greeting;
     private readonly ILoggerFactory _loggers;
     private readonly OwnCertificate _certificate;
     private readonly PinnedKeys _keys;
     private Listener? _listener;
+    private long _changed = TimeProvider.System.GetTimestamp();
 
     /// <param name="place">This peer's identity and endpoint.</param>
     /// <param name="greeting">The handshake values that all peers must share.</param>
@@ -68,6 +72,7 @@ public sealed class PeerHost : IAsyncDisposable
     {
         if (!others.Select(p => (p.Id, p.Address)).SequenceEqual(Others.Peers.Select(p => (p.Id, p.Address))))
         {
+            Volatile.Write(ref _changed, TimeProvider.System.GetTimestamp());
             Others.Change(others);
             _keys.Replace(others.Append(Self).Select(p => p.PublicKey));
         }
@@ -92,6 +97,7 @@ public sealed class PeerHost : IAsyncDisposable
             Trust = new RosterTrust(_place.Peers.Roster),
             Folder = _place.Folder,
             IsClusterPort = IsClusterPort,
+            ArePeersChanging = () => IsClusterPort && TimeProvider.System.GetElapsedTime(Volatile.Read(ref _changed)) < SettlingTime,
         };
         var service = serve(_keys, _greeting);
         _listener = await Listener.StartAsync(

@@ -1,5 +1,6 @@
 using DemoFl.Relay.Audit;
 using DemoFl.Coordinator.Sessions;
+using DemoFl.Node.Connections;
 using Grpc.Core;
 
 namespace DemoFl.Relay.Peers;
@@ -18,6 +19,9 @@ internal sealed class CallOrigin(PeerConnection connection, AddressQuota unjoine
 
     /// <summary>Why the server ended the call, where the status cannot tell; null when it did not.</summary>
     public (AuditKind Kind, string Reason)? Ending { get; private set; }
+
+    /// <inheritdoc cref="AuditEvent.IsExpected"/>
+    public bool IsRefusalExpected { get; set; }
 
     public PeerConnection Connection => connection;
 
@@ -69,6 +73,13 @@ internal sealed class CallOrigin(PeerConnection connection, AddressQuota unjoine
 
     /// <summary>Says why the server ends the call; the first word counts.</summary>
     public void Explain(AuditKind kind, string reason) => Ending ??= (kind, reason);
+
+    /// <summary>Explains a failed join. Nodes find the coordinator by trying the servers, so the others' refusals are expected.</summary>
+    public void ExplainJoin(RpcException refusal)
+    {
+        IsRefusalExpected = Ending is null && CallFailure.HasNoRun(refusal);
+        Explain(AuditKind.JoinRefused, refusal.Status.Detail);
+    }
 
     /// <summary>The call is over: gives back what it holds.</summary>
     public void Close()

@@ -48,7 +48,8 @@ internal sealed class CallWatch(HostLimits limits, AccessGate access, AuditLog a
             connection.CallEnded(abandoned: ending is null && hasLeft);
             if (ending is { } told)
             {
-                audit.Record(new AuditEvent(told.Kind, connection.Peer, origin.Session, http.Request.Path.Value ?? "", told.Reason), connection.Address);
+                var refused = new AuditEvent(told.Kind, connection.Peer, origin.Session, http.Request.Path.Value ?? "", told.Reason);
+                audit.Record(refused with { IsExpected = origin.IsRefusalExpected }, connection.Address);
             }
         }
     }

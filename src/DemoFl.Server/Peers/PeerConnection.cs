@@ -147,11 +147,11 @@ internal sealed class PeerConnection(
     }
 
     /// <summary>Says what is wrong with the connection, unless something has been said already.</summary>
-    public void Report(AuditKind kind, string reason)
+    public void Report(AuditKind kind, string reason, bool isExpected = false)
     {
         if (Interlocked.Exchange(ref _hasReported, 1) == 0)
         {
-            audit.Record(new AuditEvent(kind, Peer, null, "connection", reason), Address);
+            audit.Record(new AuditEvent(kind, Peer, null, "connection", reason) { IsExpected = isExpected }, Address);
         }
     }
 

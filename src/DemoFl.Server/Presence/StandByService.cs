@@ -1,7 +1,6 @@
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
 using DemoFl.Relay.Access;
-using DemoFl.Relay.Audit;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Peers;
@@ -99,7 +98,7 @@ internal sealed class StandByService(
         }
         catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
         {
-            origin.Explain(AuditKind.JoinRefused, e.Status.Detail);
+            origin.ExplainJoin(e);
             throw;
         }
 
@@ -133,7 +132,10 @@ internal sealed class StandByService(
             {
                 logged = clock.GetTimestamp();
                 string job = held.Job == 0 ? "the job" : $"job {held.Job}";
-                Log.JobHeld(logger, session.Credentials.Name, job, held.Reason);
+
+                // A queue shows each wait to the job's author. A server with a single job prints only this line.
+                var level = held is { Kind: HoldKind.Approval, Job: > 0 } ? LogLevel.Information : LogLevel.Warning;
+                Log.JobHeld(logger, level, session.Credentials.Name, job, held.Reason);
             }
         }
     }

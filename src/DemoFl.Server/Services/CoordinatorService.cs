@@ -162,7 +162,7 @@ internal sealed class CoordinatorService(
         }
         catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
         {
-            origin.Explain(AuditKind.JoinRefused, e.Status.Detail);
+            origin.ExplainJoin(e);
             throw;
         }
     }

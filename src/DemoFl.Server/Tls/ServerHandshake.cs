@@ -49,7 +49,7 @@ internal sealed class ServerHandshake(ServerSettings settings, CertificateWatch 
             return true;
         }
 
-        peer.Report(AuditKind.JoinRefused, complaint);
+        peer.Report(AuditKind.JoinRefused, complaint, isExpected: settings.ArePeersChanging());
         return false;
     }
 

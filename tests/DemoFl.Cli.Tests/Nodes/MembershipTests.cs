@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Node.Owner;
+using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
@@ -233,7 +234,8 @@ public sealed class MembershipTests : FolderTests
     public async Task Node_ThatMissedANewCoordinator_GetsItsAddressFromAFollower()
     {
         var first = Sign(null, Founders);
-        await using var follower = await StandingFederation.StartAsync(Folder, Signed("hub", first), KeyOf("hub"), follows: true);
+        using var log = new LogBook(LogLevel.Information);
+        await using var follower = await StandingFederation.StartAsync(Folder, Signed("hub", first), KeyOf("hub"), follows: true, log);
         using var elsewhere = new TemporaryFolder();
         await using var next = await StandingFederation.StartAsync(elsewhere, Signed("next", first), KeyOf("hub-2"));
         var content = Sign(first, ["hub-2", .. Founders]).Content with { Servers = [new("hub-2", next.Address)] };
@@ -244,6 +246,8 @@ public sealed class MembershipTests : FolderTests
 
         await next.UntilAsync(presence => presence.Online.Count == 1);
         Assert.Empty(follower.Current.Presence.Online);
+        var refusal = await log.Lines.WhenAsync<LogLine>(line => line.Text.Contains("(JoinRefused): No run", StringComparison.Ordinal));
+        Assert.Equal(LogLevel.Information, refusal.Level);
     }
 
     [Fact]

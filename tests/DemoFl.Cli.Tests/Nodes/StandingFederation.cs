@@ -43,7 +43,8 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
         TemporaryFolder folder,
         ITrustPolicy? trust = null,
         IdentityKey? key = null,
-        bool follows = false
+        bool follows = false,
+        LogBook? log = null
     )
     {
         var settings = new ServerSettings
@@ -54,7 +55,11 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
             Port = 0,
             Colleagues = follows ? [key!.PublicKey] : [],
         };
-        return new(folder, settings, await Listener.StartAsync(settings, folder["audit.jsonl"], _ => { }, TimeProvider.System));
+        return new(
+            folder,
+            settings,
+            await Listener.StartAsync(settings, folder["audit.jsonl"], logging => log?.Configure(logging), TimeProvider.System)
+        );
     }
 
     /// <summary>Writes a dataset for each node, in which a patient is ill if x has the given sign.</summary>

@@ -1,6 +1,7 @@
 using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Protocol;
+using Microsoft.Extensions.Logging;
 using HoldKind = DemoFl.V1.HoldKind;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -10,6 +11,7 @@ public sealed class StandingNodeTests : FolderTests
 {
     private const string Network = "model=linear solver=sgd lr=0.5 epochs=3 rounds=6";
     private const string Trial = $"dataset=trial {Network}";
+    private const string Query = "dataset=trial task=statistics";
 
     [Theory]
     [InlineData(Network, "model.safetensors")]
@@ -132,6 +134,40 @@ public sealed class StandingNodeTests : FolderTests
         await denied;
     }
 
+    [Theory]
+    [InlineData(Trial, false, "set max-rounds in your policy")]
+    [InlineData(Trial, true, null)]
+    [InlineData(Query, false, "set max-rounds and columns in your policy")]
+    [InlineData(Query, true, null)]
+    public async Task Request_OfAJob_NamesTheLimitsThatThePolicyLacks(string keys, bool hasLimits, string? advice)
+    {
+        await using var federation = await StartAsync();
+        var policy = new OwnerPolicy
+        {
+            Subjects = ["statistics"],
+            MaxRounds = hasLimits ? 9 : null,
+            Columns = hasLimits ? ["x", "ill"] : null,
+        };
+        _ = federation.Start("alice", host => host with { RequiresApproval = true, Allowed = [] }, policy);
+
+        string summary = $"{(await RequestAsync(federation, 1, keys))["summary"]}";
+
+        Assert.Equal(advice is not null, summary.Contains(advice ?? "your policy", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Request_OfAQueuedJob_IsNoWarningAtTheServer()
+    {
+        using var log = new LogBook(LogLevel.Information);
+        await using var federation = await StartAsync(log);
+        _ = federation.Start("alice", host => host with { RequiresApproval = true });
+
+        await RequestAsync(federation, 1, Trial);
+
+        var line = await log.Lines.WhenAsync<LogLine>(line => line.Text.Contains("has not joined", StringComparison.Ordinal));
+        Assert.Equal(LogLevel.Information, line.Level);
+    }
+
     [Fact]
     public async Task Job_TableChangedAndThenDeniedWhileItRuns_WarnsAndAnswersNoFurtherRound()
     {
@@ -174,9 +210,9 @@ public sealed class StandingNodeTests : FolderTests
         Assert.Equal(1, $"{messages}".AsSpan().Count("dataset has changed"));
     }
 
-    private async Task<StandingFederation> StartAsync()
+    private async Task<StandingFederation> StartAsync(LogBook? log = null)
     {
-        var federation = await StandingFederation.StartAsync(Folder);
+        var federation = await StandingFederation.StartAsync(Folder, log: log);
         federation.WriteTables("trial", 1);
         federation.WriteTables("registry", -1);
         return federation;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using DemoFl.Relay.Cluster;
 using DemoFl.V1;
+using Microsoft.Extensions.Logging;
 using static DemoFl.Institution.Tests.Servers.ServiceClusterTests;
 
 namespace DemoFl.Institution.Tests.Servers;
@@ -43,6 +44,10 @@ public sealed class MembershipTests
             Assert.True(File.Exists(Path.Combine(cluster.Servers[i].Folder, "jobs/0001/checkpoints/round-000001.safetensors")))
         );
         await cluster.Servers[3].AgreesOnAsync(reached + 3);
+
+        string information = string.Concat(cluster.Log.Where(line => line.Level == LogLevel.Information).Select(line => line.Text));
+        Assert.Contains("servers are changing", information, StringComparison.Ordinal);
+        Assert.Contains("no key that is listed", information, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -45,6 +45,8 @@ internal sealed class ServerCluster : IAsyncDisposable
         ];
     }
 
+    public IReadOnlyList<LogLine> Log => _log.Lines.All;
+
     public Job Job { get; }
 
     public Streets Streets { get; }

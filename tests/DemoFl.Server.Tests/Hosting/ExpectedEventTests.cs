@@ -1,0 +1,53 @@
+using DemoFl.Identity;
+using DemoFl.Relay.Access;
+using DemoFl.Relay.Hosting;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Relay.Tests.Hosting;
+
+/// <summary>The ordinary events of a cluster are no warnings.</summary>
+public sealed class ExpectedEventTests : FolderTests
+{
+    [Theory]
+    [InlineData("announced", LogLevel.Information)]
+    [InlineData("unknown", LogLevel.Warning)]
+    public async Task Call_WithAnUncommittedToken_IsAuditedAndWarnsUnlessAServerAnnouncedIt(string token, LogLevel level)
+    {
+        using var key = IdentityKey.Create();
+        using var log = new LogBook(LogLevel.Information);
+        await using var listener = await StartAsync(key, log, TimeProvider.System);
+        listener.Tokens.IsAnnounced = TokenRules.HashOf("announced").Equals;
+        using var channel = GrpcChannel.ForAddress(listener.Address);
+        using var call = new AccessTokens.AccessTokensClient(channel).ListAsync(new(), [new("authorization", $"Bearer {token}")]);
+
+        Assert.Equal(StatusCode.Unauthenticated, (await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync)).StatusCode);
+        var line = await log.Lines.WhenAsync<LogLine>(line => line.Text.Contains("(MessageRefused)", StringComparison.Ordinal));
+        Assert.Equal(level, line.Level);
+        Assert.Contains("message_refused", AuditReader.Text(Folder["audit.jsonl"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Readiness_BehindTheOthers_WarnsOnlyAtTheSecondLookInARow()
+    {
+        using var key = IdentityKey.Create();
+        using var log = new LogBook(LogLevel.Warning);
+        var clock = Some.Clock();
+        await using var listener = await StartAsync(key, log, clock);
+        string? objection = null;
+        listener.Readiness.Ask(() => objection);
+
+        foreach (string? next in new[] { "brief", null, "first", "second", "third" })
+        {
+            objection = next;
+            clock.Advance(Readiness.ServersInterval);
+            Assert.Equal(next is null, listener.Readiness.IsReady);
+        }
+
+        Assert.StartsWith("Not ready: second", Assert.Single(log.Lines.All).Text, StringComparison.Ordinal);
+    }
+
+    private Task<Listener> StartAsync(IdentityKey key, LogBook log, TimeProvider clock) =>
+        Listener.StartAsync(TestServer.Settings(Folder.Path, key), Folder["audit.jsonl"], log.Configure, clock);
+}
