@@ -76,12 +76,39 @@ internal static class NodePolicyCommand
         Facts.Write(parsed, json, facts, output =>
         {
             Write(output, path, job ?? "The job", settings, refusals, unknown);
+            if (values is not null && policy.Columns is { } allowed && PlannedColumns(values).Except(allowed).ToArray() is [_, ..] omitted)
+            {
+                output.WriteLine(TextTable.Printable(
+                    $"The plan reads columns that the policy omits: {string.Join(", ", omitted)}. "
+                    + "Your node refuses to read them, unless your mapping takes them from listed columns."));
+            }
+
             if (reveals is not null)
             {
                 output.WriteLine(reveals);
             }
         });
         return refusals is { Length: > 0 } ? ExitCode.Refused : ExitCode.Success;
+    }
+
+    /// <summary>The schema's names of the columns that a study plan reads; none for another job.</summary>
+    private static string[] PlannedColumns(JobValues job)
+    {
+        try
+        {
+            if (job.Task.PlanOf(job) is not { } plan)
+            {
+                return [];
+            }
+
+            var fields = job.ReadSchema(job.Schema).Fields;
+            return [.. plan.Questions.SelectMany(question => plan.FieldsOf(question)).Select(field => fields[field].Name)];
+        }
+        catch (Exception e) when (e is FormatException or InvalidDataException or IOException)
+        {
+            // An owner may have the plan without its schema. The output says that columns are not fully checked.
+            return [];
+        }
     }
 
     private static void Write(

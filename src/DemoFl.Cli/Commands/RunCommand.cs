@@ -74,7 +74,7 @@ internal static class RunCommand
               fraction: 0.1
               rounds: 20
 
-            Exit codes: 0 done, 1 the run failed, 2 wrong input, 3 refused, 4 server unreachable, 130 interrupted.
+            Exit codes: 0 done, 1 the run failed, 2 wrong input, 3 refused, 4 server unreachable, 5 temporary failure, 130 interrupted.
             """)
         {
             JobPath, Set, Party, Trainer, Spares, WithText, ExitWithInput,
@@ -85,13 +85,15 @@ internal static class RunCommand
     }
 
     /// <summary>Runs a job with a live table on a terminal, lines or JSON elsewhere, and writes its report.</summary>
-    public static async Task<RunResult> ExecuteAsync(JobValues job, RunOptions options, bool json, string? report, CancellationToken cancellation) =>
-        await ExecuteAsync(job, options, json, withText: false, isVerbose: true, report, cancellation);
+    public static async Task<RunResult> ExecuteAsync(JobValues job, RunOptions options, bool json, string? report, CancellationToken cancellation)
+    {
+        RunCheck.Require(job, options, report);
+        return await ExecuteAsync(job, options, json, withText: false, isVerbose: true, report, cancellation);
+    }
 
     private static async Task<RunResult> ExecuteAsync(
         JobValues job, RunOptions options, bool json, bool withText, bool isVerbose, string? report, CancellationToken cancellation)
     {
-        RunCheck.Require(job, options, report);
         string reportFile = report ?? Path.Combine(options.Folder, RunReport.FileName);
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(reportFile))!);
         bool live = !json && !Console.IsOutputRedirected && AnsiConsole.Profile.Capabilities.Interactive && AnsiConsole.Profile.Out.IsTerminal;
@@ -137,11 +139,6 @@ internal static class RunCommand
         string first = given ?? Path.GetFullPath(Path.Combine("runs", Path.GetFileNameWithoutExtension(file?.Name ?? "job")));
         using var numbered = new DefaultFolder(first);
         string folder = given ?? (parsed.GetValue(Resume) ? numbered.Newest() : numbered.Next(claims: !parsed.GetValue(DryRun)));
-        if (folder != first)
-        {
-            await parsed.InvocationConfiguration.Error.WriteLineAsync($"Run folder: {folder}");
-        }
-
         var (job, parties) = LocalParties.Read(
             file?.FullName, parsed.GetValue(Set)!, parsed.GetValue(Party)!, parsed.GetValue(Trainer)!, folder);
         var options = new RunOptions(
@@ -168,16 +165,19 @@ internal static class RunCommand
         }
 
         bool json = parsed.GetValue(Json);
+        string? report = parsed.GetValue(Report)?.FullName;
         if (parsed.GetValue(DryRun))
         {
-            return Show(RunCheck.Of(job, options, parsed.GetValue(Report)?.FullName), parsed.InvocationConfiguration.Output, json);
+            int exitCode = Show(RunCheck.Of(job, options, report), parsed.InvocationConfiguration.Output, json);
+            NameFolder();
+            return exitCode;
         }
 
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
+        RunCheck.Require(job, options, report);
+        NameFolder();
         if (!job.Task.HasServer)
         {
-            string? report = parsed.GetValue(Report)?.FullName;
-            RunCheck.Require(job, options, report);
             if (job.Task.CostOf(job) is null && !json)
             {
                 Warn("NO NOISE: every party sees every gradient. Set epsilon to add noise.");
@@ -192,14 +192,21 @@ internal static class RunCommand
             Warn("PLAIN: no privacy. The server sees every update.");
         }
 
-        var result = await ExecuteAsync(
-            job, options, json, parsed.GetValue(WithText), parsed.GetValue(Verbose), parsed.GetValue(Report)?.FullName, stop.Token);
+        var result = await ExecuteAsync(job, options, json, parsed.GetValue(WithText), parsed.GetValue(Verbose), report, stop.Token);
         if (!json)
         {
             Summarise(job.Task, result);
         }
 
         return result.ExitCode;
+
+        void NameFolder()
+        {
+            if (folder != first)
+            {
+                parsed.InvocationConfiguration.Error.WriteLine($"Run folder: {folder}");
+            }
+        }
     }
 
     /// <exception cref="CliException">The run would not start; all that stands in its way.</exception>
@@ -247,7 +254,7 @@ internal static class RunCommand
         Console.WriteLine($"{result.Report.Reason}. {task.Location(succeeded, result.Report.Checkpoint)}");
         if (result.Report.Best is { } best)
         {
-            Console.WriteLine($"Best model, of round {result.Report.BestRound}: {best}");
+            Console.WriteLine($"Best model, of round number {result.Report.BestRound}: {best}");
         }
 
         if (result.ExitCode == ExitCode.Interrupted)

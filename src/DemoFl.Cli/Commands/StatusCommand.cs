@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Relay.Cluster;
 using DemoFl.V1;
 using Google.Protobuf;
 
@@ -52,7 +53,12 @@ internal static class StatusCommand
         yield return $"phase     {status.Phase}";
         yield return $"round     {StatusFigures.Progress(status)}";
         yield return $"term      {status.Term}";
-        if (OperatorConnection.IsCoordinators(status))
+        bool coordinates = OperatorConnection.IsCoordinators(status);
+        if (coordinates && status.Phase == ClusterWatch.Idle)
+        {
+            yield return $"nodes     {status.Nodes.Count(node => !node.Left)} online";
+        }
+        else if (coordinates)
         {
             yield return $"leaders   {string.Join(", ", status.Leaders)}";
             yield return $"nodes     {status.NodesPresent} present, {status.NodesKeyed} with keys";

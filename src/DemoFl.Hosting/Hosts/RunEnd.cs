@@ -26,7 +26,7 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
             (Succeeded || IsInterrupted ? Console.Out : Console.Error).WriteLine($"{Reason}. {Task.Location(Succeeded, file)}");
             if (Best is { } model)
             {
-                Console.WriteLine($"Best model, of round {model.Round}: {model.Path}");
+                Console.WriteLine($"Best model, of round number {model.Round}: {model.Path}");
             }
         }
         else

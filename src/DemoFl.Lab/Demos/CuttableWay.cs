@@ -70,7 +70,7 @@ internal sealed class CuttableWay : IAsyncDisposable
                     _ = _isCut || _target == 0 ? EndAsync(client) : PassAsync(client, _target, _cut.Token);
                 }
             }
-            catch (Exception e) when (e is SocketException or OperationCanceledException)
+            catch (Exception e) when (e is SocketException or OperationCanceledException || _stop.IsCancellationRequested)
             {
                 // A client that went before it was accepted, or the end.
             }

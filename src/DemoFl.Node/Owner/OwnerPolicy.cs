@@ -119,7 +119,7 @@ public sealed record OwnerPolicy
 
         if (Delivery.Of(job.Layout).HasLeaders && job.KMin < MinKMin)
         {
-            yield return new PolicyRefusal("min-k", $"k_min is {job.KMin}, accepted is {MinKMin} or more");
+            yield return new PolicyRefusal("min-k", $"k-min is {job.KMin}, accepted is {MinKMin} or more");
         }
 
         if (job.Epochs > MaxEpochs)

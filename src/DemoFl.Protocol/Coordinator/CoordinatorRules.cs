@@ -143,11 +143,13 @@ public sealed record CoordinatorRules(
     public (bool Succeeded, string Reason)? OutcomeAfter(int committedRounds, Judgement? judged)
     {
         int trained = committedRounds - StatisticsRounds;
-        string rounds = $"{trained} rounds committed";
+        string rounds = Committed(trained);
         return trained > 0 && judged is { } value && Target?.ReachedBy(value) is { } reached ? (true, $"{rounds}, {reached}")
             : trained >= Rounds ? (true, rounds)
             : null;
     }
+
+    internal static string Committed(int rounds) => rounds == 1 ? "1 round committed" : $"{rounds} rounds committed";
 
     /// <summary>What the round after so many committed ones is for: a resumed run goes on where it stopped.</summary>
     public TrainingStage StageAfter(int committedRounds) => (Standardize, committedRounds) switch

@@ -50,7 +50,7 @@ public static class TrainingSchedule
                 !history.HasConverged ? "has not converged: resume with more rounds"
                 : history.Rows < history.MaxRows ? $"converged on only {history.Rows} of {history.MaxRows} training rows"
                 : "converged";
-            next = new NextStep.End(true, $"{trained} rounds committed, the fit {fit}");
+            next = new NextStep.End(true, $"{CoordinatorRules.Committed(trained)}, the fit {fit}");
         }
         else if (next is NextStep.Ask { Question: TrainingQuestion question })
         {
@@ -58,7 +58,7 @@ public static class TrainingSchedule
                 options.Patience > 0 && history.RoundsSinceBest >= options.Patience
                     ? new NextStep.End(
                         true,
-                        $"{trained} rounds committed, stopped early: no improvement in {history.RoundsSinceBest} rounds"
+                        $"{CoordinatorRules.Committed(trained)}, stopped early: no improvement in {history.RoundsSinceBest} rounds"
                     )
                     : new NextStep.Ask(WithLimits(question, details, history.Limits, rules));
         }

@@ -71,7 +71,7 @@ public sealed class PackageTests : FolderTests
         );
         string address = (await server.EventAsync("listening")).Text("address");
         Assert.Contains(
-            "1 rounds committed",
+            "1 round committed",
             await RunAsync("dotnet", Path.Combine(Folder["built"], "program.dll"), address, Folder["keys"]),
             StringComparison.Ordinal
         );

@@ -27,7 +27,7 @@ public sealed class PublishTests : FolderTests
             Directory.CreateDirectory(Folder["empty"]);
             Assert.Contains("keys", await SaysAsync(program, "--help"), StringComparison.Ordinal);
             Assert.Contains("alice", await SaysAsync(program, "keys", "node", "--name", "alice", "--out", "keys"), StringComparison.Ordinal);
-            Assert.Contains("1 rounds committed", await SaysAsync(program, ["run", "--folder", "run", .. Job]), StringComparison.Ordinal);
+            Assert.Contains("1 round committed", await SaysAsync(program, ["run", "--folder", "run", .. Job]), StringComparison.Ordinal);
             Directory.Delete(Folder["empty"], recursive: true);
         }
 

@@ -132,6 +132,17 @@ public sealed partial class KitTests
     }
 
     [Fact]
+    public async Task KeysNode_OnlyWithACertificate_SaysWhatRevokesIt()
+    {
+        const string Notice = "Only a signed roster can revoke it";
+        await RunAsync("keys", "ca", "--name", "n", "--out", Folder["ca"]);
+        string[] line = ["keys", "node", "--name", "alice", "--out", Folder["keys"]];
+
+        Assert.DoesNotContain(Notice, (await ConsoleRun.InvokeAsync(line)).Output, StringComparison.Ordinal);
+        Assert.Contains(Notice, (await ConsoleRun.InvokeAsync([.. line, "--ca", Folder["ca"]])).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Reminder_OfAnAuthority_BeginsAYearAheadAndBecomesDaily()
     {
         var clock = new FakeTimeProvider();

@@ -48,6 +48,22 @@ public sealed class PolicyCheckTests : FolderTests
     public async Task Check_JobBySetAlone_IsJudged() =>
         Assert.Equal(ExitCode.Refused, (await CheckAsync("max-epochs: 2\n", "--set", "epochs=3")).ExitCode);
 
+    [Fact]
+    public async Task Check_Plan_NamesItsColumnsThatThePolicyOmits()
+    {
+        string[] fields = ["age", "dose", "unused"];
+        var schema = new { fields = fields.Select(name => new { name, type = "number" }) };
+        string path = Folder.Write("schema.json", System.Text.Json.JsonSerializer.Serialize(schema));
+        string plan = Folder.Write(
+            "plan.yaml", "task: study\nschema: schema.json\nquestions:\n  one:\n    task: table-one\n    columns: [age, dose]\n");
+
+        Assert.Contains("omits: dose.", (await CheckAsync("columns: [age]", "--job", plan)).Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("omits", (await CheckAsync("columns: [age, dose]", "--job", plan)).Output, StringComparison.Ordinal);
+
+        File.Delete(path);
+        Assert.Equal(ExitCode.Success, (await CheckAsync("columns: [age]", "--job", plan)).ExitCode);
+    }
+
     private Task<(int ExitCode, string Output, string Error)> CheckAsync(string policy, params string[] more) =>
         ConsoleRun.InvokeAsync(["node", "policy", "check", Folder.Write("policy.yaml", policy), .. more]);
 }

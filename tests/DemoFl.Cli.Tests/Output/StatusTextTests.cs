@@ -75,6 +75,15 @@ public sealed class StatusTextTests
             )
         );
 
+    [Fact]
+    public void TextOf_AnIdleServer_CountsTheConnectedNodes()
+    {
+        OnlineNode[] nodes = [new() { Name = "a" }, new() { Name = "b" }, new() { Name = "c", Left = true }];
+        var status = new FederationStatus { Phase = "Idle", Nodes = { nodes } };
+
+        Assert.Contains("nodes     2 online", StatusCommand.TextOf(status).Split('\n'));
+    }
+
     [Theory]
     [InlineData("status --server http://127.0.0.1:1,http://127.0.0.1:2")]
     [InlineData("status --server http://127.0.0.1:1 --server http://127.0.0.1:2")]

@@ -17,7 +17,7 @@ public sealed class EndingTests
 
         foreach (var member in members)
         {
-            Assert.Equal((true, "1 rounds committed"), await member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+            Assert.Equal((true, "1 round committed"), await member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
         }
     }
 

@@ -16,7 +16,7 @@ public sealed class PolicyFederationTests : IDisposable
         { "models: the model is softmax, accepted are cnn", new() { Models = ["cnn"] } },
         { "layouts: the layout is masked, accepted are rotating", new() { Layouts = [Layout.Rotating] } },
         { "min-leaders: there are 3 leaders", new() { MinLeaders = 5 } },
-        { "min-k: k_min is 3", new() { MinKMin = 4 } },
+        { "min-k: k-min is 3", new() { MinKMin = 4 } },
     };
 
     public static TheoryData<string, OwnerPolicy> InARound => new()

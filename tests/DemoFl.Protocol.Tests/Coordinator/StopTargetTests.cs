@@ -26,7 +26,7 @@ public sealed class StopTargetTests
 
         Assert.Equal(new Round(1), effects.Says<ServerMessage.RoundCommitted>().Round);
         var finish = Assert.Single(effects.OfType<CoordinatorEffect.Finish>());
-        Assert.Equal((true, "1 rounds committed, accuracy 0.9200 reached the target of 0.9"), (finish.Succeeded, finish.Reason));
+        Assert.Equal((true, "1 round committed, accuracy 0.9200 reached the target of 0.9"), (finish.Succeeded, finish.Reason));
         Assert.Equal(new ServerMessage.RunFinished(true, finish.Reason), effects.Says<ServerMessage.RunFinished>());
         Assert.True(effects.Silent<ServerMessage.RoundOpened>());
         Assert.Equal(CoordinatorPhase.Finished, coordinator.Machine.Phase);

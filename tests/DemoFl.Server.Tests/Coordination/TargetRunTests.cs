@@ -53,7 +53,7 @@ public sealed class TargetRunTests : FolderTests
         var job = JobOf(rounds: 9, new StopTarget(null, 0.5)) with { HeldOut = null };
         await using var server = await TestServer.StartAsync(Folder.Path, job);
         await CommitAsync(await server.JoinAsync("alice"), await server.JoinAsync("bob"), new float[8]);
-        Assert.Equal("1 rounds committed, loss 0.5000 reached the target of 0.5", await server.FinishAsync(succeeded: true));
+        Assert.Equal("1 round committed, loss 0.5000 reached the target of 0.5", await server.FinishAsync(succeeded: true));
     }
 
     [Fact]

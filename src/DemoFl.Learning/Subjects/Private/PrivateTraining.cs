@@ -33,17 +33,15 @@ public sealed class PrivateTraining(CoordinatorRules rules, Model model, Dataset
     internal static NextStep Next(SubjectState state, string subject, int length, NoiseTerms terms)
     {
         int committed = ((TrainingState)state).CommittedRounds;
+        string rounds = committed == 1 ? "1 round committed" : $"{committed} rounds committed";
         return committed >= terms.Rounds
-            ? new NextStep.End(true, $"{committed} rounds committed")
+            ? new NextStep.End(true, rounds)
             : new NextStep.Ask(
                 new SubjectQuestion(new SubjectTerms(subject, state.Hash, length) { Noise = terms })
                 {
                     Until = new Expiry(
                         new Round((ulong)terms.Rounds),
-                        new NextStep.End(
-                            committed > 0,
-                            $"{committed} rounds committed; {terms.Rounds - committed} were aborted but still spent privacy budget"
-                        )
+                        new NextStep.End(committed > 0, $"{rounds}; {terms.Rounds - committed} were aborted but still spent privacy budget")
                     ),
                 }
             );

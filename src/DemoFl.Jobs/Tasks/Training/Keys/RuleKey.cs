@@ -38,8 +38,8 @@ internal static class RuleKey
             ),
             new(
                 ["rule", "standardize", "schema", "start", "evaluate", "stop-accuracy", "stop-loss"],
-                "a rule other than mean excludes settings that trust every party: standardize is not allowed, schema requires start "
-                    + "from a file, and stop-accuracy, stop-loss and fltrust require evaluate",
+                "outside a ledger, a rule other than mean excludes settings that trust every party: standardize is not allowed, "
+                    + "schema requires start from a file, and stop-accuracy, stop-loss and fltrust require evaluate",
                 OtherWaysObjection
             ),
             new(["rule", "clip-min", "clip-max"], "group-median uses a fixed clip", ClipObjection),
