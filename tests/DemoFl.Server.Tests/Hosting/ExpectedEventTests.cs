@@ -1,7 +1,6 @@
 using DemoFl.Identity;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
-using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
 
