@@ -83,9 +83,9 @@ internal static class ModelWarnings
         bool isUseless = baseline - found.Last < LeastGain * baseline;
         if (Math.Min(found.Last, baseline) - without > LargestLoss * baseline)
         {
-            return Invariant(
-                    $"The rows of {trainers[worst]} make the model worse: its R² on the validators' rows is {R2(found.Last):0.00}, "
-                ) + Invariant($"and {R2(without):0.00} without them. Ask that owner to check its units and labels.");
+            return $"The rows of {trainers[worst]} make the model worse: "
+                + Invariant($"its R² on the validators' rows is {R2(found.Last):0.00}, and {R2(without):0.00} without them. ")
+                + "Ask that owner to check its units and labels. If they are right, the validators' rows are few or of another population.";
         }
 
         if (isUseless)
