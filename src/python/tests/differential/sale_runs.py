@@ -41,7 +41,8 @@ class Member:
             with self._opener.open(request, timeout=PATIENCE_SECONDS) as answer:
                 return json.load(answer) if answer.headers.get_content_type() == "application/json" else answer.read()
         except urllib.error.HTTPError as error:
-            raise Refusal(f"{error.code} {error.read().decode()}") from None
+            reason = json.load(error)["error"] if error.headers.get_content_type() == "application/json" else error.read().decode()
+            raise Refusal(f"{error.code} {reason}") from None
 
     def until(self, holds):
         end = time.monotonic() + PATIENCE_SECONDS
