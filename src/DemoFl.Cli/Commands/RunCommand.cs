@@ -174,6 +174,11 @@ internal static class RunCommand
         }
 
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
+        if (job.Task.HasServer && !job.Delivery.HasLeaders && !json)
+        {
+            Warn("PLAIN: no privacy. The server sees every update.");
+        }
+
         RunCheck.Require(job, options, report);
         NameFolder();
         if (!job.Task.HasServer)
@@ -185,11 +190,6 @@ internal static class RunCommand
 
             LedgerCommand.Warn(job, parsed);
             return await new LedgerRun(StoredJob.ForLedger(options.Folder, job), options, parsed.InvocationConfiguration.Output, json).ExecuteAsync(report, stop.Token);
-        }
-
-        if (!job.Delivery.HasLeaders && !json)
-        {
-            Warn("PLAIN: no privacy. The server sees every update.");
         }
 
         var result = await ExecuteAsync(job, options, json, parsed.GetValue(WithText), parsed.GetValue(Verbose), report, stop.Token);
