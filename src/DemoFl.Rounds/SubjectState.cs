@@ -35,9 +35,6 @@ public sealed record SubjectStep(SubjectState State, RoundTotals Totals)
     /// <summary>The round's deviation from exact averaging, or null.</summary>
     public Clipping? Clipping { get; init; }
 
-    /// <summary>Whether the clipped values are only recorded, without a warning.</summary>
-    internal bool IsClippingHarmless { get; init; }
-
     /// <summary>A warning that may recur in every round, and is reported once; or null.</summary>
     internal string? Warning { get; init; }
 

@@ -48,7 +48,7 @@ public static class EventWords
             RunLine.SgdFallback m => $"WARNING: {m.Reason}. See docs/guides/jobs.md.",
             RunLine.Calibrated m => $"round {m.Round}: {m.Parties} parties calibrated the fixed-point scales in {Seconds(m.Seconds)}",
             RunLine.Evaluated m => m.Row.Describe(),
-            RunLine.Clipped m => $"WARNING: round {m.Round} is not exact federated averaging: "
+            RunLine.Clipped { Harmless: false } m => $"WARNING: round {m.Round} is not exact federated averaging: "
                 + $"{m.Clipping.Describe()}. See docs/guides/averaging.md.",
             RunLine.StatisticsClipped m => string.Create(
                 CultureInfo.InvariantCulture,

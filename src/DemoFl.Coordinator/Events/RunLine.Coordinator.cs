@@ -47,7 +47,7 @@ internal abstract partial record RunLine
             CoordinatorEvent.Warning m => new Warning(m.Reason),
             CoordinatorEvent.SgdFallback m => new SgdFallback(m.Reason),
             CoordinatorEvent.Calibrated m => new Calibrated(m.Round.Value, m.Parties, m.Took.TotalSeconds),
-            CoordinatorEvent.Clipped m => new Clipped(m.Round.Value, ClippingRow.Of(m.Clipping)),
+            CoordinatorEvent.Clipped m => new Clipped(m.Round.Value, ClippingRow.Of(m.Clipping)) { Harmless = m.Clipping.IsHarmless },
             CoordinatorEvent.StatisticsClipped m => new StatisticsClipped(m.Round.Value, EventJson.StageOf(m.Stage), m.Values, m.Clip),
             CoordinatorEvent.GroupsLost m => new GroupsLost(Ids(m.Parties), m.Left),
             CoordinatorEvent.LeaderLost m => new LeaderLost(m.Term.Value, m.Slot.Index, $"{m.Node}", m.Reason),
@@ -129,7 +129,11 @@ internal abstract partial record RunLine
 
     public sealed record Calibrated(ulong Round, int Parties, double Seconds) : RunLine;
 
-    public sealed record Clipped(ulong Round, ClippingRow Clipping) : RunLine;
+    public sealed record Clipped(ulong Round, ClippingRow Clipping) : RunLine
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool Harmless { get; init; }
+    }
 
     public sealed record StatisticsClipped(ulong Round, string? Stage, ulong Values, double Clip) : RunLine;
 

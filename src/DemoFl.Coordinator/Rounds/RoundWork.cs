@@ -27,7 +27,6 @@ public sealed class RoundWork(
     private Release? _release;
     private readonly RoundCosts _costs = new(traffic);
     private Clipping? _clipping;
-    private bool _isClippingHarmless;
     private Participation? _participation;
 
     /// <summary>What parties answer now: the newest committed model.</summary>
@@ -80,7 +79,6 @@ public sealed class RoundWork(
         if (happened is CoordinatorEvent.Committed committed)
         {
             var (order, state, model, clipping) = (_committed!, _state, Model, _clipping);
-            bool isClippingHarmless = _isClippingHarmless;
             var (count, calibration, repeats) = _costs.Reading;
             var whole = committed with { Took = committed.Took + calibration };
             var (guarantee, sites) = (Guarantee, Attendance?.Sites);
@@ -88,7 +86,7 @@ public sealed class RoundWork(
                 Publish(Report(whole, order, state, model, count) with
                 {
                     Clipping = clipping, Repeats = repeats, Guarantee = guarantee, Sites = sites,
-                }, isClippingHarmless));
+                }));
         }
     }
 
@@ -187,7 +185,6 @@ public sealed class RoundWork(
         }
 
         (Model, _state, _committed, _clipping) = (model, step.State, order, step.Clipping);
-        _isClippingHarmless = step.IsClippingHarmless;
         Progress = _subject.ProgressOf(step.State);
         Attendance?.Add(effect.Intersection.Contributions.Select(c => c.Party));
         var next = _subject.Next(step.State);
@@ -277,12 +274,11 @@ public sealed class RoundWork(
         };
     }
 
-    private void Publish(RoundReport report, bool isClippingHarmless)
+    private void Publish(RoundReport report)
     {
         // A cap that is the same in every round is reported once.
-        ulong? lastExcess = Latest?.Clipping is { } last ? last.ExcessExamples : 0;
-        bool hasNewCap = report.Clipping is { ExcessExamples: not 0 and var excess } && excess != lastExcess;
-        if (report.Clipping is { } clipping && (hasNewCap || (clipping.Values > 0 && !isClippingHarmless)))
+        if (report.Clipping is { } clipping
+            && (clipping.Values > 0 || Latest?.Clipping is not { } last || last.ExcessExamples != clipping.ExcessExamples))
         {
             observer.On(new CoordinatorEvent.Clipped(report.Round, clipping));
         }

@@ -14,4 +14,8 @@ public sealed record Clipping(
     ValueList<(string Name, ulong Values)> Tensors,
     uint MaxSamples,
     ulong? ExcessExamples
-);
+)
+{
+    /// <summary>Whether compression has clipped so little that the round gets no warning.</summary>
+    public bool IsHarmless { get; init; }
+}

@@ -11,7 +11,7 @@ internal static class LogWords
         happened switch
         {
             CoordinatorEvent.Aborted { IsOverflow: true } or CoordinatorEvent.Calibrated or CoordinatorEvent.Evaluated => "note",
-            CoordinatorEvent.Refused { IsRepeat: true } => null,
+            CoordinatorEvent.Refused { IsRepeat: true } or CoordinatorEvent.Clipped { Clipping.IsHarmless: true } => null,
             CoordinatorEvent.Dropped { IsRepeat: false, Cause: OutCause.Late or OutCause.Unheld or OutCause.Unkeyed } => "warning",
             CoordinatorEvent.PreparationLimited or CoordinatorEvent.Warning => "warning",
             CoordinatorEvent.Clipped or CoordinatorEvent.LegacyNodes or CoordinatorEvent.SgdFallback => "warning",

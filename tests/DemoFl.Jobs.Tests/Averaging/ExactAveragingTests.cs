@@ -143,7 +143,9 @@ public sealed class ExactAveragingTests
         await federation.CompleteAsync();
 
         Assert.NotEqual(0UL, Report(federation).Rounds[0].Clipping!.Values);
-        Assert.Equal(warns ? 1UL : null, federation.Events.All.OfType<CoordinatorEvent.Clipped>().FirstOrDefault()?.Round.Value);
+        var events = federation.Events.All.OfType<CoordinatorEvent.Clipped>().ToList();
+        Assert.Equal(1UL, events[0].Round.Value);
+        Assert.Equal(warns ? 1UL : null, events.Find(clipped => EventWords.Of(clipped).Length > 0)?.Round.Value);
     }
 
     [Fact]

@@ -52,12 +52,12 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             History = history with { Limits = limits },
         };
         var clipping = ClippingReport.Of(spec, sum, totals, layout);
-        return new SubjectStep(after, totals)
+        if (clipping is not null && ClippingReport.IsHarmless(clipping, spec, sum.Parties, clip.Clip, layout))
         {
-            Clipping = clipping,
-            IsClippingHarmless = clipping is not null && ClippingReport.IsHarmless(clipping, spec, sum.Parties, clip.Clip, layout),
-            Warning = warning,
-        };
+            clipping = clipping with { IsHarmless = true };
+        }
+
+        return new SubjectStep(after, totals) { Clipping = clipping, Warning = warning };
     }
 
     public SubjectReport Show(TrainingState state) => _selection.Show(state);
