@@ -84,6 +84,18 @@ public sealed class RunTests : FolderTests
     }
 
     [Fact]
+    public async Task Run_ClippedInEveryRound_WarnsOnce()
+    {
+        var job = JobOf(2);
+        job["clip"] = "0.001";
+        job["clip-min"] = "0.001";
+
+        var result = await Federation.RunAsync(Parties(), job, null, null, InTime);
+
+        Assert.Single(result.Warnings, warning => warning.Contains("is not exact federated averaging", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Run_CancelledInARound_ResumesToTheSameModel()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(InTime);

@@ -7,6 +7,7 @@ namespace DemoFl.Sdk;
 internal sealed class RunEvents(LibraryCall call, JobTask task, NodeNames names)
 {
     private readonly MetricHistory _history = new(task);
+    private bool _hasWarnedOfClipping;
 
     public void Report(RunLine happened)
     {
@@ -27,6 +28,13 @@ internal sealed class RunEvents(LibraryCall call, JobTask task, NodeNames names)
                 break;
             case RunLine.PreparationLimited limited:
                 call.Announce($"{limited.Reason}.");
+                break;
+            case RunLine.LegacyNodes or RunLine.StatisticsClipped:
+                call.Warn(EventWords.Of(happened, names.Show));
+                break;
+            case RunLine.Clipped { Harmless: false } when !_hasWarnedOfClipping:
+                _hasWarnedOfClipping = true;
+                call.Warn(EventWords.Of(happened));
                 break;
             case var _ when EventWords.Of(happened, names.Show) is { Length: > 0 } text:
                 call.Report(new(call.Names.In(text)));

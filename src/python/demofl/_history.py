@@ -47,6 +47,7 @@ class Watcher:
         self._progress, self._on_event = progress, on_event
         self._callbacks: Sequence[Any] = [callbacks] if callable(callbacks) else list(callbacks)
         self._history = History()
+        self._warning_kinds = {"warning", "preparationLimited", "sgdFallback", "statisticsClipped", "legacyNodes", "clipped"}
 
     @contextlib.contextmanager
     def entered(self) -> Iterator[None]:
@@ -60,7 +61,9 @@ class Watcher:
     def event(self, event: Event) -> None:
         kind = event.get("event")
         text = f"block {event['block']} by {event['writer']}" if kind == "block" else event.get("text")
-        if text and kind in ("warning", "preparationLimited", "sgdFallback", "statisticsClipped", "legacyNodes"):
+        if text and kind in self._warning_kinds:
+            if kind == "clipped":  # It can recur in every round, so the later ones are progress.
+                self._warning_kinds.remove(kind)
             self._warn(event, text)
         elif self._progress and text and kind != "waitingForNodes":
             self._show(event, text)

@@ -195,6 +195,15 @@ def _dumps(value: Any) -> bytes:
             "and open files or processes in a function given as trainer=") from error
 
 
+def warn_if_forking(executor: Optional[futures.Executor]) -> None:
+    """A process pool forks at its first task, when gRPC is already running. One that has its workers is safe."""
+    context = getattr(executor, "_mp_context", None)
+    if context is not None and context.get_start_method() == "fork" and not getattr(executor, "_processes", None):
+        warn(
+            "The executor forks its workers, which gRPC does not survive, so the run can hang or crash. "
+            'Create it with mp_context=multiprocessing.get_context("spawn").')
+
+
 def _write(path: Path, content: bytes) -> None:
     """Atomically and with mode 0600, because the state derives from one party's data."""
     path.parent.mkdir(exist_ok=True)

@@ -11,6 +11,7 @@ from ._summary import check_metric_names
 from ._torch.data import Collate, Source
 from ._torch.lightning import LightningLoop
 from ._torch.selection import Patterns
+from ._warnings import warn
 from .pytorch import Data, PyTorchTrainer
 from .trainer import Evaluation, Job, JobRefused, Plan, Shape
 
@@ -60,6 +61,7 @@ class LightningTrainer(PyTorchTrainer):
         names = [metrics] if isinstance(metrics, str) else list(metrics)
         check_metric_names(names)
         self._lightning = LightningLoop(model, names, options, restart_schedulers)
+        self._has_validation_loader = getattr(type(model), "val_dataloader") is not self._lightning.package.LightningModule.val_dataloader
         for name in options:
             if name in _SET_HERE:
                 raise ValueError(f"{name}= is set in each round; use the job's epochs, or steps=, max_grad_norm= and holdout=")
@@ -75,6 +77,8 @@ class LightningTrainer(PyTorchTrainer):
             raise JobRefused("training_step gives no per-example gradients; use PyTorchTrainer, or set unit to owner in the job")
         shapes = super().describe(job)
         self._lightning.begin(job)
+        if self._holdout is None and self._has_validation_loader:
+            warn("The module's val_dataloader is not called, so this party validates nothing. Pass its result as holdout=.")
         return shapes
 
     def party_state(self) -> Any:

@@ -22,7 +22,7 @@ from ._hosting import Host, as_trainer, is_table
 from ._job_states import JobStates
 from ._program import FOLLOW, Process, ask
 from ._settings import JobLike, PathLike
-from ._simulated import Maker
+from ._simulated import Maker, warn_if_forking
 from ._warnings import JobWarnings, sent_to
 from .errors import Error
 from .results import Result
@@ -120,6 +120,7 @@ def run(
     try:
         host = Host(parallel=parallel, accept_failures=accept_failures, executor=executor, warnings=issued)
         with sent_to(issued.add), contextlib.ExitStack() as afterwards, host:
+            warn_if_forking(executor)
             watcher = Experiment(progress, verbose, callbacks, on_event, evaluator, place, host.turn)
             afterwards.enter_context(watcher.entered())
             maker = None if trainer is None else host.maker(functools.partial(_make, trainer, int(keys["parties"]), list(keys)), place)

@@ -271,3 +271,14 @@ def test_a_plateau_of_a_validation_metric_is_refused_and_one_of_training_is_not(
     assert train(trainer_of("own")).sample_count == 12
     with pytest.raises(ValueError, match="ReduceLROnPlateau monitors 'val_acc'.*patience"):
         train(trainer_of("val_acc"))
+
+
+@pytest.mark.parametrize("has_loader, holdout, warns", [(True, None, True), (True, PAIRS, False), (False, None, False)])
+def test_an_unused_validation_loader_warns(has_loader, holdout, warns):
+    methods = {"val_dataloader": lambda self: data.DataLoader(PAIRS)} if has_loader else {}
+    notices = []
+
+    with sent_to(notices.append):
+        start_of(LightningTrainer(module(nn.Linear(3, 2), **methods), PAIRS, holdout=holdout))
+
+    assert any("val_dataloader" in notice.text for notice in notices) == warns

@@ -2,10 +2,11 @@
 
 import dataclasses
 import json
+import multiprocessing
 import pickle
 import types
 import warnings
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
 from threading import RLock
 
 import numpy as np
@@ -15,7 +16,7 @@ import demofl
 from demofl import _messages as wire
 from demofl._ignored_keys import TrackedPlan
 from demofl._progress import Progress
-from demofl._simulated import Shipped
+from demofl._simulated import Shipped, warn_if_forking
 from demofl._warnings import JobWarnings, sent_to, warn
 from demofl.arrays import FunctionTrainer
 
@@ -99,3 +100,24 @@ def test_an_event_that_warns_does_so_once(tmp_path, capsys, kind, fields):
         result = demofl.Result(tmp_path)._with_warnings(issued)
 
     assert len(caught) == len(result.warnings) == 1 and capsys.readouterr().out == ""
+
+
+def test_clipping_warns_in_its_first_harmful_round_even_without_progress():
+    progress = Progress(False, False, (), None)
+
+    with pytest.warns(demofl.RunWarning) as caught:
+        progress.event({"event": "clipped", "harmless": True})
+        for number in (2, 3):
+            progress.event({"event": "clipped", "text": f"WARNING: round {number} is not exact."})
+
+    assert [str(warning.message) for warning in caught] == ["round 2 is not exact."]
+
+
+@pytest.mark.parametrize("method", multiprocessing.get_all_start_methods())
+def test_only_a_process_pool_that_forks_warns(method):
+    notices = []
+
+    with sent_to(notices.append), ProcessPoolExecutor(1, multiprocessing.get_context(method)) as pool:
+        warn_if_forking(pool)
+
+    assert len(notices) == (method == "fork")
