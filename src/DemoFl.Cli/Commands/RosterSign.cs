@@ -7,6 +7,8 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl roster sign</c>: turns a plain roster into the next signed version.</summary>
 internal static class RosterSign
 {
+    public const string WithheldRevocation = "A server can withhold a revocation. If it is urgent, also send the owners the new roster.";
+
     private static readonly Argument<string> Members = new("MEMBERS") { Description = "A plain roster (see `demofl keys roster`)." };
     private static readonly Option<string> Federation = new("--federation") { Description = "The federation's name.", Required = true };
     private static readonly Option<string> Key = new("--key")
@@ -75,8 +77,13 @@ internal static class RosterSign
             ["revoked"] = revoked,
         };
         Facts.Write(parsed, Json, facts, output =>
-            output.WriteLine($"{path}: {signed}; keys: {members.Entries.Count} listed, {revoked} revoked.")
-        );
+        {
+            output.WriteLine($"{path}: {signed}; keys: {members.Entries.Count} listed, {revoked} revoked.");
+            if (previous?.Content.Members.Entries.Any(entry => signed.Revokes(entry.PublicKey.Span)) == true)
+            {
+                output.WriteLine(WithheldRevocation);
+            }
+        });
     }
 
     private static SignedRoster Sign(RosterContent content, IdentityKey key, SignedRoster? previous)

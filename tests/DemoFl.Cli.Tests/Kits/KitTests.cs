@@ -72,6 +72,8 @@ public sealed partial class KitTests : ConfiguredTests
         Assert.Equal(["new key", "new key", "changed", "removed"], planned["members"]!.AsArray().Select(m => m!.AsObject().Text("change")));
         var (_, told, _) = await ConsoleRun.InvokeAsync(["kit", "issue", Federation, "--dry-run", "--no-publish"]);
         Assert.Contains("every owner has approved the new set", told, StringComparison.Ordinal);
+        Assert.Contains("Confirm the fingerprints of s1 and north by phone", told, StringComparison.Ordinal);
+        Assert.Contains("A server can withhold a revocation", told, StringComparison.Ordinal);
         Assert.Equal(1, Roster.Version);
         Assert.Equal(2, (await IssueAsync()).Number("version"));
         Assert.True(Roster.Revokes(east.PublicKey.Span));
@@ -95,6 +97,18 @@ public sealed partial class KitTests : ConfiguredTests
         Assert.True(NodeCommand.DataOf(Parse("node", "--config", Folder["uni", "node.yaml"])).IsEmpty);
     }
 
+    [LinuxFact]
+    public async Task Install_OnlyAsRootWithAService_AdvisesADedicatedUser()
+    {
+        await FoundAsync();
+
+        var site = await ConsoleRun.InvokeAsync("kit", "install", Folder["kits", "north.kit"], "--folder", Folder["north"]);
+        var person = await ConsoleRun.InvokeAsync("kit", "install", Folder["kits", "ada.kit"], "--folder", Folder["ada"]);
+
+        Assert.Equal(Environment.UserName == "root", site.Output.Contains("dedicated user", StringComparison.Ordinal));
+        Assert.DoesNotContain("dedicated user", person.Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("east", true)]
     [InlineData("north", false)]
@@ -106,7 +120,7 @@ public sealed partial class KitTests : ConfiguredTests
         string members = Folder.Write("members.txt", string.Join('\n', Roster.Content.Members.Entries.Where(e => e.Name != removed)));
         string[] files = ["--key", Folder["organiser", "organiser.key"], "--out", Folder["organiser", "roster.txt"]];
 
-        var (exitCode, _, error) = await ConsoleRun.InvokeAsync([
+        var (exitCode, output, error) = await ConsoleRun.InvokeAsync([
             "roster",
             "sign",
             members,
@@ -117,6 +131,7 @@ public sealed partial class KitTests : ConfiguredTests
 
         Assert.Equal(ExitCode.Success, exitCode);
         Assert.Equal(warns, error.Contains("any site may now lead", StringComparison.Ordinal));
+        Assert.Contains("A server can withhold a revocation", output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class DatasetLogTests : FolderTests
         string log = Prepare(Table(seed: 2));
 
         Assert.Equal(0, Charges(log));
-        Assert.Contains($"begins empty, with a full privacy budget: {log}", Assert.Single(_told));
+        Assert.Contains($"begins empty, with a full privacy budget: {log}. Include it in your backups.", Assert.Single(_told));
 
         string Table(int seed) => Write($"{seed}.csv", Patients(seed).Select(line => string.Join(',', line.Split(',')[..columns])));
     }

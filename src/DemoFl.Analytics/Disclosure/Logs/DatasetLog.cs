@@ -81,7 +81,7 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
 
     /// <summary>The line for the owner of data that has no log yet.</summary>
     public static string BeginsEmpty(string data, string log) =>
-        $"The disclosure log of {data} begins empty, with a full privacy budget: {log}. "
+        $"The disclosure log of {data} begins empty, with a full privacy budget: {log}. Include it in your backups. "
         + "If this data has answered before, stop the node and put the earlier log's files there.";
 
     private void Inherit(DisclosureLogPlace place, string log)

@@ -145,6 +145,11 @@ internal static class DataCheck
         }
 
         output.WriteLine();
+        if (mapping is not null && !check.Proposals.IsEmpty)
+        {
+            output.WriteLine("The proposals are guesses. Review them before you use the mapping.");
+        }
+
         output.WriteLine(TextTable.Printable(Next(table, check, mapping)));
     }
 

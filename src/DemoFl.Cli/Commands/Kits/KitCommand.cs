@@ -112,6 +112,11 @@ internal static class KitCommand
                 output.WriteLine($"Kept your {path}. Compare it with the kit's version, {path}.new.");
             }
 
+            if (done.Kind != ParticipantKind.Person && Environment.UserName == "root")
+            {
+                output.WriteLine("The kit's systemd unit runs as root. For a real deployment, install the kit as a dedicated user.");
+            }
+
             output.WriteLine($"Confirm the organiser's fingerprint by phone before first use: {fingerprint}");
             output.WriteLine(
                 done.Kind switch

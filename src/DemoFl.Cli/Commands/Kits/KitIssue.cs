@@ -229,6 +229,17 @@ internal static class KitIssue
             }
 
             table.Write(output);
+            string[] unconfirmed = [.. organiser.Changes.Where(m => m.Change is "added" or "new key").Select(m => m.Name)];
+            if (unconfirmed is not [])
+            {
+                output.WriteLine($"Confirm the fingerprints of {Prose.List(unconfirmed)} by phone, if you have not yet.");
+            }
+
+            if (organiser.Changes.Any(m => m is { Kind: not ParticipantKind.Person, Change: "removed" or "new key" }))
+            {
+                output.WriteLine(RosterSign.WithheldRevocation);
+            }
+
             if (
                 organiser.Previous is not null
                 && organiser.Changes.Any(m => m is { Kind: ParticipantKind.Site, Change: not ("" or "changed") })
