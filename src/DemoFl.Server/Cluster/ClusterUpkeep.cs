@@ -22,15 +22,11 @@ internal sealed partial class ClusterUpkeep(
     ILogger logger
 )
 {
-    /// <summary>A step of a membership change becomes a warning when it has lasted this long.</summary>
-    private static readonly TimeSpan StepPatience = TimeSpan.FromMinutes(5);
-
+    private readonly AdviceLog _advice = new(clock, (level, text) => Say(logger, level, text));
     private Task _sharing = Task.CompletedTask;
-    private long _advisedAt;
-    private LogLevel _adviceLevel;
 
     /// <summary>The state of a membership change, or a warning about the list or the tokens; from any thread.</summary>
-    public string? Advice { get; private set; }
+    public string? Advice => _advice.Text;
 
     public ClusterWarnings Warnings { get; } = new(settings, others, follower);
 
@@ -68,33 +64,13 @@ internal sealed partial class ClusterUpkeep(
             CertificateEndsUnixS = uint.CreateSaturating(listener.Readiness.CertificateEnds?.Invoke().ToUnixTimeSeconds() ?? 0),
             KeptJobs = (uint)(settings.Server.KeptJobs ?? int.MaxValue),
         };
-        UpdateAdvice();
+        _advice.Update(steering.Problem, steering.Progress, adminTokens.Advice);
         foreach (string warning in Warnings.Update())
         {
             Say(logger, LogLevel.Warning, warning);
         }
 
         return target;
-    }
-
-    private void UpdateAdvice()
-    {
-        string? advice = steering.Problem ?? steering.Progress ?? adminTokens.Advice;
-        bool isNew = advice != Advice;
-        if (isNew)
-        {
-            _advisedAt = clock.GetTimestamp();
-        }
-
-        bool isStep = steering is { Problem: null, Progress: not null };
-        var level = isStep && clock.GetElapsedTime(_advisedAt) < StepPatience ? LogLevel.Information : LogLevel.Warning;
-        if (advice is not null && (isNew || level != _adviceLevel))
-        {
-            Say(logger, level, advice);
-        }
-
-        Advice = advice;
-        _adviceLevel = level;
     }
 
     [LoggerMessage(EventId = 209, Message = "{Advice}")]

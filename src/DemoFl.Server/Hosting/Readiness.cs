@@ -114,7 +114,7 @@ internal sealed class Readiness : IDisposable
     {
         lock (_gate)
         {
-            Say(ref known, objection, warns: IsReady);
+            Say(ref known, objection, warns: known is null);
         }
     }
 

@@ -1,5 +1,6 @@
 using DemoFl.Identity;
 using DemoFl.Relay.Access;
+using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Hosting;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
@@ -45,6 +46,42 @@ public sealed class ExpectedEventTests : FolderTests
         }
 
         Assert.StartsWith("Not ready: second", Assert.Single(log.Lines.All).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Readiness_CertificateExpiresWhileBehindTheOthers_WarnsOnce()
+    {
+        using var key = IdentityKey.Create();
+        using var log = new LogBook(LogLevel.Warning);
+        var clock = Some.Clock();
+        await using var listener = await StartAsync(key, log, clock);
+        listener.Readiness.Ask(() => "behind");
+        listener.Readiness.CertificateEnds = () => DateTimeOffset.MinValue;
+
+        listener.Readiness.Look();
+        listener.Readiness.Look();
+
+        Assert.Contains("certificate has expired", Assert.Single(log.Lines.All).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("absent absent absent absent absent absent", "absent")]
+    [InlineData("absent copying absent absent copying copying", "copying")]
+    [InlineData("absent absent absent absent - copying copying", "")]
+    public void Advice_MembershipChange_WarnsAfterFiveMinutes(string stepByMinute, string warned)
+    {
+        var clock = Some.Clock();
+        List<(LogLevel Level, string Text)> lines = [];
+        var advice = new AdviceLog(clock, (level, text) => lines.Add((level, text)));
+
+        foreach (string step in stepByMinute.Split(' '))
+        {
+            clock.Advance(TimeSpan.FromMinutes(1));
+            advice.Update(problem: null, step == "-" ? null : step, tokenWarning: null);
+        }
+
+        Assert.Equal((LogLevel.Information, "absent"), lines[0]);
+        Assert.Equal(warned, string.Join(' ', lines.Where(line => line.Level == LogLevel.Warning).Select(line => line.Text)));
     }
 
     private Task<Listener> StartAsync(IdentityKey key, LogBook log, TimeProvider clock) =>
