@@ -56,6 +56,18 @@ public sealed class ProtectedBinsTests : FolderTests
         AssertWarning("no tree has a split", (await JointAsync(TaskOf(Number(0, 1), -1e9, 1e9), Lines(300, u => u, Band))).Warnings);
 
     [Theory]
+    [InlineData(0, 6, 0.5, "'y' are still too high")]
+    [InlineData(-5, 1, 0.5, "'y' are still too low")]
+    [InlineData(-2048, 2048, 1, "coarsely rounded")]
+    [InlineData(0, 6, 1, "")]
+    [InlineData(-5, 6, 0.5, "")]
+    public async Task Coopetitive_OfATargetWithLooseBounds_WarnsIfTheModelSuffers(double low, double high, double rate, string warning)
+    {
+        var (_, warnings) = await JointAsync(TaskOf(Number(0, 1), low, high), Lines(300, u => u, u => u), rate: rate);
+        AssertWarning(warning, warnings);
+    }
+
+    [Theory]
     [InlineData(FieldType.Number)]
     [InlineData(FieldType.Category)]
     public async Task Coopetitive_WhereOnlyPresenceMatters_SplitsByIt(FieldType type)
@@ -153,7 +165,8 @@ public sealed class ProtectedBinsTests : FolderTests
     private async Task<(TreeProgress Trees, string Warnings)> JointAsync(
         TableTask task,
         string[] lines,
-        TableMethod method = TableMethod.Adaptive
+        TableMethod method = TableMethod.Adaptive,
+        double rate = 1
     )
     {
         var run = new VerifiedTreeRun(Few.Rounds, isSealed: false);
@@ -161,7 +174,7 @@ public sealed class ProtectedBinsTests : FolderTests
         {
             Method = method,
         };
-        var state = await play.With(lines).RunAsync(run.Begin(task, Few));
+        var state = await play.With(lines).RunAsync(run.Begin(task, Few with { LearningRate = rate }));
         return (VerifiedTreeRun.TreesOf(new SubjectState(state.Content)).Trees!, play.Warnings);
     }
 

@@ -14,7 +14,7 @@ internal static class JointLevel
     private const int Width = 3;
 
     /// <summary>Resolution of leaf weights: 2^-14.</summary>
-    private const double Unit = 1.0 / (1 << 14);
+    public const double Unit = 1.0 / (1 << 14);
 
     public static int LengthOf(LevelLayout layout) => 3 * layout.Width * layout.Measured.Length;
 

@@ -14,6 +14,12 @@ internal static class TreeWarnings
     /// <summary>A typical row's Hessian needs this many fixed-point steps.</summary>
     private const double LeastHessianSteps = 8;
 
+    /// <summary>If leaves span fewer fixed-point steps, rounding costs about 1 % of the explained variance or more.</summary>
+    private const double LeastLeafSteps = 8;
+
+    /// <summary>A bias of this share of the leaves' span costs about as much.</summary>
+    private const double MaxBiasShare = 0.05;
+
     /// <summary>One event for any number of warnings; null for none.</summary>
     public static CoordinatorEvent.Warning? Of(params IEnumerable<string?> reasons) =>
         string.Join(". Also, ", reasons.OfType<string>()) is { Length: > 0 } all ? new(all) : null;
@@ -42,12 +48,7 @@ internal static class TreeWarnings
             return Of(Origins(trees.Features, trees.Origins), FewBins(unresolved));
         }
 
-        return isLast && after.Task.Objective.IsRegression && trees.Grown.TrueForAll(tree => tree.Length == 1)
-            ? Of(
-                $"no tree has a split. Coopetitive trees scale '{TextTable.Printable(after.Task.Target.Name)}' by its minimum and maximum "
-                    + "in the schema, so set those close to its values"
-            )
-            : null;
+        return isLast && after.Task.Objective.IsRegression ? Of(LooseTarget(trees)) : null;
     }
 
     /// <summary>The warnings of private trees, once their histograms are final.</summary>
@@ -58,6 +59,34 @@ internal static class TreeWarnings
             Origins(features, progress.Origins),
             FewBins(crowded.Select(column => column.Key == PrivateColumns.Target ? progress.Task.Target.Name : features[column.Key].Name))
         );
+    }
+
+    /// <summary>The harm that a target's bounds have done to finished coopetitive trees, as far as their leaves show it.</summary>
+    private static string? LooseTarget(TreeProgress trees)
+    {
+        string target = TextTable.Printable(trees.Task.Target.Name);
+        string advice = $"Coopetitive trees scale '{target}' by its minimum and maximum in the schema, so set those close to its values";
+        if (trees.Grown.TrueForAll(tree => tree.Length == 1))
+        {
+            return $"no tree has a split. {advice}";
+        }
+
+        // Before shrinkage, a leaf's weight is about the mean residual of its rows.
+        double rate = trees.Settings.LearningRate;
+        var residuals = trees.Grown.ConvertAll(tree => tree.Where(node => node.Split is null).Select(leaf => leaf.Value / rate).ToArray());
+        double span = residuals.Max(leaves => leaves.Max() - leaves.Min());
+        if (span < LeastLeafSteps * JointLevel.Unit * JointScale.Of(trees).Leaf)
+        {
+            return $"the leaf weights are coarsely rounded. {advice}";
+        }
+
+        // This is positive only if all leaves of the last tree still move the predictions in one direction.
+        double[] last = residuals[^1];
+        double shared = Math.Max(last.Min(), -last.Max());
+        return shared > 0 && shared * (1 - rate) > MaxBiasShare * span
+            ? $"the predictions of '{target}' are still too {(last[0] > 0 ? "low" : "high")}, because boosting starts midway between its "
+                + "minimum and maximum in the schema. Set those close to its values, or raise rounds or lr"
+            : null;
     }
 
     private static string? FewBins(IEnumerable<string> columns) =>
