@@ -41,6 +41,8 @@ public sealed class ModelAssumptionTests : FolderTests
     [InlineData("regression | formula=days ~ smoker + cluster(ward)", "write cluster(site:ward)")]
     [InlineData("regression | formula=days ~ smoker + (1|ward)", "write (1 | site:ward)")]
     [InlineData("cox | formula=Surv(days, ill) ~ smoker + cluster(ward)", "may span sites")]
+    [InlineData("regression | formula=days ~ smoker + cluster(site:ward) | where=ward not in ['a', 'b']", "only 27 groups")]
+    [InlineData("regression | formula=pair ~ smoker + (1|site:ward) | where=ward not in ['a', 'b']", "only 27 groups")]
     [InlineData("validate | score=days + smoker | outcome=Surv(entered, left, ill)", "'entered' equals 'left' in 60 rows")]
     public async Task Ask_WithABrokenAssumption_WarnsOnce(string question, string words) =>
         Assert.Single((await AskAsync(question)).Warnings, warning => warning.Contains(words, StringComparison.Ordinal));
@@ -52,6 +54,7 @@ public sealed class ModelAssumptionTests : FolderTests
     [InlineData("regression | formula=days ~ smoker + cluster(site:ward)")]
     [InlineData("regression | formula=pair ~ smoker + (1|site:ward)")]
     [InlineData($"{Delayed} | where=left > entered")]
+    [InlineData("regression | formula=days ~ smoker + cluster(site:ward) | where=ward != 'a'")]
     [InlineData(Tested)]
     public async Task Ask_WithSoundAssumptions_HasNoWarning(string question) => Assert.Empty((await AskAsync(question)).Warnings);
 

@@ -10,6 +10,9 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>Larger models get no test per term, because each test is another fit.</summary>
     public const int MaxTestedColumns = 20;
 
+    /// <summary>The usual rule of thumb for the normal approximation over groups.</summary>
+    private const int LeastGroups = 30;
+
     private readonly RowExpression? _weights;
 
     protected ModelAnalysis(StudyQuestion question)
@@ -96,9 +99,20 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>The model without tests of its terms, and without a random intercept.</summary>
     public abstract Task<FittedModel> FitAloneAsync(Study study);
 
-    /// <summary>The groups at all sites.</summary>
-    public static async Task<long> CountGroupsAsync(Study study, RowExpression group) =>
-        (long)(await study.SumAsync(1, rows => [rows[group].Distinct().Count()]))[0];
+    /// <summary>The groups at all sites. Warns if they are too few for Wald tests, which a validation does not show.</summary>
+    public static async Task<long> CountGroupsAsync(Study study, RowExpression group)
+    {
+        long groups = (long)(await study.SumAsync(1, rows => [rows[group].Distinct().Count()]))[0];
+        if (groups < LeastGroups && study.Analysis is ModelAnalysis)
+        {
+            study.Warnings.Add(
+                $"There are only {groups} groups of '{group.Name}'. With fewer than {LeastGroups}, intervals can be too narrow and "
+                    + "p-values too small, above all for terms that are constant within a group."
+            );
+        }
+
+        return groups;
+    }
 
     protected double[]? ClustersOf(StudyRows rows) => Formula.Groups.Cluster is { } cluster ? rows[cluster] : null;
 

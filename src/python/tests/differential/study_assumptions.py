@@ -67,10 +67,13 @@ def spanning_groups(random, is_broken):
     if not is_broken:
         rows["site"] = group % SITES
     terms = f"x + cluster({'district' if is_broken else 'site:district'})"
+    districts = rows.district.nunique()
+    warning = f"only {districts} groups" if districts < 30 and not is_broken else ""
     if random.random() < 0.5:
-        return Case(rows, {"task": "regression", "formula": f"time ~ {terms}"}, "clustered(lm(time ~ x), district)", "may span sites")
+        call = "clustered(lm(time ~ x), district)"
+        return Case(rows, {"task": "regression", "formula": f"time ~ {terms}"}, call, "may span sites", required_warning=warning)
     call = "coxph(Surv(time, event) ~ x + strata(site), cluster = district)"
-    return Case(rows, {"task": "cox", "formula": f"Surv(time, event) ~ {terms}"}, call, "may span sites")
+    return Case(rows, {"task": "cox", "formula": f"Surv(time, event) ~ {terms}"}, call, "may span sites", required_warning=warning)
 
 
 def computed_times(random, is_broken):
