@@ -21,6 +21,8 @@ public sealed class PlanRatingTests : FolderTests
     [InlineData("survival, formula: \"Surv(age, y > 40) ~ job\"", "Medium")]
     [InlineData("regression, formula: \"y ~ ifelse(age > 90, 90, age)\"", "Medium")]
     [InlineData("regression, formula: y ~ sex + log(age), where: age > 40 and job != 'clerk'", "Low")]
+    [InlineData("validate, score: log(age), score-type: link, outcome: y", "Medium")]
+    [InlineData("validate, score: age, score-type: link, outcome: y", "Low")]
     public void Request_Expression_IsRatedByThePersonsThatItSetsApart(string question, string risk)
     {
         Sites.Hospitals.Rows[0].AddRange("50.005,,cook,m,50", "99,,cook,f,50");

@@ -35,7 +35,8 @@ internal sealed class ExpressionFindings(string name, Study study, OwnerTable ta
 
     private IEnumerable<DisclosureFinding> Within(RowExpression whole, int[] used)
     {
-        if (whole.Fields.Count > 1)
+        // A score weights each row's outcome, so a formula of one column is enough to encode several outcomes in a total.
+        if (whole.Fields.Count > 1 || (study.Analysis is ValidationAnalysis validation && validation.IsWrittenScore(whole)))
         {
             yield return About(FindingKind.CombinedColumns, whole, persons: 0);
         }

@@ -41,6 +41,8 @@ internal sealed class ValidationAnalysis : Analysis
 
     public override long MaxValues => (ScoreBins.MaxCounts / Learning.ExactSum.Words) + 1 + _source.MaxValues;
 
+    public bool IsWrittenScore(RowExpression expression) => _source is PublishedScore written && written.ScoreKey == expression.Key;
+
     public override async Task<TaskResult> RunAsync(Study study)
     {
         if (!study.Rules.SupportsValidation)

@@ -30,6 +30,8 @@ internal sealed class PublishedScore : ScoreSource
 
     public override ValidatedOutcome Outcome { get; }
 
+    public string ScoreKey => _score.Key;
+
     public override IEnumerable<RowExpression> Variables => [.. Outcome.Variables, _score];
 
     public override IEnumerable<Products> Weights =>
