@@ -5,6 +5,7 @@ using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Lab.Doctor;
 using DemoFl.Node.Connections;
+using DemoFl.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Configuration;
@@ -123,6 +124,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 
         if (isNode)
         {
+            CheckPolicyServers(owner, roster);
             Uri[] servers = [.. (Value<Uri[]>(Flags.Server) ?? []).Union(roster?.Content.Servers.Select(s => s.Url) ?? [])];
             if (servers is [])
             {
@@ -130,6 +132,24 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             }
 
             await CheckRoutesAsync(servers, PathOf(Flags.TlsCa), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key", roster);
+        }
+    }
+
+    /// <summary>The node itself refuses an omitted server only once that server coordinates.</summary>
+    private void CheckPolicyServers(DataOwner? owner, SignedRoster? roster)
+    {
+        if (roster is null || owner?.Policy is not { Servers: { } accepted } policy || accepted.Contains(RosterExchange.AnyServer))
+        {
+            return;
+        }
+
+        foreach (var server in roster.Content.Members.Entries.Where(member => member.IsServer))
+        {
+            if (policy.RefusesServer(server.Name, Hash256.Of(server.PublicKey.Span)).Any())
+            {
+                string detail = $"it omits the roster's server {server.Name}, so the node refuses jobs while that server coordinates.";
+                _findings.Add(Finding.Warn("policy", detail, $"add {server.Name} to the key servers."));
+            }
         }
     }
 

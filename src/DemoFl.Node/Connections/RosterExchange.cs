@@ -10,7 +10,7 @@ namespace DemoFl.Node.Connections;
 internal sealed class RosterExchange(NodeOptions options)
 {
     /// <summary>The name by which every server calls itself.</summary>
-    private const string AnyServer = "server";
+    public const string AnyServer = "server";
 
     private readonly RosterTrust? _trust = options.Trust as RosterTrust;
 

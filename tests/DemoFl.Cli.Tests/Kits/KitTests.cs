@@ -457,6 +457,23 @@ public sealed partial class KitTests : ConfiguredTests
         }
     }
 
+    [UnixFact]
+    public async Task Doctor_PolicyOmitsAServerOfTheRoster_Warns()
+    {
+        using var other = FederationAuthority.CreateAuthority("other", TimeSpan.FromDays(2), DateTimeOffset.UtcNow);
+        using var certificate = FederationAuthority.IssueServer(other, ["127.0.0.1"], TimeSpan.FromDays(1), DateTimeOffset.UtcNow);
+        await using var stub = new TlsStub(certificate);
+        await FoundAsync($"s1: {{host: 127.0.0.1, port: {new Uri(stub.Address).Port}}}");
+        await InstallAsync("north");
+
+        foreach (string accepted in (string[])["s2", "s1", "server"])
+        {
+            File.WriteAllText(Folder["north", "policy.yaml"], $"servers: [{accepted}]\n");
+            var (_, output, _) = await ConsoleRun.InvokeAsync("doctor", "--config", Folder["north", "node.yaml"], "--json");
+            Assert.Equal(accepted == "s2", output.Contains("add s1 to the key servers", StringComparison.Ordinal));
+        }
+    }
+
     [Theory]
     [InlineData(59, "ok    clock     agrees")]
     [InlineData(-60, "warn  clock     60 s behind")]
