@@ -15,6 +15,9 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
     /// <summary>The servers that have announced this server's admin token.</summary>
     private readonly Dictionary<NodeId, string> _tokenHolders = [];
 
+    /// <summary>The servers that had spoken to this one, but were unreachable at the last update.</summary>
+    private (NodeId Id, string Name)[] _lost = [];
+
     public IReadOnlyList<string> Current { get; private set; } = [];
 
     /// <summary>The latest announcement of each wanted server, including this one.</summary>
@@ -30,7 +33,16 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
         var before = Current;
         string?[] found = [settings.BeginsWithMajority && _isRestart ? MajorityStart : null, OfRetention(), OfAdminToken()];
         Current = [.. found.OfType<string>()];
-        return Current.Except(before);
+        return Current.Except(before).Concat(OfMissedRemovals());
+    }
+
+    /// <summary>These are not kept in <see cref="Current"/>, because no server can see that the operator has acted.</summary>
+    private IEnumerable<string> OfMissedRemovals()
+    {
+        var members = follower.Members.Current.All.ToArray();
+        var removed = _lost.ExceptBy(members.Select(server => server.Id), server => server.Id);
+        _lost = [.. members.Where(m => others.ViewOf(m.Id) is not null && !others.Reaches(m.Id)).Select(m => (m.Id, m.Name))];
+        return removed.Select(server => $"{server.Name} was unreachable at its removal, and may never learn of it; disable its service.");
     }
 
     private string? OfRetention()

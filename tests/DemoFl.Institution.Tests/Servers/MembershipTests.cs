@@ -67,6 +67,7 @@ public sealed class MembershipTests
         await Task.WhenAll(VotersAsync(cluster, 0, "s0 s1 s3"), VotersAsync(cluster, 1, "s0 s1 s3"), VotersAsync(cluster, 3, "s0 s1 s3"));
         await WarnsAsync(cluster, 1, @"admin token is known to a removed server \(s2\)");
         await WarnsAsync(cluster, 1, "--keep-jobs differs .*5 at s3");
+        await UntilAsync(() => cluster.Log.Any(line => line.Text.Contains("s2 was unreachable at its removal", StringComparison.Ordinal)));
 
         // Under the first list, s1 alone would be no majority.
         await Task.WhenAll(cluster.Servers.Select(s => s.StopAsync()));
