@@ -105,7 +105,10 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     {
         var table = (this with { Limits = Limits with { TrainingShare = 1 } }).TableOf(0);
         bool usesBook = keepsBook && job.Table is { IsAgreed: true };
-        return new TrainingRead(table with { KeepsBook = usesBook }, job.Run, job.Classes, HasStart: job.StartSha256 is not "");
+        return new TrainingRead(table with { KeepsBook = usesBook }, job.Run, job.Classes, HasStart: job.StartSha256 is not "")
+        {
+            Model = job.Model,
+        };
     }
 
     private DrawLog DrawsOf(int party)

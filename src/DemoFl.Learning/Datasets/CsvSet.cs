@@ -117,6 +117,8 @@ internal sealed class CsvSet
         var parts = limits.Apply(new TrainTest(all.View(train), heldOut) { Filtered = filtered, Persons = all.Persons });
         if (task.IsAgreed || _scale == "none" || (task.Scales is null && _scale.Length == 0))
             return parts;
+        if (_scale != "standard")
+            limits.Job?.CheckUnits(all, task);
         var scale = _scale == "standard" || task.Scales is null ? new ColumnScale(parts.Train) : new ColumnScale(task.Scales);
         return new TrainTest(scale.Apply(parts.Train, asked: _scale == "standard"), scale.Apply(parts.Test, asked: _scale == "standard"));
     }

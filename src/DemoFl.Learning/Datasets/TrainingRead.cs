@@ -15,6 +15,12 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
         "The table's rows or their order have changed since the last run, and so have the held-out rows. If the start model was trained "
         + "on this table, this run's metrics are too good. A query keeps its order only with ORDER BY.";
 
+    /// <summary>In standard deviations. Sites differ, but hardly by this much in every row.</summary>
+    private const int FarDistance = 10;
+
+    /// <summary>The job's model, as its key names it.</summary>
+    public string Model { get; init; } = "";
+
     /// <summary>Warns if the model may have seen the held-out rows or their persons.</summary>
     /// <param name="all">All examples.</param>
     /// <param name="heldOut">The indices of those that are held out.</param>
@@ -57,6 +63,29 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
                 $"The table has {own} of the job's {Classes} classes and numbers them alphabetically, so its labels may mean other "
                     + "classes than at other sites. List all classes in the job's order after its path, as in ,classes=high/low/medium."
             );
+        }
+    }
+
+    /// <summary>Warns of a column that lies far from the job's example table, if the model depends on that table's scaling.</summary>
+    public void CheckUnits(Dataset all, TableTask task)
+    {
+        if (task.Scales is not { } scales || all.Count == 0 || Models.IsStandardized(Model))
+        {
+            return;
+        }
+
+        foreach (var (column, index) in task.Schema.Inputs.Index())
+        {
+            var distances = Enumerable.Range(0, all.Count).Select(row => Math.Abs(all.FeaturesOf(row)[column] - scales.Means[column]));
+            if (distances.All(distance => distance * scales.Factors[column] > FarDistance))
+            {
+                TableRead.Warn(
+                    Source.Path,
+                    $"Every value of '{task.Schema.Fields[index].Name}' lies over {FarDistance} standard deviations "
+                        + "from its mean in the job's table. Check its unit; if that is right, ask for a job with a schema."
+                );
+                return;
+            }
         }
     }
 

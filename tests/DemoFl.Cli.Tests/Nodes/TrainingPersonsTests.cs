@@ -101,6 +101,26 @@ public sealed class TrainingPersonsTests : VisitsTests
     }
 
     [Theory]
+    [InlineData(10, "", "false", true)]
+    [InlineData(1, "", "false", false)]
+    [InlineData(10, ",scale=standard", "false", false)]
+    [InlineData(10, "", "true", false)]
+    public void Load_InAnotherUnitThanTheJobScalesBy_Warns(int factor, string option, string standardize, bool warns)
+    {
+        using var warnings = new OwnerWarnings(Table);
+        string example = Folder.Write("example.csv", Heights(1));
+        var job = JobFactory.Make(JobFile.Read(null, [$"data={example}", "model=softmax", $"standardize={standardize}"]));
+        File.WriteAllText(Table, Heights(factor));
+
+        (Source with { Spec = $"{Table}{option}" }).Load(1, TermsOf(job));
+
+        Assert.Equal(warns, warnings.Has("Every value of 'height'"));
+
+        static string Heights(int unit) =>
+            "age,height,y\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{20 + (i % 37)},{unit * (150 + (i % 41))},{i % 2}\n"));
+    }
+
+    [Theory]
     [InlineData("number == 7", "keeps or leaves out fewer than 10")]
     [InlineData("number != 7", "keeps or leaves out fewer than 10")]
     [InlineData("number < 51", "differs from that of an earlier job")]
