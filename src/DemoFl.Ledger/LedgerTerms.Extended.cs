@@ -88,6 +88,12 @@ public sealed partial record LedgerTerms
         && L2Penalty is >= 0 and < double.PositiveInfinity
         && (IsAdaptive || L2Penalty * LearningRate <= 1);
 
+    /// <summary>
+    /// The adaptive step's default penalty on the pooled rows. A logistic regression has scikit-learn's, with which a network overfits
+    /// tables of up to a few thousand rows.
+    /// </summary>
+    internal static double DefaultPenalty(bool isLinear) => isLinear ? 1 : 5;
+
     internal bool HasData(int party) => party >= 0 && party < Holders.Length && !ComputingNodes.Contains(party);
 
     /// <summary>The epsilon of a block, from 1; 0 without noise.</summary>

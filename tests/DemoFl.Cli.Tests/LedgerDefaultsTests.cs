@@ -112,6 +112,23 @@ public sealed class LedgerDefaultsTests : FolderTests
         Assert.Equal((2, false), (Last.Height, Last.Terms.IsExtended));
     }
 
+    [Theory]
+    [InlineData("rounds=2")]
+    [InlineData("rounds=2 l2-penalty=0.00001")]
+    public async Task Resume_AdaptiveLedgerWithOtherValuesThanTheDefaults_KeepsItsTerms(string settings)
+    {
+        await WarningsAsync("model=mlp:2 rounds=1 lr-schedule=adaptive lr=0.5 example-clip=7 l2-penalty=0.00001");
+        await WarningsAsync($"model=mlp:2 {settings}", "--resume");
+        Assert.Equal((2, 0.00001), (Last.Height, Last.Terms.L2Penalty));
+    }
+
+    /// <summary>scikit-learn's default logistic regression has this log loss on the standardised years.</summary>
+    [Theory]
+    [InlineData("softmax")]
+    [InlineData("mlp:2")]
+    public async Task Run_Unconverged_IsComparedWithTheLogLossOfScikitLearn(string model) =>
+        Assert.Contains("reaches 0.509.", Assert.Single(await WarningsAsync($"rounds=1 model={model}")), StringComparison.Ordinal);
+
     [Fact]
     public async Task ToSoftmax_StandardisedColumn_TakesInputsThatTheBoundsScale()
     {

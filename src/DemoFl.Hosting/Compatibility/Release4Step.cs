@@ -15,7 +15,8 @@ internal static class Release4Step
     public static JobValues Resolve(JobValues job, string folder)
     {
         var ledger = new LedgerFolder(Path.Combine(folder, LedgerRun.FolderName));
-        return ledger.Exists && !ledger.States().First().Terms.IsAdaptive ? job : new LedgerKeys(job).WithAdaptiveDefaults();
+        var stored = ledger.Exists ? ledger.States().First().Terms : null;
+        return stored is { IsAdaptive: false } ? job : new LedgerKeys(job).WithAdaptiveDefaults(stored);
     }
 
     /// <summary>The terms that earlier releases derive from the job as it was written; null if it names the step or has another.</summary>

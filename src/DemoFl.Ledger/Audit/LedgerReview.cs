@@ -43,8 +43,9 @@ internal sealed class LedgerReview
 
     public LedgerTally Tally { get; }
 
-    /// <summary>The reference's penalty on the pooled rows: scikit-learn's default, unless the job asks for more.</summary>
-    private double Penalty => Math.Max(1, Last.Terms.L2Penalty * Last.Terms.DataHolders);
+    /// <summary>The reference's penalty on the pooled rows: scikit-learn's default, unless the job exceeds its own default.</summary>
+    private double Penalty =>
+        Math.Max(1, Last.Terms.L2Penalty * Last.Terms.DataHolders / LedgerTerms.DefaultPenalty(Last.Terms.Hidden.IsEmpty));
 
     private bool HasNoise => Last.Spent is not null;
 
@@ -61,7 +62,7 @@ internal sealed class LedgerReview
         // With noise, the ledger imputes the bounds' midpoint. The reference must not share that handicap.
         var fit = new ReferenceFit(Last.Terms, HasNoise ? ColumnScales.OfOwnRows(Last.Terms, rows) : Last.Scales, rows);
         double loss = Last.Network.Evaluate(rows).Loss;
-        double possible = fit.Minimum(Penalty, tilt: []);
+        double possible = fit.LogLoss(Penalty);
         double allowed = (HasNoise && !arePooled ? NoisyTolerance : Tolerance) * Math.Max(MinEntropy, EntropyOf(rows));
         bool fallsShort = loss - possible > allowed && (arePooled || PooledGain(fit, rows, loss - possible) > allowed);
         return fallsShort ? (loss, possible) : null;

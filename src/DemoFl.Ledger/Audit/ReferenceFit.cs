@@ -44,7 +44,12 @@ internal sealed class ReferenceFit
     /// <summary>The minimum over the weights w of (summed log loss + penalty + tilt · w) / rows.</summary>
     /// <param name="penalty">The L2 penalty on standardised weights; 1 is scikit-learn's default.</param>
     /// <param name="tilt">A constant that is added to the gradient sum; empty for none.</param>
-    public double Minimum(double penalty, double[] tilt)
+    public double Minimum(double penalty, double[] tilt) => Fit(penalty, tilt).Value;
+
+    /// <summary>The mean log loss of the fitted model, without its penalty term.</summary>
+    public double LogLoss(double penalty) => NetworkOf(Fit(penalty, tilt: []).Weights).Evaluate(_rows).Loss;
+
+    private LbfgsSearch.Point Fit(double penalty, double[] tilt)
     {
         long evaluations = Math.Clamp(MaxProducts / (_rows.Count * _linear.Parameters), MinEvaluations, MaxEvaluations);
         var search = LbfgsSearch.Begin(Evaluate(new double[_linear.Length], penalty, tilt));
@@ -53,7 +58,7 @@ internal sealed class ReferenceFit
             search = search.Next(Evaluate(search.Trial, penalty, tilt));
         }
 
-        return search.Accepted.Value;
+        return search.Accepted;
     }
 
     private LbfgsSearch.Point Evaluate(double[] standardised, double penalty, double[] tilt)

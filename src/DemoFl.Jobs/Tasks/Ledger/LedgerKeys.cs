@@ -185,24 +185,24 @@ internal sealed partial class LedgerKeys(JobValues job)
         ];
 
     /// <summary>The job with the adaptive step and its defaults written out, unless its keys are meant for another step.</summary>
-    public JobValues WithAdaptiveDefaults()
+    /// <param name="stored">The terms of the adaptive ledger that the job resumes, which replace the defaults; null for a new one.</param>
+    public JobValues WithAdaptiveDefaults(LedgerTerms? stored)
     {
-        bool isOpen = NamedRateSchedule is null && !Decays && !job.IsGiven(LocalTrainingKeys.LearningRate.Key) && !job.IsGiven(Penalty.Key);
+        bool impliesOtherStep = Decays || job.IsGiven(LocalTrainingKeys.LearningRate.Key) || job.IsGiven(Penalty.Key);
+        bool isOpen = NamedRateSchedule is null && (stored is not null || !impliesOtherStep);
         if (!isOpen && NamedRateSchedule != LearningRateSchedule.Adaptive)
         {
             return job;
         }
 
         var resolved = job.With(Rate, LearningRateSchedule.Adaptive.Name)!;
-        SetDefault(LocalTrainingKeys.LearningRate, Hidden is [] ? 1 : 0.2);
+        SetDefault(LocalTrainingKeys.LearningRate, stored?.LearningRate ?? (Hidden is [] ? 1 : 0.2));
 
         // Clipping biases the probabilities, so without noise it only limits outliers.
-        SetDefault(LedgerLayout.ExampleClip, Cost is null ? 100 : 2);
+        SetDefault(LedgerLayout.ExampleClip, stored?.Clip ?? (Cost is null ? 100 : 2));
 
-        // The aggregate is one party's gradient sum, so the penalty on the pooled rows is divided. A logistic regression has
-        // scikit-learn's default, with which a network overfits tables of up to a few thousand rows.
-        double pooledPenalty = Hidden is [] ? 1 : 5;
-        SetDefault(Penalty, Math.Round(pooledPenalty / DataHolders, 4));
+        // The aggregate is one party's gradient sum, so the penalty on the pooled rows is divided.
+        SetDefault(Penalty, stored?.L2Penalty ?? Math.Round(LedgerTerms.DefaultPenalty(isLinear: Hidden is []) / DataHolders, 4));
         return resolved;
 
         void SetDefault(JobSetting setting, double value) =>

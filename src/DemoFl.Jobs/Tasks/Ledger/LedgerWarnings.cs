@@ -164,9 +164,10 @@ internal static class LedgerWarnings
             return "Start a new ledger with lr-schedule adaptive, and leave lr out.";
         }
 
-        return last.Terms.Rule.Kind == RuleKind.Mean
+        string advice = last.Terms.Hidden.IsEmpty
             ? "Raise rounds, and compare the parties' units."
-            : "Raise rounds, and compare the parties' units. If all are honest and their rows differ, set rule to mean.";
+            : "Set model to softmax, which needs fewer rows, or raise rounds. Compare the parties' units.";
+        return last.Terms.Rule.Kind == RuleKind.Mean ? advice : $"{advice} If all are honest and their rows differ, set rule to mean.";
     }
 
     private static double NoiseOf(LedgerTerms terms, int blocks, int rows)
