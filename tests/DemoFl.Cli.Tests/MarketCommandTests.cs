@@ -18,7 +18,7 @@ public sealed class MarketCommandTests
         string[] lines = output.Split('\n');
         Assert.True(Last("     0") > 1.2 * Last("    20"), output);
         Assert.True(Last("  clinic 1") < Last("  clinic 2") || Last("  clinic 1") < Last("  clinic 3"), output);
-        Assert.Contains("Warning: The rows of clinic 1 make the model worse", output, StringComparison.Ordinal);
+        Assert.Contains("Warning: The rows of clinic 1 disagree with the validators'", output, StringComparison.Ordinal);
 
         // The payouts add up to the price of 5 units.
         Assert.Equal(

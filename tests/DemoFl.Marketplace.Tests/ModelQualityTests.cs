@@ -12,7 +12,7 @@ public sealed class ModelQualityTests : FolderTests
     [Theory]
     [InlineData(501, 500, 490, null)]
     [InlineData(500, 520, 510, null)]
-    [InlineData(500, 500, 450, "The rows of bob make the model worse: its R² on the validators' rows is 0.50, and 0.55 without them")]
+    [InlineData(500, 500, 450, "The rows of bob disagree with the validators': the validated R² is 0.50 with them, and 0.55 without")]
     [InlineData(995, 995, 995, "The model does not clearly beat predicting the mean")]
     [InlineData(1200, 1200, 1100, "The model does not clearly beat predicting the mean")]
     [InlineData(500, 700, 510, "The trainers' and validators' rows disagree")]
@@ -149,17 +149,19 @@ public sealed class ModelQualityTests : FolderTests
         );
     }
 
-    [Fact]
-    public void Rows_MostlyIncomplete_NameTheColumnWithTheMostGaps()
+    [Theory]
+    [InlineData("age,weight,cost", "order without 'weight'")]
+    [InlineData("age,cost,weight", "Share only the rows that have the target 'cost'")]
+    public void Rows_MostlyIncomplete_NameTheColumnWithTheMostGaps(string header, string advice)
     {
         var schema = new TableSchema(
             [new("age", FieldType.Number), new("weight", FieldType.Number), new("cost", FieldType.Number)],
             "cost"
         );
         var columns = new ModelColumns(schema, new Dictionary<string, Usual>());
-        string path = Folder.Write("rows.csv", "age,weight,cost\n,1,1\n1,,1\n2,,1\n1,1,1\n");
+        string path = Folder.Write("rows.csv", $"{header}\n,1,1\n1,,1\n2,,1\n1,1,1\n");
         var refusal = Assert.Throws<InvalidDataException>(() => columns.Read(path));
-        Assert.EndsWith("order without 'weight', which is missing in 2 rows.", refusal.Message, StringComparison.Ordinal);
+        Assert.EndsWith($"{advice}, which is missing in 2 rows.", refusal.Message, StringComparison.Ordinal);
     }
 
     private DatasetDraft DraftOf(string heading, Func<int, string> line, string[]? columns = null) =>

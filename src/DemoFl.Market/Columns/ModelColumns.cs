@@ -156,9 +156,10 @@ public sealed class ModelColumns
 
         var (worst, missing) = gaps.Index().MaxBy(gap => gap.Item);
         string misfit = rows.Misfits.All is [var first, ..] ? $"; {first}" : "";
+        string advice = worst == _target ? "Share only the rows that have the target" : "Ask the buyer to order without";
         throw new InvalidDataException(
             $"Only {prepared.Count} of {prepared.Count + leftOut} rows have a value in every column, and a sale needs half{misfit}. "
-                + $"Ask the buyer to order without '{Schema.Fields[worst].Name}', which is missing in {missing} rows."
+                + $"{advice} '{Schema.Fields[worst].Name}', which is missing in {missing} rows."
         );
     }
 

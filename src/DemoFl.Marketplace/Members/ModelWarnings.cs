@@ -83,9 +83,11 @@ internal static class ModelWarnings
         bool isUseless = baseline - found.Last < LeastGain * baseline;
         if (Math.Min(found.Last, baseline) - without > LargestLoss * baseline)
         {
-            return $"The rows of {trainers[worst]} make the model worse: "
-                + Invariant($"its R² on the validators' rows is {R2(found.Last):0.00}, and {R2(without):0.00} without them. ")
-                + "Ask that owner to check its units and labels. If they are right, the validators' rows are few or of another population.";
+            // The errors cannot tell which side is unusual.
+            return $"The rows of {trainers[worst]} disagree with the validators': "
+                + Invariant($"the validated R² is {R2(found.Last):0.00} with them, and {R2(without):0.00} without. ")
+                + "Ask that owner and the validators to check their units and labels. "
+                + "If those are right, the validators' rows are few or of another population, and the model may be good.";
         }
 
         if (isUseless)
