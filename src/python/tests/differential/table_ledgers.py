@@ -14,13 +14,12 @@ import numpy as np
 import table_references as references
 from command_host import CommandHost
 from table_generator import draw_table, write_csv
-from table_owners import CLOSE, OWNERS, skill, verdict_of, with_owner
+from table_owners import FAILURES, OWNERS, shortfall_of, skill, tally, verdict_of, with_owner
 from table_runs import Refusal, TableRun
 
 Outcome = collections.namedtuple("Outcome", "shortfall verdict group text")
 
 LINEAR, NETWORKS = 60, 12  # So many seeds of each follow each other.
-REPEATS = 12
 
 
 class LocalLedger(TableRun):
@@ -102,25 +101,14 @@ def check(host, seed, folder, overrides):
     reference = skill(table, (references.network if is_network else references.linear)(table, keys, seed, held_out))
     if is_network:
         reference = max(reference, skill(table, references.linear(table, keys, seed, held_out)))
-
-    def train(place):
-        run = (LocalLedger if is_local else InstitutionsLedger)(host, table, place, keys, test_share=held_out)
-        run.command("ledger", "verify", place / "run")
-        return reference - skill(table, run.predict(table.fresh)[0]), list(dict.fromkeys(run.messages))
-
     try:
-        shortfall, messages = train(folder)
-        verdict = verdict_of(shortfall, is_warned=bool(messages), has_mistake=odd_site is not None)
-        # A forecast says what the noise may do, so one lucky run does not refute it.
-        if verdict == "failed" and messages and all("The noise may keep" in message for message in messages):
-            for repeat in range(1, REPEATS + 1):
-                again, _ = train(folder / f"repeat-{repeat}")
-                if again > CLOSE:
-                    verdict = "warned"
-                    messages.append(f"The forecast holds: with new noise, repeat {repeat} falls short by {again:.3f}.")
-                    break
+        run = (LocalLedger if is_local else InstitutionsLedger)(host, table, folder, keys, test_share=held_out)
+        run.command("ledger", "verify", folder / "run")
+        shortfall = shortfall_of(skill(table, run.predict(table.fresh)[0]), reference)
     except Refusal as refusal:
-        return Outcome(np.inf, "failed", group, f"{text}\n    {refusal}")
+        return Outcome(np.inf, "faulty", group, f"{text}\n    {refusal}")
+    messages = list(dict.fromkeys(run.messages))
+    verdict = verdict_of(shortfall, is_warned=bool(messages), has_mistake=odd_site is not None)
     return Outcome(shortfall, verdict, group, "\n    ".join([text, *messages]))
 
 
@@ -129,10 +117,7 @@ def show(outcome):
 
 
 def summarise(title, outcomes):
-    verdicts = collections.Counter(outcome.verdict for outcome in outcomes)
-    needless = sum(outcome.verdict == "failed" and outcome.shortfall <= CLOSE for outcome in outcomes)
-    print(f"\n{len(outcomes)} ledgers {title}: {verdicts['close']} close, {verdicts['warned']} warned, {verdicts['failed']} failed "
-          f"({needless} by a warning about a good model). The worst:")
+    print(f"\n{len(outcomes)} ledgers {title}: {tally(outcomes)}. The worst:")
     for outcome in sorted(outcomes, reverse=True)[:3]:
         show(outcome)
 
@@ -156,7 +141,7 @@ def main():
             show(outcomes[-1])
     for group in dict.fromkeys(outcome.group for outcome in outcomes):
         summarise(group, [outcome for outcome in outcomes if outcome.group == group])
-    return int(any(outcome.verdict == "failed" for outcome in outcomes))
+    return int(any(outcome.verdict in FAILURES for outcome in outcomes))
 
 
 if __name__ == "__main__":

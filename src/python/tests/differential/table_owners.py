@@ -1,9 +1,11 @@
 """What drawn ledgers and sales share: an owner whose table is unlike the others', and the meaning of "close".
 
 A model's skill is the share of a constant prediction's loss that it removes on the fresh rows: log loss for classes, squared error for
-numbers. Its shortfall is the skill of scikit-learn on the pooled rows, minus its own.
+numbers. Its shortfall is the skill of scikit-learn on the pooled rows, minus its own. Where scikit-learn is worse than a constant
+prediction, that prediction is the reference.
 """
 
+import collections
 import dataclasses
 
 import numpy as np
@@ -15,6 +17,7 @@ from table_references import labels_of
 OWNERS = ("alike", "other units", "duplicated rows")
 CLOSE = 0.03  # A larger shortfall must be warned of.
 GOOD = 0.01  # A smaller one must not be, unless the draw has a mistake.
+FAILURES = ("silently short", "needlessly warned", "faulty")
 
 
 def with_owner(table, kind, seed):
@@ -41,8 +44,18 @@ def skill(table, predictions):
     return 1 - loss / -(shares * np.log(shares)).sum()
 
 
+def shortfall_of(score, reference):
+    return max(reference, 0) - score
+
+
 def verdict_of(shortfall, is_warned, has_mistake):
-    """Returns "close", "warned" or "failed". A silent shortfall fails, and so does a warning about a good model of correct tables."""
+    """A silent shortfall fails, and so does a warning about a good model of correct tables."""
     if is_warned:
-        return "failed" if shortfall < GOOD and not has_mistake else "warned"
-    return "close" if shortfall <= CLOSE else "failed"
+        return "needlessly warned" if shortfall < GOOD and not has_mistake else "warned"
+    return "close" if shortfall <= CLOSE else "silently short"
+
+
+def tally(outcomes, passes=("close", "warned")):
+    counts = collections.Counter(outcome.verdict for outcome in outcomes)
+    passed, failed = (", ".join(f"{counts[verdict]} {verdict}" for verdict in verdicts) for verdicts in (passes, FAILURES))
+    return f"{passed}; failed: {failed}"

@@ -1,7 +1,6 @@
 """The differential test of a market's sales: scripts/differential sales --help. table_owners.py defines "close"."""
 
 import argparse
-import collections
 import dataclasses
 import sys
 import tempfile
@@ -14,7 +13,7 @@ import table_references as references
 from command_host import CommandHost
 from sale_runs import PRICE, Refusal, SaleRun, TooFewOwners
 from table_generator import COLUMNS, CONTINUOUS, ONE_VALUE, draw_table
-from table_owners import CLOSE, GOOD, OWNERS, skill, verdict_of, with_owner
+from table_owners import CLOSE, FAILURES, GOOD, OWNERS, shortfall_of, skill, tally, verdict_of, with_owner
 
 TARGETS = ("number", "binary", "tiny", "counts", "offset")
 WIDE = ("many", "date")  # The cost of encryption grows with the square of the inputs.
@@ -23,7 +22,7 @@ WIDE = ("many", "date")  # The cost of encryption grows with the square of the i
 @dataclasses.dataclass
 class Outcome:
     seed: int
-    verdict: str = "failed"
+    verdict: str = "faulty"
     score: float = np.nan
     reference: float = np.nan
     lines: list = dataclasses.field(default_factory=list)
@@ -98,12 +97,12 @@ def check(host, seed, folder):
                 validated = validated_skill(run, scored, seed)
                 outcome.lines.append(f"scikit-learn's R2 with these roles: {validated:.3f}")
                 has_mistake |= validated < GOOD
-            outcome.verdict = verdict_of(outcome.reference - outcome.score, bool(warnings), has_mistake)
+            outcome.verdict = verdict_of(shortfall_of(outcome.score, outcome.reference), bool(warnings), has_mistake)
         pay = ", ".join(f"{owner['earned']:.2f}{'' if owner['trains'] else ' (validates)'}" for owner in run.owners)
         outcome.lines += [f"without site-{site}: {reason}" for site, reason in run.absent.items()]
         outcome.lines += [f"pay by site: {pay}", *warnings, *faults]
     except TooFewOwners as refusal:
-        outcome.verdict = "refused" if is_due(refusal, held) else "failed"
+        outcome.verdict = "refused" if is_due(refusal, held) else "faulty"
         outcome.lines += [str(refusal), *refusal.notices, *(f"site-{site}: {reason}" for site, reason in refusal.absent.items())]
     except Refusal as refusal:
         outcome.lines.append(f"refused: {refusal}")
@@ -131,13 +130,11 @@ def main():
             with tempfile.TemporaryDirectory(prefix="demofl-") as temporary:
                 outcomes.append(check(host, seed, (options.keep or Path(temporary)).absolute() / str(seed)))
             print(headline(outcomes[-1]), *outcomes[-1].lines, sep="\n  ", flush=True)
-    verdicts = collections.Counter(outcome.verdict for outcome in outcomes)
-    counts = ", ".join(f"{verdicts[verdict]} {verdict}" for verdict in ("close", "warned", "refused", "failed"))
-    print(f"\n{len(outcomes)} sales: {counts}; the worst:")
+    print(f"\n{len(outcomes)} sales: {tally(outcomes, ('close', 'warned', 'refused'))}. The worst:")
     ranked = [outcome for outcome in outcomes if outcome.verdict != "refused"]
-    for outcome in sorted(ranked, key=lambda outcome: np.nan_to_num(outcome.score - outcome.reference, nan=-np.inf))[:3]:
+    for outcome in sorted(ranked, key=lambda outcome: np.nan_to_num(-shortfall_of(outcome.score, outcome.reference), nan=-np.inf))[:3]:
         print(f"  {headline(outcome)}")
-    return int(verdicts["failed"] > 0)
+    return int(any(outcome.verdict in FAILURES for outcome in outcomes))
 
 
 if __name__ == "__main__":
