@@ -280,7 +280,8 @@ public sealed class RoundWork(
         if (report.Clipping is { } clipping
             && (clipping.Values > 0 || Latest?.Clipping is not { } last || last.ExcessExamples != clipping.ExcessExamples))
         {
-            observer.On(new CoordinatorEvent.Clipped(report.Round, clipping));
+            bool hasNewCap = clipping.ExcessExamples != 0 && clipping.ExcessExamples != Latest?.Clipping?.ExcessExamples;
+            observer.On(new CoordinatorEvent.Clipped(report.Round, clipping with { IsHarmless = clipping.IsHarmless && !hasNewCap }));
         }
 
         Latest = report;

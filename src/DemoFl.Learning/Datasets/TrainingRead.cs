@@ -18,6 +18,8 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
     /// <summary>In standard deviations. Sites differ, but hardly by this much in every row.</summary>
     private const int FarDistance = 10;
 
+    private const int NamesShown = 20;
+
     /// <summary>The job's model, as its key names it.</summary>
     public string Model { get; init; } = "";
 
@@ -74,19 +76,19 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
             return;
         }
 
-        foreach (var (column, index) in task.Schema.Inputs.Index())
+        var far = task.Schema.Inputs.Where((_, column) => Enumerable.Range(0, all.Count).All(row => IsFar(row, column)));
+        string[] names = [.. far.Take(NamesShown).Select(index => $"'{task.Schema.Fields[index].Name}'")];
+        if (names is not [])
         {
-            var distances = Enumerable.Range(0, all.Count).Select(row => Math.Abs(all.FeaturesOf(row)[column] - scales.Means[column]));
-            if (distances.All(distance => distance * scales.Factors[column] > FarDistance))
-            {
-                TableRead.Warn(
-                    Source.Path,
-                    $"Every value of '{task.Schema.Fields[index].Name}' lies over {FarDistance} standard deviations "
-                        + "from its mean in the job's table. Check its unit; if that is right, ask for a job with a schema."
-                );
-                return;
-            }
+            TableRead.Warn(
+                Source.Path,
+                $"Every value of {string.Join(", ", names)} lies over {FarDistance} standard deviations from its column's mean "
+                    + "in the job's table. Check the units; if they are right, ask for a job with a schema."
+            );
         }
+
+        bool IsFar(int row, int column) =>
+            Math.Abs(all.FeaturesOf(row)[column] - scales.Means[column]) * scales.Factors[column] > FarDistance;
     }
 
     private static ulong DigestOf(Dataset all, IEnumerable<int> rows)

@@ -16,6 +16,6 @@ public sealed record Clipping(
     ulong? ExcessExamples
 )
 {
-    /// <summary>Whether compression has clipped so little that the round gets no warning.</summary>
+    /// <summary>Whether compression has clipped too little for a warning; false in an event that reports a new cap.</summary>
     public bool IsHarmless { get; init; }
 }

@@ -40,7 +40,9 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
     private IEnumerable<string> OfMissedRemovals()
     {
         var members = follower.Members.Current.All.ToArray();
-        var removed = _lost.ExceptBy(members.Select(server => server.Id), server => server.Id);
+
+        // A server that returns with a new key keeps its name and its service.
+        var removed = _lost.Where(lost => !members.Any(m => m.Id == lost.Id || m.Name == lost.Name));
         _lost = [.. members.Where(m => others.ViewOf(m.Id) is not null && !others.Reaches(m.Id)).Select(m => (m.Id, m.Name))];
         return removed.Select(server => $"{server.Name} was unreachable at its removal, and may never learn of it; disable its service.");
     }

@@ -114,10 +114,13 @@ public sealed class TrainingPersonsTests : VisitsTests
 
         (Source with { Spec = $"{Table}{option}" }).Load(1, TermsOf(job));
 
-        Assert.Equal(warns, warnings.Has("Every value of 'height'"));
+        Assert.Equal(warns, warnings.Has("Every value of 'height', 'span' lies"));
 
         static string Heights(int unit) =>
-            "age,height,y\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{20 + (i % 37)},{unit * (150 + (i % 41))},{i % 2}\n"));
+            "age,height,span,y\n"
+            + string.Concat(
+                Enumerable.Range(0, 200).Select(i => $"{20 + (i % 37)},{unit * (150 + (i % 41))},{unit * (150 + (i % 43))},{i % 2}\n")
+            );
     }
 
     [Theory]

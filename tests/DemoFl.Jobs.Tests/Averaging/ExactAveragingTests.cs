@@ -125,13 +125,14 @@ public sealed class ExactAveragingTests
 
     /// <summary>The first range is 0.5 / 64 for a rotated value, so a change of 0.005 has an eighth of its values clipped.</summary>
     [Theory]
-    [InlineData("rounds=3", 0.005f, 0.005f, false)]
-    [InlineData("rounds=1", 0.003f, 0.003f, false)]
-    [InlineData("rounds=1", 0.005f, 0.005f, true)]
-    [InlineData("rounds=2 clip-max=0.5", 0.005f, 0.005f, true)]
-    [InlineData("rounds=2", 0.05f, 0.05f, true)]
-    [InlineData("rounds=2", 0.05f, 0f, true)]
-    public async Task Run_Compressed_WarnsOnlyOfClippingThatIsNotMadeUpFor(string settings, float small, float large, bool warns)
+    [InlineData("rounds=3", 0.005f, 0.005f, "")]
+    [InlineData("rounds=1", 0.003f, 0.003f, "")]
+    [InlineData("rounds=1", 0.005f, 0.005f, "1")]
+    [InlineData("rounds=2 clip-max=0.5", 0.005f, 0.005f, "1 2")]
+    [InlineData("rounds=2 clip-max=0.5 max-samples=999", 0.003f, 0.003f, "1")]
+    [InlineData("rounds=2", 0.05f, 0.05f, "1 2")]
+    [InlineData("rounds=2", 0.05f, 0f, "1 2")]
+    public async Task Run_Compressed_WarnsOnlyOfClippingThatIsNotMadeUpFor(string settings, float small, float large, string warned)
     {
         using var folder = new TemporaryFolder();
         var layout = new ParameterLayout([new TensorShape("small", [4096]), new TensorShape("large", [7, 4096])]);
@@ -145,7 +146,7 @@ public sealed class ExactAveragingTests
         Assert.NotEqual(0UL, Report(federation).Rounds[0].Clipping!.Values);
         var events = federation.Events.All.OfType<CoordinatorEvent.Clipped>().ToList();
         Assert.Equal(1UL, events[0].Round.Value);
-        Assert.Equal(warns ? 1UL : null, events.Find(clipped => EventWords.Of(clipped).Length > 0)?.Round.Value);
+        Assert.Equal(warned, string.Join(' ', events.Where(e => EventWords.Of(e).Length > 0).Select(e => e.Round.Value)));
     }
 
     [Fact]

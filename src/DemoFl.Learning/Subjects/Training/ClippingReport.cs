@@ -50,7 +50,7 @@ internal static class ClippingReport
     /// </summary>
     public static bool IsHarmless(Clipping clipping, RoundSpec spec, int parties, double nextClip, ParameterLayout? layout)
     {
-        if (clipping.ExcessExamples != 0 || !spec.Encoding.IsRotated || spec.Details is not { } details || layout is null)
+        if (!spec.Encoding.IsRotated || spec.Details is not { } details || layout is null)
         {
             return false;
         }
