@@ -13,7 +13,7 @@ internal sealed unsafe partial class MappedMemory : MemoryManager<float>
     /// <summary>MADV_HUGEPAGE.</summary>
     private const int HugePages = 14;
 
-    public const string Remedy = "Set TMPDIR (TMP on Windows) to a folder on a local disk.";
+    private const string Remedy = "Set TMPDIR (TMP on Windows) to a folder on a local disk.";
 
     private readonly MemoryMappedViewAccessor _view;
     private readonly int _length;

@@ -52,12 +52,7 @@ internal sealed class FailureDetails(Action<RunLine> say)
     /// <summary>Takes a line of the server's standard error, and shows the first call that failed there.</summary>
     public void OnServerLog(string line)
     {
-        // Only the server can find this. Its warnings about the job and its tables repeat the run's own.
-        if (line.EndsWith(Storage.MappedMemory.Remedy, StringComparison.Ordinal))
-        {
-            OnLog(line);
-        }
-        else if (
+        if (
             LineFormatter.EntryOf(line) is (Relay.Log.ServiceFailedId, var detail)
             && LineFormatter.HasLevel(line, LogLevel.Error)
             && Interlocked.Increment(ref _serverFailures) == 1

@@ -25,18 +25,6 @@ public sealed class LoggedFailureTests
         Assert.Equal(["WARNING: the server's log says: Upload failed IOException: The disk is full."], said);
     }
 
-    [Fact]
-    public void LocalRun_ServersWarnings_KeepsThatOfItsScratchFolder()
-    {
-        var details = new FailureDetails(_ => { });
-        string scratch = "It is a tmpfs. Set TMPDIR (TMP on Windows) to a folder on a local disk.";
-
-        details.OnServerLog("Warning: the run has printed this itself.");
-        details.OnServerLog($"Warning: {scratch}");
-
-        Assert.Equal([scratch], details.Warnings);
-    }
-
     private static string LineOf(Exception failure)
     {
         using var line = new StringWriter();
