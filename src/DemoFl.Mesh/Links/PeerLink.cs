@@ -56,6 +56,9 @@ public sealed class PeerLink(
     /// <summary>Whether words get through now.</summary>
     public bool IsUp => _isUp;
 
+    /// <inheritdoc cref="UnheardPassages.IsFinishHeard"/>
+    internal bool IsFinishHeard => _isUp && _unheard.IsFinishHeard;
+
     /// <summary>Cancelled when the way breaks that is open now.</summary>
     public CancellationToken Broken => _broken;
 

@@ -8,6 +8,11 @@ internal sealed class UnheardPassages
     private readonly Lock _gate = new();
     private readonly Queue<(ulong Number, Passage Passage)> _passages = new();
     private ulong _said;
+    private ulong? _finish;
+    private volatile bool _isFinishHeard;
+
+    /// <summary>Whether the other end has acknowledged a standing that says this one has finished.</summary>
+    public bool IsFinishHeard => _isFinishHeard;
 
     /// <summary>This is the next word.</summary>
     public void Say(Word word)
@@ -19,6 +24,10 @@ internal sealed class UnheardPassages
             {
                 _passages.Enqueue((_said, passage));
             }
+            else if (word.Standing is { Finished: true })
+            {
+                _finish ??= _said;
+            }
         }
     }
 
@@ -27,6 +36,7 @@ internal sealed class UnheardPassages
     {
         lock (_gate)
         {
+            _isFinishHeard = words >= _finish;
             while (_passages.TryPeek(out var first) && first.Number <= words)
             {
                 _passages.Dequeue();

@@ -97,6 +97,26 @@ public abstract class PeerService(PinnedKeys keys, Greeting greeting, PeerNetwor
             throw new RpcException(new Status(StatusCode.FailedPrecondition, difference));
         }
 
+        others.CallOpened(caller);
+        try
+        {
+            await ReceiveAsync(caller, own, words, heard, cancellation);
+        }
+        finally
+        {
+            others.CallClosed(caller);
+        }
+    }
+
+    /// <summary>Acknowledges the greeting, and handles the messages that follow it.</summary>
+    private async Task ReceiveAsync(
+        NodeId caller,
+        Greeting own,
+        IAsyncStreamReader<Word> words,
+        IServerStreamWriter<Heard> heard,
+        CancellationToken cancellation
+    )
+    {
         await heard.WriteInTimeAsync(new Heard(), cancellation);
         for (ulong count = 1; await words.MoveNextInTimeAsync(cancellation); count++)
         {

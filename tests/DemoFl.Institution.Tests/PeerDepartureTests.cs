@@ -1,0 +1,102 @@
+using System.Net;
+using DemoFl.Chaos.Network;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Identity;
+using DemoFl.Mesh.Links;
+using DemoFl.Protocol;
+using DemoFl.Relay.Members;
+using DemoFl.V1;
+using Microsoft.Extensions.Logging.Abstractions;
+using static DemoFl.Institution.Tests.Servers.ServiceClusterTests;
+
+namespace DemoFl.Institution.Tests;
+
+/// <summary>The last peer to finish must not leave before the first has heard of it, or the first stays until its time limit.</summary>
+public sealed class PeerDepartureTests : IAsyncLifetime, IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly Streets _streets = new(2);
+    private readonly IdentityKey[] _keys = [IdentityKey.Create(), IdentityKey.Create()];
+    private readonly List<PeerHost> _hosts = [];
+    private PeerNetwork _first = null!;
+    private PeerNetwork _last = null!;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Finish_WhileTheLinkIsSlowOrDown_WaitsUntilThePeerHasHeard(bool isDown)
+    {
+        if (isDown)
+        {
+            _streets.CutOneWay(1, 0);
+            await UntilAsync(() => _last.Reached.Count == 0);
+        }
+        else
+        {
+            _streets.StallOneWay(1, 0);
+        }
+
+        _last.Finish();
+        Assert.True(_last.Unfinished);
+
+        _streets.Heal();
+        await UntilAsync(() => !_last.Unfinished);
+        await UntilAsync(() => !_first.Unfinished);
+    }
+
+    [Fact]
+    public async Task Finish_AfterThePeerHasFinishedAndGone_DoesNotWaitForIt()
+    {
+        _streets.Cut(0, 1);
+        _last.Finish();
+
+        await UntilAsync(() => !_last.Unfinished);
+        Assert.True(_first.Unfinished);
+    }
+
+    public async Task InitializeAsync()
+    {
+        (_first, _last) = (await ListenAsync(0), await ListenAsync(1));
+        _first.Start();
+        _last.Start();
+        _first.Finish();
+        await UntilAsync(() => _last is { Unfinished: false, Reached.Count: 1 });
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _streets.DisposeAsync();
+        await Task.WhenAll(_hosts.Select(host => host.DisposeAsync().AsTask()));
+    }
+
+    public void Dispose()
+    {
+        Array.ForEach(_keys, key => key.Dispose());
+        _folder.Dispose();
+    }
+
+    private async Task<PeerNetwork> ListenAsync(int peer)
+    {
+        var place = new PeerPlace
+        {
+            Peers = new PeerList("test", [.. _keys.Select((key, i) => new Peer($"p{i}", _streets.AddressOf(peer, i), key.PublicKey))]),
+            Key = _keys[peer],
+            Folder = Directory.CreateDirectory(_folder[$"p{peer}"]).FullName,
+            Address = IPAddress.Loopback,
+            Heartbeat = TimeSpan.FromSeconds(2),
+        };
+        var host = new PeerHost(place, new Greeting(), reaches: null, NullLoggerFactory.Instance);
+        _hosts.Add(host);
+        await host.ListenAsync((keys, greeting) => new IdleService(keys, greeting, host.Others), _ => { });
+        _streets.Lead(peer, host.Listener.Address.Port);
+        return host.Others;
+    }
+
+    private sealed class IdleService(PinnedKeys keys, Greeting greeting, PeerNetwork others)
+        : PeerService(keys, greeting, others, CancellationToken.None)
+    {
+        protected override Task<ModelSnapshot?> FindAsync(NodeId caller, ParametersRequest request) => Task.FromResult<ModelSnapshot?>(null);
+
+        protected override ValueTask TakeAsync(NodeId caller, Word word) => ValueTask.CompletedTask;
+    }
+}
