@@ -240,6 +240,7 @@ public sealed class CoordinatorLoop(
                 break;
             case CoordinatorEffect.AcceptVectors m:
                 vectors.Open(m.Spec);
+                work.Opened(m.Spec);
                 break;
             case CoordinatorEffect.AcceptSums m:
                 vectors.AcceptSums(m.Round, m.Attempt, m.Leaders);

@@ -4,6 +4,7 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.Learning;
 using DemoFl.Relay;
+using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Coordinator.Rounds;
@@ -26,6 +27,7 @@ public sealed class RoundWork(
     private Aggregate? _closing = progress.ClosingSum;
     private Release? _release;
     private readonly RoundCosts _costs = new(traffic);
+    private readonly DiskCheck _disk = new(vectors.Memory.Total, () => DiskSpace.Of(durable.Folder)?.Free);
     private Clipping? _clipping;
     private Participation? _participation;
 
@@ -52,6 +54,15 @@ public sealed class RoundWork(
 
     /// <summary>Follows the sites of a model; null for other jobs.</summary>
     internal ModelAttendance? Attendance { get; set; }
+
+    /// <summary>Takes a round that has opened. A resumed run's files already use the space that the check would ask for.</summary>
+    internal void Opened(RoundOrder order)
+    {
+        if (progress.CommittedRounds == 0 && _disk.Check(order) is { } warning)
+        {
+            observer.On(new CoordinatorEvent.Warning(warning));
+        }
+    }
 
     /// <summary>Takes the end of a run that was stopped or has failed.</summary>
     internal void Interrupted() => Enqueue(() =>

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Presence;
+using DemoFl.Storage;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Telemetry;
@@ -21,13 +22,13 @@ internal sealed class ServerMeter : IDisposable
     {
         _meter.CreateObservableGauge(
             "demofl.disk.available",
-            () => Disk(folder, drive => drive.AvailableFreeSpace),
+            () => Disk(folder, space => space.Free),
             "By",
             "Free space on the file system of the server's folder."
         );
         _meter.CreateObservableGauge(
             "demofl.disk.size",
-            () => Disk(folder, drive => drive.TotalSize),
+            () => Disk(folder, space => space.Total),
             "By",
             "Size of the file system of the server's folder."
         );
@@ -93,16 +94,7 @@ internal sealed class ServerMeter : IDisposable
             ? [new((clock.GetUtcNow().ToUnixTimeMilliseconds() - last.EndedUnixMs) / 1000.0)]
             : [];
 
-    private static Measurement<long>[] Disk(string folder, Func<DriveInfo, long> read)
-    {
-        try
-        {
-            return [new(read(new DriveInfo(Path.GetFullPath(folder))))];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            // The readiness probe reports an unusable folder.
-            return [];
-        }
-    }
+    /// <summary>No value for an unusable folder, which the readiness probe reports.</summary>
+    private static Measurement<long>[] Disk(string folder, Func<DiskSpace, long> read) =>
+        DiskSpace.Of(folder) is { } space ? [new(read(space))] : [];
 }
