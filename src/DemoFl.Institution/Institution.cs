@@ -12,7 +12,6 @@ public sealed class Institution : IAsyncDisposable
 {
     private static readonly TimeSpan LastCommitPatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly InstitutionParts _parts;
@@ -99,7 +98,7 @@ public sealed class Institution : IAsyncDisposable
                 await Task.WhenAny(Task.WhenAll(completion.Logged, travelling), Task.Delay(EndPatience, _parts.Clock, ending.Token));
             }
 
-            await FarewellAsync();
+            await _parts.Others.FinishAsync(_parts.Settings.Farewell, _stop.Token);
             return outcome;
         }
         finally
@@ -124,16 +123,5 @@ public sealed class Institution : IAsyncDisposable
         await Task.WhenAny(completion.Outcome, completion.Trained).WaitAsync(ending);
         await Task.WhenAny(completion.Outcome, Task.Delay(LastCommitPatience, _parts.Clock, ending));
         return completion.Outcome.IsCompleted ? await completion.Outcome : announced;
-    }
-
-    /// <summary>Stays for those that have not finished: they may need this institution for a majority, or its model.</summary>
-    private async Task FarewellAsync()
-    {
-        _parts.Others.Finish();
-        long began = _parts.Clock.GetTimestamp();
-        while (_parts.Others.Unfinished && _parts.Clock.GetElapsedTime(began) < _parts.Settings.Farewell)
-        {
-            await Task.Delay(LookAround, _parts.Clock, _stop.Token);
-        }
     }
 }

@@ -54,6 +54,17 @@ public sealed class PeerDepartureTests : IAsyncLifetime, IDisposable
         Assert.True(_first.Unfinished);
     }
 
+    [Fact]
+    public async Task FinishAsync_WithoutAStay_WaitsBrieflyForTheAcknowledgement()
+    {
+        _streets.CutOneWay(1, 0);
+
+        var leaving = _last.FinishAsync(TimeSpan.Zero, CancellationToken.None);
+
+        Assert.False(leaving.IsCompleted);
+        await leaving.WaitAsync(TimeSpan.FromSeconds(60));
+    }
+
     public async Task InitializeAsync()
     {
         (_first, _last) = (await ListenAsync(0), await ListenAsync(1));
@@ -95,7 +106,8 @@ public sealed class PeerDepartureTests : IAsyncLifetime, IDisposable
     private sealed class IdleService(PinnedKeys keys, Greeting greeting, PeerNetwork others)
         : PeerService(keys, greeting, others, CancellationToken.None)
     {
-        protected override Task<ModelSnapshot?> FindAsync(NodeId caller, ParametersRequest request) => Task.FromResult<ModelSnapshot?>(null);
+        protected override Task<ModelSnapshot?> FindAsync(NodeId caller, ParametersRequest request) =>
+            Task.FromResult<ModelSnapshot?>(null);
 
         protected override ValueTask TakeAsync(NodeId caller, Word word) => ValueTask.CompletedTask;
     }

@@ -16,8 +16,6 @@ public sealed class LedgerMember : IAsyncDisposable
     /// <summary>The ledger's subfolder in the run folder.</summary>
     public const string FolderName = "ledger";
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
-
     private readonly CancellationTokenSource _stop = new();
     private readonly LedgerMemberSettings _settings;
     private readonly PeerHost _host;
@@ -151,12 +149,7 @@ public sealed class LedgerMember : IAsyncDisposable
         try
         {
             await await Task.WhenAny(running, _node.Finished);
-            _host.Others.Finish();
-            long began = TimeProvider.System.GetTimestamp();
-            while (_host.Others.Unfinished && TimeProvider.System.GetElapsedTime(began) < _settings.Farewell)
-            {
-                await Task.Delay(PollInterval, _stop.Token);
-            }
+            await _host.Others.FinishAsync(_settings.Farewell, _stop.Token);
         }
         finally
         {

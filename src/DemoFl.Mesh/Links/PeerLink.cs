@@ -57,7 +57,7 @@ public sealed class PeerLink(
     public bool IsUp => _isUp;
 
     /// <inheritdoc cref="UnheardPassages.IsFinishHeard"/>
-    internal bool IsFinishHeard => _isUp && _unheard.IsFinishHeard;
+    internal bool IsFinishHeard => _unheard.IsFinishHeard;
 
     /// <summary>Cancelled when the way breaks that is open now.</summary>
     public CancellationToken Broken => _broken;

@@ -17,8 +17,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     private readonly ConcurrentDictionary<NodeId, HashSet<NodeId>> _reaches = new();
     private readonly ConcurrentDictionary<NodeId, long> _lastHeard = new();
     private readonly ConcurrentDictionary<NodeId, (long Agreed, long Lacked, bool Counts)> _agreements = new();
-    private readonly ConcurrentDictionary<NodeId, bool> _finishedOthers = new();
-    private readonly ConcurrentDictionary<NodeId, int> _incomingCalls = new();
     private readonly ConcurrentDictionary<NodeId, bool> _resumeJobs = new();
     private readonly ConcurrentDictionary<NodeId, uint> _ledgerSteps = new();
     private readonly Func<Peer, PeerLink> _open;
@@ -32,7 +30,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     private IReadOnlyList<NodeId> _lastReached = [];
     private volatile Dictionary<NodeId, PeerLink> _links;
     private ITimer? _rounds;
-    private volatile bool _finished;
 
     /// <param name="self">This institution.</param>
     /// <param name="peers">All others.</param>
@@ -83,9 +80,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
 
     /// <summary>Those that are reached directly.</summary>
     public IReadOnlyList<NodeId> Reached => [.. _links.Values.Where(l => l.IsUp).Select(l => l.Id)];
-
-    /// <summary>Whether one of them has not said yet that it needs nothing more, or has yet to hear of <see cref="Finish"/>.</summary>
-    public bool Unfinished => _links.Values.Any(link => !_finishedOthers.ContainsKey(link.Id) || (_finished && WaitsForFinish(link)));
 
     /// <exception cref="RpcException">Unavailable: the peer has left the cluster.</exception>
     public PeerLink LinkTo(NodeId peer) =>
@@ -171,22 +165,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         _queue.Deliver();
     }
 
-    /// <summary>A peer has opened its stream of words to this one.</summary>
-    internal void CallOpened(NodeId peer) => _incomingCalls.AddOrUpdate(peer, 1, (_, calls) => calls + 1);
-
-    internal void CallClosed(NodeId peer) => _incomingCalls.AddOrUpdate(peer, 0, (_, calls) => calls - 1);
-
-    /// <summary>This institution needs nothing more of the others.</summary>
-    public void Finish()
-    {
-        _finished = true;
-        var standing = Standing();
-        foreach (var link in _links.Values)
-        {
-            link.TryTell(new Word { Standing = standing });
-        }
-    }
-
     public async ValueTask DisposeAsync()
     {
         if (_rounds is not null)
@@ -203,11 +181,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     private PeerLink? WayTo(NodeId to, bool mayDetour) => _links.GetValueOrDefault(to) is { IsUp: true } direct ? direct
         : mayDetour ? _links.Values.FirstOrDefault(l => l.IsUp && l.Id != to && _reaches.GetValueOrDefault(l.Id)?.Contains(to) == true)
         : null;
-
-    /// <summary>
-    /// Leaving cancels the calls, which discards what a peer has not read. A peer with no connection in either direction has left.
-    /// </summary>
-    private bool WaitsForFinish(PeerLink link) => !link.IsFinishHeard && (link.IsUp || _incomingCalls.GetValueOrDefault(link.Id) > 0);
 
     private void LookAfter()
     {

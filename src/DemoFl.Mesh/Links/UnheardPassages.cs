@@ -11,7 +11,7 @@ internal sealed class UnheardPassages
     private ulong? _finish;
     private volatile bool _isFinishHeard;
 
-    /// <summary>Whether the other end has acknowledged a standing that says this one has finished.</summary>
+    /// <summary>Whether the other end has acknowledged a heartbeat that says this one has finished.</summary>
     public bool IsFinishHeard => _isFinishHeard;
 
     /// <summary>This is the next word.</summary>
