@@ -123,6 +123,9 @@ public sealed class CoordinatedRun : IDisposable
     /// <summary>Names a model's sites in its report.</summary>
     internal void RecordAttendance(Reports.ModelAttendance attendance) => _work.Attendance = attendance;
 
+    /// <summary>Warns if a new run may not fit the disk.</summary>
+    internal void CheckDisk(Checks.DiskCheck check) => _work.Disk = check;
+
     /// <inheritdoc cref="RoundWork.Fail"/>
     internal void Fail(IOException failure) => _work.Fail(failure);
 

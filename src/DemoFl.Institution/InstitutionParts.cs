@@ -141,7 +141,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
         var server = new ServerSettings
         {
             Address = Settings.Address, Port = Settings.Port, HttpPort = Settings.HttpPort, Chain = _certificate, ClientKeys = keys, Key = Settings.Key,
-            Name = _self.Name, Trust = trust, Folder = Settings.Folder,
+            Name = _self.Name, Trust = trust, Folder = Settings.Folder, OlderCheckpoints = Settings.OlderCheckpoints,
         };
         var service = new InstitutionService(_self.Id, keys, Greeting(), Others, _post, Models, Loop.HearAsync, _closed.Token);
         Listener = await Listener.StartAsync(

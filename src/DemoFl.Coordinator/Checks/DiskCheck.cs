@@ -5,14 +5,23 @@ using DemoFl.Reporting;
 namespace DemoFl.Coordinator.Checks;
 
 /// <summary>Compares what a large model will need in the run folder with the free space, at the first round of a new run.</summary>
+/// <param name="models">The run's <see cref="StoredModels"/>.</param>
 /// <param name="vectorMemory">The memory budget for uploads, in bytes.</param>
 /// <param name="freeBytes">Measures the free space; null if it is unknown.</param>
-internal sealed class DiskCheck(long vectorMemory, Func<long?> freeBytes)
+internal sealed class DiskCheck(long models, long vectorMemory, Func<long?> freeBytes)
 {
-    /// <summary>The checkpoints of the default retention, the best model, a closing sum, and the files that replace them.</summary>
-    private const int StoredModels = 8;
+    /// <summary>The best model, and the one that takes its place.</summary>
+    private const int BestModels = 2;
 
     private bool _isDone;
+
+    /// <summary>The peak size of a run's checkpoints, optimiser states and best models, in multiples of the model.</summary>
+    public static long StoredModels(int? olderCheckpoints, int rounds, ServerMethod optimizer)
+    {
+        // Those that are kept, the newest, and the one being written.
+        long checkpoints = Math.Min(olderCheckpoints ?? rounds, rounds) + 2L;
+        return (checkpoints * (1 + Moments.PerParameter(optimizer))) + BestModels;
+    }
 
     public string? Check(RoundOrder order)
     {
@@ -22,9 +31,9 @@ internal sealed class DiskCheck(long vectorMemory, Func<long?> freeBytes)
         }
 
         _isDone = true;
-        long needed = ((long)StoredModels * order.Length * sizeof(float)) + SpilledBytes(order);
+        long needed = (models * order.Length * sizeof(float)) + SpilledBytes(order);
         return freeBytes() is { } free && free < needed
-            ? $"the run may need {Bytes.Show(needed)} in the server's folder, where {Bytes.Show(free)} are free. "
+            ? $"the run may need {Bytes.Show(needed)} in the coordinator's run folder, where {Bytes.Show(free)} are free. "
                 + "Free some space there, or use a --folder on a larger disk"
             : null;
     }

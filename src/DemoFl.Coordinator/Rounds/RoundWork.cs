@@ -4,7 +4,6 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.Learning;
 using DemoFl.Relay;
-using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Coordinator.Rounds;
@@ -27,7 +26,6 @@ public sealed class RoundWork(
     private Aggregate? _closing = progress.ClosingSum;
     private Release? _release;
     private readonly RoundCosts _costs = new(traffic);
-    private readonly DiskCheck _disk = new(vectors.Memory.Total, () => DiskSpace.Of(durable.Folder)?.Free);
     private Clipping? _clipping;
     private Participation? _participation;
 
@@ -49,16 +47,19 @@ public sealed class RoundWork(
     /// <summary>The checks that warn the analyst, or null for none.</summary>
     internal TrainingChecks? Checks { get; init; }
 
+    /// <summary>Null for a resumed run, whose files already use the space that the check would ask for.</summary>
+    internal DiskCheck? Disk { get; set; }
+
     /// <summary>Names the parties of a query, and the members that are missing; null for other jobs.</summary>
     internal Func<IEnumerable<NodeId>, Participation>? ParticipationOf { get; set; }
 
     /// <summary>Follows the sites of a model; null for other jobs.</summary>
     internal ModelAttendance? Attendance { get; set; }
 
-    /// <summary>Takes a round that has opened. A resumed run's files already use the space that the check would ask for.</summary>
+    /// <summary>Takes a round that has opened.</summary>
     internal void Opened(RoundOrder order)
     {
-        if (progress.CommittedRounds == 0 && _disk.Check(order) is { } warning)
+        if (Disk?.Check(order) is { } warning)
         {
             observer.On(new CoordinatorEvent.Warning(warning));
         }

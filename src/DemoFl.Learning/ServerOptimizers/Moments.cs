@@ -33,4 +33,13 @@ public sealed class Moments
         OptimizerOf(step) is { } optimizer
             ? new Moments(optimizer.StateLayout(parameters), optimizer.InitialState(parameters.Length))
             : null;
+
+    /// <summary>How many values an optimiser keeps for each parameter.</summary>
+    internal static int PerParameter(ServerMethod method) =>
+        method switch
+        {
+            ServerMethod.None => 0,
+            ServerMethod.Momentum => 1,
+            _ => 2,
+        };
 }

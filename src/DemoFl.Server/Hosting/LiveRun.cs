@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using DemoFl.Coordinator;
+using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
@@ -14,6 +15,7 @@ using DemoFl.Relay.Pages;
 using DemoFl.Relay.Presence;
 using DemoFl.Relay.Services;
 using DemoFl.Relay.Telemetry;
+using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Relay.Hosting;
@@ -144,6 +146,8 @@ internal sealed class LiveRun : IDisposable
 
         if (progress.CommittedRounds == 0)
         {
+            long models = DiskCheck.StoredModels(settings.OlderCheckpoints, job.Rules.Rounds, job.Rules.Training.Server.Method);
+            _run.CheckDisk(new DiskCheck(models, settings.VectorMemoryBudget, () => DiskSpace.Of(durable.Folder)?.Free));
             _ = Members.ReportAsync(loop.PostAsync, clock, _disposal.Token);
         }
 

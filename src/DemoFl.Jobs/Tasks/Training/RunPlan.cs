@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -13,9 +14,6 @@ namespace DemoFl.Jobs;
 /// </summary>
 internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[] PartyExamples, string Folder, int? OlderCheckpoints) : IRunPlan
 {
-    /// <summary>The best model, and the one that takes its place.</summary>
-    private const int BestModels = 2;
-
     /// <summary>Parameters, gradients, momentum and activations of a party that trains.</summary>
     private const int ModelsOfATrainer = 4;
 
@@ -29,12 +27,6 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
     private long VectorMemoryBudget => IsLarge ? 0 : VectorMemory.DefaultBytes;
 
     private bool IsLarge => LargeVectors.IsLarge(Model.Layout.Length);
-
-    /// <summary>Those that are kept, the newest, and the one being written.</summary>
-    private long Checkpoints => (OlderCheckpoints ?? Job.Rounds) + 2L;
-
-    /// <summary>What the server optimiser keeps of each parameter.</summary>
-    private int Moments => Job.ServerStep.Method switch { ServerMethod.None => 0, ServerMethod.Momentum => 1, _ => 2 };
 
     /// <summary>Parties of a round; of the largest, where they are in groups.</summary>
     public int Selected => Job.Rule.Groups > 0 ? (Job.Parties + Job.Rule.Groups - 1) / Job.Rule.Groups : Job.Selected();
@@ -67,11 +59,11 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
     /// <summary>Vectors beyond the server's memory for them, which lie in the run folder until the round closes.</summary>
     public long SpillBytes => Job.Delivery.ToLeaders ? 0 : Math.Max(0, LargestRoundBytesUp - VectorMemoryBudget);
 
-    public long FolderBytes => SpillBytes + (((Checkpoints * (1 + Moments)) + BestModels) * ModelBytes);
+    public long FolderBytes => SpillBytes + (DiskCheck.StoredModels(OlderCheckpoints, Job.Rounds, Job.ServerStep.Method) * ModelBytes);
 
     public long ServerMemory => IRunPlan.RuntimeBytes + ExampleBytes(Data.Train) + ExampleBytes(Data.Test)
-        + (((IsLarge ? LargeModelsOfTheServer : ModelsOfTheServer) + (2 * Moments)) * ModelBytes) + RuleBytes
-        + (Job.Delivery.ToLeaders ? 0 : Math.Min(LargestRoundBytesUp, VectorMemoryBudget));
+        + (((IsLarge ? LargeModelsOfTheServer : ModelsOfTheServer) + (2 * Moments.PerParameter(Job.ServerStep.Method))) * ModelBytes)
+        + RuleBytes + (Job.Delivery.ToLeaders ? 0 : Math.Min(LargestRoundBytesUp, VectorMemoryBudget));
 
     /// <summary>Of the process that hosts most: it reads all examples before it keeps its own.</summary>
     public long NodeMemory
