@@ -41,9 +41,22 @@ public sealed class LargeModelTests
         Assert.InRange(Error(Safetensors.Read(folder["again/checkpoints/round-000002.safetensors"]).Values, rounds: 2), 0, 1e-6);
     }
 
+    /// <summary>Every checkpoint of a billion rounds takes 17 PB.</summary>
+    [Fact]
+    public async Task Run_KeepingMoreCheckpointsThanFit_WarnsOfTheDisk()
+    {
+        await using var federation = await StartAsync(Rules.Of(nodes: 3, rounds: 1_000_000_000), s => s with { OlderCheckpoints = null });
+        Join(federation);
+
+        var warning = await federation.Events.WhenAsync<CoordinatorEvent.Warning>();
+
+        Assert.Contains("Free some space", warning.Reason, StringComparison.Ordinal);
+        await federation.StopServerAsync();
+    }
+
     private static float StepAt(int i) => ((i % 251) - 125) * 1e-5f;
 
-    private static Task<Federation> StartAsync(CoordinatorRules rules) =>
+    private static Task<Federation> StartAsync(CoordinatorRules rules, Func<Relay.ServerSettings, Relay.ServerSettings>? with = null) =>
         Federation.StartAsync(
             new Job(
                 "large",
@@ -53,7 +66,8 @@ public sealed class LargeModelTests
                 {
                     Training = Rules.PlanOf(Length) with { Model = TrainingPlan.ExternalModel },
                 }
-            )
+            ),
+            with
         );
 
     private static void Join(Federation federation, int samples = 30) =>
