@@ -34,7 +34,7 @@ internal sealed class DiskCheck(long models, long vectorMemory, Func<long?> free
         long needed = (models * order.Length * sizeof(float)) + SpilledBytes(order);
         return freeBytes() is { } free && free < needed
             ? $"the run may need {Bytes.Show(needed)} in the coordinator's run folder, where {Bytes.Show(free)} are free. "
-                + "Free some space there, or use a --folder on a larger disk"
+                + "Free some space there, lower --keep-checkpoints, or use a --folder on a larger disk"
             : null;
     }
 
