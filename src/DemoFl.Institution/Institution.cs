@@ -98,7 +98,7 @@ public sealed class Institution : IAsyncDisposable
                 await Task.WhenAny(Task.WhenAll(completion.Logged, travelling), Task.Delay(EndPatience, _parts.Clock, ending.Token));
             }
 
-            await _parts.Others.FinishAsync(_parts.Settings.Farewell, _stop.Token);
+            await _parts.Others.FinishAsync(_parts.Settings.Farewell, _parts.Settings.Stays, _stop.Token);
             return outcome;
         }
         finally

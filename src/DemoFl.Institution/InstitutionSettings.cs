@@ -63,6 +63,9 @@ public sealed record InstitutionSettings
     /// <summary>How long an institution that has finished stays for others that have not, 30 s by default.</summary>
     public TimeSpan Farewell { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Receives a sentence that names the peers for which this one stays.</summary>
+    internal Action<string>? Stays { get; init; }
+
     /// <summary>How long the first coordinator waits for institutions that are not there yet, once a majority is, 10 s by default.</summary>
     /// <remarks>Tasks with a fixed set of parties wait for all, unless <see cref="BeginsWithMajority"/> is set.</remarks>
     public TimeSpan GatheringPatience { get; init; } = TimeSpan.FromSeconds(10);

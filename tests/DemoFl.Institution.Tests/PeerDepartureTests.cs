@@ -59,10 +59,22 @@ public sealed class PeerDepartureTests : IAsyncLifetime, IDisposable
     {
         _streets.CutOneWay(1, 0);
 
-        var leaving = _last.FinishAsync(TimeSpan.Zero, CancellationToken.None);
+        var leaving = _last.FinishAsync(TimeSpan.Zero, notify: Assert.Fail, CancellationToken.None);
 
         Assert.False(leaving.IsCompleted);
         await leaving.WaitAsync(TimeSpan.FromSeconds(60));
+    }
+
+    [Fact]
+    public async Task FinishAsync_WithASlowPeer_NamesItAndEndsWithIt()
+    {
+        var notices = new EventLog<string>();
+        var staying = _first.FinishAsync(TimeSpan.FromMinutes(5), notices.Add, CancellationToken.None);
+
+        Assert.Contains("300 s for p1", await notices.WhenAsync<string>(), StringComparison.Ordinal);
+        Assert.False(staying.IsCompleted);
+        _last.Finish();
+        await staying.WaitAsync(TimeSpan.FromSeconds(60));
     }
 
     public async Task InitializeAsync()

@@ -115,6 +115,7 @@ internal static class InstitutionCommand
             Peers = peers, Proxy = parsed.GetValue(Proxy)!, Key = key, Address = address, Port = port, HttpPort = parsed.GetValue(HttpPort), Trainer = datasets.OnlyTrainer(parsed.GetValue(MinRows)), Owner = rules, Record = record,
             Folder = folder, OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older,
             Subjects = handlers, AllowedByName = parsed.GetValue(Allow)!, Books = books,
+            Stays = parsed.GetValue(Json) ? null : Console.WriteLine,
             SealedModels = (owner.ModelsOf(name), path => Console.Error.WriteLine($"Saved the model as {path}")),
             Policy = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin)), Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
         };

@@ -69,6 +69,7 @@ internal sealed record LedgerInstitution
             Proxy = Proxy,
             Heartbeat = Job.Heartbeat,
             Farewell = Farewell,
+            Stays = json ? null : output.WriteLine,
             Release = (block, own) => Gate?.ReleaseBlock(block, MemoryMarshal.AsBytes(own.Vector.AsSpan())),
             LostVotes = block =>
                 lines.Warn(

@@ -149,7 +149,7 @@ public sealed class LedgerMember : IAsyncDisposable
         try
         {
             await await Task.WhenAny(running, _node.Finished);
-            await _host.Others.FinishAsync(_settings.Farewell, _stop.Token);
+            await _host.Others.FinishAsync(_settings.Farewell, _settings.Stays, _stop.Token);
         }
         finally
         {

@@ -23,6 +23,9 @@ public sealed record LedgerMemberSettings : PeerPlace
     /// <summary>How long an institution that has finished stays for others that have not, 30 s by default.</summary>
     public TimeSpan Farewell { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Receives a sentence that names the peers for which this one stays.</summary>
+    internal Action<string>? Stays { get; init; }
+
     /// <summary>
     /// Charges the privacy budget before each vector is computed. Takes the number of remaining blocks and throws if the budget cannot
     /// cover them. Null if there is no budget.
