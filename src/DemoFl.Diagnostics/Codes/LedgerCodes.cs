@@ -1,0 +1,3 @@
+namespace DemoFl.Diagnostics;
+
+internal static class LedgerCodes { }
