@@ -34,9 +34,6 @@ internal sealed unsafe partial class MappedMemory : MemoryManager<float>
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
     }
 
-    /// <summary>Raised for each scratch allocation that takes memory instead of disk space.</summary>
-    public static event Action<string>? Warned;
-
     /// <summary>The folders for scratch files, by preference. /tmp is often in memory, and read-only in a container.</summary>
     public static IEnumerable<string> ScratchFolders =>
         OperatingSystem.IsWindows() || Environment.GetEnvironmentVariable("TMPDIR") is { Length: > 0 }
@@ -73,7 +70,12 @@ internal sealed unsafe partial class MappedMemory : MemoryManager<float>
                 file.SetLength(options.PreallocationSize);
                 if (IsInMemory(folder))
                 {
-                    Warned?.Invoke($"The scratch folder {folder} is a tmpfs, so large models stay in memory. {Remedy}");
+                    DiagnosticSink.Report(
+                        ModelCodes.ScratchInMemory.Of(
+                            folder,
+                            $"The scratch folder {folder} is a tmpfs, so large models stay in memory. {Remedy}"
+                        )
+                    );
                 }
 
                 return new MappedMemory(file, MemoryMappedFileAccess.ReadWrite).Memory;
@@ -84,7 +86,9 @@ internal sealed unsafe partial class MappedMemory : MemoryManager<float>
             }
         }
 
-        Warned?.Invoke($"No scratch folder is writable and has room, so large models stay in memory. {Remedy}");
+        DiagnosticSink.Report(
+            ModelCodes.ScratchInMemory.Of($"No scratch folder is writable and has room, so large models stay in memory. {Remedy}")
+        );
         return new float[length];
     }
 

@@ -37,7 +37,16 @@ public sealed class TableRead
         return read;
     }
 
-    internal static void Warn(string path, string warning) => Warned?.Invoke($"{path}: {warning}");
+    /// <summary>Reports a finding about a table to its owner. The released event gets only warnings.</summary>
+    internal static void Warn(string path, Diagnostic finding)
+    {
+        var diagnostic = finding.Within(path).ForOwner();
+        DiagnosticSink.Report(diagnostic);
+        if (diagnostic.IsWarning)
+        {
+            Warned?.Invoke(diagnostic.Text);
+        }
+    }
 
     /// <summary>Counts a row; called by the reading thread only.</summary>
     internal void CountRow() => _rows++;

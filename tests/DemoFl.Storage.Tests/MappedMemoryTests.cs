@@ -1,3 +1,5 @@
+using DemoFl.Diagnostics;
+
 namespace DemoFl.Storage.Tests;
 
 public sealed class MappedMemoryTests
@@ -7,13 +9,12 @@ public sealed class MappedMemoryTests
     {
         using var tmpfs = TemporaryFolder.InMemory();
         List<string> warnings = [];
-        MappedMemory.Warned += warnings.Add;
+        DiagnosticSink.Current = new DiagnosticSink(warning => warnings.Add(warning.Text));
 
         MappedMemory.Scratch(9, [tmpfs["missing"], "/var/tmp", tmpfs.Path]);
         MappedMemory.Scratch(9, [tmpfs.Path]);
         MappedMemory.Scratch(9, [tmpfs["missing"]]);
 
-        MappedMemory.Warned -= warnings.Add;
         Assert.Collection(
             warnings,
             warning => Assert.Contains($"{tmpfs.Path} is a tmpfs", warning, StringComparison.Ordinal),

@@ -8,9 +8,10 @@ internal static class Release2Rounds
     /// <summary>Takes the place of a level's name in results and logs.</summary>
     public const string Name = "release-2";
 
-    public const string Warning =
+    public static readonly Diagnostic Warning = StudyCodes.LegacyQueryRounds.Of(
         "This query used the rounds of release 2, because a node or the stored run is of that release. They lack rules of level strict. "
-        + "Upgrade every node, and start a new query.";
+            + "Upgrade every node, and start a new query."
+    );
 
     private static readonly StatisticsRules Release2 = new()
     {

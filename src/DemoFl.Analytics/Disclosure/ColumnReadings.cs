@@ -126,9 +126,13 @@ internal sealed class ColumnReadings
 
         if (unreviewed is not [] && _source.AsksOwner && !_source.IsOwnJob)
         {
-            _source.Tell(
-                $"Note: a schema that you have not checked now fixes the bounds and categories of {FieldDraft.Quoted(unreviewed)}. "
-                    + "The analyst learns whether your values fit them. Review a schema with `demofl data check`."
+            TableRead.Warn(
+                _source.Path,
+                TableCodes.SchemaNotReviewed.Of(
+                    string.Join(", ", unreviewed),
+                    $"A schema that you have not checked now fixes the bounds and categories of {FieldDraft.Quoted(unreviewed)}. "
+                        + "The analyst learns whether your values fit them. Review a schema with `demofl data check`."
+                )
             );
         }
 

@@ -51,7 +51,13 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
         }
         catch (NoAnswerException refusal) when (filter is not null && source() is { AsksOwner: true } dataset)
         {
-            TableRead.Warn(dataset.Path, $"The filter '{TextTable.Printable(filter.Text)}' is approved, but refused: {refusal.Message}.");
+            TableRead.Warn(
+                dataset.Path,
+                StudyCodes.ApprovedFilterRefused.Of(
+                    filter.Text,
+                    $"The filter '{TextTable.Printable(filter.Text)}' is approved, but refused: {refusal.Message}."
+                )
+            );
             throw new NoAnswerException(DatasetConsent.Unapproved(filter), refusal);
         }
     }

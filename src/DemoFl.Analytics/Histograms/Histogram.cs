@@ -109,13 +109,16 @@ public sealed class Histogram : IRoundSubject
     }
 
     /// <summary>A warning if one bin hides the distribution, as for a narrow column far from zero or one with a long tail.</summary>
-    internal static IEnumerable<string> Warnings(HistogramState done)
+    internal static IEnumerable<Diagnostic> Warnings(HistogramState done)
     {
         long[] counts = done.Counts![..^1];
         if (done.MinRows is null && counts.Any(rows => rows is > 0 and < SmallestCount.Usual))
         {
-            yield return $"A bin has fewer than {SmallestCount.Usual} rows, and this histogram has no disclosure control. "
-                + "Before you publish it, use fewer bins, level audited or an epsilon.";
+            yield return StudyCodes.HistogramBinSmall.Of(
+                done.Column,
+                $"A bin has fewer than {SmallestCount.Usual} rows, and this histogram has no disclosure control. "
+                    + "Before you publish it, use fewer bins, level audited or an epsilon."
+            );
         }
 
         if (done is { EmptySites: > 0, Parties: { } parties })
@@ -130,7 +133,10 @@ public sealed class Histogram : IRoundSubject
                 fullest > 0 && fullest < done.Edges.Length
                     ? $"to {Text(done.Edges[fullest - 1])},{Text(done.Edges[fullest])}"
                     : "to where most values lie";
-            yield return $"One bin has over {100 * CrowdedShare:0} % of the values of '{done.Column}'. To divide it, set range {range}.";
+            yield return StudyCodes.HistogramBinCrowded.Of(
+                done.Column,
+                $"One bin has over {100 * CrowdedShare:0} % of the values of '{done.Column}'. To divide it, set range {range}."
+            );
         }
     }
 

@@ -2,19 +2,19 @@ using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Output;
 
-/// <summary>Adds the protection level and warnings to every format of a result.</summary>
+/// <summary>Adds the protection level to every format of a result.</summary>
 internal static class LevelLabel
 {
     public static TaskResult AtLevel(this TaskResult result, Protection level, int sites)
     {
         result.Details["sites"] = sites;
-        result = level == Protection.Release2 ? result with { Warnings = [.. result.Warnings, Release2Rounds.Warning] } : result;
+        result = level == Protection.Release2 ? result with { Diagnostics = [.. result.Diagnostics, Release2Rounds.Warning] } : result;
         return result.Labelled(QueryLevels.NameOf(level), $"{sites} sites; protection level {QueryLevels.NameOf(level)}.");
     }
 
     public static TaskResult Labelled(this TaskResult result, string level, string note)
     {
         result.Details["level"] = level;
-        return (result with { Warnings = [] }).With(result.Warnings, note);
+        return result.With([], note);
     }
 }

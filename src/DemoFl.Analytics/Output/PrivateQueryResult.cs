@@ -11,7 +11,7 @@ internal sealed class PrivateQueryResult(PrivateQuery query)
     private const string Missing = "(missing)";
 
     private readonly PrivateEstimates _estimates = new(query);
-    private readonly List<string> _warnings = [];
+    private readonly List<Diagnostic> _warnings = [];
 
     private PrivateQueryLayout Layout => _estimates.Layout;
 
@@ -30,7 +30,7 @@ internal sealed class PrivateQueryResult(PrivateQuery query)
         long rows = (long)Math.Round(_estimates.Rows.Value);
         return new TaskResult($"{(query.Bins > 0 ? "Histogram" : "Statistics")} of ~{rows:N0} rows", tables)
         {
-            Warnings = [.. OpenQuestions.WarningsFor(Layout.Schema, Layout.Fields), .. _warnings],
+            Diagnostics = [.. OpenQuestions.WarningsFor(Layout.Schema, Layout.Fields), .. _warnings],
             Shown = [.. tables.Where(table => query.Bins > 0 || table.Name != "bins").Select(Rounded)],
             Notes =
             [
@@ -77,7 +77,7 @@ internal sealed class PrivateQueryResult(PrivateQuery query)
         if (Layout.Parts.Has(AnswerPart.Values, field))
         {
             string remedy = Layout.Schema.Fields[field].IsNumeric ? " Give it a minimum and a maximum in the schema." : "";
-            _warnings.Add($"'{name}' has no public bounds, so only its values are counted.{remedy}");
+            _warnings.Add(StudyCodes.ColumnOnlyCounted.Of(name, $"'{name}' has no public bounds, so only its values are counted.{remedy}"));
             return [Row(_estimates.Counts(AnswerPart.Values, field)[0], name, "values")];
         }
 
@@ -93,7 +93,12 @@ internal sealed class PrivateQueryResult(PrivateQuery query)
         ];
         if (_estimates.Moments(field) is not var (mean, deviation))
         {
-            _warnings.Add($"'{name}' has too few values for a mean under this noise. Raise epsilon, or remove columns from the schema.");
+            _warnings.Add(
+                StudyCodes.MeanTooNoisy.Of(
+                    name,
+                    $"'{name}' has too few values for a mean under this noise. Raise epsilon, or remove columns from the schema."
+                )
+            );
             return counts;
         }
 

@@ -6,12 +6,19 @@ namespace DemoFl.Analytics.Output;
 /// <summary>A regression as a task's result.</summary>
 internal static class RegressionResult
 {
-    public static TaskResult Of(Regression regression, RegressionPlan plan, Protection level, int sites, params IEnumerable<string> found)
+    public static TaskResult Of(
+        Regression regression,
+        RegressionPlan plan,
+        Protection level,
+        int sites,
+        params IEnumerable<Diagnostic> found
+    )
     {
         var warnings = OpenQuestions.WarningsFor(plan.Schema, plan.Fields).Concat(RegressionText.Warnings(regression)).Concat(found);
-        string dropped =
+        var dropped = StudyCodes.RowsDroppedAtRandom.Of(
             $"{regression.Spared} of {regression.Rows + regression.Spared} rows were dropped at random to prevent differencing: an earlier "
-            + "answer covered nearly the same rows. To use all rows, ask at level audited, or fix a cohort before the first question.";
+                + "answer covered nearly the same rows. To use all rows, ask at level audited, or fix a cohort before the first question."
+        );
         var coefficients = new ResultTable(
             "coefficients",
             "Coefficients",
@@ -20,7 +27,7 @@ internal static class RegressionResult
         );
         return new TaskResult($"Regression of {regression.Target}, {regression.Rows:N0} rows", [coefficients])
         {
-            Warnings = regression.Spared > 0 ? [.. warnings, dropped] : [.. warnings],
+            Diagnostics = regression.Spared > 0 ? [.. warnings, dropped] : [.. warnings],
             Shown = [RegressionText.Table(regression)],
             Notes = [.. RegressionText.Notes(regression)],
             Details = RegressionJson.Of(regression),

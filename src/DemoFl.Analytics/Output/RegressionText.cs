@@ -41,11 +41,13 @@ internal static class RegressionText
         return new ResultTable("coefficients", "Coefficients", columns, [.. rows]);
     }
 
-    public static IEnumerable<string> Warnings(Regression regression)
+    public static IEnumerable<Diagnostic> Warnings(Regression regression)
     {
         if (regression.Family == RegressionFamily.Poisson && regression.Deviance > MuchDeviance * regression.Freedom)
         {
-            yield return "Overdispersion: the counts vary more than a Poisson model allows, so standard errors and p-values are too small.";
+            yield return StudyCodes.Overdispersion.Of(
+                "Overdispersion: the counts vary more than a Poisson model allows, so standard errors and p-values are too small."
+            );
         }
     }
 

@@ -15,7 +15,7 @@ internal static class StatisticsResult
         ResultTable[] tables = [Numbers(statistics), Categories(statistics), Crossed(statistics), Correlated(statistics.Correlations)];
         var result = new TaskResult($"Statistics of {statistics.Rows} rows", [.. tables.Where(table => table.Rows.Count > 0)])
         {
-            Warnings = [.. OpenQuestions.WarningsFor(plan.Schema, plan.Fields), .. Warnings(plan, statistics)],
+            Diagnostics = [.. OpenQuestions.WarningsFor(plan.Schema, plan.Fields), .. Warnings(plan, statistics)],
             Shown = [.. StatisticsText.Tables(statistics).Where(table => table.Rows.Count > 0)],
             Notes =
             [
@@ -39,13 +39,14 @@ internal static class StatisticsResult
 
         if (plan.State.Persons.HasFlag(PersonFindings.Repeats))
         {
-            result = result with { Warnings = [.. result.Warnings, $"Some persons have several rows. {UnitOfCounts}"] };
+            var repeats = StudyCodes.PersonsRepeat.Of($"Some persons have several rows. {UnitOfCounts}");
+            result = result with { Diagnostics = [.. result.Diagnostics, repeats] };
         }
 
         return plan.State.Persons.HasFlag(PersonFindings.EarlierNode) ? result.With([], PersonSignal.EarlierNodeNote) : result;
     }
 
-    private static IEnumerable<string> Warnings(StatisticsPlan plan, TableStatistics statistics)
+    private static IEnumerable<Diagnostic> Warnings(StatisticsPlan plan, TableStatistics statistics)
     {
         int asked = plan.State.Parties.Length;
         foreach (var columns in plan.Fields.GroupBy(plan.SitesWith).Where(group => group.Key < asked))
@@ -53,27 +54,35 @@ internal static class StatisticsResult
             string names = Prose.List(columns.Select(field => $"'{plan.Schema.Fields[field].Name}'"));
             string finding = $"Only {columns.Key} of the {asked} sites {(columns.Key == 1 ? "has" : "have")} values of {names}.";
             string lost = columns.Any(field => plan.Compared.Contains(field)) ? ", and no correlations" : "";
-            yield return columns.Any(plan.HasTooFewSites)
+            string text = columns.Any(plan.HasTooFewSites)
                 ? $"{finding} Level strict needs {plan.State.MinSites} (k-min) to hide a site's own numbers, so it gives only noisy "
                     + $"counts of them{lost}. For exact figures, ask at level audited, or for Table 1 in a plan."
                 : finding;
+            string subject = string.Join(", ", columns.Select(field => plan.Schema.Fields[field].Name));
+            yield return StudyCodes.SitesWithoutValues.Of(subject, text);
         }
 
         if (statistics.Correlations is { LeftOut: > 0 and var dropped })
         {
-            yield return $"Up to {dropped} rows were dropped at random from the correlations, to prevent differencing. "
-                + "To use all rows, ask at level audited.";
+            yield return StudyCodes.RowsDroppedAtRandom.Of(
+                $"Up to {dropped} rows were dropped at random from the correlations, to prevent differencing. "
+                    + "To use all rows, ask at level audited."
+            );
         }
 
         if (plan.ExactWord(AnswerPart.WithheldProducts) != 0)
         {
-            yield return "Correlations are withheld, because an earlier answer covered nearly the same rows. Ask at level audited.";
+            yield return StudyCodes.CorrelationsWithheld.Of(
+                "Correlations are withheld, because an earlier answer covered nearly the same rows. Ask at level audited."
+            );
         }
 
         if (plan.Numbers.Where(field => plan.ExactWord(AnswerPart.WithheldBins, field) != 0).ToArray() is [_, ..] fields)
         {
-            yield return $"The histograms and quantiles of {string.Join(", ", fields.Select(field => plan.Schema.Fields[field].Name))} "
-                + "come from noisy counts, because an earlier exact answer may have had other bin edges. For exact ones, ask at level audited.";
+            yield return StudyCodes.QuantilesNoisy.Of(
+                $"The histograms and quantiles of {string.Join(", ", fields.Select(field => plan.Schema.Fields[field].Name))} come from "
+                    + "noisy counts, because an earlier exact answer may have had other bin edges. For exact ones, ask at level audited."
+            );
         }
     }
 

@@ -17,9 +17,11 @@ internal static class RepeatedRows
         if (study.HasRepeats && study.Analysis.AdviceOnRepeats is { } advice && await AreIgnoredAsync(study))
         {
             string counts = study.Persons is { } persons ? $" ({study.Rows:N0} rows of {persons:N0} persons)" : " in a site's table";
-            study.Warnings.Add(
-                $"Some persons have several rows{counts}. These count as independent, so intervals and p-values can be much too small. "
-                    + advice
+            study.Diagnostics.Add(
+                StudyCodes.PersonsRepeat.Of(
+                    $"Some persons have several rows{counts}. These count as independent, so intervals and p-values can be much too small. "
+                        + advice
+                )
             );
         }
     }

@@ -20,13 +20,13 @@ internal sealed class PlanCheck(Analysis analysis)
 
     private readonly RowExpression? _filter = new Cohort(analysis).Filter;
 
-    /// <summary>A sentence for each such question.</summary>
-    public static string[] FlawsOf(StudyPlan plan) =>
+    /// <summary>A warning for each such question.</summary>
+    public static Diagnostic[] FlawsOf(StudyPlan plan) =>
         [
             .. from question in plan.Questions
             let flaw = new PlanCheck(Analysis.Of(plan.QuestionOf(question))).Flaw()
             where flaw is not null
-            select $"Question '{question.Name}' will fail on any data: {flaw}.",
+            select StudyCodes.QuestionWillFail.Of(question.Name, $"Question '{question.Name}' will fail on any data: {flaw}."),
         ];
 
     private string? Flaw()

@@ -26,7 +26,7 @@ internal static class PlanReport
             Shown = [.. parts.SelectMany(part => part.Result.ShownTables.Select(part.Qualified))],
             Parts = sections,
             Methods = StudyMethods.Join([.. answered.Select(part => (part.Label, part.Result))]),
-            Warnings = [.. TaskResult.WarningsOf(sections)],
+            Diagnostics = [.. TaskResult.DiagnosticsOf(sections)],
             Subheading = summary,
             Notes = [summary],
             Details = new JsonObject
@@ -47,7 +47,8 @@ internal static class PlanReport
     {
         if (finished.Failure is { } failure)
         {
-            return new Part(planned, new TaskResult("no answer", []) { Warnings = [$"The question failed: {failure}."] }, failure);
+            var failed = StudyCodes.QuestionFailed.Of($"The question failed: {failure}.");
+            return new Part(planned, new TaskResult("no answer", []) { Diagnostics = [failed] }, failure);
         }
 
         var study = new Study(state.StateOf(planned, finished.Sums));

@@ -108,7 +108,7 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         await ModelAnalysis.IterateAsync(study, [fit], scales.SumsOf);
         (study.Rows, Fitted) = (scales.Rows, Regression.Of(scales, fit));
         await RepeatedRows.CountAsync(study);
-        var result = RegressionResult.Of(Fitted, _plan, _plan.Screening.Level, _plan.Screening.Sites, study.Warnings);
+        var result = RegressionResult.Of(Fitted, _plan, _plan.Screening.Level, _plan.Screening.Sites, study.Diagnostics);
         if (moments.CountsEmptySites && !study.PersonFindings.HasFlag(PersonFindings.EarlierNode))
         {
             result.Details[SitesWithRows.Field] = sitesWithRows;

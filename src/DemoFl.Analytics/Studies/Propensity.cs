@@ -81,8 +81,10 @@ internal sealed class Propensity
         );
         if (sums[0] > 0)
         {
-            study.Warnings.Add(
-                $"{sums[0]:N0} propensity weights are truncated at {_bound}. The groups overlap poorly; check their balance in Table 1."
+            study.Diagnostics.Add(
+                StudyCodes.PropensityWeightsTruncated.Of(
+                    $"{sums[0]:N0} propensity weights are truncated at {_bound}. The groups overlap poorly; check their balance in Table 1."
+                )
             );
         }
 

@@ -121,9 +121,12 @@ internal static class RareCategories
 
             string label = hasOther && !holdsFrequent ? Other : listed;
             study.Labels.AddMerged(factor, label, parts);
-            study.Warnings.Add(
-                $"The categories {listed} of '{factor.Name}' are merged{(label == listed ? "" : $" into '{label}'")}, "
-                    + $"because a cell is too small ({study.Minimum})."
+            study.Diagnostics.Add(
+                StudyCodes.CategoriesMerged.Of(
+                    $"{factor.Name}: {listed}",
+                    $"The categories {listed} of '{factor.Name}' are merged{(label == listed ? "" : $" into '{label}'")}, "
+                        + $"because a cell is too small ({study.Minimum})."
+                )
             );
             return label;
         }

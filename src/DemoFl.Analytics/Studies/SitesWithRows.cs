@@ -10,8 +10,11 @@ internal static class SitesWithRows
     public static int NeededBy(Study study) => study.IsStrict && study.Rules.RequiresSitesWithRows ? study.MinSites : 0;
 
     /// <summary>The warning about a column that whole sites lack.</summary>
-    public static string WithoutValues(string column, long emptySites, int asked) =>
-        $"'{column}' has no values at {emptySites} of the {asked} sites, so its figures describe only the others.";
+    public static Diagnostic WithoutValues(string column, long emptySites, int asked) =>
+        StudyCodes.SitesWithoutValues.Of(
+            column,
+            $"'{column}' has no values at {emptySites} of the {asked} sites, so its figures describe only the others."
+        );
 
     /// <summary>Warns of sites without rows. Of two sites with rows, each could subtract its own sums from the answer.</summary>
     /// <exception cref="StudyRefusal">Too few sites have rows for level strict.</exception>
@@ -29,7 +32,11 @@ internal static class SitesWithRows
 
         if (count < asked)
         {
-            study.Warnings.Add($"Only {finding}. Elsewhere, every row fails the filter or lacks a value that the question needs.");
+            study.Diagnostics.Add(
+                StudyCodes.SitesWithoutRows.Of(
+                    $"Only {finding}. Elsewhere, every row fails the filter or lacks a value that the question needs."
+                )
+            );
         }
     }
 }

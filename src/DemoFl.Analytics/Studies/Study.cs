@@ -89,7 +89,7 @@ internal sealed class Study
     /// <summary>The rows that pass the filter, and lack a required value.</summary>
     public RowCount Missing { get; private set; }
 
-    public List<string> Warnings { get; } = [];
+    public List<Diagnostic> Diagnostics { get; } = [];
 
     /// <summary>The <see cref="RowExpression.Codes"/> of each factor after merging, by its source.</summary>
     public Dictionary<string, int[]> Categories { get; } = [];
@@ -298,7 +298,7 @@ internal sealed class Study
 
         SitesWithRows.Check(this, sizes.Sites);
         Missing = missing;
-        Warnings.AddRange(OpenQuestions.WarningsFor(Analysis.Schema, Cohort.Fields));
+        Diagnostics.AddRange(OpenQuestions.WarningsFor(Analysis.Schema, Cohort.Fields));
         EmptyFollowUp.Warn(this, sizes.WithoutFollowUp);
         await RepeatedRows.CountAsync(this);
         await UndefinedRows.WarnAsync(this);
@@ -332,7 +332,7 @@ internal sealed class Study
                         }
                 ),
             ],
-            Warnings = [.. Warnings.Distinct()],
+            Diagnostics = [.. Diagnostics.WithoutRepeats()],
             Notes =
             [
                 .. result.Notes,

@@ -101,7 +101,8 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         rows.Cancellation = cancellation;
         if (round.OwnFinding?.Invoke(rows) is { } finding)
         {
-            source().Tell($"WARNING: in '{question}', {finding}");
+            var inQuestion = finding with { Subject = $"{question}", Text = $"in '{question}', {finding.Text}" };
+            DiagnosticSink.Report(inQuestion.Within(source().Path));
         }
 
         if (round.OwnFigures is not { } figuresOf)

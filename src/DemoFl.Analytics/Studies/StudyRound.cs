@@ -21,7 +21,7 @@ internal abstract record StudyRound(int Values, bool IsExact)
     public Func<StudyRows, Privacy.OwnFigure[]>? OwnFigures { get; init; }
 
     /// <summary>Finds a sentence about a site's rows for its owner alone, or null.</summary>
-    public Func<StudyRows, string?>? OwnFinding { get; init; }
+    public Func<StudyRows, Diagnostic?>? OwnFinding { get; init; }
 
     /// <summary>Whether the first word carries a <see cref="PersonSignal"/>.</summary>
     public bool SignalsPersons { get; init; }

@@ -35,11 +35,14 @@ internal static class UndefinedRows
                     );
                 }
 
-                study.Warnings.Add(
-                    $"'{variable.Name}' is undefined in {(study.IsStrict ? "about " : "")}{count:N0} "
-                        + $"{(count == 1 ? "row" : "rows")} without "
-                        + "a missing cell, which then count as missing."
-                        + AdviceFor(variable)
+                study.Diagnostics.Add(
+                    StudyCodes.ValuesUndefined.Of(
+                        variable.Name,
+                        $"'{variable.Name}' is undefined in {(study.IsStrict ? "about " : "")}{count:N0} "
+                            + $"{(count == 1 ? "row" : "rows")} without "
+                            + "a missing cell, which then count as missing."
+                            + AdviceFor(variable)
+                    )
                 );
             }
         }

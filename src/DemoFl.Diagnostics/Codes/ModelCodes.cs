@@ -1,3 +1,102 @@
+using static DemoFl.Diagnostics.DiagnosticAudience;
+
 namespace DemoFl.Diagnostics;
 
-internal static class ModelCodes { }
+/// <summary>The codes about holding, applying and exporting a model.</summary>
+internal static class ModelCodes
+{
+    public static readonly DiagnosticCode CellsOutsideSchema = new(
+        "cells-outside-schema",
+        Analyst,
+        "Cells do not fit the model's schema. A number beyond the bounds is used as it is. An unreadable cell counts as missing, and so "
+            + "does an unknown category unless the schema has `rareAs`.",
+        "Correct the cells, and blank those that stand for a missing value."
+    );
+
+    public static readonly DiagnosticCode RowsOutsideFilter = new(
+        "rows-outside-filter",
+        Analyst,
+        "Some rows fail the model's filter. An evaluation leaves them out, and their predictions may be far off.",
+        "Apply the model only to rows that pass its filter."
+    );
+
+    public static readonly DiagnosticCode RowsWithoutTarget = new(
+        "rows-without-target",
+        Analyst,
+        "An evaluation leaves out the rows that have no value of the target.",
+        "Fill in the target, or remove those rows."
+    );
+
+    public static readonly DiagnosticCode RowsWithoutInputs = new(
+        "rows-without-inputs",
+        Analyst,
+        "Some rows have no value that the model uses, and get a prediction all the same.",
+        "Remove empty rows, or disregard their predictions."
+    );
+
+    public static readonly DiagnosticCode PredictionUndefined = new(
+        "prediction-undefined",
+        Analyst,
+        "A fitted formula has no prediction for a row, because a value is missing or undefined, or its category had no rows in the fit.",
+        "Complete those rows, or remove them."
+    );
+
+    public static readonly DiagnosticCode LinearPredictorOnly = new(
+        "linear-predictor-only",
+        Analyst,
+        "The intercepts of a stratified model stay at the sites, so it gives only the linear predictor without them.",
+        "Fit the model without strata to predict the outcome itself."
+    );
+
+    public static readonly DiagnosticCode TestSplitAssumed = new(
+        "test-split-assumed",
+        Analyst,
+        "Only the table's test split is used, because its path begins with `csv:`.",
+        "Give the path without `csv:` to use every row."
+    );
+
+    public static readonly DiagnosticCode SplitChosen = new(
+        "split-chosen",
+        Analyst,
+        "Only the rows of the split that `--split` names are used.",
+        "Give a plain path without `--split` to use every row."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
+    public static readonly DiagnosticCode OptionUnusedByTrees = new(
+        "option-unused-by-trees",
+        Analyst,
+        "`--split` and `--model` do not apply to boosted trees. Every row is used.",
+        "Leave the option out."
+    );
+
+    public static readonly DiagnosticCode ColumnsByPosition = new(
+        "columns-by-position",
+        Analyst,
+        "The model does not store its columns' names, so it takes the table's columns in their order.",
+        "Order the columns as in training, or train the model again with a schema."
+    );
+
+    public static readonly DiagnosticCode TableLacksClasses = new(
+        "table-lacks-classes",
+        Analyst,
+        "The table has fewer classes than a model that does not store their names, so they may be numbered wrongly.",
+        "Append `,classes=NAME/NAME/...` with all classes to the table's path."
+    );
+
+    public static readonly DiagnosticCode SolverTensorsExported = new(
+        "solver-tensors-exported",
+        Analyst,
+        "The exported file has a scikit-learn solver's tensors, which hold sums over the parties' rows.",
+        "Add `--solver omit` before you publish it, or `--solver keep` to start another job from it."
+    );
+
+    public static readonly DiagnosticCode ScratchInMemory = new(
+        "scratch-in-memory",
+        Operator,
+        "Large models stay in memory, because the scratch folder is a tmpfs, or none is writable and has room.",
+        "Set `TMPDIR` (`TMP` on Windows) to a folder on a local disk with room."
+    );
+}

@@ -1,3 +1,295 @@
+using static DemoFl.Diagnostics.DiagnosticAudience;
+
 namespace DemoFl.Diagnostics;
 
-internal static class StudyCodes { }
+/// <summary>The codes about statistics, studies and their disclosure control.</summary>
+internal static class StudyCodes
+{
+    public static readonly DiagnosticCode QuestionWillFail = new(
+        "question-will-fail",
+        Analyst,
+        "The schema alone shows that a question of the plan will fail on any data.",
+        "Correct the question before the owners review the plan."
+    );
+
+    public static readonly DiagnosticCode QuestionFailed = new(
+        "question-failed",
+        Analyst,
+        "A question of the plan has no answer. The other questions' answers stand.",
+        "Remove the cause that the text gives, and ask again."
+    );
+
+    public static readonly DiagnosticCode LegacyQueryRounds = new(
+        "legacy-query-rounds",
+        Analyst,
+        "A node or the stored run is of an early release, so the query used rounds that lack rules of level `strict`.",
+        "Upgrade every node, and start a new query."
+    );
+
+    public static readonly DiagnosticCode SitesWithoutRows = new(
+        "sites-without-rows",
+        Analyst,
+        "At some sites, every row fails the filter or lacks a value that the question needs.",
+        "Widen the filter, leave out the column that a site lacks, or report the smaller number of sites."
+    );
+
+    public static readonly DiagnosticCode SitesWithoutValues = new(
+        "sites-without-values",
+        Analyst,
+        "Some sites have no values in a column, so its figures describe only the others. At level `strict`, exact figures need `k-min` "
+            + "sites with values.",
+        "Ask the owners to check their mappings, or report the smaller number of sites."
+    );
+
+    public static readonly DiagnosticCode PersonsRepeat = new(
+        "persons-repeat",
+        Analyst,
+        "Some persons have several rows, which count as independent. Intervals and p-values can be much too small.",
+        "Filter to one row for each person, or use a model with `cluster()` or a random intercept."
+    );
+
+    public static readonly DiagnosticCode ValuesUndefined = new(
+        "values-undefined",
+        Analyst,
+        "An expression is undefined in rows without a missing cell, as for log(0), a division by 0 or a value outside a `cut`. Those rows "
+            + "count as missing.",
+        "Change the expression so that it covers them, or filter them out."
+    );
+
+    public static readonly DiagnosticCode CompleteCasesOnly = new(
+        "complete-cases-only",
+        Analyst,
+        "At level `strict`, Table 1 leaves a row out of every line if it lacks a value in any column.",
+        "Ask in a plan or at level `audited`, or give incomplete columns a table of their own."
+    );
+
+    public static readonly DiagnosticCode RowsDroppedAtRandom = new(
+        "rows-dropped-at-random",
+        Analyst,
+        "Sites dropped rows at random to prevent differencing, because another answer covered nearly the same rows.",
+        "Ask at level `audited`, or fix a cohort before the first question."
+    );
+
+    public static readonly DiagnosticCode CorrelationsWithheld = new(
+        "correlations-withheld",
+        Analyst,
+        "Correlations are withheld, because an earlier answer covered nearly the same rows.",
+        "Ask at level `audited`."
+    );
+
+    public static readonly DiagnosticCode QuantilesNoisy = new(
+        "quantiles-noisy",
+        Analyst,
+        "Histograms and quantiles come from noisy counts, because an earlier exact answer may have had other bin edges.",
+        "Ask at level `audited` for exact ones."
+    );
+
+    public static readonly DiagnosticCode ColumnSuppressed = new(
+        "column-suppressed",
+        Analyst,
+        "Table 1 suppresses a column, because too few rows of some group have a value or differ from the rest.",
+        "Use fewer groups or a wider filter, or leave the column out."
+    );
+
+    public static readonly DiagnosticCode CategoriesMerged = new(
+        "categories-merged",
+        Analyst,
+        "A category is merged, because one of its cells is below the minimum count, by default ten rows. An ordinal category joins its "
+            + "neighbour.",
+        "Use fewer groups, or combine the categories yourself."
+    );
+
+    public static readonly DiagnosticCode ReferenceChanged = new(
+        "reference-changed",
+        Analyst,
+        "The chosen reference category is empty or merged, so the model has another one.",
+        "Choose a frequent category as the reference."
+    );
+
+    public static readonly DiagnosticCode DifferenceInfinite = new(
+        "difference-infinite",
+        Analyst,
+        "A standardised difference is infinite, because two groups have no category in common.",
+        "Check whether the column defines the groups, and leave it out if so."
+    );
+
+    public static readonly DiagnosticCode HistogramBinSmall = new(
+        "histogram-bin-small",
+        Analyst,
+        "A histogram without disclosure control has a bin with fewer than ten rows.",
+        "Before you publish it, use fewer bins, level `audited` or an epsilon."
+    );
+
+    public static readonly DiagnosticCode HistogramBinCrowded = new(
+        "histogram-bin-crowded",
+        Analyst,
+        "One bin of a histogram has over 90 % of the values.",
+        "Set `range` to where most values lie."
+    );
+
+    public static readonly DiagnosticCode ColumnOnlyCounted = new(
+        "column-only-counted",
+        Analyst,
+        "Under an epsilon, the values of a column without public bounds are only counted.",
+        "Give a numeric column a `minimum` and a `maximum` in the schema."
+    );
+
+    public static readonly DiagnosticCode MeanTooNoisy = new(
+        "mean-too-noisy",
+        Analyst,
+        "A column's noisy count of values is too small for a mean.",
+        "Raise `epsilon`, or remove columns from the schema."
+    );
+
+    public static readonly DiagnosticCode EventAssumed = new(
+        "event-assumed",
+        Analyst,
+        "The event of a binary outcome was chosen only by the categories' order, or by their words against that order.",
+        "Name the event, as in `status == \"dead\"`."
+    );
+
+    public static readonly DiagnosticCode Overdispersion = new(
+        "overdispersion",
+        Analyst,
+        "A Poisson model's deviance is over twice its degrees of freedom, so its standard errors and p-values are too small.",
+        "Fit a formula with `robust`."
+    );
+
+    public static readonly DiagnosticCode StrataSmall = new(
+        "strata-small",
+        Analyst,
+        "A logistic model has fewer than 25 rows per stratum on average, which exaggerates odds ratios. Below ten it is refused, unless "
+            + "it has weights.",
+        "Use fewer strata. For matched sets with one case each, the task `cox` gives the conditional estimate."
+    );
+
+    public static readonly DiagnosticCode TooFewClusters = new(
+        "too-few-clusters",
+        Analyst,
+        "A model has fewer than 30 clusters or groups, so intervals can be too narrow and p-values too small.",
+        "Interpret them with caution, above all for terms that are constant within a group."
+    );
+
+    public static readonly DiagnosticCode GroupsSpanSites = new(
+        "groups-span-sites",
+        Analyst,
+        "All sites share the categories of a grouping column. A group that spans sites counts once at each, so standard errors can be "
+            + "much too small.",
+        "If every group lies within one site, write `site:COLUMN` for the group."
+    );
+
+    public static readonly DiagnosticCode SiteColumnIgnored = new(
+        "site-column-ignored",
+        Analyst,
+        "In a formula's groups, `site` stands for the data owners, and not for the schema's column of that name.",
+        "To use the column, give it another name in `derive`."
+    );
+
+    public static readonly DiagnosticCode GroupVarianceZero = new(
+        "group-variance-zero",
+        Analyst,
+        "A random intercept's variance is estimated as 0: the groups differ no more than chance explains.",
+        "Check the grouping column, or leave the random intercept out."
+    );
+
+    public static readonly DiagnosticCode PropensityWeightsTruncated = new(
+        "propensity-weights-truncated",
+        Analyst,
+        "Some propensity weights are truncated, because the treatment groups overlap poorly.",
+        "Check the groups' balance in a weighted Table 1."
+    );
+
+    public static readonly DiagnosticCode FollowUpEmpty = new(
+        "follow-up-empty",
+        Analyst,
+        "Rows whose entry time equals their exit time are never at risk. They are left out, and count as missing.",
+        "Correct the times, or filter those rows out."
+    );
+
+    public static readonly DiagnosticCode SurvivalCurveEmpty = new(
+        "survival-curve-empty",
+        Analyst,
+        "A survival curve is empty, because its group has too few events or the step is too long.",
+        "Use fewer groups, or a shorter `step`."
+    );
+
+    public static readonly DiagnosticCode SurvivalCurveTruncated = new(
+        "survival-curve-truncated",
+        Analyst,
+        "The survival curves reach their last interval while rows are still at risk.",
+        "Set a longer `step`."
+    );
+
+    public static readonly DiagnosticCode LogRankUndefined = new(
+        "log-rank-undefined",
+        Analyst,
+        "The log-rank test is undefined, because some groups are never at risk together at one site.",
+        "Compare groups that occur within the same sites."
+    );
+
+    public static readonly DiagnosticCode PhTestOmitted = new(
+        "ph-test-omitted",
+        Analyst,
+        "The test of proportional hazards is not valid with weights, and is not shown.",
+        "Set `ph-test` in the unweighted model."
+    );
+
+    public static readonly DiagnosticCode CategoriesUnknownToModel = new(
+        "categories-unknown-to-model",
+        Analyst,
+        "The job's schema has categories that the validated model lacks. Such values count as missing.",
+        "Name the categories as in the model's schema, or filter those rows out."
+    );
+
+    public static readonly DiagnosticCode UnitInOneSchema = new(
+        "unit-in-one-schema",
+        Analyst,
+        "Only one of the job's and the validated model's schemas gives a column a unit. If they mean different units, the predictions are "
+            + "wrong.",
+        "Check the unit, and make the column's `unit` in the job's schema as in the model's."
+    );
+
+    public static readonly DiagnosticCode CalibrationSlopeUndefined = new(
+        "calibration-slope-undefined",
+        Analyst,
+        "The calibration slope is undefined, because the score separates the outcome or one row dominates its fit.",
+        "Check the score for extreme values, and for columns that contain the outcome."
+    );
+
+    public static readonly DiagnosticCode ScoreReversed = new(
+        "score-reversed",
+        Analyst,
+        "The whole confidence interval of the AUC or concordance lies below 0.5, so the score falls with the risk.",
+        "Check the event and the score's sign."
+    );
+
+    public static readonly DiagnosticCode SiteAddsNothing = new(
+        "site-adds-nothing",
+        Owner,
+        "The outcome does not vary within a site's strata, so its rows add nothing to the estimates. The result still counts them, and "
+            + "the analyst is not told.",
+        "Check the outcome's column and its mapping. If they are right, decide whether to tell the analyst."
+    );
+
+    public static readonly DiagnosticCode ApprovedFilterRefused = new(
+        "approved-filter-refused",
+        Owner,
+        "The node refuses a job although its filter is approved. The analyst is told only that the filter lacks approval.",
+        "Remove the cause that the text gives, or agree on another filter."
+    );
+
+    public static readonly DiagnosticCode DatasetsOverlap = new(
+        "datasets-overlap",
+        Owner,
+        "Two datasets have largely the same rows, but separate disclosure logs. Those rows spend both privacy budgets, and an analyst can "
+            + "subtract the answers.",
+        "Offer only one of the datasets."
+    );
+
+    public static readonly DiagnosticCode DisclosureLogsIncomparable = new(
+        "disclosure-logs-incomparable",
+        Owner,
+        "A disclosure log has inherited from one that began separately, so rows that changed since the inherited answers are not noticed.",
+        "Compare new requests with the earlier questions before you approve them."
+    );
+}

@@ -18,7 +18,7 @@ internal static partial class Release3Page
         var tables = TextsOf(match, "caption").Zip(match.Groups["rows"].Captures).Select((t, i) => TableOf(i, t.First, t.Second.Value));
         var result = new TaskResult(TextsOf(match, "title")[0], [.. tables])
         {
-            Warnings = TextsOf(match, "warning"),
+            Diagnostics = [.. TextsOf(match, "warning").Select(GeneralCodes.OfText)],
             Notes = TextsOf(match, "note"),
             Figure = match.Groups["figure"].Value,
         };

@@ -14,7 +14,7 @@ internal static class ResultHtml
     {
         if (result.Page is { } page)
         {
-            return page.Replace("</h1>", $"</h1>{FrontOf(result)}", StringComparison.Ordinal)
+            return page.Replace("</h1>", $"</h1>{FrontOf(result)}{Paragraphs(result.Diagnostics)}", StringComparison.Ordinal)
                 .Replace("</body>", $"{LatexLinks(result)}</body>", StringComparison.Ordinal);
         }
 
@@ -23,9 +23,8 @@ internal static class ResultHtml
             return PageHead.Around(result.Title, Of(result));
         }
 
-        var ownWarnings = result.Warnings.Except(TaskResult.WarningsOf(result.Parts));
         var sections = result.Parts.Select(part => Of(part.Result with { Methods = [] }));
-        string front = $"{FrontOf(result)}<p>{Text(result.Subheading)}</p>\n{Warnings(ownWarnings)}";
+        string front = $"{FrontOf(result)}<p>{Text(result.Subheading)}</p>\n{Paragraphs(result.OwnDiagnostics)}";
         return PageHead.Join(result.Title, [front, .. sections, $"<footer>{Notes(result)}</footer>\n"]);
     }
 
@@ -33,13 +32,16 @@ internal static class ResultHtml
         $"<h1>{Text(result.Heading ?? result.Title)}</h1>\n"
         + (result.Subheading == "" ? "" : $"<p class=\"formula\">{Text(result.Subheading)}</p>\n")
         + FrontOf(result)
-        + Warnings(result.Warnings)
+        + Paragraphs(result.Diagnostics)
         + (result.Figure == "" ? "" : $"<figure>{result.Figure}</figure>\n{FigureLink(result.Figure)}")
         + string.Concat(result.ShownTables.Select(table => $"<h2>{Text(table.Title)}{LatexLink(result, table, "LaTeX")}</h2>\n{Of(table)}"))
         + Notes(result);
 
-    public static string Warnings(IEnumerable<string> warnings) =>
-        string.Concat(warnings.Select(warning => $"<p class=\"warning\"><strong>Warning:</strong> {Text(warning)}</p>\n"));
+    private static string Paragraphs(IEnumerable<Diagnostic> diagnostics) => string.Concat(diagnostics.Select(ParagraphOf));
+
+    private static string ParagraphOf(Diagnostic diagnostic) =>
+        $"<p class=\"{DiagnosticJson.NameOf(diagnostic.Severity)}\"><strong>{diagnostic.Severity}:</strong> {Text(diagnostic.Text)} "
+        + $"<code>{Text(Diagnostic.TagOf(diagnostic.Code))}</code></p>\n";
 
     /// <summary>The links to all tables, for a page with a layout of its own.</summary>
     private static string LatexLinks(TaskResult result) =>

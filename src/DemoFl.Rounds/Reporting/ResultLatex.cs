@@ -24,7 +24,7 @@ internal static partial class ResultLatex
         string[] notes =
         [
             @"\par\smallskip\footnotesize\raggedright",
-            .. result.Warnings.Select(warning => $@"\textbf{{Warning:}} {Escape(warning)}\par"),
+            .. result.Diagnostics.Select(d => $@"\textbf{{{d.Severity}:}} {Escape(d.Text)} {Escape(Diagnostic.TagOf(d.Code))}\par"),
             .. result.Notes.Select(note => $@"{Escape(note)}\par"),
         ];
         string[] lines =

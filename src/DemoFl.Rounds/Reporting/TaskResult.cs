@@ -8,6 +8,9 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     /// <summary>The field of result.json that has <see cref="ShownToJson"/>.</summary>
     public const string ShownField = "shown";
 
+    /// <summary>The field that has <see cref="Notes"/>.</summary>
+    public const string NotesField = "notes";
+
     /// <summary>The page's heading in words, if the title has a formula; otherwise null.</summary>
     public string? Heading { get; init; }
 
@@ -20,8 +23,12 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     /// <summary>The day of the last round, in UTC; null if unknown.</summary>
     public DateOnly? Date { get; init; }
 
-    /// <summary>Sentences that come before the tables.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
+    /// <summary>The findings that come before the tables, including those of <see cref="Parts"/>.</summary>
+    public IReadOnlyList<Diagnostic> Diagnostics { get; init; } = [];
+
+    /// <summary>The diagnostics that no part shows.</summary>
+    public IEnumerable<Diagnostic> OwnDiagnostics =>
+        Diagnostics.ExceptBy(DiagnosticsOf(Parts).Select(diagnostic => diagnostic.Key), diagnostic => diagnostic.Key);
 
     /// <summary>Sentences that follow the tables.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
@@ -43,19 +50,19 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     /// <summary>The results that this one joins, by name. Each has LaTeX tables and a figure of its own.</summary>
     public IReadOnlyList<(string Name, TaskResult Result)> Parts { get; init; } = [];
 
-    /// <summary>Replaces the default text.</summary>
+    /// <summary>Replaces the default text that follows <see cref="OwnDiagnostics"/>.</summary>
     public Action<TextWriter>? Text { get; init; }
 
     /// <summary>Replaces the default HTML page.</summary>
     public string? Page { get; init; }
 
-    /// <summary>The result with further warnings and a last note, also in a text and a page that have their own layout.</summary>
-    public TaskResult With(IReadOnlyList<string> warnings, string note)
+    /// <summary>The result with further diagnostics and a last note, also in a text and a page that have their own layout.</summary>
+    public TaskResult With(IReadOnlyList<Diagnostic> diagnostics, string note)
     {
-        string html = $"{ResultHtml.Warnings(warnings)}<p>{System.Net.WebUtility.HtmlEncode(note)}</p>\n";
+        string html = $"<p>{System.Net.WebUtility.HtmlEncode(note)}</p>\n";
         return this with
         {
-            Warnings = [.. warnings, .. Warnings],
+            Diagnostics = [.. diagnostics.Concat(Diagnostics).WithoutRepeats()],
             Notes = [.. Notes, note],
             Page = Page?.Replace("</h1>", $"</h1>{html}", StringComparison.Ordinal),
             Text = Text is null ? null : Write,
@@ -63,19 +70,14 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
 
         void Write(TextWriter output)
         {
-            foreach (string warning in warnings)
-            {
-                output.WriteLine(TextTable.Printable($"WARNING: {warning}"));
-            }
-
             Text!(output);
             output.WriteLine(TextTable.Printable(note));
         }
     }
 
-    /// <summary>The warnings of parts, as the result that joins them lists them.</summary>
-    public static IEnumerable<string> WarningsOf(IEnumerable<(string Name, TaskResult Result)> parts) =>
-        parts.SelectMany(part => part.Result.Warnings.Select(warning => $"{part.Name}: {warning}"));
+    /// <summary>The diagnostics of parts, as the result that joins them lists them.</summary>
+    public static IEnumerable<Diagnostic> DiagnosticsOf(IEnumerable<(string Name, TaskResult Result)> parts) =>
+        parts.SelectMany(part => part.Result.Diagnostics.Select(diagnostic => diagnostic.Within(part.Name)));
 
     public JsonObject ToJson(string task)
     {
@@ -83,14 +85,20 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
         json.Insert(0, "task", task);
         json["title"] = Title;
         json["tables"] = new JsonArray([.. Tables.Select(table => table.ToJson())]);
-        json["warnings"] = JsonOutput.ArrayOf(Warnings);
-        json["notes"] = JsonOutput.ArrayOf(Notes);
+        DiagnosticJson.AddTo(json, Diagnostics);
+        json[NotesField] = JsonOutput.ArrayOf(Notes);
         return json;
     }
 
+    /// <summary>Each diagnostic is one line that ends in its tag, by which a command leaves out the ignored ones.</summary>
     public string ToText()
     {
         using var text = new StringWriter();
+        foreach (var diagnostic in Text is null ? Diagnostics : OwnDiagnostics)
+        {
+            text.WriteLine(TextTable.Printable(diagnostic.ToString()));
+        }
+
         (Text ?? WriteText)(text);
         return text.ToString();
     }
@@ -102,7 +110,7 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
 
     private void WriteText(TextWriter output)
     {
-        WriteLines([.. Warnings.Select(warning => $"WARNING: {warning}"), Title]);
+        WriteLines([Title]);
         var tables = ShownTables;
         foreach (var table in tables)
         {

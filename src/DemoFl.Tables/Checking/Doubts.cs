@@ -8,34 +8,45 @@ internal static class Doubts
         survey.Markers.Where(m => !MissingCodes.IsNone(m.Key.Cell)).Select(m => OfMarker(schema.Fields[m.Key.Field], m.Key.Cell, m.Value));
 
     /// <summary>Warnings that do not keep the file from being used.</summary>
-    public static IEnumerable<string> Notes(TableSchema schema, FileSurvey survey)
+    public static IEnumerable<Diagnostic> Notes(TableSchema schema, FileSurvey survey)
     {
         if (survey.RepeatedKeys is (> 0 and var repeats, var line))
         {
-            yield return $"The identifier '{schema.Fields[schema.Identifier!.Value].Name}' repeats in {ColumnFindings.Rows(repeats)}, "
-                + $"first in line {line}. Remove duplicates if they are errors."
-                + (survey.Misfits.Persons?.Find() is null ? " If it identifies a person, name its column with --person." : "");
+            string name = schema.Fields[schema.Identifier!.Value].Name;
+            yield return TableCodes.IdentifierRepeats.Of(
+                name,
+                $"The identifier '{name}' repeats in {ColumnFindings.Rows(repeats)}, "
+                    + $"first in line {line}. Remove duplicates if they are errors."
+                    + (survey.Misfits.Persons?.Find() is null ? " If it identifies a person, name its column with --person." : "")
+            );
         }
 
         foreach (var ((field, cell), count) in survey.Markers.Where(m => MissingCodes.IsNone(m.Key.Cell)))
         {
-            yield return OfMarker(schema.Fields[field], cell, count).Text;
+            var marker = OfMarker(schema.Fields[field], cell, count);
+            yield return TableCodes.MissingMarkerAmbiguous.Of($"{marker.Field}: {cell}", marker.Text);
         }
 
         foreach (var rare in survey.Misfits.Rare.GroupBy(m => m.Field.Name))
         {
-            yield return $"'{rare.Key}' has {ColumnFindings.Cells([.. rare])}, "
-                + $"which the schema's \"rareAs\" reads as '{rare.First().Field.RareAs}'.";
+            yield return TableCodes.RareCategoriesRecoded.Of(
+                rare.Key,
+                $"'{rare.Key}' has {ColumnFindings.Cells([.. rare])}, "
+                    + $"which the schema's \"rareAs\" reads as '{rare.First().Field.RareAs}'."
+            );
         }
 
         foreach (var (index, field) in schema.Fields.Index())
         {
             if (SchemaFile.Ignored(field) is [_, ..] ignored)
             {
-                yield return $"DemoFl does not apply these properties of '{field.Name}': {string.Join(", ", ignored)}.";
+                yield return TableCodes.SchemaPropertyIgnored.Of(
+                    field.Name,
+                    $"DemoFl does not apply these properties of '{field.Name}': {string.Join(", ", ignored)}."
+                );
             }
 
-            foreach (string doubt in survey.DoubtsOf(index))
+            foreach (var doubt in survey.DoubtsOf(index))
             {
                 yield return doubt;
             }
@@ -43,10 +54,13 @@ internal static class Doubts
     }
 
     /// <summary>A warning if nothing shows whether the column's 1.250 has a decimal point. Call it before reading a row.</summary>
-    public static string? OfMark(TableReader table, int column) =>
+    public static Diagnostic? OfMark(TableReader table, int column) =>
         table.AmbiguousNumber(column) is { } cell
-            ? $"'{table.Columns[column]}' has '{cell}', read with a decimal point. "
-                + "If the point separates thousands, append ,decimal=comma to the path."
+            ? TableCodes.DecimalMarkAssumed.Of(
+                table.Columns[column],
+                $"'{table.Columns[column]}' has '{cell}', read with a decimal point. "
+                    + "If the point separates thousands, append ,decimal=comma to the path."
+            )
             : null;
 
     private static Finding OfMarker(SchemaField field, string cell, long count) =>

@@ -67,7 +67,7 @@ internal sealed class FileSurvey
     }
 
     /// <summary>Sentences about skipped rows and assumptions.</summary>
-    public List<string> Notes { get; }
+    public List<Diagnostic> Notes { get; }
 
     /// <summary>Row counts of the missing-value markers among categories that neither the schema nor the mapping declares.</summary>
     public Dictionary<(int Field, string Cell), long> UndeclaredMarkers { get; }
@@ -97,7 +97,7 @@ internal sealed class FileSurvey
     public NumberSpread SpreadOf(int field) => _values[field].Spread();
 
     /// <inheritdoc cref="ValueSurvey.Notes"/>
-    public IEnumerable<string> DoubtsOf(int field) => _values[field].Notes();
+    public IEnumerable<Diagnostic> DoubtsOf(int field) => _values[field].Notes();
 
     public bool HasValues(int field) => _hasValues[field];
 

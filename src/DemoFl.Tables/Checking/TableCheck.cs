@@ -31,6 +31,9 @@ public sealed record TableCheck(
     /// <summary>Sentences about skipped rows and doubtful values. They do not keep the file from fitting.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];
 
+    /// <summary>The records behind <see cref="Notes"/>.</summary>
+    internal ImmutableArray<Diagnostic> Diagnostics { get; init; } = [];
+
     /// <summary>Checks a file, which is read twice.</summary>
     /// <param name="path">The file.</param>
     /// <param name="schema">The schema to validate against.</param>
@@ -78,6 +81,7 @@ public sealed record TableCheck(
         var proposals = draft.Proposals.OrderBy(p => Array.IndexOf(fields, p.Field));
         ImmutableArray<Finding> findings = [.. questions, .. ColumnFindings.Of(schema, survey), .. Doubts.Questions(schema, survey)];
         var empty = schema.Inputs.Where(i => survey.Rows > 0 && !survey.HasValues(i) && !findings.Any(f => f.Field == fields[i]));
+        ImmutableArray<Diagnostic> diagnostics = [.. survey.Notes, .. Doubts.Notes(schema, survey)];
         var check = new TableCheck(survey.Rows, survey.WithoutTarget, survey.Unused, draft.Mapping, [.. proposals], findings)
         {
             NotLearned =
@@ -86,7 +90,8 @@ public sealed record TableCheck(
                 .. empty.Select(i => (fields[i], "no value in this table")),
                 .. survey.Unused.Select(column => (column, "not in the schema")),
             ],
-            Notes = [.. survey.Notes, .. Doubts.Notes(schema, survey)],
+            Diagnostics = diagnostics,
+            Notes = [.. diagnostics.Select(diagnostic => diagnostic.Text)],
         };
         return (check, survey);
     }

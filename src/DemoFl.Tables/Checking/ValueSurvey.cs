@@ -51,49 +51,65 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
     }
 
     /// <summary>The sentences of <c>data check</c>.</summary>
-    public IEnumerable<string> Notes() => mapping.IsAsWritten ? [] : OfDates(_hasUtc || _hasLocalZone).Concat(OfNumbers(_ => true));
+    public IEnumerable<Diagnostic> Notes() => mapping.IsAsWritten ? [] : OfDates(_hasUtc || _hasLocalZone).Concat(OfNumbers(_ => true));
 
     /// <summary>
     /// The sentences for the owner of a node. A draft has asked about a code that is its bound, and a time with a local zone is read
     /// correctly, so these are left out.
     /// </summary>
-    public IEnumerable<string> Warnings()
+    public IEnumerable<Diagnostic> Warnings()
     {
         if (mapping.Censored is CensoredValues.Half or CensoredValues.Missing && column.Censored is null)
         {
-            yield return $"Your mapping has its own rule for values such as <0.5 in '{column.Name}', which other sites may read as the "
-                + "limit. Put \"censored\" into the schema, so that all read them alike.";
+            yield return TableCodes.CensoringRuleLocal.Of(
+                column.Name,
+                $"Your mapping has its own rule for values such as <0.5 in '{column.Name}', which other sites may read as the "
+                    + "limit. Put \"censored\" into the schema, so that all read them alike."
+            );
         }
 
         var doubts = OfDates(_hasUtc && !_hasLocalZone).Concat(OfNumbers(code => code != column.Minimum && code != column.Maximum));
-        foreach (string doubt in mapping.IsAsWritten ? [] : doubts)
+        foreach (var doubt in mapping.IsAsWritten ? [] : doubts)
         {
-            yield return $"{doubt} If the values are right, put \"asWritten\": true into the column's mapping.";
+            yield return doubt with
+            {
+                Text = $"{doubt.Text} If the values are right, put \"asWritten\": true into the column's mapping.",
+            };
         }
     }
 
-    private IEnumerable<string> OfDates(bool notesZone)
+    private IEnumerable<Diagnostic> OfDates(bool notesZone)
     {
         foreach (string code in Placeholders.Where(c => !DateCodes.IsUnreadable(c)))
         {
-            yield return $"'{column.Name}' has {code}, which is read as a date. "
-                + "If it is a placeholder, put it into the mapping as \"missing\".";
+            yield return TableCodes.MissingCodeSuspected.Of(
+                $"{column.Name}: {code}",
+                $"'{column.Name}' has {code}, which is read as a date. "
+                    + "If it is a placeholder, put it into the mapping as \"missing\"."
+            );
         }
 
         if (_futureDate is not null)
         {
-            yield return $"'{column.Name}' has {_futureDate}, which is read as a date in the future, because two-digit years run from "
-                + "1969 to 2068. If it is in the past, export the years with four digits.";
+            yield return TableCodes.TwoDigitYear.Of(
+                column.Name,
+                $"'{column.Name}' has {_futureDate}, which is read as a date in the future, because two-digit years run from "
+                    + "1969 to 2068. If it is in the past, export the years with four digits."
+            );
         }
 
         if (notesZone)
         {
-            yield return $"'{column.Name}' has a time zone, which is dropped, so its hours and days count as written. "
-                + "If they are not your local time, convert them to it.";
+            var zoneCode = _hasLocalZone ? TableCodes.TimeZoneDropped : TableCodes.TimesInUtc;
+            yield return zoneCode.Of(
+                column.Name,
+                $"'{column.Name}' has a time zone, which is dropped, so its hours and days count as written. "
+                    + "If they are not your local time, convert them to it."
+            );
         }
     }
 
-    private IEnumerable<string> OfNumbers(Func<double, bool> isOpen)
+    private IEnumerable<Diagnostic> OfNumbers(Func<double, bool> isOpen)
     {
         if (Spread() is not { Distinct: > 2 } numbers)
         {
@@ -102,13 +118,19 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
 
         foreach (double code in MissingCodes.Suspects(numbers).Where(c => !column.IsBelow(c) && !column.IsAbove(c) && isOpen(c)))
         {
-            yield return $"'{column.Name}' has {MissingCodes.Text(code)}, which is read as a value. "
-                + "If it is a missing-value code, put it into the mapping as \"missing\".";
+            yield return TableCodes.MissingCodeSuspected.Of(
+                $"{column.Name}: {MissingCodes.Text(code)}",
+                $"'{column.Name}' has {MissingCodes.Text(code)}, which is read as a value. "
+                    + "If it is a missing-value code, put it into the mapping as \"missing\"."
+            );
         }
 
         if (QuantityText.AreSame("%", ColumnProposals.UnitOf(column)) && numbers is { Lowest: >= -1, Highest: <= 1 })
         {
-            yield return $"'{column.Name}' is in %, and no value exceeds 1. If 0.12 means 12 %, put \"factor\": 100 into the mapping.";
+            yield return TableCodes.PercentAsFraction.Of(
+                column.Name,
+                $"'{column.Name}' is in %, and no value exceeds 1. If 0.12 means 12 %, put \"factor\": 100 into the mapping."
+            );
         }
     }
 

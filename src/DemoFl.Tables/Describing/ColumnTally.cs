@@ -149,7 +149,7 @@ internal sealed class ColumnTally
     /// <param name="target">The target column; null for the last.</param>
     /// <param name="notes">Receives sentences about skipped rows and assumptions.</param>
     /// <exception cref="InvalidDataException">The file is not a table with a header.</exception>
-    public static ColumnTally[] Read(string path, TableOptions? options, string? target = null, List<string>? notes = null)
+    public static ColumnTally[] Read(string path, TableOptions? options, string? target = null, List<Diagnostic>? notes = null)
     {
         var (tallies, personColumn) = Count(path, options, target, notes, personColumn: null);
 
@@ -161,7 +161,7 @@ internal sealed class ColumnTally
         string path,
         TableOptions? options,
         string? target,
-        List<string>? notes,
+        List<Diagnostic>? notes,
         string? personColumn
     )
     {
@@ -190,7 +190,7 @@ internal sealed class ColumnTally
                     }
             ),
         ];
-        notes?.AddRange(tallies.Select((_, i) => Doubts.OfMark(table, i)).OfType<string>());
+        notes?.AddRange(tallies.Select((_, i) => Doubts.OfMark(table, i)).OfType<Diagnostic>());
         int targetColumn = target is null ? tallies.Length - 1 : SchemaRows.ColumnOf(table, target, null);
         var learned = new TargetReader(targetColumn);
         var persons = new PersonReader(table, options?.Person ?? PersonChoice.Undecided);

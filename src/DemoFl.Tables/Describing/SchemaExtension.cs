@@ -14,6 +14,9 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
     /// <summary>Sentences for the owner about skipped rows and assumptions.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];
 
+    /// <summary>The records behind <see cref="Notes"/>.</summary>
+    internal ImmutableArray<Diagnostic> Diagnostics { get; init; } = [];
+
     /// <summary>Extends a schema by a file.</summary>
     /// <param name="path">The file.</param>
     /// <param name="schema">The current schema.</param>
@@ -62,10 +65,17 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
 
         var extended = schema.WithFields(fields);
         var findings = check.Fits ? [] : TableCheck.Of(path, extended, mapping, options).Findings;
-        string[] needs = check.Proposals.IsEmpty ? [] : ["This table needs a mapping, which `demofl data check --out` writes."];
+        Diagnostic[] needs = check.Proposals.IsEmpty
+            ? []
+            : [TableCodes.MappingNeeded.Of("This table needs a mapping, which `demofl data check --out` writes.")];
+        var remaining = findings
+            .GroupBy(finding => finding.Field ?? "", finding => finding.Text)
+            .Select(texts => TableCodes.TableDoesNotFit.Of(texts.Key, $"This table does not fit yet: {string.Join(" ", texts)}"));
+        ImmutableArray<Diagnostic> diagnostics = [.. survey.Notes, .. needs, .. remaining];
         return new SchemaExtension(extended, changes.ToImmutable())
         {
-            Notes = [.. survey.Notes, .. needs, .. findings.Select(f => $"This table does not fit yet: {f.Text}")],
+            Diagnostics = diagnostics,
+            Notes = [.. diagnostics.Select(diagnostic => diagnostic.Text)],
         };
     }
 

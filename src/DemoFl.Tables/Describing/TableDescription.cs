@@ -28,7 +28,17 @@ public static class TableDescription
         TableOptions? options = null
     )
     {
-        var notes = new List<string>();
+        var (schema, diagnostics) = WithDiagnostics(path, target, options);
+        return (schema, [.. diagnostics.Select(diagnostic => diagnostic.Text)]);
+    }
+
+    internal static (TableSchema Schema, ImmutableArray<Diagnostic> Diagnostics) WithDiagnostics(
+        string path,
+        string? target,
+        TableOptions? options
+    )
+    {
+        var notes = new List<Diagnostic>();
         var columns = ColumnTally.Read(path, options, target, notes);
         if (columns.All(c => c is { Present: 0, Problem: null }))
         {

@@ -33,11 +33,14 @@ internal sealed partial class IdentifierSurvey
     public void Add() => _columns.RemoveAll(column => !column.TryAdd(_table));
 
     /// <summary>Proposes the first column whose identifiers repeat; empty if there is none.</summary>
-    public IEnumerable<string> Notes() =>
+    public IEnumerable<Diagnostic> Notes() =>
         from column in _columns.Where(column => column.Repeats).Take(1)
-        select $"'{column.Name}' has repeated values that look like identifiers, but each row counts as a different person. If they "
-            + "identify persons, repeat this command with --person and that column, and share no schema that was drafted without it. "
-            + "Otherwise pass --person none.";
+        select TableCodes.PersonColumnSuspected.Of(
+            column.Name,
+            $"'{column.Name}' has repeated values that look like identifiers, but each row counts as a different person. If they "
+                + "identify persons, repeat this command with --person and that column, and share no schema that was drafted without it. "
+                + "Otherwise pass --person none."
+        );
 
     /// <summary>A serial number with a prefix, such as AB-0042.</summary>
     [GeneratedRegex("^[A-Za-z][A-Za-z0-9_-]*[0-9]{3}$")]

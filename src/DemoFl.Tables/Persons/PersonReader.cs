@@ -45,7 +45,7 @@ internal sealed class PersonReader
     public int Rows { get; private set; }
 
     /// <summary>Asks the owner to confirm a detected column; empty if there is none.</summary>
-    public IEnumerable<string> Notes()
+    public IEnumerable<Diagnostic> Notes()
     {
         if (!_choice.IsDecided && Find() is { } persons)
         {
@@ -53,16 +53,20 @@ internal sealed class PersonReader
         }
 
         // A unique column named patient shows that rows are persons, whereas one named id may number visits.
-        string[] proposals = [.. _survey?.Notes() ?? []];
+        Diagnostic[] proposals = [.. _survey?.Notes() ?? []];
         return proposals is not [] && Choose() is { } unique && PersonNames.IsCertainForSerials(unique.Column) ? [] : proposals;
     }
 
     /// <summary>Makes <see cref="Notes"/> consider the values of every column too. Call it before the first row.</summary>
     public void SurveyAllColumns() => _survey = _choice.IsDecided ? null : new IdentifierSurvey(_table);
 
-    private static string Proposal(string column) =>
-        $"'{column}' repeats and looks like a person's identifier, so minimum counts and held-out rows go by it. To confirm that or name "
-        + "another column, run `demofl data check` with --person COLUMN; if each row is a different person, with --person none.";
+    private static Diagnostic Proposal(string column) =>
+        TableCodes.PersonColumnAssumed.Of(
+            column,
+            $"'{column}' repeats and looks like a person's identifier, so minimum counts and held-out rows go by it. To confirm that or "
+                + "name another column, run `demofl data check` with --person COLUMN; if each row is a different person, with --person "
+                + "none."
+        );
 
     /// <summary>Takes the table's current row.</summary>
     public void Add()
@@ -113,8 +117,11 @@ internal sealed class PersonReader
         {
             TableRead.Warn(
                 _table.Path,
-                $"'{persons.Column}' repeats, and an epsilon protects a row, not a person: for a person with k rows it is k times as "
-                    + "large. Offer one row for each person, or lower max-epsilon."
+                TableCodes.EpsilonPerRow.Of(
+                    persons.Column,
+                    $"'{persons.Column}' repeats, and an epsilon protects a row, not a person: for a person with k rows it is k times as "
+                        + "large. Offer one row for each person, or lower max-epsilon."
+                )
             );
             return null;
         }

@@ -52,19 +52,24 @@ internal sealed class DataRows(TableReader table, TableOptions? options, bool ke
     }
 
     /// <summary>Sentences for the owner about the rows read so far.</summary>
-    public IEnumerable<string> Notes() =>
+    public IEnumerable<Diagnostic> Notes() =>
         table.HasRowIndex
-            ? RowNotes().Prepend("The first column has no name and is skipped as a row index. Name it to learn from it.")
+            ? RowNotes()
+                .Prepend(
+                    TableCodes.RowIndexSkipped.Of("The first column has no name and is skipped as a row index. Name it to learn from it.")
+                )
             : RowNotes();
 
     /// <summary>The notes about skipped and doubtful rows.</summary>
-    public IEnumerable<string> RowNotes()
+    public IEnumerable<Diagnostic> RowNotes()
     {
         if (_unitsLine is not null)
         {
             string units = string.Join(", ", _units!.OfType<string>().Take(LinesShown));
-            yield return $"Line {_unitsLine} is skipped as a row of units ({units}). "
-                + "If that is wrong, put \"keepFirstRow\": true into the mapping.";
+            yield return TableCodes.UnitsRowSkipped.Of(
+                $"Line {_unitsLine} is skipped as a row of units ({units}). "
+                    + "If that is wrong, put \"keepFirstRow\": true into the mapping."
+            );
         }
 
         if (_totalLines.Count > 0)
@@ -72,15 +77,22 @@ internal sealed class DataRows(TableReader table, TableOptions? options, bool ke
             string lines = string.Join(", ", _totalLines.Take(LinesShown)) + (_totalLines.Count > LinesShown ? ", ..." : "");
             string subject = _totalLines.Count == 1 ? $"Line {lines} is" : $"Lines {lines} are";
             yield return OnlyNotesTotals
-                ? $"{subject} like totals of the rows above, but read as data, because under an epsilon no row may depend on others. "
-                    + "Remove totals from the table, or if that is wrong, put \"keepTotals\": true into the mapping."
-                : $"{subject} skipped as totals of the rows above. If that is wrong, put \"keepTotals\": true into the mapping.";
+                ? TableCodes.TotalsReadAsData.Of(
+                    $"{subject} like totals of the rows above, but read as data, because under an epsilon no row may depend on others. "
+                        + "Remove totals from the table, or if that is wrong, put \"keepTotals\": true into the mapping."
+                )
+                : TableCodes.TotalsSkipped.Of(
+                    $"{subject} skipped as totals of the rows above. If that is wrong, put \"keepTotals\": true into the mapping."
+                );
         }
 
         foreach (var (label, line) in _totals.Doubtful.Take(LinesShown))
         {
-            yield return $"Line {line} begins with '{label}', but does not match the totals of the rows above, so it is read as data. "
-                + "Remove it if it is a summary.";
+            yield return TableCodes.TotalsReadAsData.Of(
+                $"line {line}",
+                $"Line {line} begins with '{label}', but does not match the totals of the rows above, so it is read as data. "
+                    + "Remove it if it is a summary."
+            );
         }
     }
 

@@ -46,13 +46,16 @@ public sealed class MisfitList
     public long Others { get; private set; }
 
     /// <summary>One sentence for each column and kind of violation, with its row count and what a model makes of such cells.</summary>
-    internal IEnumerable<string> PredictionWarnings =>
+    internal IEnumerable<Diagnostic> PredictionWarnings =>
         _totals
-            .Values.Select(total => total.PredictionWarning)
+            .Values.Select(total => ModelCodes.CellsOutsideSchema.Of($"{total.Field.Name}: {total.Kind}", total.PredictionWarning))
             .Concat(
                 _doubtful.Select(d =>
-                    $"'{d.Key.Field}' has '{d.Key.Marker}' in {d.Value} {(d.Value == 1 ? "row" : "rows")}, "
-                    + "which is not among its categories. Such cells count as missing."
+                    TableCodes.MissingMarkerAmbiguous.Of(
+                        $"{d.Key.Field}: {d.Key.Marker}",
+                        $"'{d.Key.Field}' has '{d.Key.Marker}' in {d.Value} {(d.Value == 1 ? "row" : "rows")}, "
+                            + "which is not among its categories. Such cells count as missing."
+                    )
                 )
             );
 

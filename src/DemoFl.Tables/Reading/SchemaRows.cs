@@ -87,7 +87,7 @@ public sealed class SchemaRows : IDisposable
     internal bool Warns { get; set; } = true;
 
     /// <summary>Warnings about a number such as 1.304 in a file with semicolons, whose writers often group thousands with points.</summary>
-    internal ImmutableArray<string> AssumedPoints { get; }
+    internal ImmutableArray<Diagnostic> AssumedPoints { get; }
 
     /// <summary>Whether rows without any value are read too, so that predictions line up with the caller's rows.</summary>
     internal bool KeepsBlankRows
@@ -217,8 +217,11 @@ public sealed class SchemaRows : IDisposable
         {
             TableRead.Warn(
                 path,
-                $"Cells that violate the schema are clamped or read as missing under differential privacy: "
-                    + $"{misfits.Sum(m => m.Count) + Misfits.Others}, the first in line {misfits[0].Line}. `demofl data check` lists them."
+                TableCodes.CellsClamped.Of(
+                    "Cells that violate the schema are clamped or read as missing under differential privacy: "
+                        + $"{misfits.Sum(m => m.Count) + Misfits.Others}, the first in line {misfits[0].Line}. `demofl data check` lists "
+                        + "them."
+                )
             );
         }
     }
@@ -227,7 +230,7 @@ public sealed class SchemaRows : IDisposable
     internal DeclaredCategories? DeclaredOf(int field) => _columns[field] < 0 ? null : _table.DeclaredOf(_columns[field]);
 
     /// <summary>Sentences about the rows skipped so far.</summary>
-    internal IEnumerable<string> RowNotes() => _rows.Notes();
+    internal IEnumerable<Diagnostic> RowNotes() => _rows.Notes();
 
     /// <summary>The index of a field's column in <see cref="Table"/>; -1 if absent.</summary>
     internal int PositionOf(int field) => _columns[field];
@@ -245,8 +248,8 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>Sentences about decimal marks that are assumed. Call it before reading a row.</summary>
-    internal IEnumerable<string> MarkNotes() =>
-        _columns.Where((_, field) => _cells[field] is NumberCells).Select(column => Doubts.OfMark(_table, column)).OfType<string>();
+    internal IEnumerable<Diagnostic> MarkNotes() =>
+        _columns.Where((_, field) => _cells[field] is NumberCells).Select(column => Doubts.OfMark(_table, column)).OfType<Diagnostic>();
 
     /// <summary>A field's column index; -1 if absent.</summary>
     /// <exception cref="InvalidDataException">The mapping names an unknown column.</exception>
@@ -292,7 +295,7 @@ public sealed class SchemaRows : IDisposable
 
     private bool ReadRow()
     {
-        foreach (string doubt in Warns && !_hasBegun ? AssumedPoints : [])
+        foreach (var doubt in Warns && !_hasBegun ? AssumedPoints : [])
         {
             TableRead.Warn(_table.Path, doubt);
         }
@@ -301,7 +304,7 @@ public sealed class SchemaRows : IDisposable
         _rows.OnlyNotesTotals = Clamps;
         if (!_rows.Read())
         {
-            foreach (string note in Warns ? _rows.RowNotes().Concat(_surveys.SelectMany(survey => survey.Values.Warnings())) : [])
+            foreach (var note in Warns ? _rows.RowNotes().Concat(_surveys.SelectMany(survey => survey.Values.Warnings())) : [])
             {
                 TableRead.Warn(_table.Path, note);
             }

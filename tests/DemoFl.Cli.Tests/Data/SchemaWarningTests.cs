@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Jobs;
 using DemoFl.Tables;
 
@@ -31,6 +32,9 @@ public sealed class SchemaWarningTests : FolderTests
         Assert.StartsWith("The model does not use 'ward', which", Assert.Single(WarningsOf(Schema)), StringComparison.Ordinal);
     }
 
-    private string[] WarningsOf(string schema, params string[] keys) =>
-        [.. JobFactory.Make(JobFile.Read(null, [$"schema={Folder.Write("s.json", schema)}", .. keys])).Description.Warnings];
+    private string[] WarningsOf(string schema, params string[] keys)
+    {
+        var job = JobFactory.Make(JobFile.Read(null, [$"schema={Folder.Write("s.json", schema)}", .. keys]));
+        return [.. job.Description.Diagnostics.WarningTexts()];
+    }
 }

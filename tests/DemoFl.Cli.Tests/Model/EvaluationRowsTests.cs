@@ -13,14 +13,15 @@ public sealed class EvaluationRowsTests : FolderTests
     {
         var (output, error) = await RunAsync("evaluate", DoseModel.Classifier(Folder), prefix + Table(), options.Split(' '));
         Assert.Equal(count, (int)JsonNode.Parse(output)!["count"]!);
-        Assert.Matches(count == 200 ? "^$" : $"^Warning: using {count} of 200 rows", error);
+        string severity = options.Contains("--split", StringComparison.Ordinal) ? "Note" : "Warning";
+        Assert.Matches(count == 200 ? "^$" : $"^{severity}: using {count} of 200 rows", error);
     }
 
     [Fact]
     public async Task Evaluate_RowsWithoutTarget_CountsThemAndNamesTheClasses()
     {
         var (output, error) = await RunAsync("evaluate", DoseModel.Classifier(Folder), Table("1,\n2,\n"));
-        Assert.Equal("Warning: 2 of 202 rows have no value of 'outcome' and are left out.\n", error);
+        Assert.Equal("Warning: 2 of 202 rows have no value of 'outcome' and are left out. [rows-without-target]\n", error);
         Assert.Matches(@"\nwell +100 +100.0% +66.7%\nill +100 +50.0% +100.0%", output);
     }
 

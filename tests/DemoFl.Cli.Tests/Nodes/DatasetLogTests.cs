@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -19,6 +20,7 @@ public sealed class DatasetLogTests : FolderTests
     };
 
     private readonly List<string> _told = [];
+    private readonly List<Diagnostic> _diagnostics = [];
 
     public static TheoryData<string> Names => [.. Exports.Keys];
 
@@ -46,6 +48,7 @@ public sealed class DatasetLogTests : FolderTests
 
         Assert.Equal(0, Charges(log));
         Assert.Contains($"begins empty, with a full privacy budget: {log}. Include it in your backups.", Assert.Single(_told));
+        Assert.Empty(_diagnostics);
 
         string Table(int seed) => Write($"{seed}.csv", Patients(seed).Select(line => string.Join(',', line.Split(',')[..columns])));
     }
@@ -106,7 +109,7 @@ public sealed class DatasetLogTests : FolderTests
 
         Assert.Equal(1, Charges(Prepare(tables[1], node, "subset", offered)));
         Assert.Equal(1, Charges(Prepare(tables[0])));
-        Assert.Single(_told, line => line.Contains("largely the same rows", StringComparison.Ordinal));
+        Assert.Single(_diagnostics, diagnostic => diagnostic.Is(StudyCodes.DatasetsOverlap));
     }
 
     [Fact]
@@ -136,6 +139,7 @@ public sealed class DatasetLogTests : FolderTests
 
         Assert.Equal(3, Charges($"{table}.book"));
         Assert.Single(_told);
+        Assert.DoesNotContain(_diagnostics, diagnostic => diagnostic.Is(StudyCodes.DatasetsOverlap));
     }
 
     [Fact]
@@ -169,12 +173,15 @@ public sealed class DatasetLogTests : FolderTests
 
     private string Write(string name, IEnumerable<string> lines) => Folder.Write(name, string.Join('\n', lines));
 
-    private string Prepare(string table, string node = "north", string name = "", string[]? offered = null) =>
-        new DatasetLog(table, State, Datasets.ReaderOf(table))
+    private string Prepare(string table, string node = "north", string name = "", string[]? offered = null)
+    {
+        DiagnosticSink.Current = new DiagnosticSink(_diagnostics.Add);
+        return new DatasetLog(table, State, Datasets.ReaderOf(table))
         {
             Node = node,
             Name = name,
             Offered = offered ?? [],
             Tell = _told.Add,
         }.Prepare();
+    }
 }

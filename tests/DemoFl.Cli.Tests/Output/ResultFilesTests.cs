@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using DemoFl.Cli.Commands.Stats;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests.Output;
@@ -38,7 +39,7 @@ public sealed partial class ResultFilesTests
                 ]
             ),
         ],
-        Warnings = ["<b>5%</b> are missing."],
+        Diagnostics = [StudyCodes.ValuesUndefined.Of("<b>5%</b> are missing.")],
         Notes = ["Three sites."],
         Figure = Figure,
     };
@@ -88,7 +89,7 @@ public sealed partial class ResultFilesTests
             \bottomrule
             \end{tabular}}
             \par\smallskip\footnotesize\raggedright
-            \textbf{Warning:} \textless{}b\textgreater{}5\%\textless{}/b\textgreater{} are missing.\par
+            \textbf{Warning:} \textless{}b\textgreater{}5\%\textless{}/b\textgreater{} are missing. [values-undefined]\par
             Three sites.\par
             \end{table}
 
@@ -107,8 +108,9 @@ public sealed partial class ResultFilesTests
     public void Latex_OfAUsersText_PrintsItAsWritten(string text, string escaped)
     {
         var table = new ResultTable("t", text, [text], [new object?[] { text }]);
+        var result = new TaskResult("Title", [table]) { Diagnostics = [GeneralCodes.OfText(text)], Notes = [text] };
 
-        string latex = ResultLatex.Of(new TaskResult("Title", [table]) { Warnings = [text], Notes = [text] }, table);
+        string latex = ResultLatex.Of(result, table);
 
         Assert.Equal(5, Regex.Count(latex, Regex.Escape(escaped)));
     }
@@ -132,6 +134,30 @@ public sealed partial class ResultFilesTests
         Assert.EndsWith("sans-serif", (string?)root.Attribute("font-family"), StringComparison.Ordinal);
         Assert.Equal(["white", "black"], root.Elements().Select(element => (string?)element.Attribute("fill")));
         Assert.Equal("a < b\uFFFD", root.Element(svg + "text")!.Value);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Diagnostics_InAnyLayout_AppearOnceWithTheirCodes(bool hasParts)
+    {
+        var custom = Result with { Text = output => output.WriteLine("Custom"), Page = PageHead.Around("Custom", "<h1>Custom</h1>") };
+        (string, TaskResult)[] parts = [("first", custom)];
+        var plan = new TaskResult("Plan", [])
+        {
+            Parts = parts,
+            Diagnostics = [.. TaskResult.DiagnosticsOf(parts)],
+            Text = output => output.Write(custom.ToText()),
+        };
+
+        var result = (hasParts ? plan : custom).With([StudyCodes.SitesWithoutRows.Of("Two\nlines.")], "A note.");
+
+        Assert.Equal(
+            "Warning: Two\uFFFDlines. [sites-without-rows]\nWarning: <b>5%</b> are missing. [values-undefined]\nCustom\nA note.\n",
+            result.ToText().ReplaceLineEndings("\n")
+        );
+        Assert.Equal(result.Diagnostics.ToArray(), DiagnosticJson.ListIn(result.ToJson("study")));
+        Assert.All(result.Diagnostics, diagnostic => Assert.Equal(2, result.ToPage().Split($"<code>[{diagnostic.Code}]").Length));
     }
 
     [Fact]

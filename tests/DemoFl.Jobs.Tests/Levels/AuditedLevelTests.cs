@@ -23,7 +23,7 @@ public sealed class AuditedLevelTests : FolderTests
 
         Assert.Contains("299 rows", result.Title, StringComparison.Ordinal);
         Assert.Equal("audited", (string?)result.Details["level"]);
-        Assert.Empty(result.Warnings);
+        Assert.Empty(result.Diagnostics);
         var questions = Sites.QuestionsAt(0);
         Assert.All(questions, question => Assert.Equal(("analyst", "audited"), (question.Author, question.Level)));
         Assert.Equal(

@@ -64,15 +64,12 @@ internal sealed class Hospitals
     /// <summary>The last job's answers that were not blank.</summary>
     public int Answers { get; private set; }
 
-    /// <summary>The lines that the owners were shown.</summary>
-    public System.Collections.Concurrent.ConcurrentQueue<(int Site, string Line)> Findings { get; } = [];
-
     public LoggedQuestion[] QuestionsAt(int site) => QuestionLog.Read(SourceOf(site).Book);
 
     public OwnerTableSource SourceOf(int site)
     {
         string path = _folder.Write($"{site}.csv", $"{_header}\n{string.Join('\n', Rows[site])}\n");
-        return Offer(path + Options) with { IsAudited = IsAudited, Tell = line => Findings.Enqueue((site, line)) };
+        return Offer(path + Options) with { IsAudited = IsAudited };
     }
 
     public static TableSchema ParsedSchema() => TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(Schema));

@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Diagnostics;
 
 namespace DemoFl.Jobs.Tests.Levels;
 
@@ -12,7 +13,7 @@ public sealed class PrivacyWarningTests : FolderTests
     {
         var result = await new Hospitals(Folder).AskAsync($"histogram column=age range=20,80 bins={bins}");
 
-        Assert.Equal(warnings, result.Warnings.Count);
+        Assert.Equal(warnings, result.Diagnostics.Count);
         Assert.Equal(warnings, result.ToText().AsSpan().Count("no disclosure control"));
     }
 
@@ -34,6 +35,6 @@ public sealed class PrivacyWarningTests : FolderTests
 
         var job = JobFactory.Make(JobFile.Read(null, ["model=external", "evaluate=false", "epsilon=1", .. settings]));
 
-        Assert.Matches(expected, string.Concat(job.Description.Warnings));
+        Assert.Matches(expected, string.Concat(job.Description.Diagnostics.WarningTexts()));
     }
 }

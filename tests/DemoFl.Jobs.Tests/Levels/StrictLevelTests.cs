@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 
@@ -95,8 +96,8 @@ public sealed class StrictLevelTests : FolderTests
         Sites.Rows[0].Add("50,,cook,,50");
         await Sites.AskAsync("regression columns=age");
         Assert.Matches(
-            @"^WARNING: \d0 of 450 rows were dropped at random.*To use all rows, ask at level audited, "
-                + @"or fix a cohort before the first question\.\r?\n",
+            @"^Warning: \d0 of 450 rows were dropped at random.*To use all rows, ask at level audited, "
+                + @"or fix a cohort before the first question\. \[rows-dropped-at-random\]\r?\n",
             (await Sites.AskAsync("regression columns=age,sex")).ToText()
         );
     }
@@ -110,13 +111,13 @@ public sealed class StrictLevelTests : FolderTests
         var now = await Sites.AskAsync("statistics");
         var (before, after) = (old.Details["columns"]![0]!, now.Details["columns"]![0]!);
 
-        Assert.StartsWith("WARNING: This query used the rounds of release 2", old.ToText(), StringComparison.Ordinal);
+        Assert.StartsWith("Warning: This query used the rounds of release 2", old.ToText(), StringComparison.Ordinal);
         Assert.All(before["cells"]!.AsArray().Skip(1), bin => Assert.Equal(0, (double)bin!["from"]! % 5));
         Assert.All(after["cells"]!.AsArray(), bin => Assert.False((bool)bin!["rows"]!["exact"]!));
         var plan = new StatisticsPlan(StatisticsState.In(Sites.Seen[^1].State.Content));
         Assert.All(plan.State.Exact[plan.Parts[AnswerPart.Numbers, 0]], word => Assert.NotInRange(word, 0, 450));
         Assert.Equal((double)before["mean"]!, (double)after["mean"]!);
-        Assert.Contains("other bin edges", Assert.Single(now.Warnings), StringComparison.Ordinal);
+        Assert.Contains("other bin edges", Assert.Single(now.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Studies;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -143,7 +144,7 @@ public sealed class CohortDisclosureTests : FolderTests
         Sites.Rows[0].AddRange(Enumerable.Repeat("0,a,IV,50,1,1,2020-01-01,1,1,2020-01-02,0,1", 7));
         var result = await Sites.AskAsync("table-one | columns=stage | level=audited");
 
-        Assert.Contains("III + IV of 'stage' are merged", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Contains("III + IV of 'stage' are merged", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
         Assert.Equal((3, 457), (result.Column("categories", "n").Length, result.Column("categories", "n").Sum()));
         Assert.DoesNotContain(7, Stored.SelectMany(sum => sum));
     }

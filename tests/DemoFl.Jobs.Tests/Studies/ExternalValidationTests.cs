@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Reporting;
 
@@ -25,7 +26,7 @@ public sealed class ExternalValidationTests : FolderTests
 
         Assert.Equal(own.Column("measures", "estimate"), other.Column("measures", "estimate"));
         Assert.Equal("later = dead", (string?)other.Details["outcomeEvent"]);
-        Assert.Empty(other.Warnings);
+        Assert.Empty(other.Diagnostics);
     }
 
     [Theory]
@@ -35,7 +36,7 @@ public sealed class ExternalValidationTests : FolderTests
     {
         var result = await ValidateAsync(fit, keys: $" | outcome={outcome}");
 
-        Assert.StartsWith($"The {measure} is below 0.5", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith($"The {measure} is below 0.5", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -44,8 +45,8 @@ public sealed class ExternalValidationTests : FolderTests
         var result = await ValidateAsync(Logistic, "icu", "intensive");
 
         Assert.Equal(100, (long)result.Details["missing"]!);
-        Assert.Contains(result.Warnings, warning => warning.Contains("'intensive' of 'ward'", StringComparison.Ordinal));
-        Assert.DoesNotContain(result.Warnings, warning => warning.Contains("logarithm", StringComparison.Ordinal));
+        Assert.Contains(result.Diagnostics.WarningTexts(), warning => warning.Contains("'intensive' of 'ward'", StringComparison.Ordinal));
+        Assert.DoesNotContain(result.Diagnostics.WarningTexts(), warning => warning.Contains("logarithm", StringComparison.Ordinal));
     }
 
     /// <summary>With another name for the censored rows, only the events would remain.</summary>
@@ -74,7 +75,11 @@ public sealed class ExternalValidationTests : FolderTests
     {
         var result = await ValidateAsync(Logistic, ", \"unit\": \"kg\"", "");
 
-        Assert.StartsWith("Only the model's schema gives 'weight' a unit, 'kg'", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Only the model's schema gives 'weight' a unit, 'kg'",
+            Assert.Single(result.Diagnostics.WarningTexts()),
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>Fits a model, and validates it on the same rows after replacing a text in the schema and the tables.</summary>

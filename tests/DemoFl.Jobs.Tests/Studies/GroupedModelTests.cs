@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Studies;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 
 namespace DemoFl.Jobs.Tests.Studies;
@@ -93,7 +94,7 @@ public sealed class GroupedModelTests : FolderTests
     public async Task RandomIntercept_GroupsThatDoNotDiffer_WarnsOfAZeroVariance(string model) =>
         Assert.Contains(
             "estimated as 0",
-            Assert.Single((await Sites.AskAsync($"regression | {model} | level=audited")).Warnings),
+            Assert.Single((await Sites.AskAsync($"regression | {model} | level=audited")).Diagnostics.WarningTexts()),
             StringComparison.Ordinal
         );
 

@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -196,7 +197,7 @@ public sealed class LinearTestTests : FolderTests
 
         Assert.Contains(
             "complete cases",
-            Assert.Single((await Sites.AskAsync("table-one | columns=sex,load")).Warnings),
+            Assert.Single((await Sites.AskAsync("table-one | columns=sex,load")).Diagnostics.WarningTexts()),
             StringComparison.Ordinal
         );
     }

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Studies;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Reporting;
 
@@ -45,7 +46,7 @@ public sealed class ModelAssumptionTests : FolderTests
     [InlineData("regression | formula=pair ~ smoker + (1|site:ward) | where=ward not in ['a', 'b']", "only 27 groups")]
     [InlineData("validate | score=days + smoker | outcome=Surv(entered, left, ill)", "'entered' equals 'left' in 60 rows")]
     public async Task Ask_WithABrokenAssumption_WarnsOnce(string question, string words) =>
-        Assert.Single((await AskAsync(question)).Warnings, warning => warning.Contains(words, StringComparison.Ordinal));
+        Assert.Single((await AskAsync(question)).Diagnostics.WarningTexts(), warning => warning.Contains(words, StringComparison.Ordinal));
 
     [Theory]
     [InlineData("regression | formula=ill ~ smoker + strata(status)")]
@@ -56,7 +57,7 @@ public sealed class ModelAssumptionTests : FolderTests
     [InlineData($"{Delayed} | where=left > entered")]
     [InlineData("regression | formula=days ~ smoker + cluster(site:ward) | where=ward != 'a'")]
     [InlineData(Tested)]
-    public async Task Ask_WithSoundAssumptions_HasNoWarning(string question) => Assert.Empty((await AskAsync(question)).Warnings);
+    public async Task Ask_WithSoundAssumptions_HasNoWarning(string question) => Assert.Empty((await AskAsync(question)).Diagnostics);
 
     [Fact]
     public async Task Cox_TimesThatDifferByRounding_AreTies() =>
@@ -86,7 +87,7 @@ public sealed class ModelAssumptionTests : FolderTests
 
         Assert.Equal(0.593754247271, CoefficientOf(result), 1e-7);
         Assert.Equal(540, (long)result.Details["rows"]!);
-        Assert.StartsWith(warning, Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith(warning, Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -107,7 +108,7 @@ public sealed class ModelAssumptionTests : FolderTests
         var result = await AskAsync($"{Tested} | {weights}");
 
         Assert.DoesNotContain(result.Tables, table => table.Name == "proportional-hazards");
-        Assert.Contains("not valid with weights", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Contains("not valid with weights", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -155,7 +156,7 @@ public sealed class ModelAssumptionTests : FolderTests
 
         var result = await Sites.AskAsync($"{Matched} | level=audited", stored: stored.ToState());
 
-        Assert.Contains("small strata", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Contains("small strata", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     private static string[] TableOf(int site) =>

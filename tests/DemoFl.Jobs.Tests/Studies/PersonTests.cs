@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Reporting;
@@ -50,7 +51,7 @@ public sealed class PersonTests : FolderTests
 
         Assert.Contains(result.Column("numbers", "mean"), mean => mean > 300);
         Assert.Null(result.Details["persons"]);
-        Assert.Empty(result.Warnings);
+        Assert.Empty(result.Diagnostics);
     }
 
     [Fact]
@@ -70,7 +71,7 @@ public sealed class PersonTests : FolderTests
 
         var result = await Sites.AskAsync("table-one columns=illness level=audited");
 
-        Assert.Contains("diabetes + gout + stroke", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Contains("diabetes + gout + stroke", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -248,7 +249,7 @@ public sealed class PersonTests : FolderTests
 
         Assert.Equal(rounds - 1, 2 + Sites.Seen.Count);
         Assert.Contains(PersonSignal.EarlierNodeNote, result.Notes);
-        Assert.StartsWith(Repeats, Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith(Repeats, Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
         Assert.Null(result.Details["persons"]);
     }
 

@@ -65,7 +65,7 @@ public sealed class PlanRatingTests : FolderTests
 
     [Fact]
     public void Check_KnotInAColumnWithoutBounds_IsNoFlaw() =>
-        Assert.Empty(JobFactory.Make(Sites.ValuesOf(PlanWith("regression, formula: y ~ load + abs(load - 5000)"))).Description.Warnings);
+        Assert.Empty(JobFactory.Make(Sites.ValuesOf(PlanWith("regression, formula: y ~ load + abs(load - 5000)"))).Description.Diagnostics);
 
     private static string PlanWith(string question) => $"{Head}{{task: {question}}}";
 

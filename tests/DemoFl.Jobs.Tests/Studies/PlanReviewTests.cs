@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 
@@ -28,7 +29,7 @@ public sealed class PlanReviewTests : FolderTests
         var described = JobFactory.Make(Sites.ValuesOf(plan)).Description;
         var alone = JobFactory.Make(Sites.ValuesOf(plan.Replace("all: ", "# ", StringComparison.Ordinal))).Description;
 
-        Assert.Contains(flaw ?? "accepted", described.Warnings.SingleOrDefault("accepted"), StringComparison.Ordinal);
+        Assert.Contains(flaw ?? "accepted", described.Diagnostics.WarningTexts().SingleOrDefault("accepted"), StringComparison.Ordinal);
         Assert.Null(described.Objection);
         Assert.Equal(flaw is not null, alone.Objection is not null);
         Assert.Equal(flaw is not null, await FailsAsync(plan));

@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Studies;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -21,7 +22,7 @@ public sealed class SitesWithRowsTests : FolderTests
 
         Assert.Equal(sites, (int)result.Details["sites"]!);
         Assert.Equal(sites - 1, (long)result.Details["sitesWithRows"]!);
-        Assert.Contains($"WARNING: Only {sites - 1} of the {sites} sites have usable rows", result.ToText(), StringComparison.Ordinal);
+        Assert.Contains($"Warning: Only {sites - 1} of the {sites} sites have usable rows", result.ToText(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -40,7 +41,11 @@ public sealed class SitesWithRowsTests : FolderTests
     {
         var result = await WithoutAgesAtOne(3).AskAsync(job);
 
-        Assert.StartsWith("'age' has no values at 1 of the 3 sites", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "'age' has no values at 1 of the 3 sites",
+            Assert.Single(result.Diagnostics.WarningTexts()),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -52,7 +57,7 @@ public sealed class SitesWithRowsTests : FolderTests
         var state = sites.Seen.Select(seen => StudyState.In(seen.State.Content)).First(seen => seen.Sums.Length == 2);
         state.Sums[0][0] = (int)PersonFindings.EarlierNode;
 
-        Assert.Empty((await sites.AskAsync(Job, stored: state.ToState())).Warnings);
+        Assert.Empty((await sites.AskAsync(Job, stored: state.ToState())).Diagnostics);
     }
 
     [Fact]
@@ -86,7 +91,7 @@ public sealed class SitesWithRowsTests : FolderTests
     {
         var result = await WithoutAgesAtOne(sites).AskAsync(job);
 
-        string warning = Assert.Single(result.Warnings);
+        string warning = Assert.Single(result.Diagnostics.WarningTexts());
         Assert.StartsWith($"Only {sites - 1} of the {sites} sites have values of 'age'.", warning, StringComparison.Ordinal);
         Assert.Equal(hasMean, result.Details["columns"]![0]!["mean"] is not null);
         Assert.NotNull(result.Details["columns"]![4]!["mean"]);
@@ -111,10 +116,15 @@ public sealed class SitesWithRowsTests : FolderTests
     {
         var sites = new Hospitals(Folder, 4);
         sites.Rows[2].RemoveAll(row => row.Contains(",f,", StringComparison.Ordinal));
+        var sink = new DiagnosticSink(_ => { });
+        DiagnosticSink.Current = sink;
 
         var result = await sites.AskAsync("regression formula=sex~age+strata(site) level=audited");
 
-        Assert.Equal(2, Assert.Single(sites.Findings, told => told.Line.Contains("does not vary", StringComparison.Ordinal)).Site);
+        var finding = Assert.Single(sink.All, diagnostic => diagnostic.Is(StudyCodes.SiteAddsNothing));
+        Assert.Equal(DiagnosticAudience.Owner, finding.Audience);
+        Assert.Contains("2.csv: ", finding.Subject, StringComparison.Ordinal);
+        Assert.DoesNotContain(finding.Code, result.ToJson("regression").ToJsonString(), StringComparison.Ordinal);
         Assert.DoesNotContain("does not vary", result.ToText(), StringComparison.Ordinal);
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Privacy;
 using DemoFl.Reporting;
@@ -52,7 +53,7 @@ public sealed class StudyMeaningTests : FolderTests
 
         Assert.Equal(Share(row => row.Contains("LIVING", StringComparison.Ordinal)), result.Column("times", "survival")[0], 12);
         Assert.Contains("(event: status = DECEASED)", result.Title, StringComparison.Ordinal);
-        Assert.Contains("by its words", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Contains("by its words", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -90,7 +91,7 @@ public sealed class StudyMeaningTests : FolderTests
     [InlineData("table-one | columns=cut(years, [1, 3, 4])", "undefined in 330 rows")]
     [InlineData("table-one | by=arm | columns=ifelse(arm == '1', 1, 0) > 0", "is infinite")]
     public async Task Ask_WithADoubt_Warns(string question, string warning) =>
-        Assert.Contains(warning, Assert.Single((await AskAsync(question)).Warnings), StringComparison.Ordinal);
+        Assert.Contains(warning, Assert.Single((await AskAsync(question)).Diagnostics.WarningTexts()), StringComparison.Ordinal);
 
     [Fact]
     public async Task Regression_ARowThatDominatesOnlyItsSite_HasThePooledRobustError()

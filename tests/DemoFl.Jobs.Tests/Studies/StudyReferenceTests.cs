@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Diagnostics;
 
 namespace DemoFl.Jobs.Tests.Studies;
 
@@ -24,7 +25,10 @@ public sealed class StudyReferenceTests : FolderTests
         bool ignoresPatients = !Trials.ContainsKey(question) && !question.Contains("patient", StringComparison.Ordinal);
         Assert.Equal(
             ignoresPatients ? ["Some persons have several rows"] : [],
-            result.Warnings.Where(w => !w.Contains("are truncated at 2.3", StringComparison.Ordinal)).Select(w => w.Split(" (")[0])
+            result
+                .Diagnostics.WarningTexts()
+                .Where(w => !w.Contains("are truncated at 2.3", StringComparison.Ordinal))
+                .Select(w => w.Split(" (")[0])
         );
         Assert.All(Trials.Concat(Visits).Concat(Mixed).Single(pair => pair.Key == question).Value.Select(line => line.Split(" | ")), line =>
             Assert.Equal(

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Studies;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -138,7 +139,7 @@ public sealed class TargetRegressionTests : FolderTests
 
         var result = await sites.AskAsync(JobOf("poisson", "audited", "far"));
 
-        Assert.StartsWith("Overdispersion", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith("Overdispersion", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     private static string PathOf(string file) => Path.Combine(Repository.Root, "tests", "DemoFl.Jobs.Tests", "Studies", "Release3", file);
@@ -151,12 +152,19 @@ public sealed class TargetRegressionTests : FolderTests
     private static async Task<JsonObject> OutcomeAsync(Hospitals sites, string job)
     {
         var result = await sites.AskAsync(job);
+        string text = result.ToText();
+        foreach (var warning in result.Diagnostics)
+        {
+            // Release 3 printed no codes.
+            text = text.Replace(warning.ToString(), $"WARNING: {warning.Text}", StringComparison.Ordinal);
+        }
+
         return new JsonObject
         {
             ["job"] = $"{Hash256.Of(Encoding.UTF8.GetBytes(JobFactory.Make(sites.ValuesOf(job)).Text))}",
             ["rounds"] = sites.Seen.Count,
             ["result"] = result.Details,
-            ["text"] = result.ToText().ReplaceLineEndings("\n").Replace($"{SiteStrata.Unadjusted}\n", "", StringComparison.Ordinal),
+            ["text"] = text.ReplaceLineEndings("\n").Replace($"{SiteStrata.Unadjusted}\n", "", StringComparison.Ordinal),
             ["logs"] = string.Join(' ', sites.Rows.Select((_, site) => DigestOfLog(sites, site))),
         };
     }

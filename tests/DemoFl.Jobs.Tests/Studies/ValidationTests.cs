@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Studies;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Privacy;
 using DemoFl.Reporting;
@@ -45,7 +46,7 @@ public sealed class ValidationTests : FolderTests
         }
 
         string[] warnings = job.Contains("cluster(", StringComparison.Ordinal) ? ["Some persons have several rows"] : [];
-        Assert.Equal(warnings, result.Warnings.Select(warning => warning.Split(" (")[0]));
+        Assert.Equal(warnings, result.Diagnostics.WarningTexts().Select(warning => warning.Split(" (")[0]));
         Assert.Contains("<svg", FigureFile.Of(result.Figure), StringComparison.Ordinal);
     }
 
@@ -174,7 +175,7 @@ public sealed class ValidationTests : FolderTests
 
         Assert.Equal(1, result.Column("measures", "estimate")[0], 0.002);
         Assert.Equal(double.NaN, result.Column("measures", "estimate")[2]);
-        Assert.Contains("slope is undefined", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Contains("slope is undefined", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     [Fact]

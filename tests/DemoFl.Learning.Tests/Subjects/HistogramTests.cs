@@ -121,7 +121,7 @@ public sealed class HistogramTests
         var done = HistogramState.In(state.Content);
         Assert.Equal(tables[0], done.Edges[..^1]);
         Assert.Equal([0, .. Enumerable.Repeat(2L, 20), 0, 0], done.Counts!);
-        Assert.StartsWith("A bin has fewer than 10 rows", Assert.Single(Histogram.Warnings(done)), StringComparison.Ordinal);
+        Assert.StartsWith("A bin has fewer than 10 rows", Assert.Single(Histogram.Warnings(done)).Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class HistogramTests
 
         Assert.Equal(
             ["One bin has over 90 % of the values of 'longitude'. To divide it, set range to 150,155."],
-            Histogram.Warnings(HistogramState.In(state.Content))
+            Histogram.Warnings(HistogramState.In(state.Content)).Select(warning => warning.Text)
         );
     }
 

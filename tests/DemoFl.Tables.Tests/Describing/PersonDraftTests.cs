@@ -91,7 +91,7 @@ public sealed class PersonDraftTests : FolderTests
 
         var schema = TableSchema.Read(Folder.Write("schema.json", draft.ToFileJson()));
 
-        Assert.DoesNotContain(OpenQuestions.WarningsForModel(schema), warning => warning.Contains("'who'", StringComparison.Ordinal));
+        Assert.DoesNotContain(OpenQuestions.WarningsForModel(schema), warning => warning.Text.Contains("'who'", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class NotationTests : FolderTests
         Assert.Empty(rows.Misfits.All);
         Assert.Equal(
             ["'x' has 'None' in 2 rows, which is not among its categories. Such cells count as missing."],
-            rows.Misfits.PredictionWarnings
+            rows.Misfits.PredictionWarnings.Select(warning => warning.Text)
         );
     }
 

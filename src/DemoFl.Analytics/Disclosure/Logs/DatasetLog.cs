@@ -96,17 +96,28 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
             TellOnce(
                 $"{path} continues the data of {earlier}, so its disclosure log {log} has inherited that log's spending and answers. "
                     + "Requests need your approval again."
-                    + (isComparable ? "" : " The two logs began separately, so rows that changed since those answers are not noticed.")
             );
+            if (!isComparable)
+            {
+                DiagnosticSink.Report(
+                    StudyCodes.DisclosureLogsIncomparable.Of(
+                        $"{log}: {earlier}",
+                        $"The logs {log} and {earlier} began separately, so rows that changed since the inherited answers are not noticed."
+                    )
+                );
+            }
         }
 
         _added[place] = version;
     }
 
     private void WarnOfOverlap(string other) =>
-        TellOnce(
-            $"WARNING: {path} and {other} have largely the same rows, but separate disclosure logs. Those rows spend both privacy "
-                + "budgets, and an analyst can subtract one dataset's answers from the other's. To prevent that, offer only one of them."
+        DiagnosticSink.Report(
+            StudyCodes.DatasetsOverlap.Of(
+                $"{path}: {other}",
+                $"{path} and {other} have largely the same rows, but separate disclosure logs. Those rows spend both privacy budgets, and "
+                    + "an analyst can subtract one dataset's answers from the other's. To prevent that, offer only one of them."
+            )
         );
 
     private void TellOnce(string line)

@@ -74,9 +74,11 @@ internal sealed class TableOne : Analysis
         await study.DeclareWeightsAsync();
         if (study.IsStrict && study.IsSome(study.Missing.Rows))
         {
-            study.Warnings.Add(
-                $"The table describes complete cases: {study.Missing} rows lack a value in some column, and are left out of every line. "
-                    + "To describe all rows, ask in a plan or at level audited, or give incomplete columns a table of their own."
+            study.Diagnostics.Add(
+                StudyCodes.CompleteCasesOnly.Of(
+                    $"The table describes complete cases: {study.Missing} rows lack a value in some column, and are left out of every "
+                        + "line. To describe all rows, ask in a plan or at level audited, or give incomplete columns a table of their own."
+                )
             );
         }
 
@@ -103,8 +105,11 @@ internal sealed class TableOne : Analysis
             if (column is null || RareCategories.AreAllMerged(column))
             {
                 table.AddSuppressed(asked);
-                study.Warnings.Add(
-                    $"'{asked.Name}' is suppressed: in some group, too few rows have a value or differ from the rest ({study.Minimum})."
+                study.Diagnostics.Add(
+                    StudyCodes.ColumnSuppressed.Of(
+                        asked.Name,
+                        $"'{asked.Name}' is suppressed: in some group, too few rows have a value or differ from the rest ({study.Minimum})."
+                    )
                 );
             }
             else if (column.HasLevels)
@@ -134,7 +139,7 @@ internal sealed class TableOne : Analysis
         double[] counts = await study.AskAsync(new StudyRound.Counts(columns.Length, IsExact: true, Flags));
         foreach (var (column, emptySites) in columns.Zip(counts).Where(pair => pair.Second > 0))
         {
-            study.Warnings.Add(SitesWithRows.WithoutValues(column.Name, (long)emptySites, study.State.Parties.Length));
+            study.Diagnostics.Add(SitesWithRows.WithoutValues(column.Name, (long)emptySites, study.State.Parties.Length));
         }
 
         IEnumerable<long> Flags(StudyRows rows) => columns.Select(c => rows.Count > 0 && Array.TrueForAll(rows[c], double.IsNaN) ? 1L : 0);

@@ -148,7 +148,12 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
             (_lines[^1][^2], _lines[^1][^1]) = (double.IsNaN(smd) ? "undefined" : difference, TestResult.TextOf(test.P));
             if (double.IsInfinity(smd))
             {
-                study.Warnings.Add($"The standardised difference of '{variable.Name}' is infinite: two groups have no category in common.");
+                study.Diagnostics.Add(
+                    StudyCodes.DifferenceInfinite.Of(
+                        variable.Name,
+                        $"The standardised difference of '{variable.Name}' is infinite: two groups have no category in common."
+                    )
+                );
             }
         }
     }

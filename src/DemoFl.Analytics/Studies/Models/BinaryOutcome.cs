@@ -37,18 +37,24 @@ internal static class BinaryOutcome
         bool isDeclared = notes.IsOrdered && !first.Concat(second).All(char.IsAsciiDigit);
         if (notes.Event == 0 && followsWords && isCategory && study.Rules.ChoosesEventByWords)
         {
-            study.Warnings.Add(
-                $"The event is {outcome.Name} = {first}, by its words, although the schema lists it first. "
-                    + $"For the opposite, write {outcome.Name} == \"{second}\"."
+            study.Diagnostics.Add(
+                StudyCodes.EventAssumed.Of(
+                    outcome.Name,
+                    $"The event is {outcome.Name} = {first}, by its words, although the schema lists it first. "
+                        + $"For the opposite, write {outcome.Name} == \"{second}\"."
+                )
             );
             return RareCategories.Recode(outcome, level => 1 - level, [second, first]);
         }
 
         if (notes.Event == 0 ? followsWords || (isCategory && !notes.IsOrdered) : notes.Event is null && isCategory && !isDeclared)
         {
-            study.Warnings.Add(
-                $"The event is {EventOf(outcome)}, only because the schema lists it second. "
-                    + $"Write {outcome.Name} == \"{first}\" or {outcome.Name} == \"{second}\" to say which you mean."
+            study.Diagnostics.Add(
+                StudyCodes.EventAssumed.Of(
+                    outcome.Name,
+                    $"The event is {EventOf(outcome)}, only because the schema lists it second. "
+                        + $"Write {outcome.Name} == \"{first}\" or {outcome.Name} == \"{second}\" to say which you mean."
+                )
             );
         }
 

@@ -229,7 +229,12 @@ internal sealed class DesignMatrix
             }
 
             merged = ModelFormula.Releveled(merged, study.Labels.IsOrdered(merged) ? study.Labels.MergedInto(merged, reference) : null);
-            study.Warnings.Add($"The reference of '{merged.Name}' is {merged.Levels[0]}, because {reference} is empty or merged.");
+            study.Diagnostics.Add(
+                StudyCodes.ReferenceChanged.Of(
+                    $"{merged.Name}: {reference}",
+                    $"The reference of '{merged.Name}' is {merged.Levels[0]}, because {reference} is empty or merged."
+                )
+            );
             return merged;
         }
     }

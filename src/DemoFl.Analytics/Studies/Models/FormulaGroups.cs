@@ -68,19 +68,24 @@ internal sealed class FormulaGroups(ExpressionScope scope)
     }
 
     /// <summary>The doubts about what the groups mean. They depend only on the formula and the schema.</summary>
-    public IEnumerable<string> Warnings()
+    public IEnumerable<Diagnostic> Warnings()
     {
         if (_ignoresSiteColumn)
         {
-            yield return "In this formula, site stands for the data owners, and not for the column of that name. To use the column, give "
-                + "it another name in derive.";
+            yield return StudyCodes.SiteColumnIgnored.Of(
+                "In this formula, site stands for the data owners, and not for the column of that name. To use the column, give "
+                    + "it another name in derive."
+            );
         }
 
         if (Unit is { HasLevels: true, Name: var name } && !_areLocal)
         {
             string local = Cluster is null ? $"(1 | site:{name})" : $"cluster(site:{name})";
-            yield return $"All sites share the categories of '{name}', so a group may span sites. It then counts as a separate group at "
-                + $"each, and the standard errors can be much too small. If every group lies within one site, write {local}.";
+            yield return StudyCodes.GroupsSpanSites.Of(
+                name,
+                $"All sites share the categories of '{name}', so a group may span sites. It then counts as a separate group at "
+                    + $"each, and the standard errors can be much too small. If every group lies within one site, write {local}."
+            );
         }
     }
 

@@ -150,7 +150,9 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
         if (isCount && !IsRobust && deviance > 2 * freedom)
         {
-            study.Warnings.Add("The counts are overdispersed, so the standard errors are too small. Set robust.");
+            study.Diagnostics.Add(
+                StudyCodes.Overdispersion.Of("The counts are overdispersed, so the standard errors are too small. Set robust.")
+            );
         }
 
         double aic = deviance + _constant + (2 * (study.Rows - freedom));

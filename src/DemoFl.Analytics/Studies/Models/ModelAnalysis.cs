@@ -105,9 +105,12 @@ internal abstract class ModelAnalysis : Analysis
         long groups = (long)(await study.SumAsync(1, rows => [rows[group].Distinct().Count()]))[0];
         if (groups < LeastGroups && study.Analysis is ModelAnalysis)
         {
-            study.Warnings.Add(
-                $"There are only {groups} groups of '{group.Name}'. With fewer than {LeastGroups}, intervals can be too narrow and "
-                    + "p-values too small, above all for terms that are constant within a group."
+            study.Diagnostics.Add(
+                StudyCodes.TooFewClusters.Of(
+                    group.Name,
+                    $"There are only {groups} groups of '{group.Name}'. With fewer than {LeastGroups}, intervals can be too narrow and "
+                        + "p-values too small, above all for terms that are constant within a group."
+                )
             );
         }
 
@@ -162,7 +165,7 @@ internal abstract class ModelAnalysis : Analysis
             await Dominance.RequireEvenPersonsAsync(study);
         }
 
-        study.Warnings.AddRange(Formula.Groups.Warnings());
+        study.Diagnostics.AddRange(Formula.Groups.Warnings());
         await study.DeclareWeightsAsync();
         return new DesignMatrix(Formula, await ScaledVariables.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }

@@ -9,9 +9,10 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 {
     public const string Unadjusted = "Not adjusted for site. If sites differ in outcome and exposure, add strata(site) to a formula.";
 
-    private const string Uninformative =
+    private static readonly Diagnostic Uninformative = StudyCodes.SiteAddsNothing.Of(
         "the outcome does not vary within this site's strata, so its rows add nothing to the estimates. The result still counts them, "
-        + "and the analyst is not told.";
+            + "and the analyst is not told."
+    );
 
     /// <summary>The schema's column named site, of any type; null if it has none.</summary>
     public RowExpression? Centre { get; init; }

@@ -36,6 +36,6 @@ internal static class SmallStrata
             throw new StudyRefusal($"the {finding}");
         }
 
-        study.Warnings.Add($"The {finding}.");
+        study.Diagnostics.Add(StudyCodes.StrataSmall.Of(strata.Name, $"The {finding}."));
     }
 }

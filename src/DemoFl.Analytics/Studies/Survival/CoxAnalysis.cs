@@ -75,8 +75,10 @@ internal sealed class CoxAnalysis : ModelAnalysis
             await TestAsync();
         }
 
-        model.Study.Warnings.Add(
-            "The test of proportional hazards is not shown, because it is not valid with weights. Set ph-test in the unweighted model."
+        model.Study.Diagnostics.Add(
+            StudyCodes.PhTestOmitted.Of(
+                "The test of proportional hazards is not shown, because it is not valid with weights. Set ph-test in the unweighted model."
+            )
         );
         return model;
 

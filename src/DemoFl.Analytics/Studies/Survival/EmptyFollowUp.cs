@@ -32,9 +32,11 @@ internal static class EmptyFollowUp
     {
         if (count > 0 && study.Analysis.Survival is { Start: { } entry, Time: var exit })
         {
-            study.Warnings.Add(
-                $"'{entry.Name}' equals '{exit.Name}' in {(study.IsStrict ? "about " : "")}{count:N0} {(count == 1 ? "row" : "rows")}. "
-                    + "Such a row is never at risk, so it is left out and counts as missing. Correct the times, or filter it out."
+            study.Diagnostics.Add(
+                StudyCodes.FollowUpEmpty.Of(
+                    $"'{entry.Name}' equals '{exit.Name}' in {(study.IsStrict ? "about " : "")}{count:N0} {(count == 1 ? "row" : "rows")}. "
+                        + "Such a row is never at risk, so it is left out and counts as missing. Correct the times, or filter it out."
+                )
             );
         }
     }

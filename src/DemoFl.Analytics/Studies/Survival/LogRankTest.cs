@@ -17,7 +17,9 @@ internal static class LogRankTest
         var (difference, covariance) = (CreateVector.Dense(sums.Score.ToArray()), CreateMatrix.DenseOfRowArrays(sums.Information));
         if (covariance.Evd().EigenValues.Min(value => value.Real) < 1e-8)
         {
-            study.Warnings.Add("The log-rank test is undefined: some groups are never at risk together at one site.");
+            study.Diagnostics.Add(
+                StudyCodes.LogRankUndefined.Of("The log-rank test is undefined: some groups are never at risk together at one site.")
+            );
             return TestResult.ChiSquared("log-rank", double.NaN, width);
         }
 

@@ -74,11 +74,15 @@ internal sealed class SurvivalAnalysis : Analysis
             : await counts.CurvesAsync(Propensity?.Weight);
         if (curves.Any(curve => curve.Points.Count == 1))
         {
-            study.Warnings.Add("A curve is empty: its group has too few events, or the step is too long.");
+            study.Diagnostics.Add(
+                StudyCodes.SurvivalCurveEmpty.Of("A curve is empty: its group has too few events, or the step is too long.")
+            );
         }
         else if (!study.IsStrict && curves.Any(curve => curve.Points[^1].Time == grid.Edges[^1] && curve.Points[^1].AtRisk > study.MinRows))
         {
-            study.Warnings.Add($"The curves are cut off after {grid.Edges.Length:N0} intervals. Set a longer step.");
+            study.Diagnostics.Add(
+                StudyCodes.SurvivalCurveTruncated.Of($"The curves are cut off after {grid.Edges.Length:N0} intervals. Set a longer step.")
+            );
         }
 
         var test = by is [] || Propensity is not null ? null : await LogRankTest.RunAsync(study, outcome, by[0]);

@@ -62,14 +62,20 @@ internal sealed class ValidationAnalysis : Analysis
         ];
         if (Array.Exists(measures, measure => measure is { Name: ScoreMeasures.Slope, Value: double.NaN }))
         {
-            study.Warnings.Add("The calibration slope is undefined: the score separates the outcome, or one row dominates its fit.");
+            study.Diagnostics.Add(
+                StudyCodes.CalibrationSlopeUndefined.Of(
+                    "The calibration slope is undefined: the score separates the outcome, or one row dominates its fit."
+                )
+            );
         }
 
         if (outcome.HasEvents && measures[0].Value + (Inference.Z * measures[0].Error) < 0.5)
         {
-            study.Warnings.Add(
-                $"The {measures[0].Name} is below 0.5: the score falls with the risk of {outcome.Event}. "
-                    + "Check the event and the score's sign."
+            study.Diagnostics.Add(
+                StudyCodes.ScoreReversed.Of(
+                    $"The {measures[0].Name} is below 0.5: the score falls with the risk of {outcome.Event}. "
+                        + "Check the event and the score's sign."
+                )
             );
         }
 

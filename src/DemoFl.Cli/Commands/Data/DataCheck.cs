@@ -84,7 +84,9 @@ internal static class DataCheck
         string? needed = changesValues ? path ?? given : null;
         Acceptance.Keep(parsed, table, StoredCheck.Of(table.Path, parsed.GetRequiredValue(Schema), check), needed);
         string? written = path ?? (check.Proposals.IsEmpty ? given : null);
-        Facts.Write(parsed, Json, FactsOf(check), output => Write(output, table, schema, check, written));
+        TableRemarks.Record(parsed.GetValue(Json) ? check.Diagnostics : []);
+        var facts = DiagnosticJson.AddTo(FactsOf(check), check.Diagnostics);
+        Facts.Write(parsed, Json, facts, output => Write(output, table, schema, check, written));
         return check.Fits ? ExitCode.Success : ExitCode.Failed;
     }
 
@@ -121,7 +123,7 @@ internal static class DataCheck
                     $"; {check.WithoutTarget:N0} without '{schema.Fields[target].Name}', which are not used for training"
                 );
         output.WriteLine(TextTable.Printable(string.Create(CultureInfo.InvariantCulture, $"{table.Path}: {check.Rows:N0} rows{without}.")));
-        TableRemarks.Write(output, check.NotLearned, check.Notes);
+        TableRemarks.Write(output, check.NotLearned, check.Diagnostics);
         if (!check.Proposals.IsEmpty)
         {
             output.WriteLine();

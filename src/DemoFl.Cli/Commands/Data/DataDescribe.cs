@@ -83,8 +83,8 @@ internal static class DataDescribe
             ? null
             : SchemaExtension.Of(table.Path, agreed, mapping is null ? null : TableMapping.Read(mapping), table.Options);
         var (schema, notes) = extension is null
-            ? TableDescription.WithNotes(table.Path, target, table.Options)
-            : (extension.Schema, extension.Notes);
+            ? TableDescription.WithDiagnostics(table.Path, target, table.Options)
+            : (extension.Schema, extension.Diagnostics);
         if (path is not null)
         {
             WholeFile.Write(path, file => file.Write(Encoding.UTF8.GetBytes(schema.ToFileJson())));
@@ -93,13 +93,17 @@ internal static class DataDescribe
         Acceptance.Record(parsed, table, schema, mapping is null ? null : TableMapping.Read(mapping), warns: extension is not null);
         if (parsed.GetValue(Json))
         {
-            Facts.Write(parsed, Json, FactsOf(schema, notes, extension?.Changes ?? []), _ => { });
+            TableRemarks.Record(notes);
+            Facts.Write(parsed, Json, DiagnosticJson.AddTo(FactsOf(schema, notes, extension?.Changes ?? []), notes), _ => { });
             return;
         }
 
         if (path is null)
         {
             parsed.InvocationConfiguration.Output.Write(schema.ToFileJson());
+
+            // The sink decides their form on stderr. The remarks below then skip them as repeats.
+            DiagnosticSink.Report(notes.AsEnumerable());
         }
 
         // When the schema goes to stdout, messages go to stderr so that it can be piped.
@@ -118,14 +122,14 @@ internal static class DataDescribe
         WriteQuestions(people, schema.Fields.Where(f => f.Question is not null && agreed?.Fields.Contains(f) != true).ToArray());
     }
 
-    private static JsonObject FactsOf(TableSchema schema, IEnumerable<string> notes, IEnumerable<string> added) =>
+    private static JsonObject FactsOf(TableSchema schema, IEnumerable<Diagnostic> notes, IEnumerable<string> added) =>
         new()
         {
             ["schema"] = JsonNode.Parse(schema.ToFileJson()),
             ["notLearned"] = new JsonArray([
                 .. schema.NotLearned().Select(c => new JsonObject { ["column"] = c.Column, ["reason"] = c.Reason }),
             ]),
-            ["notes"] = new JsonArray([.. notes.Select(note => (JsonNode)note)]),
+            ["notes"] = new JsonArray([.. notes.Select(note => (JsonNode)note.Text)]),
             ["added"] = new JsonArray([.. added.Select(change => (JsonNode)change)]),
         };
 

@@ -58,19 +58,23 @@ internal sealed class SchemaAcceptance
             return;
         }
 
-        var error = parsed.InvocationConfiguration.Error;
         int[] used = [.. schema.Inputs.Concat(schema.Target is { } target ? [target] : [])];
         using var rows = SchemaRows.Open(table.Path, schema, mapping, table.Options, warns ? [.. used] : []);
         ColumnReading[] readings = [.. Enumerable.Range(0, schema.Fields.Length).Select(rows.ReadingOf).OfType<ColumnReading>()];
         foreach (var concerns in warns ? ConcernsIn(rows, used) : [])
         {
             string line = $"Accepted how the schema reads '{rows.ColumnOf(concerns.Key)}'. {string.Join(' ', concerns)}";
-            error.WriteLine(TextTable.Printable(line));
+            DiagnosticSink.Report(TableCodes.ReadingSinglesOut.Of(schema.Fields[concerns.Key].Name, line));
         }
 
         if (!TryWrite(place, book => ReadingPins.Accept(book, readings)))
         {
-            error.WriteLine("The table's folder is read-only. To record that your node may use this schema, pass its --state or --keys.");
+            DiagnosticSink.Report(
+                TableCodes.AcceptanceNotRecorded.Of(
+                    table.Path,
+                    "The table's folder is read-only. To record that your node may use this schema, pass its --state or --keys."
+                )
+            );
         }
     }
 

@@ -14,8 +14,8 @@ internal static class EvaluationRows
     /// <param name="task">The model's columns, if it stores them.</param>
     /// <param name="split">The split that the user chose, if any.</param>
     /// <param name="all">Whether the user asked for all rows.</param>
-    /// <param name="warnings">Standard error.</param>
-    public static Dataset Load(string spec, TableTask? task, string? split, bool all, TextWriter warnings)
+    /// <param name="warnings">Receives the diagnostics, which the caller reports.</param>
+    public static Dataset Load(string spec, TableTask? task, string? split, bool all, List<Diagnostic> warnings)
     {
         if (IsWhole(spec, split, all))
         {
@@ -27,14 +27,14 @@ internal static class EvaluationRows
         int total = set.Train.Count + set.Test.Count;
         if (Datasets.IsTable(spec) && data.Count > 0 && data.Count < total)
         {
-            warnings.WriteLine($"Warning: {SplitWarning(data.Count, total, split)}");
+            warnings.Add(SplitWarning(data.Count, total, split));
         }
 
         return data;
     }
 
     /// <summary>Predicts the labelled rows that <see cref="Load"/> would select, exactly as <c>model predict</c> does.</summary>
-    public static (TableAnswer[] Answers, List<string> Warnings) Answer(
+    public static (TableAnswer[] Answers, List<Diagnostic> Warnings) Answer(
         ITableModel model,
         string spec,
         string? split,
@@ -60,7 +60,7 @@ internal static class EvaluationRows
             );
         }
 
-        List<string> warnings = [.. Gaps(model.Task, rows, read.Length, labelled.Length)];
+        List<Diagnostic> warnings = [.. Gaps(model.Task, rows, read.Length, labelled.Length)];
         if (isWhole)
         {
             return (labelled, warnings);
@@ -77,7 +77,7 @@ internal static class EvaluationRows
         new($"The set '{spec}' has no {split} split. Give --split {(split == Test ? Train : Test)}.");
 
     /// <summary>Reads the table once more, to report filtered rows and rows without a target.</summary>
-    public static void WarnOfGaps(ITableModel model, string spec, TextWriter warnings)
+    public static void WarnOfGaps(ITableModel model, string spec, List<Diagnostic> warnings)
     {
         using var rows = model.OpenRows(spec);
         rows.Filter = model.Task.Filter;
@@ -87,10 +87,7 @@ internal static class EvaluationRows
             labelled += double.IsNaN(rows[model.Task.Schema.Target!.Value]) ? 0 : 1;
         }
 
-        foreach (string gap in Gaps(model.Task, rows, total, labelled))
-        {
-            warnings.WriteLine($"Warning: {TextTable.Printable(gap)}");
-        }
+        warnings.AddRange(Gaps(model.Task, rows, total, labelled));
     }
 
     private static bool IsWhole(string spec, string? split, bool all) =>
@@ -98,24 +95,32 @@ internal static class EvaluationRows
             ? throw new CliException("--all evaluates every row of a table. Leave it out with --split or an image dataset.")
             : all || (Datasets.Canonical(spec) != spec && split is null);
 
-    private static string SplitWarning(int used, int total, string? split) =>
-        $"using {used} of {total} rows, the table's {split ?? Test} split."
-        + (split is null ? " To use every row, give the path without csv:." : "");
+    private static Diagnostic SplitWarning(int used, int total, string? split) =>
+        split is null
+            ? ModelCodes.TestSplitAssumed.Of(
+                $"using {used} of {total} rows, the table's {Test} split. To use every row, give the path without csv:."
+            )
+            : ModelCodes.SplitChosen.Of($"using {used} of {total} rows, the table's {split} split.");
 
-    private static IEnumerable<string> Gaps(TableTask task, SchemaRows rows, int total, int labelled)
+    private static IEnumerable<Diagnostic> Gaps(TableTask task, SchemaRows rows, int total, int labelled)
     {
         int dropped = rows.Filtered.Dropped;
         if (dropped > 0)
         {
-            yield return $"{dropped} of {total} rows fail the model's filter '{rows.Filter!.Text}' and are left out.";
+            yield return ModelCodes.RowsOutsideFilter.Of(
+                $"{dropped} of {total} rows fail the model's filter '{rows.Filter!.Text}' and are left out."
+            );
         }
 
         if (total - labelled - dropped is > 0 and int unlabelled)
         {
-            yield return $"{unlabelled} of {total} rows have no value of '{task.Target.Name}' and are left out.";
+            yield return ModelCodes.RowsWithoutTarget.Of(
+                task.Target.Name,
+                $"{unlabelled} of {total} rows have no value of '{task.Target.Name}' and are left out."
+            );
         }
 
-        foreach (string warning in rows.Misfits.PredictionWarnings)
+        foreach (var warning in rows.Misfits.PredictionWarnings)
         {
             yield return warning;
         }

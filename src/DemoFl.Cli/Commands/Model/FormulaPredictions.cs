@@ -35,12 +35,8 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
                 ["error"] = JsonOutput.Number(numbers[2]),
                 ["row"] = rows.Line,
                 ["identifier"] = KeyIn(rows).Select(rows.TextOf).SingleOrDefault(),
-                ["warnings"] = Warn(
-                    rows,
-                    undefined: double.IsNaN(numbers[1]) ? 1 : 0,
-                    rows.OutsideLines.FindAll(line => line == rows.Line)
-                ),
             };
+            Warn(facts, rows, undefined: double.IsNaN(numbers[1]) ? 1 : 0, rows.OutsideLines.FindAll(line => line == rows.Line));
             var known = Numbers.Zip(numbers).Where(n => !double.IsNaN(n.Second)).Select(n => $"{n.First} {ResultTable.TextOf(n.Second)}");
             string text =
                 $"example {index} of the rows of {data} (line {rows.Line}): {string.Join(", ", known.DefaultIfEmpty("undefined"))}";
@@ -72,12 +68,8 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
 
             void Line(string[] cells) => csv.WriteLine(string.Join(',', cells.Select(FormulaGuard.Cell)));
         });
-        var facts = new JsonObject
-        {
-            ["file"] = path,
-            ["count"] = count,
-            ["warnings"] = Warn(rows, undefined, rows.OutsideLines),
-        };
+        var facts = new JsonObject { ["file"] = path, ["count"] = count };
+        Warn(facts, rows, undefined, rows.OutsideLines);
         Report(rows, facts, $"{path}: {count} predictions of {_model.Model.Formula} for the rows of {data}, in their order.");
     }
 
@@ -142,22 +134,29 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
         }
     }
 
-    private JsonArray Warn(SchemaRows rows, int undefined, List<int> outside)
+    private void Warn(JsonObject facts, SchemaRows rows, int undefined, List<int> outside)
     {
-        List<string> warnings = [.. rows.Misfits.PredictionWarnings, .. TablePredictions.OutsideFilter(_model.Model.Where, outside)];
+        List<Diagnostic> warnings = [.. rows.Misfits.PredictionWarnings, .. TablePredictions.OutsideFilter(_model.Model.Where, outside)];
         if (undefined > 0)
         {
             warnings.Add(
-                $"{undefined} {(undefined == 1 ? "row has" : "rows have")} no prediction: a value is missing or undefined, "
-                    + "or its category had no rows in the fit."
+                ModelCodes.PredictionUndefined.Of(
+                    $"{undefined} {(undefined == 1 ? "row has" : "rows have")} no prediction: a value is missing or undefined, "
+                        + "or its category had no rows in the fit."
+                )
             );
         }
 
         if (_model is { IsRelative: true, Times: null })
         {
-            warnings.Add("The intercepts of the strata stay at the sites, so there is only the linear predictor without them.");
+            warnings.Add(
+                ModelCodes.LinearPredictorOnly.Of(
+                    "The intercepts of the strata stay at the sites, so there is only the linear predictor without them."
+                )
+            );
         }
 
-        return TablePredictions.Warn(parsed, warnings);
+        DiagnosticSink.Report(warnings);
+        DiagnosticJson.AddTo(facts, warnings);
     }
 }

@@ -31,7 +31,8 @@ internal static class ModelEvaluate
         {
             if (use.ReadAnswers(parsed, parsed.GetValue(all), ct) is var (file, name, task, answers, warnings))
             {
-                var named = new JsonObject { ["file"] = file, ["model"] = name, ["warnings"] = TablePredictions.Warn(parsed, warnings) };
+                DiagnosticSink.Report(warnings);
+                var named = DiagnosticJson.AddTo(new JsonObject { ["file"] = file, ["model"] = name }, warnings);
                 WriteAnswers(parsed, json, named, task, answers);
                 return;
             }

@@ -57,7 +57,7 @@ internal static class ModelExport
             if (parsed.GetValue(solver) == SolverTensors.Omit)
                 checkpoint = SolverTensors.RemoveFrom(checkpoint);
             else if (parsed.GetValue(solver) is null && SolverTensors.AreIn(checkpoint))
-                parsed.InvocationConfiguration.Error.WriteLine(SolverTensors.Warning);
+                DiagnosticSink.Report(SolverTensors.Warning);
             WholeFile.Write(path, stream =>
             {
                 if (kind == NpzName) Npz.Write(stream, checkpoint.Layout, checkpoint.Values);

@@ -50,13 +50,13 @@ internal sealed class ModelUse
     public (Checkpoint Checkpoint, Model Model, Dataset Data) Read(ParseResult parsed, bool all = false)
     {
         // Warnings are printed only on success, so that an error stays one line.
-        using var warnings = new StringWriter();
+        List<Diagnostic> warnings = [];
         var result = Load(parsed, all, warnings);
-        parsed.InvocationConfiguration.Error.Write(warnings);
+        DiagnosticSink.Report(warnings);
         return result;
     }
 
-    private (Checkpoint Checkpoint, Model Model, Dataset Data) Load(ParseResult parsed, bool all, TextWriter warnings)
+    private (Checkpoint Checkpoint, Model Model, Dataset Data) Load(ParseResult parsed, bool all, List<Diagnostic> warnings)
     {
         var checkpoint = LoadOnce(parsed);
         var (dataSpec, part) = (parsed.GetRequiredValue(_data), parsed.GetRequiredValue(_split));
@@ -72,17 +72,17 @@ internal sealed class ModelUse
         var spec = SpecOf(parsed, checkpoint);
         data = AsTheModelWants(data, spec, dataSpec);
         var model = ModelFor(checkpoint, spec, data);
-        if (data.Names is not null) WarnOfPositions(data, spec, warnings);
+        if (data.Names is not null) warnings.Add(PositionsWarning(data, spec));
         if (data.Names?.Classes is { } classes && classes.Count < model.Classes)
-            warnings.WriteLine(
-                $"Warning: the table has {classes.Count} of the model's {model.Classes} classes, so they may be numbered wrongly. "
-                + "Append ,classes=NAME/NAME/... with all of them.");
+            warnings.Add(ModelCodes.TableLacksClasses.Of(
+                $"the table has {classes.Count} of the model's {model.Classes} classes, so they may be numbered wrongly. "
+                + "Append ,classes=NAME/NAME/... with all of them."));
         return (checkpoint, model, data);
     }
 
     /// <summary>The predictions of a model with a schema for a table's labelled rows; null for any other model or dataset.</summary>
     /// <inheritdoc cref="Read" path="/exception"/>
-    public (string File, string Model, TableTask Task, TableAnswer[] Answers, List<string> Warnings)? ReadAnswers(
+    public (string File, string Model, TableTask Task, TableAnswer[] Answers, List<Diagnostic> Warnings)? ReadAnswers(
         ParseResult parsed, bool all, CancellationToken ct)
     {
         var (file, dataSpec) = (parsed.GetRequiredValue(_file), parsed.GetRequiredValue(_data));
@@ -91,7 +91,7 @@ internal sealed class ModelUse
             ? Of(table, table.Model.Name, parsed.GetResult(_split) is { Implicit: false } ? parsed.GetValue(_split) : null, all)
             : null;
 
-        (string, string, TableTask, TableAnswer[], List<string>) Of(ITableModel model, string name, string? split, bool everyRow)
+        (string, string, TableTask, TableAnswer[], List<Diagnostic>) Of(ITableModel model, string name, string? split, bool everyRow)
         {
             var (answers, warnings) = EvaluationRows.Answer(model, dataSpec, split, everyRow, ct);
             return (file, name, model.Task, answers, warnings);
@@ -131,7 +131,7 @@ internal sealed class ModelUse
             return (checkpoint, model, new Questions(part, $"the {parsed.GetValue(_split)} split of {dataSpec}", null));
         }
 
-        WarnOfPositions(rows.Examples, spec, parsed.InvocationConfiguration.Error);
+        DiagnosticSink.Report(PositionsWarning(rows.Examples, spec));
         var examples = AsTheModelWants(rows.Examples, spec, dataSpec);
         return (checkpoint, ModelFor(checkpoint, spec, examples), new Questions(examples, $"the rows of {dataSpec}", rows));
     }
@@ -153,12 +153,14 @@ internal sealed class ModelUse
             throw new CliException("A fitted formula is evaluated at the sites. Use `demofl stats validate --fitted FILE`.");
         if (!TreesFile.IsOne(parsed.GetRequiredValue(_file))) return null;
         foreach (var option in new Option[] { _split, _model }.Where(o => parsed.GetResult(o) is { Implicit: false }))
-            parsed.InvocationConfiguration.Error.WriteLine($"Warning: {option.Name} does not apply to boosted trees. Every row is used.");
+            DiagnosticSink.Report(
+                ModelCodes.OptionUnusedByTrees.Of(option.Name, $"{option.Name} does not apply to boosted trees. Every row is used.")
+            );
         return (parsed.GetRequiredValue(_file), parsed.GetRequiredValue(_data));
     }
 
-    private static void WarnOfPositions(Dataset data, string spec, TextWriter warnings) =>
-        warnings.WriteLine(
+    private static Diagnostic PositionsWarning(Dataset data, string spec) =>
+        ModelCodes.ColumnsByPosition.Of(
             $"The model does not say which columns it was trained on: they are taken in the order of the file, {TextTable.Printable(string.Join(", ", data.Names!.Features.Take(ColumnsShown)))}"
             + $"{(data.Names.Features.Count > ColumnsShown ? ", ..." : "")}{(Models.IsStandardized(spec) || data.Unscaled == data ? "" : ", and scaled by the file's own mean and standard deviation")}.");
 

@@ -8,9 +8,10 @@ internal static class SolverTensors
     public const string Keep = "keep";
     public const string Omit = "omit";
 
-    public const string Warning =
-        "Warning: the exported file has the solver's tensors, which hold sums over the parties' rows. "
-        + "Add --solver omit before you publish it, or --solver keep to start another job from it.";
+    public static readonly Diagnostic Warning = ModelCodes.SolverTensorsExported.Of(
+        "the exported file has the solver's tensors, which hold sums over the parties' rows. "
+            + "Add --solver omit before you publish it, or --solver keep to start another job from it."
+    );
 
     private static readonly string[] Names = ["solver.moments", "solver.squares", "solver.totals", "solver.vectors", "solver.curvature"];
 

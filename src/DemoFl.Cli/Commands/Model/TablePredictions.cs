@@ -67,8 +67,8 @@ internal static class TablePredictions
                 ["file"] = path,
                 ["count"] = count,
                 ["correct"] = isEvaluated ? correct : null,
-                ["warnings"] = WarningsOf(parsed, rows, OutsideFilter(model.Task.FilterText, rows.OutsideLines)),
             };
+            AddDiagnostics(facts, rows, OutsideFilter(model.Task.FilterText, rows.OutsideLines));
             Facts.Write(parsed, json, facts, output =>
                 output.WriteLine(
                     $"{path}: {count} predictions of '{TextTable.Printable(model.Task.Target.Name)}' for {of}, in their order{(isEvaluated ? $"; {correct} of {labelled} labelled rows are correct" : "")}."
@@ -122,8 +122,8 @@ internal static class TablePredictions
             ["predicted"] = isNumber ? answer.Outputs.Span[0] : answer.Class,
             ["row"] = answer.Line,
             ["identifier"] = answer.Identifier,
-            ["warnings"] = WarningsOf(parsed, rows, OutsideFilter(task.FilterText, rows.OutsideLines.FindAll(line => line == answer.Line))),
         };
+        AddDiagnostics(facts, rows, OutsideFilter(task.FilterText, rows.OutsideLines.FindAll(line => line == answer.Line)));
         if (!isNumber)
         {
             facts["class"] = predicted;
@@ -151,16 +151,8 @@ internal static class TablePredictions
         });
     }
 
-    /// <summary>Prints warnings, and returns them for the JSON output.</summary>
-    public static JsonArray Warn(ParseResult parsed, IEnumerable<string> warnings)
-    {
-        string[] printable = [.. warnings.Select(warning => TextTable.Printable(warning))];
-        Array.ForEach(printable, warning => parsed.InvocationConfiguration.Error.WriteLine($"Warning: {warning}"));
-        return [.. printable.Select(warning => (JsonNode)warning)];
-    }
-
     /// <summary>The warning about the lines that fail a model's filter; none if there are none.</summary>
-    public static string[] OutsideFilter(string? filter, List<int> lines)
+    public static Diagnostic[] OutsideFilter(string? filter, List<int> lines)
     {
         if (lines is [])
         {
@@ -168,22 +160,24 @@ internal static class TablePredictions
         }
 
         string rowsFail = lines.Count == 1 ? $"Line {lines[0]} fails" : $"{lines.Count} rows, first line {lines[0]}, fail";
-        return [$"{rowsFail} the model's filter '{filter}'. The model has seen no such rows, so their predictions may be far off."];
+        string text = $"{rowsFail} the model's filter '{filter}'. The model has seen no such rows, so their predictions may be far off.";
+        return [ModelCodes.RowsOutsideFilter.Of(text)];
     }
 
-    /// <summary>The reader prints its own notes, so they are added only to the JSON output.</summary>
-    private static JsonArray WarningsOf(ParseResult parsed, SchemaRows rows, string[] others)
+    /// <summary>Reports the diagnostics of the rows so far, and adds them to the JSON output.</summary>
+    private static void AddDiagnostics(JsonObject facts, SchemaRows rows, Diagnostic[] others)
     {
         var (empty, line) = rows.EmptyRows;
         string rowsAre = empty == 1 ? $"Line {line} has" : $"{empty} rows, first line {line}, have";
-        string[] gaps = empty == 0 ? [] : [$"{rowsAre} no value that the model uses. Such rows get a prediction too."];
-        var warnings = Warn(parsed, rows.Misfits.PredictionWarnings.Concat(gaps).Concat(others));
-        foreach (string note in rows.AssumedPoints.Concat(rows.RowNotes()))
-        {
-            warnings.Add((JsonNode)TextTable.Printable(note));
-        }
+        var gap = ModelCodes.RowsWithoutInputs.Of($"{rowsAre} no value that the model uses. Such rows get a prediction too.");
+        Diagnostic[] gaps = empty == 0 ? [] : [gap];
+        Diagnostic[] ofModel = [.. rows.Misfits.PredictionWarnings, .. gaps, .. others];
+        Diagnostic[] ofTable = [.. rows.AssumedPoints, .. rows.RowNotes()];
+        DiagnosticSink.Report(ofModel);
 
-        return warnings;
+        // The reader reports skipped rows only at the table's end, which a single prediction does not reach.
+        DiagnosticSink.Report(ofTable.Select(diagnostic => diagnostic.Within(rows.Table.Path)));
+        DiagnosticJson.AddTo(facts, ofModel.Concat(ofTable));
     }
 
     private static string Text(double number) => number.ToString(CultureInfo.InvariantCulture);

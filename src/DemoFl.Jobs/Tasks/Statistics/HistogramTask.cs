@@ -101,11 +101,10 @@ internal sealed class HistogramTask : QueryTask
 
         var plot = new Histogram().Show(new SubjectState(state)).Plot!;
         var bins = new ResultTable("bins", "Bins", ["bin", "rows"], [.. plot.Bars.Select(b => new object?[] { b.Label, (long)b.Value })]);
-        string[] warnings = [.. Histogram.Warnings(HistogramState.In(state))];
         var lines = PlotText.Of(plot);
         var result = new TaskResult(plot.Title, [bins])
         {
-            Warnings = warnings,
+            Diagnostics = [.. Histogram.Warnings(HistogramState.In(state))],
             Text = output => output.WriteLine(string.Join(output.NewLine, lines)),
         };
         if (HistogramState.In(state).Persons.HasFlag(PersonFindings.EarlierNode))

@@ -39,12 +39,12 @@ internal static class PrivateQueryJob
         return job with
         {
             Rules = job.Rules with { Noise = noise },
-            Description = job.Description with { Warnings = [.. DraftWarnings(values, query)] },
+            Description = job.Description with { Diagnostics = [.. DraftWarnings(values, query)] },
         };
     }
 
     /// <summary>The query has only the canonical form of its columns, so their marks come from the file.</summary>
-    private static IEnumerable<string> DraftWarnings(JobValues values, PrivateQuery query)
+    private static IEnumerable<Diagnostic> DraftWarnings(JobValues values, PrivateQuery query)
     {
         if (!values.HasSchema)
         {

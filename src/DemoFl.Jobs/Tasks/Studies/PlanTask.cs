@@ -82,7 +82,8 @@ internal sealed class PlanTask : QueryTask
     {
         var plan = PlanOf(values);
         int longest = AnswerHeader.LengthOf(plan) + plan.Questions.Max(question => Naming(question.Name, () => plan.MaxWordsOf(question)));
-        string[] flaws = PlanCheck.FlawsOf(plan);
+        var flaws = PlanCheck.FlawsOf(plan);
+        string reasons = string.Join(" ", flaws.WarningTexts());
         int rounds = 1 + (plan.Questions.Length * StudyRun.Rounds);
         return plan.Text.Length <= StudyPlan.MaxLength
             ? JobFactory.Make(values, new PlanRun(), PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts) with
@@ -90,8 +91,8 @@ internal sealed class PlanTask : QueryTask
                 Description = new()
                 {
                     Plan = plan.Text,
-                    Warnings = flaws,
-                    Objection = flaws.Length == plan.Questions.Length ? $"No owner was asked. {string.Join(' ', flaws)}" : null,
+                    Diagnostics = flaws,
+                    Objection = flaws.Length == plan.Questions.Length ? $"No owner was asked. {reasons}" : null,
                 },
             }
             : throw new SettingsException("The plan and its schema are larger than 1 MiB. Remove unused columns from the schema.");

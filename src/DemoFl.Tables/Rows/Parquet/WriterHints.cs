@@ -45,8 +45,10 @@ internal sealed class WriterHints
         {
             TableRead.Warn(
                 path,
-                "Its ARROW:schema metadata cannot be parsed, so durations and periods are read as plain integers, and timestamps may be "
-                    + "in UTC. If you use such columns, export the file again with only the columns that you need."
+                TableCodes.ArrowSchemaUnreadable.Of(
+                    "Its ARROW:schema metadata cannot be parsed, so durations and periods are read as plain integers, and timestamps may "
+                        + "be in UTC. If you use such columns, export the file again with only the columns that you need."
+                )
             );
             return null;
         }

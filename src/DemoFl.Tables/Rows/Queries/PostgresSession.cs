@@ -123,16 +123,20 @@ internal sealed class PostgresSession : QuerySession
         if (_isUnverified)
         {
             Query.Warn(
-                "The database server is not verified, so others on the network could read the rows. Add SSL Mode=VerifyFull to the "
-                    + "connection, or SSL Mode=Prefer if you trust the network."
+                TableCodes.DatabaseUnverified.Of(
+                    "The database server is not verified, so others on the network could read the rows. Add SSL Mode=VerifyFull to the "
+                        + "connection, or SSL Mode=Prefer if you trust the network."
+                )
             );
         }
 
         if (_connection.PostgresParameters.GetValueOrDefault("is_superuser") == "on")
         {
             Query.Warn(
-                "The query runs as a PostgreSQL superuser, whose functions can change the server even in a read-only transaction. "
-                    + "Set Username to a role that may only SELECT."
+                TableCodes.DatabaseSuperuser.Of(
+                    "The query runs as a PostgreSQL superuser, whose functions can change the server even in a read-only transaction. "
+                        + "Set Username to a role that may only SELECT."
+                )
             );
         }
 

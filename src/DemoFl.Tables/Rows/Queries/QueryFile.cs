@@ -90,7 +90,7 @@ internal sealed class QueryFile
         }
     }
 
-    public void Warn(string warning) => TableRead.Warn(_path, warning);
+    public void Warn(Diagnostic warning) => TableRead.Warn(_path, warning);
 
     /// <summary>Creates an error that names the file.</summary>
     public InvalidDataException Malformed(string why) => new($"{_path}: {why}.");

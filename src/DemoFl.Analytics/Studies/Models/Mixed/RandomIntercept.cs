@@ -61,8 +61,11 @@ internal static class RandomIntercept
         );
         if (estimate.GroupSd == 0)
         {
-            study.Warnings.Add(
-                $"The variance between the groups of '{group.Name}' is estimated as 0: they differ no more than chance explains."
+            study.Diagnostics.Add(
+                StudyCodes.GroupVarianceZero.Of(
+                    group.Name,
+                    $"The variance between the groups of '{group.Name}' is estimated as 0: they differ no more than chance explains."
+                )
             );
         }
 

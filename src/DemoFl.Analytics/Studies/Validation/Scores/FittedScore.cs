@@ -107,7 +107,7 @@ internal sealed class FittedScore : ScoreSource
         await study.DeclareWeightsAsync();
         bool hasOwnOutcome = study.State.Question.Outcome is null;
         int[] fields = [.. _inputs.Select(input => input.Field), .. hasOwnOutcome ? _modelled.Fields : []];
-        study.Warnings.AddRange([.. _columns.WarningsFor(fields), .. _columns.UnitWarningsFor(fields)]);
+        study.Diagnostics.AddRange([.. _columns.WarningsFor(fields), .. _columns.UnitWarningsFor(fields)]);
         bool isCalibrated = _formula is not { IsRelative: true, Times: null };
         string model = _formula is null ? $"a trained model of {Outcome.Value.Name}" : $"the fitted formula {_formula.Model.Formula}";
         return new ScoredRows(

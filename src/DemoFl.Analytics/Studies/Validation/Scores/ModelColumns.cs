@@ -47,23 +47,30 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
     }
 
     /// <summary>A warning for each field with categories that the model does not know.</summary>
-    public IEnumerable<string> WarningsFor(IEnumerable<int> fields) =>
+    public IEnumerable<Diagnostic> WarningsFor(IEnumerable<int> fields) =>
         from field in fields.Distinct()
         let unknown = UnknownOf(field)
         where unknown is not []
-        select $"The model does not know {Quoted(unknown)} of '{model.Fields[field].Name}', only {Quoted(model.Fields[field].Levels)}. "
-            + "Any such values count as missing.";
+        select StudyCodes.CategoriesUnknownToModel.Of(
+            model.Fields[field].Name,
+            $"The model does not know {Quoted(unknown)} of '{model.Fields[field].Name}', only {Quoted(model.Fields[field].Levels)}. "
+                + "Any such values count as missing."
+        );
 
     /// <summary>A warning for each field that has a unit in only one schema, unless its name gives the same.</summary>
-    public IEnumerable<string> UnitWarningsFor(IEnumerable<int> fields) =>
+    public IEnumerable<Diagnostic> UnitWarningsFor(IEnumerable<int> fields) =>
         from field in fields.Distinct()
         let own = model.Fields[field]
         let other = ColumnOf(field).Column
         where own.IsNumeric && other is not null && (own.Unit is null) != (other.Unit is null)
         let unit = own.Unit ?? other.Unit!
         where !QuantityText.AreSame(unit, UnitName.Of(own.Name).Unit)
-        select $"Only {(own.Unit is null ? "this job's" : "the model's")} schema gives '{own.Name}' a unit, '{unit}'. If the other means "
-            + "another unit, the predictions are wrong. Check that, and make the column's \"unit\" in this job's schema as in the model's.";
+        select StudyCodes.UnitInOneSchema.Of(
+            own.Name,
+            $"Only {(own.Unit is null ? "this job's" : "the model's")} schema gives '{own.Name}' a unit, '{unit}'. If the other means "
+                + "another unit, the predictions are wrong. Check that, and make the column's \"unit\" in this job's schema as in the "
+                + "model's."
+        );
 
     /// <exception cref="ExpressionException">Both schemas give the column a unit, and those differ.</exception>
     public void RequireUnit(int field)
