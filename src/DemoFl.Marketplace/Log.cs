@@ -22,7 +22,4 @@ internal static partial class Log
 
     [LoggerMessage(6, LogLevel.Error, "Unexpected error. Trying again.")]
     public static partial void TriesAgain(this ILogger log, Exception exception);
-
-    [LoggerMessage(7, LogLevel.Warning, "Check the model of sale {Sale}. {Warning}")]
-    public static partial void ModelIsDoubtful(this ILogger log, string sale, string warning);
 }

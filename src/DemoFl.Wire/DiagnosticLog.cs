@@ -18,6 +18,13 @@ internal static partial class DiagnosticLog
         Write(logger, level, diagnostic.Text, diagnostic.Code);
     }
 
+    /// <summary>Reports even a repeat, for an origin that has its own pace or whose cause can return.</summary>
+    public static void ReportAgain(this ILogger logger, Diagnostic diagnostic)
+    {
+        DiagnosticSink.Current?.Withdraw(diagnostic);
+        logger.Report(diagnostic);
+    }
+
     [LoggerMessage(EventId = 300, Message = "{Text} [{Code}]")]
     private static partial void Write(ILogger logger, LogLevel level, string text, string code);
 }

@@ -74,6 +74,8 @@ public sealed class LedgerDefaultsTests : FolderTests
     {
         Assert.Empty(await WarningsAsync("rounds=50 epsilon=1000"));
         Assert.Contains("fits the training rows on this machine poorly", _errors, StringComparison.Ordinal);
+        Assert.Contains("[ledger-poor-fit]", _errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("ledger-poor-fit", File.ReadAllText(Folder["run", "report.json"]), StringComparison.Ordinal);
     }
 
     /// <summary>The policy ends the institution just before it would listen.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using DemoFl.Cli.Tests.Errors;
+using DemoFl.Diagnostics;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Relay;
@@ -29,8 +30,8 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
     {
         var open = Settings with { Address = IPAddress.Any };
 
-        Assert.Matches("--http-tls", Assert.Single(ServerExposure.OfConsole(open)));
-        Assert.Matches("--admin-token-file", Assert.Single(ServerExposure.OfConsole(open with { HttpTls = true, AdminToken = null })));
+        Assert.Matches("--http-tls", Assert.Single(ServerExposure.OfConsole(open)).Text);
+        Assert.Equal("console-open", Assert.Single(ServerExposure.OfConsole(open with { HttpTls = true, AdminToken = null })).Code);
         Assert.NotNull(HostWarnings.OfInstitutionConsole(IPAddress.Any, 0));
         Assert.Empty(ServerExposure.OfConsole(open with { HttpTls = true }));
         Assert.Empty(ServerExposure.OfConsole(open with { HttpPort = null }));
@@ -57,7 +58,7 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
         Assert.Null(ServerExposure.OfSigningKeys(IPAddress.Any, [Folder.Path]));
         Folder.Write("organiser.key", "");
 
-        Assert.Matches(@"organiser\.key", ServerExposure.OfSigningKeys(IPAddress.Any, [Folder.Path]));
+        Assert.Matches(@"organiser\.key", ServerExposure.OfSigningKeys(IPAddress.Any, [Folder.Path])?.Text);
         Assert.Null(ServerExposure.OfSigningKeys(IPAddress.Loopback, [Folder.Path]));
     }
 
@@ -68,9 +69,9 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
         // The usual temporary folder may be private.
         var run = Directory.CreateDirectory($"/tmp/demofl-{Guid.NewGuid():N}/jobs").Parent!;
         run.UnixFileMode |= UnixFileMode.OtherExecute;
-        string? open = ServerExposure.OfFolder(run.FullName);
+        string? open = ServerExposure.OfFolder(run.FullName)?.Text;
         run.UnixFileMode &= ~UnixFileMode.OtherExecute;
-        string? closed = ServerExposure.OfFolder(run.FullName);
+        string? closed = ServerExposure.OfFolder(run.FullName)?.Text;
         run.Delete(recursive: true);
 
         Assert.Matches("chmod", open);
@@ -128,7 +129,26 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
         await using var server = await JobServer.StartAsync(Settings with { Trust = new FederationTrust(authority) }, new JobDesk(), _ =>
         { });
 
-        Assert.Equal(warnings, (await RunAsync("status", "--server", $"{server.Address}"))["warnings"]!.AsArray().Count);
+        string[] command = ["status", "--server", $"{server.Address}"];
+        var status = await RunAsync(command);
+        var (strict, _, _) = await ConsoleRun.InvokeAsync([.. command, "--json", "--fail-on-warning"]);
+        var (lenient, text, _) = await ConsoleRun.InvokeAsync([.. command, "--fail-on-warning", "--ignore-warning", "certificate-expires"]);
+
+        Assert.Equal(warnings, status["warnings"]!.AsArray().Count);
+        Assert.Equal(Enumerable.Repeat("certificate-expires", warnings), status["diagnostics"]!.AsArray().Select(d => $"{d!["code"]}"));
+        Assert.Equal((warnings > 0 ? 6 : 0, 0), (strict, lenient));
+        Assert.DoesNotContain("expires", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Status_OfAnEarlierServer_KeepsCodesAndTextsTogether()
+    {
+        var status = new V1.FederationStatus { Warnings = { "Theirs." } };
+
+        Relay.Services.StatusDiagnostics.Add(status, [ServerCodes.Unhealthy.Of("Ours.")]);
+
+        string[] lines = StatusCommand.TextOf(status).Split('\n');
+        Assert.Equal(["Warning: Theirs. [uncoded]", "Warning: Ours. [server-unhealthy]"], lines.TakeLast(2));
     }
 
     [Fact]
@@ -139,7 +159,8 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
 
         var answer = await ConsoleRun.InvokeAsync("health", "--server", $"{server.Address},http://127.0.0.1:{closed[0]}");
 
-        Assert.Equal((ExitCode.Success, "yes\n", $"Warning: 127.0.0.1:{closed[0]} is not healthy; another server is.\n"), answer);
+        string warning = $"Warning: 127.0.0.1:{closed[0]} is not healthy; another server is. [server-unhealthy]\n";
+        Assert.Equal((ExitCode.Success, "yes\n", warning), answer);
     }
 
     [Fact]

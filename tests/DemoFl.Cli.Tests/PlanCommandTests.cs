@@ -33,7 +33,7 @@ public sealed class PlanCommandTests
         );
         Assert.Contains("advice    compress: 16\n", output, StringComparison.Ordinal);
         Assert.Contains(
-            "warning   upload-deadline is 120s, and transfers alone take 377 s of it: raise it.\n",
+            "Warning: upload-deadline is 120s, and transfers alone take 377 s of it: raise it. [link-too-slow]\n",
             output,
             StringComparison.Ordinal
         );

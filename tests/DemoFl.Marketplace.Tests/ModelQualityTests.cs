@@ -20,7 +20,7 @@ public sealed class ModelQualityTests : FolderTests
     public void Errors_OfAFinishedSale_NameTheFinding(long earlier, long last, long withoutBob, string? expected)
     {
         var found = new Findings(1000, Math.Min(earlier, last), [2000, withoutBob]);
-        string? warning = ModelWarnings.OfErrors(found, [new(0, 1000), new(80, earlier), new(100, last)], ["alice", "bob"]);
+        string? warning = ModelWarnings.OfErrors(found, [new(0, 1000), new(80, earlier), new(100, last)], ["alice", "bob"])?.Text;
         Assert.Equal(expected, warning?[..(expected?.Length ?? 0)]);
     }
 
@@ -145,7 +145,7 @@ public sealed class ModelQualityTests : FolderTests
             useless => Assert.StartsWith("The model does not clearly beat", useless, StringComparison.Ordinal)
         );
         Assert.All(market.Buyer.WarningsOf(market.Buyer.Sales.Single()), warning =>
-            Assert.Single(market.Logged, line => line.Text.Contains(warning, StringComparison.Ordinal))
+            Assert.Single(market.Logged, line => line.Text.Contains($"{warning.Text} [{warning.Code}]", StringComparison.Ordinal))
         );
     }
 

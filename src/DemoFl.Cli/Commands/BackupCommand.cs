@@ -86,7 +86,7 @@ internal static class BackupCommand
             var made = create();
             if (File.Exists(Path.Combine(folder, AuditFile.Name)) && AuditTrail.Verify(folder).Problem is { } problem)
             {
-                Console.Error.WriteLine(TextTable.Printable($"Warning: the audit log is saved with a broken hash chain: {problem}."));
+                DiagnosticSink.Report(SetupCodes.BackupAuditBroken.Of($"the audit log is saved with a broken hash chain: {problem}."));
             }
 
             return made;
@@ -101,8 +101,8 @@ internal static class BackupCommand
     {
         foreach (string name in damaged)
         {
-            string path = TextTable.Printable(Path.Combine(folder, name));
-            Console.Error.WriteLine($"Warning: {path} was missing or damaged when the backup was made.");
+            string path = Path.Combine(folder, name);
+            DiagnosticSink.Report(SetupCodes.BackupFileDamaged.Of(path, $"{path} was missing or damaged when the backup was made."));
         }
     }
 
@@ -110,8 +110,9 @@ internal static class BackupCommand
     {
         foreach (string folder in folders.Where(MaySpendAgain))
         {
-            Console.Error.WriteLine($"Warning: the run in {TextTable.Printable(folder)} has an epsilon. If it went on after this backup, "
-                + "running those rounds again spends more than that epsilon.");
+            string text = $"the run in {folder} has an epsilon. If it went on after this backup, "
+                + "running those rounds again spends more than that epsilon.";
+            DiagnosticSink.Report(SetupCodes.BackupSpendsAgain.Of(folder, text));
         }
     }
 

@@ -45,7 +45,7 @@ internal static class DemoCommand
         using var stop = new StopSignal(watchInput: false);
         if (parsed.GetValue(Json) is not null && parsed.GetValue(AmongInstitutions))
         {
-            await Console.Error.WriteLineAsync("Warning: only the default demo writes the --json file.");
+            DiagnosticSink.Report(SetupCodes.DemoJsonUnused.Of("only the default demo writes the --json file."));
         }
 
         if (parsed.GetValue(AmongInstitutions))

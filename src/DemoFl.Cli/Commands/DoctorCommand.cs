@@ -51,15 +51,30 @@ internal static class DoctorCommand
                 .. parsed.GetValue(Config) is { } file ? await new ConfigDoctor(cancellation).CheckFileAsync(file) : [],
                 .. parsed.GetValue(Profile) is { } name ? await new ConfigDoctor(cancellation).CheckProfileAsync(name) : [],
             ];
+        string[] warnedChecks = [.. WarningsOf(findings).Where(DiagnosticSink.Admit).Select(warning => warning.Subject)];
         Facts.Write(parsed, Json, new JsonObject { ["findings"] = new JsonArray([.. findings.Select(f => f.ToJson())]) }, output =>
         {
             foreach (var finding in findings)
             {
-                output.WriteLine(finding);
+                if (finding.Verdict != Verdict.Warn)
+                {
+                    output.WriteLine(finding);
+                }
+                else if (warnedChecks.Contains(finding.Name))
+                {
+                    output.WriteLine($"{finding} {Diagnostic.TagOf(SetupCodes.DoctorFinding.Name)}");
+                }
             }
         });
         return findings.Any(f => f.Verdict == Verdict.Fail) ? ExitCode.Failed : ExitCode.Success;
     }
+
+    /// <summary>One diagnostic for each check, which may have several findings.</summary>
+    private static IEnumerable<Diagnostic> WarningsOf(IEnumerable<Finding> findings) =>
+        from finding in findings
+        where finding.Verdict == Verdict.Warn
+        group $"{finding.Detail.TrimEnd('.')}. Fix: {finding.Fix}" by finding.Name into check
+        select SetupCodes.DoctorFinding.Of(string.Join(' ', check)).Within(check.Key);
 
     private static async Task<Finding[]> CheckMachineAsync(string folder, CancellationToken cancellation)
     {

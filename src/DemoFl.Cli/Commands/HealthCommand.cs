@@ -56,7 +56,11 @@ internal static class HealthCommand
             bool serving = probes.Any(probe => probe is { IsCompletedSuccessfully: true, Result: true }) || await probes[0];
             Facts.Write(parsed, Json, new JsonObject { ["healthy"] = serving }, output => output.WriteLine(serving ? "yes" : "no"));
             var failed = parsed.GetValue(Servers)!.Where((_, i) => probes[i] is not { IsCompletedSuccessfully: true, Result: true });
-            HostWarnings.Write(parsed, serving ? failed.Select(server => $"{server.Authority} is not healthy; another server is.") : []);
+            foreach (string name in serving ? failed.Select(server => server.Authority) : [])
+            {
+                DiagnosticSink.Report(ServerCodes.Unhealthy.Of(name, $"{name} is not healthy; another server is."));
+            }
+
             return serving ? ExitCode.Success : ExitCode.Failed;
         }
         catch (CliException e)

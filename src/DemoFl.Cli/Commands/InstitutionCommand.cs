@@ -89,7 +89,7 @@ internal static class InstitutionCommand
         var stay = DurationText.TryParse(parsed.GetValue(Stay)!, out var time) ? time : throw new CliException($"--stay {parsed.GetValue(Stay)} is not a time, such as 30s or 10m.");
         if (!parsed.GetValue(HttpTrusted))
         {
-            HostWarnings.Write(parsed, HostWarnings.OfInstitutionConsole(address, parsed.GetValue(HttpPort)));
+            DiagnosticSink.Report(HostWarnings.OfInstitutionConsole(address, parsed.GetValue(HttpPort)));
         }
 
         if (LedgerAmong(peers, parsed) is { } ledger)
@@ -126,9 +126,9 @@ internal static class InstitutionCommand
 
         RunPlace.MakePrivate(settings.Folder);
         JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
-        HostWarnings.Write(parsed, ServerExposure.OfFolder(folder));
-        HostWarnings.Write(parsed, settings.BeginsWithMajority ? InstitutionNotes.OfMajorityStart(folder) : null);
-        new ConsentNotices(owner, name, parsed.GetValue(Allow)!, Console.Error.WriteLine).AtOwnJob(values, job.Table is not null);
+        DiagnosticSink.Report(ServerExposure.OfFolder(folder));
+        DiagnosticSink.Report(settings.BeginsWithMajority ? InstitutionNotes.OfMajorityStart(folder) : null);
+        new ConsentNotices(owner, name, parsed.GetValue(Allow)!).AtOwnJob(values, job.Table is not null);
         if (!StoredJob.HasRun(folder))
         {
             JobRecord.Write(folder, values);
@@ -213,7 +213,7 @@ internal static class InstitutionCommand
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(Keys)!.FullName, $"{name}.key"));
         RunPlace.MakePrivate(folder);
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        LedgerCommand.Warn(job, parsed);
+        DiagnosticSink.Report(job.Task.Diagnostics(job));
         DisclosureGate? gate = null;
         if (hasData)
         {

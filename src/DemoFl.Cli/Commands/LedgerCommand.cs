@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Ledgers;
-using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Ledger;
 
@@ -17,15 +16,6 @@ internal static class LedgerCommand
 
     public static Command Create() =>
         new("ledger", "Verify and visualise the blockchain of a run with layout ledger.") { CreateVerify(), CreateShow() };
-
-    /// <summary>Prints a ledger job's warnings to standard error.</summary>
-    public static void Warn(JobValues job, ParseResult parsed)
-    {
-        foreach (string warning in job.Task.Warnings(job))
-        {
-            parsed.InvocationConfiguration.Error.WriteLine($"Warning: {warning}");
-        }
-    }
 
     private static Command CreateVerify()
     {
@@ -109,7 +99,7 @@ internal static class LedgerCommand
             {
                 string path = parsed.GetRequiredValue(target);
                 var audit = At(parsed);
-                var examples = parsed.GetValue(data) is { } spec ? Load(spec, audit, parsed.InvocationConfiguration.Error) : null;
+                var examples = parsed.GetValue(data) is { } spec ? Load(spec, audit) : null;
                 var history = LedgerHistory.Read(audit, examples, cancellation);
                 WholeFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(new LedgerPage(history).Render())));
                 var facts = new JsonObject
@@ -132,7 +122,7 @@ internal static class LedgerCommand
             : throw new CliException($"{parsed.GetValue(Folder)} holds no ledger. Name the folder of a run with layout ledger.");
 
     /// <summary>Loads examples with the preprocessing that the ledger was trained with.</summary>
-    private static Dataset Load(string spec, LedgerAudit audit, TextWriter warnings)
+    private static Dataset Load(string spec, LedgerAudit audit)
     {
         var terms = new LedgerFolder(audit.BlocksFolder).States().First().Terms;
         if (audit.ReadFiles(terms) is { } problem)
@@ -146,7 +136,9 @@ internal static class LedgerCommand
             throw new CliException("--data needs the columns and scales in the run's model file. Finish the run, or leave --data out.");
         }
 
+        List<Diagnostic> warnings = [];
         var rows = EvaluationRows.Load(spec, isTable ? audit.Model!.Task : null, split: null, all: false, warnings);
+        DiagnosticSink.Report(warnings);
         return rows.Count > 0 && rows.Input.Length == terms.Columns && rows.Classes <= terms.Classes
             ? audit.Model?.Prepare(rows) ?? rows
             : throw new CliException(

@@ -75,6 +75,7 @@ internal static class PlanCommand
             ["uploadDeadlineSeconds"] = values.UploadDeadline.TotalSeconds,
             ["fitsDeadline"] = !isLate,
         };
+        bool showsWarning = isLate && DiagnosticSink.Admit(SlowLink());
         Facts.Write(parsed, Json, facts, output =>
         {
             output.WriteLine(IRunPlan.Line("model", $"{TextTable.Printable(values.Model)}, {parameters:N0} parameters"));
@@ -83,15 +84,18 @@ internal static class PlanCommand
             Write(ways, output);
             output.WriteLine();
             output.WriteLine(IRunPlan.Line("advice", $"compress: {best.Compress}"));
-            if (isLate)
+            if (showsWarning)
             {
-                string deadline = values.Texts[DeadlineKeys.Upload.Key];
-                output.WriteLine(
-                    IRunPlan.Line("warning", $"upload-deadline is {deadline}, and transfers alone take {best.Seconds:0} s of it: raise it.")
-                );
+                output.WriteLine(TextTable.Printable(SlowLink().ToString()));
             }
         });
         return ExitCode.Success;
+
+        Diagnostic SlowLink()
+        {
+            string deadline = values.Texts[DeadlineKeys.Upload.Key];
+            return SetupCodes.SlowLink.Of($"upload-deadline is {deadline}, and transfers alone take {best.Seconds:0} s of it: raise it.");
+        }
 
         CompressionChoice WayOf(string value)
         {

@@ -56,16 +56,17 @@ internal static class RosterSign
         signed.Save(path);
         if (previous is { Content.Candidates.Count: > 0 } && content.Candidates.Count == 0)
         {
-            parsed.InvocationConfiguration.Error.WriteLine(
-                "Warning: every candidate was removed, so any site may now lead. Name new candidates in the federation file or in each job."
+            DiagnosticSink.Report(
+                SetupCodes.CandidatesRemoved.Of(
+                    "every candidate was removed, so any site may now lead. Name new candidates in the federation file or in each job."
+                )
             );
         }
 
         foreach (string name in previous?.RevokedIn(content) ?? [])
         {
-            parsed.InvocationConfiguration.Error.WriteLine(
-                $"Warning: this version admits the revoked key of {name} again. To keep it out, delete its line and sign again."
-            );
+            string text = $"this version admits the revoked key of {name} again. To keep it out, delete its line and sign again.";
+            DiagnosticSink.Report(SetupCodes.RevokedKeyAdmitted.Of(name, text));
         }
 
         int revoked = signed.Content.Revoked.Count;

@@ -81,7 +81,11 @@ internal static class ServerCommand
         }
 
         var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
-        Hosting.Runs.JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
+        if (!parsed.GetValue(LocalRun))
+        {
+            Hosting.Runs.JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
+        }
+
         string[]? givenKeys = parsed.GetValue(GivenKeys)?.Split(',', StringSplitOptions.RemoveEmptyEntries);
         using var heap = StandardStreams.OwnsProcess ? SmallHeap.Keep() : null;
         return await Server.RunAsync(parsed, service, async ready =>

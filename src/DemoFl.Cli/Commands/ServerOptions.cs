@@ -164,13 +164,13 @@ internal sealed class ServerOptions
     {
         var files = ServingOptions.Concat(_tls.Options).OfType<Option<FileInfo?>>().Select(option => parsed.GetValue(option));
         var folders = files.Select(file => file?.DirectoryName).OfType<string>().Append(settings.Folder);
-        HostWarnings.Write(parsed, parsed.GetValue(_httpTrusted) ? [] : ServerExposure.OfConsole(settings));
-        HostWarnings.Write(parsed, ServerExposure.OfSigningKeys(settings.Address, folders));
+        DiagnosticSink.Report(parsed.GetValue(_httpTrusted) ? [] : ServerExposure.OfConsole(settings));
+        DiagnosticSink.Report(ServerExposure.OfSigningKeys(settings.Address, folders));
 
         // A parent process has chosen the folder of a local run.
         if (!parsed.GetValue(_exitWithInput))
         {
-            HostWarnings.Write(parsed, ServerExposure.OfFolder(settings.Folder));
+            DiagnosticSink.Report(ServerExposure.OfFolder(settings.Folder));
         }
     }
 
@@ -187,7 +187,7 @@ internal sealed class ServerOptions
             Chain = _tls.Files(parsed)?.LoadChain(),
             CertificateFiles = _tls.Files(parsed),
             ClientAuthority = parsed.GetValue(_tlsClientAuthority) is { } clients
-                ? FederationTrust.Follow(clients.FullName, Console.Error.WriteLine)
+                ? FederationTrust.Follow(clients.FullName, FileWarnings.For(clients.FullName))
                 : null,
             Insecure = parsed.GetValue(_insecure),
             Key = key,

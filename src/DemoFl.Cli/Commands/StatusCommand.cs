@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Relay.Cluster;
+using DemoFl.Relay.Services;
 using DemoFl.V1;
 using Google.Protobuf;
 
@@ -35,6 +37,11 @@ internal static class StatusCommand
         var output = parsed.InvocationConfiguration.Output;
         if (parsed.GetValue(Json))
         {
+            foreach (var warning in StatusDiagnostics.Of(status))
+            {
+                DiagnosticSink.Admit(warning);
+            }
+
             await output.WriteLineAsync(JsonOf(status));
             return ExitCode.Success;
         }
@@ -43,7 +50,13 @@ internal static class StatusCommand
         return ExitCode.Success;
     }
 
-    public static string JsonOf(FederationStatus status) => Formatter.Format(status);
+    public static string JsonOf(FederationStatus status)
+    {
+        // Appended as text, so that the other fields keep the formatter's spacing and escapes.
+        string unclosed = Formatter.Format(status)[..^1].TrimEnd();
+        var diagnostics = new JsonArray([.. StatusDiagnostics.Of(status).Select(DiagnosticJson.ObjectOf)]);
+        return $"{unclosed}, \"{DiagnosticJson.ListField}\": {diagnostics.ToJsonString()} }}";
+    }
 
     /// <summary>For people. A server's words do not steer their terminal.</summary>
     public static string TextOf(FederationStatus status) => string.Join('\n', LinesOf(status).Select(TextTable.Printable));
@@ -90,9 +103,9 @@ internal static class StatusCommand
             yield return $"advice    {status.Advice}";
         }
 
-        foreach (string warning in status.Warnings)
+        foreach (var warning in StatusDiagnostics.Of(status).Where(DiagnosticSink.Admit))
         {
-            yield return $"warning   {warning}";
+            yield return warning.ToString();
         }
     }
 }

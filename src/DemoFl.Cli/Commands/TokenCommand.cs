@@ -97,7 +97,8 @@ internal static class TokenCommand
         Print(parsed, token, $"Revoked the token '{request.Name}'.");
         if (list.People.Any(person => person.Name == request.Name))
         {
-            HostWarnings.Write(parsed, $"the signed roster still admits {request.Name}. Ask the organiser to remove the name there.");
+            string text = $"the signed roster still admits {request.Name}. Ask the organiser to remove the name there.";
+            DiagnosticSink.Report(SetupCodes.StillInRoster.Of(request.Name, text));
         }
 
         if (open is not [] && !parsed.GetValue(Json))

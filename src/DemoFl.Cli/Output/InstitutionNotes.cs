@@ -21,7 +21,7 @@ internal static class InstitutionNotes
     }
 
     /// <summary>The warning for <c>--begin-with-majority</c> once a round is committed, or null.</summary>
-    public static string? OfMajorityStart(string folder)
+    public static Diagnostic? OfMajorityStart(string folder)
     {
         var checkpoints = new DirectoryInfo(Path.Combine(folder, RunFiles.Checkpoints));
         return checkpoints.Exists && checkpoints.EnumerateFiles().Any() ? ClusterWarnings.MajorityStart : null;

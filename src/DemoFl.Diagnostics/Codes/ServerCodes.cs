@@ -1,3 +1,177 @@
+using static DemoFl.Diagnostics.DiagnosticAudience;
+
 namespace DemoFl.Diagnostics;
 
-internal static class ServerCodes { }
+/// <summary>The codes about servers, clusters and institutions.</summary>
+internal static class ServerCodes
+{
+    public static readonly DiagnosticCode ConsoleOpen = new(
+        "console-open",
+        Operator,
+        "The HTTP port shows the whole console, with results, to everyone who reaches it.",
+        "Give a server `--admin-token-file`. Or firewall the port, and give `--http-trusted`."
+    );
+
+    public static readonly DiagnosticCode ConsoleUnencrypted = new(
+        "console-unencrypted",
+        Operator,
+        "The HTTP port has no TLS, so tokens and results cross the network unencrypted.",
+        "Give `--http-tls`, or `--http-trusted` if only trusted machines reach it."
+    );
+
+    public static readonly DiagnosticCode SigningKeyPresent = new(
+        "signing-key-on-server",
+        Operator,
+        "The key of the CA or of the organiser lies beside a server's files, so the server can admit members of its own.",
+        "Keep signing keys on another machine."
+    );
+
+    public static readonly DiagnosticCode FolderOpen = new(
+        "server-folder-open",
+        Operator,
+        "Every user of the machine can open a folder that holds results.",
+        "Close it with `chmod o-rwx`."
+    );
+
+    public static readonly DiagnosticCode CertificateExpires = new(
+        "certificate-expires",
+        Operator,
+        "The certificate of a server or a client expires within 14 days, or a CA certificate within a year. A server repeats this "
+            + "daily for its own certificate.",
+        "Install a newly issued kit on the machine that the text names, or replace the certificate's files."
+    );
+
+    public static readonly DiagnosticCode CertificateUnusable = new(
+        "server-certificate-unusable",
+        Operator,
+        "The files of the server's TLS certificate have changed and cannot be used, so the previous certificate stays.",
+        "Replace them with a valid certificate and its key."
+    );
+
+    public static readonly DiagnosticCode RosterNotStored = new(
+        "server-roster-not-stored",
+        Operator,
+        "The server cannot store a newer roster, so the earlier one stays in force.",
+        "Check the space and the permissions of the server's folder."
+    );
+
+    public static readonly DiagnosticCode RosterNotFollowed = new(
+        "roster-not-followed",
+        Operator,
+        "Some nodes follow no signed roster, so they do not learn that a member was removed.",
+        "Upgrade them and give them the signed `--roster`, or copy each version over their file."
+    );
+
+    public static readonly DiagnosticCode AuditUnwritable = new(
+        "audit-log-unwritable",
+        Operator,
+        "The audit log cannot be written, and its lines are lost until it can.",
+        "Check the space and the permissions of the server's folder."
+    );
+
+    public static readonly DiagnosticCode AuditArchiveFilling = new(
+        "audit-archive-filling",
+        Operator,
+        "The folder `audit-archive` has 8 files or more, and keeps only the last 16.",
+        "Move the files elsewhere."
+    );
+
+    public static readonly DiagnosticCode FileDamaged = new(
+        "server-file-damaged",
+        Operator,
+        "A file in the server's folder is damaged. The server continues from its other files, or from the other servers' state.",
+        "Check the disk."
+    );
+
+    public static readonly DiagnosticCode JobFilesUnusable = new(
+        "job-files-unusable",
+        Operator,
+        "The server cannot read or write the stored files of a job.",
+        "Check the disk and the permissions. If the files are damaged, restore a backup or submit the job again."
+    );
+
+    public static readonly DiagnosticCode RolledBack = new(
+        "folder-rolled-back",
+        Operator,
+        "The folder of a server or institution lacks log entries that it has acknowledged. The member catches up, and counts for no "
+            + "majority until the others readmit it.",
+        "Unless you restored an older copy, check the disk."
+    );
+
+    public static readonly DiagnosticCode MajorityStart = new(
+        "majority-start-still-set",
+        Operator,
+        "`--begin-with-majority` is still set after the first start, and can lose committed rounds after a disk failure.",
+        "Remove the option."
+    );
+
+    public static readonly DiagnosticCode RetentionDiffers = new(
+        "keep-jobs-differs",
+        Operator,
+        "The servers of a cluster have different values of `--keep-jobs`, so a failover can delete results.",
+        "Give every server the same value."
+    );
+
+    public static readonly DiagnosticCode AdminTokenExposed = new(
+        "admin-token-exposed",
+        Operator,
+        "A server that was removed from the cluster knows the admin token.",
+        "Replace the token's file on every server, and restart each."
+    );
+
+    public static readonly DiagnosticCode AdminTokensDiffer = new(
+        "admin-tokens-differ",
+        Operator,
+        "The servers' admin tokens differ, and cannot be shared while one server runs an earlier release.",
+        "Give all servers the same token file, or upgrade that server."
+    );
+
+    public static readonly DiagnosticCode RemovalMissed = new(
+        "server-removal-missed",
+        Operator,
+        "A server was unreachable when it was removed from the cluster, and may never learn of it.",
+        "Disable its service."
+    );
+
+    public static readonly DiagnosticCode ListNotFollowed = new(
+        "server-list-not-followed",
+        Operator,
+        "The cluster cannot apply its newest server list.",
+        "Remove the cause that the text names. `demofl status` shows it for as long as it lasts."
+    );
+
+    public static readonly DiagnosticCode MembershipStalled = new(
+        "membership-change-stalled",
+        Operator,
+        "A change of the cluster's servers has not finished after five minutes.",
+        "Check that the servers in the text are running and reachable."
+    );
+
+    public static readonly DiagnosticCode Unhealthy = new(
+        "server-unhealthy",
+        Operator,
+        "`demofl health` found a server that is not healthy, while another one is.",
+        "Check that server's log, and restart it if it is down."
+    );
+
+    public static readonly DiagnosticCode NoUploads = new(
+        "server-takes-no-uploads",
+        Analyst,
+        "The server runs an earlier release, and reads the job's files from its own disk.",
+        "Upgrade the server, or check that it has the same files at the same paths."
+    );
+
+    public static readonly DiagnosticCode SumsRemain = new(
+        "query-sums-remain",
+        Operator,
+        "The sums of a failed query, which can hold small counts, remain in a replicated run folder.",
+        "Delete the run folder on every server or institution."
+    );
+
+    public static readonly DiagnosticCode CallFailed = new(
+        "server-call-failed",
+        Operator,
+        "The server of a local run met an unexpected error in a node's call.",
+        "Remove the cause that the text names, such as a full disk. Otherwise report it as a bug."
+    );
+}

@@ -22,9 +22,11 @@ internal static class Release3Step
     {
         if (used.RateSchedule != wanted.RateSchedule && !wanted.IsAdaptive)
         {
-            Console.Error.WriteLine(
-                "Warning: this ledger keeps lr-schedule sqrt, because it or a peer is from an earlier release. With a decaying epsilon, "
-                    + "more than ten blocks then usually ruin the model. Upgrade all parties, and start a new ledger."
+            DiagnosticSink.Report(
+                LedgerCodes.StepFallback.Of(
+                    "this ledger keeps lr-schedule sqrt, because it or a peer is from an earlier release. With a decaying epsilon, "
+                        + "more than ten blocks then usually ruin the model. Upgrade all parties, and start a new ledger."
+                )
             );
         }
     }

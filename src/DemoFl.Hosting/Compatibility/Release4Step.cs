@@ -6,9 +6,10 @@ namespace DemoFl.Hosting.Ledgers;
 /// <summary>Releases up to 4 lack the adaptive step. Their ledgers, and those with their peers, keep a job's plain defaults.</summary>
 internal static class Release4Step
 {
-    public const string Fallback =
+    public static readonly Diagnostic Fallback = LedgerCodes.StepFallback.Of(
         "This ledger uses lr-schedule sqrt, which often does not converge, because a peer is offline, has other settings or runs an "
-        + "earlier release. Upgrade all parties, and start a new ledger with lr-schedule adaptive.";
+            + "earlier release. Upgrade all parties, and start a new ledger with lr-schedule adaptive."
+    );
 
     /// <summary>The job with the adaptive step's defaults, unless the run folder has a ledger with another step.</summary>
     /// <exception cref="InvalidDataException">The stored terms are damaged.</exception>

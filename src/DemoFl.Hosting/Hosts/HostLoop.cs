@@ -20,7 +20,7 @@ internal static class HostLoop
             var hosted = await start(settings);
             await using var server = hosted.Server;
             Announce(hosted, ready.Events);
-            if (outdated is null)
+            if (outdated is null && !settings.IsLocalRun)
             {
                 TrustWarning.Write(settings.Trust);
                 TrustWarning.WriteIfPlaintext(hosted.Address, settings);

@@ -20,9 +20,12 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
     public int Conclude(EventLines? events)
     {
         var (file, answer) = RunResults.Write(Task, Checkpoint, Succeeded, LastCommit);
+
+        // The sink takes the result's diagnostics in both modes.
+        string? text = answer is null ? null : ResultText.Of(answer.ToText(), answer.Diagnostics);
         if (events is null)
         {
-            Console.Write(answer?.ToText());
+            Console.Write(text);
             (Succeeded || IsInterrupted ? Console.Out : Console.Error).WriteLine($"{Reason}. {Task.Location(Succeeded, file)}");
             if (Best is { } model)
             {
@@ -41,7 +44,9 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
 
         if (IsReplicated && !Succeeded && !IsInterrupted && !Task.HasModel && Checkpoint is not null)
         {
-            Console.Error.WriteLine("WARNING: the failed query's sums, which can hold small counts, remain in the run folder. Delete it.");
+            DiagnosticSink.Report(
+                ServerCodes.SumsRemain.Of("the failed query's sums, which can hold small counts, remain in the run folder. Delete it.")
+            );
         }
 
         return Succeeded ? ExitCode.Success

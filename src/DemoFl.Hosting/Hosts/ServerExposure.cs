@@ -10,7 +10,7 @@ internal static class ServerExposure
 {
     private static readonly string[] SigningKeys = ["ca.key", "organiser.key", "ca/ca.key", "organiser/ca.key", "organiser/organiser.key"];
 
-    public static IEnumerable<string> OfConsole(ServerSettings server)
+    public static IEnumerable<Diagnostic> OfConsole(ServerSettings server)
     {
         const string OrTrust = "or --http-trusted if only trusted machines reach it.";
         if (server.HttpPort is null || IPAddress.IsLoopback(server.Address))
@@ -20,27 +20,33 @@ internal static class ServerExposure
 
         if (server.AdminToken is null)
         {
-            yield return $"--http-port shows the whole console, with results, to everyone. Give --admin-token-file, {OrTrust}";
+            yield return ServerCodes.ConsoleOpen.Of(
+                $"--http-port shows the whole console, with results, to everyone. Give --admin-token-file, {OrTrust}"
+            );
         }
 
         if (!server.HttpTls && !server.Insecure)
         {
-            yield return $"--http-port has no TLS, so tokens and results cross the network unencrypted. Give --http-tls, {OrTrust}";
+            yield return ServerCodes.ConsoleUnencrypted.Of(
+                $"--http-port has no TLS, so tokens and results cross the network unencrypted. Give --http-tls, {OrTrust}"
+            );
         }
     }
 
     /// <summary>Looks beside the server's files. A server on loopback is a trial, in which one person has every role.</summary>
-    public static string? OfSigningKeys(IPAddress address, IEnumerable<string> folders)
+    public static Diagnostic? OfSigningKeys(IPAddress address, IEnumerable<string> folders)
     {
         var places = folders.SelectMany(folder => SigningKeys.Select(name => Path.GetFullPath(name, folder)));
         string[] found = IPAddress.IsLoopback(address) ? [] : [.. places.Distinct().Where(File.Exists)];
         return found is []
             ? null
-            : $"this server can admit members of its own with {string.Join(" and ", found)}. Keep signing keys on another machine.";
+            : ServerCodes.SigningKeyPresent.Of(
+                $"this server can admit members of its own with {string.Join(" and ", found)}. Keep signing keys on another machine."
+            );
     }
 
     /// <summary>Access for the folder's group is the operator's choice.</summary>
-    public static string? OfFolder(string path)
+    public static Diagnostic? OfFolder(string path)
     {
         string[] stored = [RunFiles.Journal, RunFiles.Checkpoints, ServiceBackup.Jobs];
         if (OperatingSystem.IsWindows() || !stored.Any(name => Path.Exists(Path.Combine(path, name))))
@@ -56,6 +62,9 @@ internal static class ServerExposure
             }
         }
 
-        return $"every user of this machine can open {path}, which holds results. Close it with `chmod o-rwx`.";
+        return ServerCodes.FolderOpen.Of(
+            path,
+            $"every user of this machine can open {path}, which holds results. Close it with `chmod o-rwx`."
+        );
     }
 }

@@ -73,8 +73,11 @@ internal sealed record LedgerInstitution
             Release = (block, own) => Gate?.ReleaseBlock(block, MemoryMarshal.AsBytes(own.Vector.AsSpan())),
             LostVotes = block =>
                 lines.Warn(
-                    $"{Folder} is an older copy: block {block} has a vote of this institution that the folder lacks. It catches up, but "
-                        + "may vote twice on the open block. Compare the last hash with a peer's, by ledger verify --expect."
+                    LedgerCodes.VotesLost.Of(
+                        Folder,
+                        $"{Folder} is an older copy: block {block} has a vote of this institution that the folder lacks. It catches up, "
+                            + "but may vote twice on the open block. Compare the last hash with a peer's, by ledger verify --expect."
+                    )
                 ),
             Reaches = json ? null : reached => output.WriteLine($"{reached.Count} of {holders.Length - 1} others are reachable"),
         };
@@ -82,7 +85,7 @@ internal sealed record LedgerInstitution
         // Warnings at the start are no events, because the first event gives the listener's address.
         if (Gate is not null)
         {
-            LedgerLines.WarnLocally(LedgerWarnings.OfExactGradients(Job));
+            DiagnosticSink.Report(LedgerWarnings.OfExactGradients(Job));
         }
 
         string waiting =
@@ -99,10 +102,10 @@ internal sealed record LedgerInstitution
         Release3Step.Warn(Terms, terms);
         if (Terms.IsAdaptive && !terms.IsAdaptive)
         {
-            LedgerLines.WarnLocally(Release4Step.Fallback);
+            DiagnosticSink.Report(Release4Step.Fallback);
         }
 
-        LedgerLines.WarnLocally(LedgerWarnings.OfNoise(Job, terms, Data.Train.Count));
+        DiagnosticSink.Report(LedgerWarnings.OfNoise(Job, terms, Data.Train.Count).Select(found => found.ForOwner()));
         settings = settings with
         {
             Terms = terms,
@@ -122,9 +125,9 @@ internal sealed record LedgerInstitution
         if (stopped is null)
         {
             var ledger = new LedgerFolder(Path.Combine(Folder, LedgerMember.FolderName));
-            lines.Warn(LedgerWarnings.OfResult(Job, ledger, member.State, Data.Train, arePooled: false));
-            lines.Warn(LedgerWarnings.OfOverfitting(member.State, Data));
-            LedgerLines.WarnLocally(LedgerWarnings.OfNoisyResult(Job, ledger, member.State, Data.Train, arePooled: false));
+            lines.Warn(LedgerWarnings.OfResult(Job, ledger, member.State, Data.Train, arePooled: false).Select(found => found.ForOwner()));
+            lines.Warn(LedgerWarnings.OfOverfitting(member.State, Data).Select(found => found.ForOwner()));
+            DiagnosticSink.Report(LedgerWarnings.OfNoisyResult(Job, ledger, member.State, Data.Train, arePooled: false));
         }
 
         var finished = new LedgerLine.Finished(true, stopped ?? "all rounds are done", member.State.Height, model, $"{member.State.Last}");

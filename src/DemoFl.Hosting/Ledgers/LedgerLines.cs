@@ -15,31 +15,23 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
     /// <summary>Number of rejected blocks.</summary>
     public int Refused { get; private set; }
 
-    /// <summary>The warnings so far, as sentences.</summary>
-    public List<string> Warnings { get; } = [];
+    /// <summary>The diagnostics so far, for the report.</summary>
+    public List<Diagnostic> Diagnostics { get; } = [];
 
-    /// <summary>Prints each sentence to standard error only, so that it is in no event or report.</summary>
-    public static void WarnLocally(params IEnumerable<string> warnings)
+    /// <summary>Keeps each diagnostic, and prints it as an event or through the sink.</summary>
+    public void Warn(params IEnumerable<Diagnostic> diagnostics)
     {
-        foreach (string warning in warnings)
+        foreach (var diagnostic in diagnostics)
         {
-            Console.Error.WriteLine($"Warning: {warning}");
-        }
-    }
-
-    /// <summary>Prints each sentence as an event, or as text to standard error.</summary>
-    public void Warn(params IEnumerable<string> warnings)
-    {
-        foreach (string warning in warnings)
-        {
-            Warnings.Add(warning);
+            Diagnostics.Add(diagnostic);
             if (json)
             {
-                output.WriteLine(new RunLine.Warning(warning.TrimEnd('.')).ToJson());
+                DiagnosticSink.Admit(diagnostic);
+                output.WriteLine(RunLine.Of(diagnostic).ToJson());
             }
             else
             {
-                WarnLocally(warning);
+                DiagnosticSink.Report(diagnostic);
             }
         }
     }

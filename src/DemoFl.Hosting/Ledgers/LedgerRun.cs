@@ -43,9 +43,8 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             var recorder = new LedgerRecorder(options.Folder, terms, model, keys[job.Garbage % keys.Length], lines);
             if (recorder.Height > start.State.Height)
             {
-                await Console.Error.WriteLineAsync(
-                    $"Warning: blocks {start.State.Height + 1} to {recorder.Height} are missing. New ones spend their epsilon again."
-                );
+                string missing = $"blocks {start.State.Height + 1} to {recorder.Height} are missing. New ones spend their epsilon again.";
+                DiagnosticSink.Report(LedgerCodes.BlocksMissing.Of(missing));
             }
 
             lines.Warn(LedgerWarnings.OfNoise(job, terms, data.Train.Count / terms.DataHolders));
@@ -58,7 +57,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             {
                 lines.Warn(LedgerWarnings.OfResult(job, _ledger, state, data.Train, arePooled: true));
                 lines.Warn(LedgerWarnings.OfOverfitting(state, data));
-                LedgerLines.WarnLocally(LedgerWarnings.OfNoisyResult(job, _ledger, state, data.Train, arePooled: true));
+                DiagnosticSink.Report(LedgerWarnings.OfNoisyResult(job, _ledger, state, data.Train, arePooled: true));
             }
 
             return End(state, stopped, exported, lines, report ?? Path.Combine(options.Folder, "report.json"));
@@ -113,8 +112,8 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             ["refusedBlocks"] = lines.Refused,
             ["error"] = lines.ErrorOf(state),
             ["epsilonSpent"] = state.Spent,
-            ["warnings"] = new JsonArray([.. job.Task.Warnings(job).Concat(lines.Warnings).Select(warning => (JsonNode)warning)]),
         };
+        DiagnosticJson.AddTo(facts, job.Task.Diagnostics(job).Concat(lines.Diagnostics));
         File.WriteAllText(report, facts.ToJsonString(JsonOutput.Indented) + "\n");
         if (!json)
         {

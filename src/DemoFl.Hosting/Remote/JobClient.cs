@@ -15,7 +15,7 @@ namespace DemoFl.Hosting;
 /// <summary>The client of a job service. Calls that are safe to repeat survive a restart or failover. Not thread-safe.</summary>
 /// <param name="connect">Finds the coordinator and makes a call to it. Reports failures as <see cref="CliException"/>.</param>
 /// <param name="isCluster">Whether there are several servers, one of which has answered by the time a call begins.</param>
-/// <param name="notices">Takes warnings.</param>
+/// <param name="notices">Takes lines about progress, such as retries.</param>
 /// <param name="cancellation">Ends the client's calls, but never a job.</param>
 internal sealed class JobClient(
     Func<Func<V1.Jobs.JobsClient, CallOptions, Task>, Task> connect,
@@ -47,7 +47,9 @@ internal sealed class JobClient(
         var job = await OnceAsync((jobs, options) => jobs.SubmitAsync(bundle.Submission, options).ResponseAsync);
         if (bundle.Submission.Inputs.Count > 0)
         {
-            await notices.WriteLineAsync("Warning: the server's release takes no uploads. It reads the job's files from its own disk.");
+            DiagnosticSink.Report(
+                ServerCodes.NoUploads.Of("the server's release takes no uploads. It reads the job's files from its own disk.")
+            );
         }
 
         return job;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using DemoFl.Identity;
 using DemoFl.Node.Connections;
+using DemoFl.Relay.Services;
 using DemoFl.Relay.Tls;
 using DemoFl.V1;
 using DemoFl.Wire;
@@ -121,7 +122,8 @@ internal sealed class OperatorConnection(Uri[] servers)
     private static void AddLocalWarnings(FederationStatus status, ServerConnection connection)
     {
         var now = DateTimeOffset.UtcNow;
-        status.Warnings.Add(connection.LocalExpiries().Where(expiry => expiry.IsDue(now)).Select(expiry => expiry.Warning(now)));
+        var due = connection.LocalExpiries().Where(expiry => expiry.IsDue(now));
+        StatusDiagnostics.Add(status, due.Select(expiry => ServerCodes.CertificateExpires.Of(expiry.Subject, expiry.Warning(now))));
     }
 
     /// <summary>Finds the coordinator before the call, because trying each server in turn could submit a job twice.</summary>

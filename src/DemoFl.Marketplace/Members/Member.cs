@@ -254,7 +254,7 @@ public sealed class Member : IAsyncDisposable
         new((await OthersAsync(stop)).Where(t => t.Owner != Account));
 
     /// <summary>The reasons to doubt the model of one of this member's orders.</summary>
-    internal string[] WarningsOf(KnownSale sale) => [.. ModelWarnings.Of(sale, _buyer.Find(sale.Id))];
+    internal Diagnostic[] WarningsOf(KnownSale sale) => [.. ModelWarnings.Of(sale, _buyer.Find(sale.Id))];
 
     internal KnownSale Known(string sale) => _sales.Find(sale) ?? throw new KeyNotFoundException();
 }

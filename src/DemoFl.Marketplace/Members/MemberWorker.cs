@@ -100,9 +100,9 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
         await buyer.ReactAsync(sale, stop);
         if (!hadModel && buyer.Find(sale.Id) is { Weights: not null } delivered)
         {
-            foreach (string warning in ModelWarnings.Of(sale, delivered))
+            foreach (var warning in ModelWarnings.Of(sale, delivered))
             {
-                log.ModelIsDoubtful(sale.Id, warning);
+                log.Report(warning.Within(sale.Id) with { Text = $"Check the model of sale {sale.Id}. {warning.Text}" });
             }
         }
 

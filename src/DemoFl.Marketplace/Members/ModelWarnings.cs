@@ -24,7 +24,7 @@ internal static class ModelWarnings
     private const double LargestDistance = 1.6;
 
     /// <summary>The warnings for the buyer, as far as the sale has come.</summary>
-    public static IEnumerable<string> Of(KnownSale sale, OwnOrder? order)
+    public static IEnumerable<Diagnostic> Of(KnownSale sale, OwnOrder? order)
     {
         if (order is null || sale.Facts.Stage is SaleStage.Stopped or SaleStage.Ended)
         {
@@ -33,7 +33,7 @@ internal static class ModelWarnings
 
         var listings = order.Listings ?? [];
         var consents = sale.Agreed?.Consents.Values ?? sale.Consents;
-        List<string?> warnings = [OfUnits(new(listings), sale.Columns), OfDroppedRows(listings, consents, sale.Request.Sample)];
+        List<Diagnostic?> warnings = [OfUnits(new(listings), sale.Columns), OfDroppedRows(listings, consents, sale.Request.Sample)];
 
         // Under the first contract, the first error is that of random weights.
         if (sale is { Request.HasGuarantees: true, Agreed: { } terms, Facts.Found: { } found })
@@ -43,11 +43,11 @@ internal static class ModelWarnings
             warnings.Add(OfFewRows(found, terms.Order.Columns, training, terms.Consents.Values.Sum(consent => consent.Rows)));
         }
 
-        return warnings.OfType<string>();
+        return warnings.OfType<Diagnostic>();
     }
 
     /// <summary>Every listed owner counts: even one that does not take part widens the order's scale, which slows training.</summary>
-    public static string? OfUnits(OfferedColumns offered, ModelColumns columns)
+    public static Diagnostic? OfUnits(OfferedColumns offered, ModelColumns columns)
     {
         var differences = new List<string>();
         foreach (var field in columns.Schema.Fields.Where(field => field.IsNumeric))
@@ -60,23 +60,27 @@ internal static class ModelWarnings
 
         return differences.Count == 0
             ? null
-            : $"The owners differ in their units or in their populations: {string.Join("; ", differences)}. Ask them which it is. "
-                + "Different units make the model and the pay by contribution wrong, so have the datasets shared again in one unit. "
-                + "With different populations the model is valid, but its error and the pay depend on which owners validate.";
+            : MarketCodes.UnitsDiffer.Of(
+                $"The owners differ in their units or in their populations: {string.Join("; ", differences)}. Ask them which it is. "
+                    + "Different units make the model and the pay by contribution wrong, so have the datasets shared again in one unit. "
+                    + "With different populations the model is valid, but its error and the pay depend on which owners validate."
+            );
     }
 
-    public static string? OfDroppedRows(IEnumerable<SharedTable> listings, IEnumerable<OwnerConsent> consents, double sample)
+    public static Diagnostic? OfDroppedRows(IEnumerable<SharedTable> listings, IEnumerable<OwnerConsent> consents, double sample)
     {
         var owners = consents.Join(listings, c => c.Owner, l => l.Owner, (c, l) => (Used: c.Rows, Listed: sample * l.Rows)).ToList();
         double share = owners.Sum(owner => (double)owner.Used) / owners.Sum(owner => owner.Listed);
         return share < LeastShareOfRows
-            ? Invariant($"About {100 * (1 - share):0} % of the owners' rows are left out for missing values. The model and its error ")
-                + "describe only complete rows. To use more rows, order without the columns that have gaps."
+            ? MarketCodes.RowsDropped.Of(
+                Invariant($"About {100 * (1 - share):0} % of the owners' rows are left out for missing values. The model and its error ")
+                    + "describe only complete rows. To use more rows, order without the columns that have gaps."
+            )
             : null;
     }
 
     /// <summary>The most specific finding in the validation errors, or null.</summary>
-    public static string? OfErrors(Findings found, IReadOnlyList<ErrorAt> errors, IReadOnlyList<string> trainers)
+    public static Diagnostic? OfErrors(Findings found, IReadOnlyList<ErrorAt> errors, IReadOnlyList<string> trainers)
     {
         double baseline = found.First;
         var (worst, without) = found.Others.Index().MinBy(other => other.Item);
@@ -84,24 +88,30 @@ internal static class ModelWarnings
         if (Math.Min(found.Last, baseline) - without > LargestLoss * baseline)
         {
             // The errors cannot tell which side is unusual.
-            return $"The rows of {trainers[worst]} disagree with the validators': "
-                + Invariant($"the validated R² is {R2(found.Last):0.00} with them, and {R2(without):0.00} without. ")
-                + "Ask that owner and the validators to check their units and labels. "
-                + "If those are right, the validators' rows are few or of another population, and the model may be good.";
+            return MarketCodes.TrainerDisagrees.Of(
+                trainers[worst],
+                $"The rows of {trainers[worst]} disagree with the validators': "
+                    + Invariant($"the validated R² is {R2(found.Last):0.00} with them, and {R2(without):0.00} without. ")
+                    + "Ask that owner and the validators to check their units and labels. "
+                    + "If those are right, the validators' rows are few or of another population, and the model may be good."
+            );
         }
 
         if (isUseless)
         {
-            return Invariant(
-                    $"The model does not clearly beat predicting the mean: its R² on the validators' rows is {R2(found.Last):0.00}. "
-                ) + "Order with other features, and set a quality threshold so that such a model is not sold.";
+            return MarketCodes.NoGain.Of(
+                Invariant($"The model does not clearly beat predicting the mean: its R² on the validators' rows is {R2(found.Last):0.00}. ")
+                    + "Order with other features, and set a quality threshold so that such a model is not sold."
+            );
         }
 
         var last = errors[^1];
         if (last.Error - found.Last > LargestRise * baseline)
         {
-            return Invariant($"The trainers' and validators' rows disagree: further training lowered R² from {R2(found.Last):0.00} to ")
-                + Invariant($"{R2(last.Error):0.00}, so an early checkpoint is sold. Ask the owners to check their units and outliers.");
+            return MarketCodes.ErrorRose.Of(
+                Invariant($"The trainers' and validators' rows disagree: further training lowered R² from {R2(found.Last):0.00} to ")
+                    + Invariant($"{R2(last.Error):0.00}, so an early checkpoint is sold. Ask the owners to check their units and outliers.")
+            );
         }
 
         // Errors have three significant digits, and rounding alone can change the last.
@@ -110,7 +120,9 @@ internal static class ModelWarnings
         if (earlier.Steps > 0 && earlier.Error - last.Error > rounding + (LargestLateGain * baseline))
         {
             string advice = last.Steps < SaleWarnings.UsualSteps ? "Order more steps" : "Order without features that nearly repeat others";
-            return Invariant($"Training has not converged: the error still fell between steps {earlier.Steps} and {last.Steps}. {advice}.");
+            return MarketCodes.NotConverged.Of(
+                Invariant($"Training has not converged: the error still fell between steps {earlier.Steps} and {last.Steps}. {advice}.")
+            );
         }
 
         return null;
@@ -119,12 +131,14 @@ internal static class ModelWarnings
     }
 
     /// <summary>Least squares with d weights and n rows has an expected excess error of about d / n times the noise.</summary>
-    public static string? OfFewRows(Findings found, int weights, long training, long all)
+    public static Diagnostic? OfFewRows(Findings found, int weights, long training, long all)
     {
         double loss = found.Last * (double)weights * ((1.0 / training) - (1.0 / all));
         return loss > LargestLoss * found.First
-            ? Invariant($"The trainers have only about {training} of the {all} rows, which is few for {weights} weights. ")
-                + "Order with fewer features or more owners."
+            ? MarketCodes.FewRows.Of(
+                Invariant($"The trainers have only about {training} of the {all} rows, which is few for {weights} weights. ")
+                    + "Order with fewer features or more owners."
+            )
             : null;
     }
 

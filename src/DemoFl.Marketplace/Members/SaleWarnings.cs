@@ -12,10 +12,17 @@ internal static class SaleWarnings
     private const int OscillatingSteps = 70;
 
     /// <summary>The protection that a sale lacks, or null.</summary>
-    public static string? Of(ModelRequest request) =>
-        !request.HasGuarantees ? EarlierMembers.Warning
-        : request.BuyerAssignsRoles ? "The buyer chooses the trainers and validators of this sale. There is no draw."
-        : null;
+    public static Diagnostic? Of(ModelRequest request)
+    {
+        if (!request.HasGuarantees)
+        {
+            return MarketCodes.NoGuarantees.Of(EarlierMembers.Warning);
+        }
+
+        return request.BuyerAssignsRoles
+            ? MarketCodes.RolesAssigned.Of("The buyer chooses the trainers and validators of this sale. There is no draw.")
+            : null;
+    }
 
     /// <summary>
     /// The steps that bring the RMSE within a few percent of least squares if the features' correlations are about 0.5. The true number
@@ -25,18 +32,20 @@ internal static class SaleWarnings
         Math.Max((int)Math.Ceiling(8 + (8 * Math.Sqrt(features))), rampsMomentum ? 0 : OscillatingSteps);
 
     /// <summary>The warning for a buyer who orders too few steps, or null.</summary>
-    public static string? OfSteps(int steps, ModelColumns columns, bool rampsMomentum)
+    public static Diagnostic? OfSteps(int steps, ModelColumns columns, bool rampsMomentum)
     {
         int needed = StepsFor(columns.Names.Count - 1, rampsMomentum);
         string advice = needed > UsualSteps ? "Choose fewer features" : "Order more steps";
         return steps >= needed
             ? null
-            : $"Too few steps: this order has {steps}, and its features usually need {needed} or more. The model may be much worse than "
-                + $"least squares. {advice}, or set a quality threshold.";
+            : MarketCodes.FewSteps.Of(
+                $"Too few steps: this order has {steps}, and its features usually need {needed} or more. The model may be much worse than "
+                    + $"least squares. {advice}, or set a quality threshold."
+            );
     }
 
     /// <summary>The warnings for the buyer of an order that is not paid yet.</summary>
-    public static IEnumerable<string> ForBuyer(KnownSale sale)
+    public static IEnumerable<Diagnostic> ForBuyer(KnownSale sale)
     {
         var (facts, request) = (sale.Facts, sale.Request);
         if (facts is not { Stage: SaleStage.Asking, IsClosed: false })
@@ -53,7 +62,9 @@ internal static class SaleWarnings
         {
             string owners = facts.PricedOut == 1 ? "1 owner declines because its" : $"{facts.PricedOut} owners decline because their";
             string remedy = request.LargestError is null ? "at a higher price" : "with a higher minimum reward, or no quality threshold";
-            yield return $"{owners} least pay is above what this order guarantees. If too few others agree, cancel it and order {remedy}.";
+            yield return MarketCodes.LowPay.Of(
+                $"{owners} least pay is above what this order guarantees. If too few others agree, cancel it and order {remedy}."
+            );
         }
     }
 }

@@ -66,17 +66,19 @@ internal sealed class MemberRoutes(Member member)
         var columns = offered.Choose(request.Target, request.Columns);
         SharedTable[] able = [.. offered.OwnersFor(columns)];
         bool isOld = member.Links.Escrow is null || offered.NeedsOldOwners(columns, request.Owners ?? able.Length);
-        string?[] warnings =
+        Diagnostic?[] checks =
         [
-            isOld ? $"An owner or the server has not upgraded. {EarlierMembers.Warning}" : null,
+            isOld ? MarketCodes.NoGuarantees.Of($"An owner or the server has not upgraded. {EarlierMembers.Warning}") : null,
             SaleWarnings.OfSteps(request.Steps ?? SaleWarnings.UsualSteps, columns, offered.AllowsRamp(columns, member.Links.Client.Facts)),
             ModelWarnings.OfUnits(offered, columns),
         ];
+        Diagnostic[] found = [.. checks.OfType<Diagnostic>()];
         return new OrderCheckView(
             [.. able.Select(Of)],
             [.. offered.TablesFor(columns).Except(able).Select(Of)],
             2 * columns.Names.Count,
-            warnings.Any(w => w is not null) ? string.Join(' ', warnings.OfType<string>()) : null
+            found is [] ? null : string.Join(' ', found.WarningTexts()),
+            found
         );
     }
 

@@ -45,7 +45,7 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
             }
         }
 
-        var notes = rows.Misfits.PredictionWarnings.Concat(rows.RowNotes());
+        var notes = rows.Misfits.PredictionWarnings.Concat(rows.RowNotes()).Select(note => note.Text);
         return new ScoresView(count, labelled == 0 ? null : Math.Sqrt(squares / labelled), [.. notes], text.ToString());
     }
 
@@ -62,6 +62,7 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
         var (model, known) = (ModelOf(sale), member.Known(sale));
         double error = known.Agreed!.UsuallyOff(known.Facts.Found!.Last);
         var target = known.Target;
+        var diagnostics = member.WarningsOf(known);
         return new ModelView(
             known.Request.Title,
             target.Name,
@@ -71,7 +72,8 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
             model.Inputs,
             target.Levels,
             known.Request.HasGuarantees,
-            member.WarningsOf(known)
+            [.. diagnostics.WarningTexts()],
+            diagnostics
         );
     }
 

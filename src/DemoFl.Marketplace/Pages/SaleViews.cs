@@ -23,23 +23,24 @@ internal static class SaleViews
             request.HasGuarantees ? Units(BigInteger.Clamp(leastPay, request.MinimumReward, request.LargestGuarantee)) : null,
             request.LargestError,
             request.Checks,
-            SaleWarnings.Of(request)
+            SaleWarnings.Of(request)?.Text
         );
     }
 
-    public static StatusView StatusOf(KnownSale sale, bool isBuyer, params IEnumerable<string> modelWarnings)
+    public static StatusView StatusOf(KnownSale sale, bool isBuyer, params IEnumerable<Diagnostic> modelWarnings)
     {
         var facts = sale.Facts;
+        Diagnostic[] warnings = [.. isBuyer ? SaleWarnings.ForBuyer(sale) : [], .. modelWarnings];
         string[] notices =
         [
             .. facts.Away?.Select(name => $"{name} is offline.") ?? [],
             .. facts.Dropped?.Select(owner => $"Left out: {owner.Reason}") ?? [],
-            .. isBuyer ? SaleWarnings.ForBuyer(sale) : [],
-            .. modelWarnings,
+            .. warnings.WarningTexts(),
         ];
+        Diagnostic[] diagnostics = SaleWarnings.Of(sale.Request) is { } ofTerms ? [ofTerms, .. warnings] : warnings;
         if (sale.Agreed is not { } terms || facts.Errors is not [{ Error: var baseline }, _, ..])
         {
-            return new StatusView(null, null, null, notices);
+            return new StatusView(null, null, null, notices, diagnostics);
         }
 
         var best = terms.BestOf(facts.Errors);
@@ -48,7 +49,8 @@ internal static class SaleViews
             new ErrorView(best.Steps, terms.UsuallyOff(best.Error)),
             sale.Request.HasGuarantees && baseline > 0 ? 100 * (1 - ((double)best.Error / baseline)) : null,
             isPayable ? Units(EscrowOrder.Of(terms).CostAt(baseline, best.Error)) : null,
-            notices
+            notices,
+            diagnostics
         );
     }
 }

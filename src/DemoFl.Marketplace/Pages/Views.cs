@@ -130,7 +130,14 @@ internal sealed record TermsView(
 /// <param name="Improvement">Its reduction of the baseline's mean squared error, in percent; null under release 2's rules.</param>
 /// <param name="PaidSoFar">The buyer's cost if training ended now; null under release 2's rules.</param>
 /// <param name="Notices">Sentences about absent and dropped participants, and warnings for the buyer.</param>
-internal sealed record StatusView(ErrorView? Best, double? Improvement, double? PaidSoFar, IReadOnlyList<string> Notices)
+/// <param name="Diagnostics">Those warnings and that of the terms, with their codes.</param>
+internal sealed record StatusView(
+    ErrorView? Best,
+    double? Improvement,
+    double? PaidSoFar,
+    IReadOnlyList<string> Notices,
+    IReadOnlyList<Diagnostic> Diagnostics
+)
 {
     /// <summary>Whether the buyer paid and got the whole price back.</summary>
     public bool IsRefunded { get; init; }
@@ -180,6 +187,7 @@ internal sealed record OwnerView(string Name, bool Trains, double? Worth, double
 /// <param name="Classes">For a yes/no target, the classes at the scores 0 and 1; otherwise empty.</param>
 /// <param name="HasMeans">Whether blank inputs are the trainers' means, and not coarse centres.</param>
 /// <param name="Warnings">Reasons to doubt the model.</param>
+/// <param name="Diagnostics">The same reasons with their codes.</param>
 internal sealed record ModelView(
     string Title,
     string Target,
@@ -189,7 +197,8 @@ internal sealed record ModelView(
     IReadOnlyList<BoughtInput> Inputs,
     IReadOnlyList<string> Classes,
     bool HasMeans,
-    IReadOnlyList<string> Warnings
+    IReadOnlyList<string> Warnings,
+    IReadOnlyList<Diagnostic> Diagnostics
 );
 
 /// <param name="Rows">Number of rows scored.</param>
@@ -222,7 +231,8 @@ internal sealed record OrderCheckView(
     IReadOnlyList<ListedView> Owners,
     IReadOnlyList<ListedView> TooSmall,
     int RowsNeeded,
-    string? Warning
+    string? Warning,
+    IReadOnlyList<Diagnostic> Diagnostics
 );
 
 internal sealed record PersonView(string Id, string Name, bool IsYou);

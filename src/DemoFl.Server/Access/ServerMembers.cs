@@ -60,7 +60,8 @@ internal sealed class ServerMembers : IDisposable
         }
         catch (IdentityFileException e)
         {
-            Log.RosterNotStored(_logger, e.Message);
+            string problem = $"A newer roster cannot be stored, so the earlier one stays in force: {e.Message}";
+            _logger.ReportAgain(ServerCodes.RosterNotStored.Of(problem));
         }
     }
 

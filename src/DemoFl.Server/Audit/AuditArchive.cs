@@ -12,9 +12,11 @@ internal sealed class AuditArchive(string runFolder)
     private readonly string _folder = Path.Combine(runFolder, Name);
 
     /// <summary>A warning once the archive is half full; otherwise null.</summary>
-    public string? Warning =>
+    public Diagnostic? Warning =>
         Numbers().Length is >= MaxFiles / 2 and var count
-            ? $"{Name} in the server's folder has {count} files, and keeps only the last {MaxFiles}; move them elsewhere."
+            ? ServerCodes.AuditArchiveFilling.Of(
+                $"{Name} in the server's folder has {count} files, and keeps only the last {MaxFiles}; move them elsewhere."
+            )
             : null;
 
     /// <summary>Moves a file into the archive, if it exists. Its name is the time of its last line, in Unix seconds.</summary>

@@ -24,6 +24,7 @@ internal sealed class AuditLog : IDisposable
     private readonly AuditChain _file;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
+    private readonly DiagnosticSink? _sink = DiagnosticSink.Current;
     private readonly long _started;
     private readonly ITimer _summaries;
     private long _lost;
@@ -135,7 +136,10 @@ internal sealed class AuditLog : IDisposable
         {
             if (_lost++ == 0)
             {
-                Log.AuditFailed(_logger, e.Message);
+                // A connection that is refused before its first request has no sink.
+                DiagnosticSink.Current ??= _sink;
+                string problem = $"The audit file cannot be written, and lines are lost until it can: {e.Message}";
+                _logger.ReportAgain(ServerCodes.AuditUnwritable.Of(problem));
             }
         }
     }

@@ -1,15 +1,13 @@
-using Microsoft.Extensions.Logging;
-
 namespace DemoFl.Relay.Cluster;
 
-/// <summary>Chooses a server's advice to its operator, and logs it when its text or level changes.</summary>
-internal sealed class AdviceLog(TimeProvider clock, Action<LogLevel, string> log)
+/// <summary>Chooses a server's advice to its operator, and logs or reports it when its text or code changes.</summary>
+internal sealed class AdviceLog(TimeProvider clock, Action<string> log, Action<Diagnostic> report)
 {
     /// <summary>Applies to a whole membership change, since a new server that keeps crashing alternates between two short steps.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private long _settledAt = clock.GetTimestamp();
-    private LogLevel _level;
+    private DiagnosticCode? _code;
 
     public string? Text { get; private set; }
 
@@ -24,14 +22,36 @@ internal sealed class AdviceLog(TimeProvider clock, Action<LogLevel, string> log
             _settledAt = clock.GetTimestamp();
         }
 
-        bool isExpected = problem is null && step is not null && clock.GetElapsedTime(_settledAt) < Patience;
-        var level = isExpected ? LogLevel.Information : LogLevel.Warning;
-        if (text is not null && (text != Text || level != _level))
+        var code = CodeOf(problem, step);
+        if (text is not null && (text != Text || code != _code))
         {
-            log(level, text);
+            if (code is null)
+            {
+                log(text);
+            }
+            else
+            {
+                report(code.Of(text));
+            }
         }
 
         Text = text;
-        _level = level;
+        _code = code;
+    }
+
+    /// <summary>Null for the ordinary progress of a membership change.</summary>
+    private DiagnosticCode? CodeOf(string? problem, string? step)
+    {
+        if (problem is not null)
+        {
+            return ServerCodes.ListNotFollowed;
+        }
+
+        if (step is null)
+        {
+            return ServerCodes.AdminTokensDiffer;
+        }
+
+        return clock.GetElapsedTime(_settledAt) < Patience ? null : ServerCodes.MembershipStalled;
     }
 }

@@ -39,7 +39,7 @@ internal sealed class ClusterJobQueue : IClusterWork
         var logger = listener.Loggers.CreateLogger<ClusterJobQueue>();
         (_listener, _catchUp) = (listener, new JobCatchUp(Store, _catalog, files, others, logger, _clock));
         Store.WarnOfDamage(logger);
-        _loaded.Failed = (job, reason) => Log.JobFilesUnusable(logger, job, reason);
+        _loaded.Failed = (job, reason) => DamageLog.JobFilesUnusable(logger, job, reason);
         _loaded.Forget(number => number != _open?.Number);
         _replicator.Meet(new JobReplicator.Group(loop, others, follower, listener.Current, Store, _catalog, _catchUp));
         listener.Current.Jobs = new JobsView(Store, number => RoundsOf(number, follower), number => ProgressOf(number, follower))

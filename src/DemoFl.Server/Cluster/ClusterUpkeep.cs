@@ -22,7 +22,7 @@ internal sealed partial class ClusterUpkeep(
     ILogger logger
 )
 {
-    private readonly AdviceLog _advice = new(clock, (level, text) => Say(logger, level, text));
+    private readonly AdviceLog _advice = new(clock, text => Say(logger, text), logger.ReportAgain);
     private Task _sharing = Task.CompletedTask;
 
     /// <summary>The state of a membership change, or a warning about the list or the tokens; from any thread.</summary>
@@ -65,16 +65,16 @@ internal sealed partial class ClusterUpkeep(
             KeptJobs = (uint)(settings.Server.KeptJobs ?? int.MaxValue),
         };
         _advice.Update(steering.Problem, steering.Progress, adminTokens.Advice);
-        foreach (string warning in Warnings.Update())
+        foreach (var warning in Warnings.Update())
         {
-            Say(logger, LogLevel.Warning, warning);
+            logger.ReportAgain(warning);
         }
 
         return target;
     }
 
-    [LoggerMessage(EventId = 209, Message = "{Advice}")]
-    private static partial void Say(ILogger logger, LogLevel level, string advice);
+    [LoggerMessage(209, LogLevel.Information, "{Advice}")]
+    private static partial void Say(ILogger logger, string advice);
 
     private void Share()
     {

@@ -7,8 +7,9 @@ namespace DemoFl.Relay.Cluster;
 /// <summary>Finds settings that endanger a healthy cluster. One thread calls <see cref="Update"/>, and any may read.</summary>
 internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork others, ClusterFollower follower)
 {
-    public const string MajorityStart =
-        "--begin-with-majority is still set after the first start, and can lose committed rounds after a disk failure; remove it.";
+    public static readonly Diagnostic MajorityStart = ServerCodes.MajorityStart.Of(
+        "--begin-with-majority is still set after the first start, and can lose committed rounds after a disk failure; remove it."
+    );
 
     private readonly bool _isRestart = follower.HasBegun;
 
@@ -18,7 +19,7 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
     /// <summary>The servers that had spoken to this one, but were unreachable at the last update.</summary>
     private (NodeId Id, string Name)[] _lost = [];
 
-    public IReadOnlyList<string> Current { get; private set; } = [];
+    public IReadOnlyList<Diagnostic> Current { get; private set; } = [];
 
     /// <summary>The latest announcement of each wanted server, including this one.</summary>
     public IEnumerable<(string Name, ServerView View)> Views =>
@@ -28,35 +29,42 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
         select (server.Name, view);
 
     /// <summary>Returns the warnings that are new.</summary>
-    public IEnumerable<string> Update()
+    public IEnumerable<Diagnostic> Update()
     {
         var before = Current;
-        string?[] found = [settings.BeginsWithMajority && _isRestart ? MajorityStart : null, OfRetention(), OfAdminToken()];
-        Current = [.. found.OfType<string>()];
-        return Current.Except(before).Concat(OfMissedRemovals());
+        Diagnostic?[] found = [settings.BeginsWithMajority && _isRestart ? MajorityStart : null, OfRetention(), OfAdminToken()];
+        Current = [.. found.OfType<Diagnostic>()];
+        return Current.ExceptBy(before.Select(known => known.Key), warning => warning.Key).Concat(OfMissedRemovals());
     }
 
     /// <summary>These are not kept in <see cref="Current"/>, because no server can see that the operator has acted.</summary>
-    private IEnumerable<string> OfMissedRemovals()
+    private IEnumerable<Diagnostic> OfMissedRemovals()
     {
         var members = follower.Members.Current.All.ToArray();
 
         // A server that returns with a new key keeps its name and its service.
         var removed = _lost.Where(lost => !members.Any(m => m.Id == lost.Id || m.Name == lost.Name));
         _lost = [.. members.Where(m => others.ViewOf(m.Id) is not null && !others.Reaches(m.Id)).Select(m => (m.Id, m.Name))];
-        return removed.Select(server => $"{server.Name} was unreachable at its removal, and may never learn of it; disable its service.");
+        return removed.Select(server =>
+            ServerCodes.RemovalMissed.Of(
+                server.Name,
+                $"{server.Name} was unreachable at its removal, and may never learn of it; disable its service."
+            )
+        );
     }
 
-    private string? OfRetention()
+    private Diagnostic? OfRetention()
     {
         var limits = Views.Where(server => server.View.KeptJobs > 0).ToLookup(server => server.View.KeptJobs, server => server.Name);
         var listed = limits.Select(limit => $"{(limit.Key == int.MaxValue ? "all" : $"{limit.Key}")} at {string.Join(" and ", limit)}");
         return limits.Count > 1
-            ? $"--keep-jobs differs ({string.Join(", ", listed)}), so a failover can delete results; give every server the same value."
+            ? ServerCodes.RetentionDiffers.Of(
+                $"--keep-jobs differs ({string.Join(", ", listed)}), so a failover can delete results; give every server the same value."
+            )
             : null;
     }
 
-    private string? OfAdminToken()
+    private Diagnostic? OfAdminToken()
     {
         var members = follower.Members.Current.All.ToDictionary(server => server.Id, server => server.Name);
         foreach (var (server, name) in members)
@@ -69,7 +77,10 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
 
         string removed = string.Join(", ", _tokenHolders.Where(holder => !members.ContainsKey(holder.Key)).Select(holder => holder.Value));
         return removed.Length > 0
-            ? $"the admin token is known to a removed server ({removed}); replace its file on every server, and restart each."
+            ? ServerCodes.AdminTokenExposed.Of(
+                removed,
+                $"the admin token is known to a removed server ({removed}); replace its file on every server, and restart each."
+            )
             : null;
     }
 }

@@ -72,7 +72,7 @@ internal sealed class JobCatchUp(
 
             if (Path.Combine(folder, file.Name) is var damaged && File.Exists(damaged))
             {
-                Log.Repairing(logger, damaged);
+                DamageLog.Repairing(logger, damaged);
             }
 
             using var scratch = store.NewScratch();
@@ -129,7 +129,7 @@ internal sealed class JobCatchUp(
         }
         catch (Exception e) when (JobResults.IsJobFault(e))
         {
-            Log.JobFilesUnusable(logger, job, e.Message);
+            DamageLog.JobFilesUnusable(logger, job, e.Message);
             return false;
         }
     }

@@ -111,7 +111,7 @@ internal sealed class RunReplica : IDisposable
         }
         catch (InvalidDataException)
         {
-            Log.Repairing(logger, path);
+            DamageLog.Repairing(logger, path);
             FileRename.Move(path, $"{path}.damaged", overwrite: true);
         }
     }

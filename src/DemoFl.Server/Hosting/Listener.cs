@@ -200,10 +200,12 @@ public sealed class Listener : IAsyncDisposable
 
         var (watch, pages) = (web.Services.GetRequiredService<CallWatch>(), web.Services.GetRequiredService<HttpPages>());
 
-        // A program that embeds the server may have a culture, and Kestrel's threads do not inherit that of the caller.
+        // A program that embeds the server may have a culture, and Kestrel's threads do not inherit that of the caller, nor its sink.
+        var sink = DiagnosticSink.Current;
         web.Use((http, next) =>
         {
             CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+            DiagnosticSink.Current = sink;
             return next(http);
         });
         web.Use((http, next) => http.Features.GetRequiredFeature<PeerConnection>().Port == PortKind.Pages ? pages.RunAsync(http) : watch.RunAsync(http, next));

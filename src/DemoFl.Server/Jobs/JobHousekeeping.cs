@@ -38,7 +38,7 @@ internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobResults 
             }
             catch (Exception e) when (JobResults.IsJobFault(e))
             {
-                Log.JobFilesUnusable(_logger, job.Number, e.Message);
+                DamageLog.JobFilesUnusable(_logger, job.Number, e.Message);
             }
         }
     }

@@ -107,10 +107,10 @@ internal sealed partial class JobStore
     /// <summary>Logs the damage that <see cref="Open"/> has found.</summary>
     public void WarnOfDamage(ILogger logger)
     {
-        Array.ForEach(Damaged, job => Log.JobFilesUnusable(logger, job.Number, job.Reason));
+        Array.ForEach(Damaged, job => DamageLog.JobFilesUnusable(logger, job.Number, job.Reason));
         if (_isNumberDamaged)
         {
-            Log.LastNumberDamaged(logger, Path.Combine(_folder, JobFolder.LastNumber));
+            DamageLog.LastNumberDamaged(logger, Path.Combine(_folder, JobFolder.LastNumber));
         }
     }
 

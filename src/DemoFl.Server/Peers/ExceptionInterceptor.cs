@@ -10,7 +10,7 @@ namespace DemoFl.Relay.Peers;
 /// else is a server bug that is logged but not disclosed. gRPC's own log treats all three as errors, so an unauthenticated client could
 /// flood it. Thread-safe.
 /// </summary>
-internal sealed class ExceptionInterceptor(ILogger<ExceptionInterceptor> logger) : Interceptor
+internal sealed class ExceptionInterceptor(ServerSettings settings, ILogger<ExceptionInterceptor> logger) : Interceptor
 {
     /// <summary>The category under which gRPC logs the same exceptions as errors.</summary>
     public const string Category = "Grpc.AspNetCore.Server.ServerCallHandler";
@@ -59,6 +59,12 @@ internal sealed class ExceptionInterceptor(ILogger<ExceptionInterceptor> logger)
         catch (Exception e) when (e is not RpcException)
         {
             Log.ServiceFailed(logger, context.Method, e);
+            if (settings.IsLocalRun)
+            {
+                // The user of a local run does not see the server's log.
+                string text = $"the server's log says: {context.Method} failed {e.GetType().Name}: {e.Message}";
+                DiagnosticSink.Report(ServerCodes.CallFailed.Of(context.Method, text.ReplaceLineEndings(" ")));
+            }
 
             // Without this, the audit log would attribute the status to the caller.
             CallOrigin.Of(context).Explain(AuditKind.MessageRefused, "the server failed at this call");

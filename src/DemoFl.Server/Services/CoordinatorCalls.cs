@@ -72,7 +72,7 @@ internal sealed class CoordinatorCalls(
         status.Waiting.Add(current.Jobs?.Stalled ?? []);
         status.Queued.Add(current.Jobs?.Queued(clock.GetUtcNow()) ?? []);
         status.Members.Add(current.Attendance?.List() ?? []);
-        status.Warnings.Add(warnings.List());
+        StatusDiagnostics.Add(status, warnings.List());
         return Task.FromResult(status);
     }
 }

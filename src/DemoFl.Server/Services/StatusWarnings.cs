@@ -16,7 +16,7 @@ internal sealed class StatusWarnings(
 {
     private const int MaxExpiries = 50;
 
-    public IEnumerable<string> List()
+    public IEnumerable<Diagnostic> List()
     {
         var now = clock.GetUtcNow();
         var nodes = members.Expiries.Of(name => current.Attendance?.Excludes(name) != true, now);
@@ -24,10 +24,10 @@ internal sealed class StatusWarnings(
             var expiry in ServerExpiries().Concat(AuthorityExpiries()).Concat(nodes).Where(expiry => expiry.IsDue(now)).Take(MaxExpiries)
         )
         {
-            yield return expiry.Warning(now);
+            yield return ServerCodes.CertificateExpires.Of(expiry.Subject, expiry.Warning(now));
         }
 
-        foreach (string warning in current.Servers?.Warnings.Current ?? [])
+        foreach (var warning in current.Servers?.Warnings.Current ?? [])
         {
             yield return warning;
         }
@@ -39,8 +39,10 @@ internal sealed class StatusWarnings(
 
         if (members.Version > 0 && WithoutSignedRoster() is [_, ..] names)
         {
-            yield return $"removals do not reach nodes that follow no signed roster ({Participation.Listed(names)}); "
-                + "upgrade them and give them the signed --roster, or copy each version over their file.";
+            yield return ServerCodes.RosterNotFollowed.Of(
+                $"removals do not reach nodes that follow no signed roster ({Participation.Listed(names)}); "
+                    + "upgrade them and give them the signed --roster, or copy each version over their file."
+            );
         }
     }
 

@@ -56,7 +56,9 @@ internal sealed class CertificateWatch : IDisposable
             if (_current.NotAfter - now <= Notice && now - _noticed >= NoticeEvery)
             {
                 _noticed = now;
-                Log.CertificateExpires(_logger, _current.NotAfter.ToUniversalTime());
+                var end = _current.NotAfter.ToUniversalTime();
+                string text = $"The TLS certificate expires at {end:u}; replace its files, and the server takes the new one.";
+                _logger.ReportAgain(ServerCodes.CertificateExpires.Of("the TLS certificate of the server", text));
                 _settings.OnCertificate?.Invoke(new CertificateNews.Expiring(_current.NotAfter));
             }
         }
@@ -74,7 +76,8 @@ internal sealed class CertificateWatch : IDisposable
         else if (complaint is not null && !_hasComplained)
         {
             _hasComplained = true;
-            Log.CertificateUnusable(_logger, complaint);
+            string text = $"The TLS certificate in use stays, because the newer one cannot be used: {complaint}";
+            _logger.ReportAgain(ServerCodes.CertificateUnusable.Of(text));
             _settings.OnCertificate?.Invoke(new CertificateNews.Unusable(complaint));
         }
     }

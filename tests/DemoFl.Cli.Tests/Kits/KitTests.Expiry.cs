@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using DemoFl.Diagnostics;
 using DemoFl.Hosting.Kits;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
@@ -89,19 +90,26 @@ public sealed partial class KitTests
         {
             Stays = true,
             TlsAuthority = ServerTrust.Follow(Folder["north", "ca.crt"], _ => { }),
-            Messages = new StringWriter(),
+            Messages = TextWriter.Null,
         };
+        var sink = new DiagnosticSink(_ => { });
+        DiagnosticSink.Current = sink;
         var node = host.RunAsync(NullLoggerFactory.Instance, stop.Token);
         string[] doctors = [$"--config={Folder["s1", "server.yaml"]}", $"--config={Folder["north", "node.yaml"]}", "--profile=ada@study"];
 
         await UntilWarnedOfAsync("the TLS certificate of the server", "the CA certificate at north", "the CA certificate at this machine");
-        Assert.Contains("Warning: the CA certificate at this machine expires", $"{host.Messages}", StringComparison.Ordinal);
+        Assert.Contains((NodeCodes.NodeCertificateExpires.Name, "the CA certificate at this machine"), sink.All.Select(one => one.Key));
         foreach (string doctor in doctors)
         {
             string findings = (await ConsoleRun.InvokeAsync("doctor", doctor)).Output;
             Assert.Matches($"warn +tls +the TLS certificate of 127.0.0.1:{port} expires", findings);
             Assert.Matches("warn +tls +the CA certificate at this machine expires", findings);
         }
+
+        var (strict, _, _) = await ConsoleRun.InvokeAsync("doctor", doctors[1], "--fail-on-warning");
+        var (lenient, rest, _) = await ConsoleRun.InvokeAsync("doctor", doctors[1], "--fail-on-warning", "--ignore-warning=doctor-finding");
+        Assert.Equal((6, 0), (strict, lenient));
+        Assert.DoesNotMatch("warn +tls", rest);
 
         await IssueAsync();
         await InstallAsync("s1");
@@ -148,7 +156,8 @@ public sealed partial class KitTests
         var clock = new FakeTimeProvider();
         var expiry = CertificateExpiry.OfAuthority("here", clock.GetUtcNow().AddDays(400));
         var daysLeft = new List<int>();
-        using var timer = new ExpiryReminder(() => [expiry], _ => daysLeft.Add((expiry.End - clock.GetUtcNow()).Days), clock).Start();
+        DiagnosticSink.Current = new DiagnosticSink(_ => daysLeft.Add((expiry.End - clock.GetUtcNow()).Days));
+        using var timer = new ExpiryReminder(() => [expiry], clock).Start();
 
         for (int day = 0; day < 388; day++)
         {

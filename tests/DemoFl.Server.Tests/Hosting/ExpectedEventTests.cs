@@ -65,14 +65,14 @@ public sealed class ExpectedEventTests : FolderTests
     }
 
     [Theory]
-    [InlineData("absent absent absent absent absent absent", "absent")]
-    [InlineData("absent copying absent absent copying copying", "copying")]
+    [InlineData("absent absent absent absent absent absent", "absent.")]
+    [InlineData("absent copying absent absent copying copying", "copying.")]
     [InlineData("absent absent absent absent - copying copying", "")]
     public void Advice_MembershipChange_WarnsAfterFiveMinutes(string stepByMinute, string warned)
     {
         var clock = Some.Clock();
         List<(LogLevel Level, string Text)> lines = [];
-        var advice = new AdviceLog(clock, (level, text) => lines.Add((level, text)));
+        var advice = new AdviceLog(clock, text => lines.Add((LogLevel.Information, text)), d => lines.Add((LogLevel.Warning, d.Text)));
 
         foreach (string step in stepByMinute.Split(' '))
         {

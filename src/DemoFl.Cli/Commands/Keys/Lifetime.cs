@@ -28,9 +28,9 @@ internal static class Lifetime
                 $"The CA certificate expired on {authority.NotAfter.ToUniversalTime():u}. Make a new one with `demofl keys ca`.");
         if (days is null && left < TimeSpan.FromDays(IssuedDays))
         {
-            Console.Error.WriteLine(
-                $"Warning: the certificate lasts {left.Days} days instead of {IssuedDays}, because its CA expires at "
-                + $"{authority.NotAfter.ToUniversalTime():u}. Replace the CA before then, or give --days.");
+            DiagnosticSink.Report(SetupCodes.CertificateShortened.Of(
+                $"the certificate lasts {left.Days} days instead of {IssuedDays}, because its CA expires at "
+                + $"{authority.NotAfter.ToUniversalTime():u}. Replace the CA before then, or give --days."));
             return left;
         }
 

@@ -7,17 +7,19 @@ namespace DemoFl.Cli.Commands;
 /// <summary>Renews the CA certificate in the organiser's folder.</summary>
 internal static class KitAuthority
 {
-    /// <summary>The warning of a dry run that finds the CA in its last year, or null.</summary>
-    public static string? Forecast(AuthorityFolder folder, DateTimeOffset now)
+    /// <summary>The note of a dry run that finds the CA in its last year, or null.</summary>
+    public static Diagnostic? Forecast(AuthorityFolder folder, DateTimeOffset now)
     {
         using var present = File.Exists(folder.CertificatePath) ? PemFiles.LoadCertificate(folder.CertificatePath) : null;
         return present is not null && IsDue(present, now) && FederationAuthority.CanRenew(present)
-            ? $"The CA certificate is valid until {present.NotAfter.ToUniversalTime():u}. Issuing the kits will renew it."
+            ? SetupCodes.AuthorityRenewalDue.Of(
+                $"The CA certificate is valid until {present.NotAfter.ToUniversalTime():u}. Issuing the kits will renew it."
+            )
             : null;
     }
 
-    /// <summary>Renews the certificate in its last year, or on request. Returns a warning for the organiser, or null.</summary>
-    public static string? Renew(AuthorityFolder folder, bool isRequested, DateTimeOffset now)
+    /// <summary>Renews the certificate in its last year, or on request. Returns a diagnostic for the organiser, or null.</summary>
+    public static Diagnostic? Renew(AuthorityFolder folder, bool isRequested, DateTimeOffset now)
     {
         using var present = folder.Load();
         if (!isRequested && !IsDue(present, now))
@@ -28,7 +30,9 @@ internal static class KitAuthority
         DateTimeOffset end = present.NotAfter;
         if (!FederationAuthority.CanRenew(present))
         {
-            return $"The CA certificate is valid until {end:u}, and only its issuer can renew it. Replace {folder.CertificatePath}.";
+            return SetupCodes.AuthorityNotRenewable.Of(
+                $"The CA certificate is valid until {end:u}, and only its issuer can renew it. Replace {folder.CertificatePath}."
+            );
         }
 
         var usualEnd = now + Lifetime.OfAuthority(null);
@@ -36,8 +40,10 @@ internal static class KitAuthority
         var bundle = PemFiles.LoadCertificates(folder.CertificatePath);
         bundle[0] = renewed;
         KitFormat.SaveText(folder.CertificatePath, bundle.ExportCertificatePems() + "\n");
-        return $"The CA certificate is renewed until {renewed.NotAfter.ToUniversalTime():u}. Send everyone their new kit, to install in "
-            + $"any order: the previous certificate is valid only until {end:u}.";
+        return SetupCodes.AuthorityRenewed.Of(
+            $"The CA certificate is renewed until {renewed.NotAfter.ToUniversalTime():u}. Send everyone their new kit, to install in "
+                + $"any order: the previous certificate is valid only until {end:u}."
+        );
     }
 
     private static bool IsDue(X509Certificate2 authority, DateTimeOffset now) =>

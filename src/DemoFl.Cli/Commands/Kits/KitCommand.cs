@@ -89,7 +89,7 @@ internal static class KitCommand
         var now = DateTimeOffset.UtcNow;
         foreach (var expiry in done.Expiries.Where(expiry => expiry.IsDue(now)))
         {
-            parsed.InvocationConfiguration.Error.WriteLine($"Warning: {expiry.Warning(now)}");
+            DiagnosticSink.Report(ServerCodes.CertificateExpires.Of(expiry.Subject, expiry.Warning(now)));
         }
 
         string fingerprint = KitFormat.Fingerprint(done.Roster.Organiser.Span);

@@ -81,9 +81,13 @@ internal static class KitIssue
         {
             organiser = Compare(parsed, published);
             Print(parsed, organiser, null);
-            Warn(parsed, ObjectionTo(parsed, organiser));
+            if (ObjectionTo(parsed, organiser) is { } undone)
+            {
+                DiagnosticSink.Report(SetupCodes.RosterChangesUndone.Of(undone));
+            }
+
             WarnOfReadmissions(parsed, organiser);
-            Warn(parsed, KitAuthority.Forecast(folder, DateTimeOffset.UtcNow));
+            DiagnosticSink.Report(KitAuthority.Forecast(folder, DateTimeOffset.UtcNow));
             return;
         }
 
@@ -101,7 +105,7 @@ internal static class KitIssue
         }
 
         var now = DateTimeOffset.UtcNow;
-        Warn(parsed, KitAuthority.Renew(folder, parsed.GetValue(RenewCa), now));
+        DiagnosticSink.Report(KitAuthority.Renew(folder, parsed.GetValue(RenewCa), now));
         using var authority = folder.Load();
         var roster = organiser.Issue(authority, Lifetime.Under(authority, parsed.GetValue(Days), now), now);
         Print(parsed, organiser, roster);
@@ -159,15 +163,8 @@ internal static class KitIssue
         string outcome = parsed.GetValue(DryRun) ? "would be valid again" : "is valid again";
         foreach (string name in organiser.Readmitted.Except(parsed.GetRequiredValue(AllowUndo)))
         {
-            Warn(parsed, $"The revoked key or token of {name} {outcome}. If it was lost, ask {name} for a request with a new one.");
-        }
-    }
-
-    private static void Warn(ParseResult parsed, string? warning)
-    {
-        if (warning is not null)
-        {
-            parsed.InvocationConfiguration.Error.WriteLine($"Warning: {warning}");
+            string text = $"The revoked key or token of {name} {outcome}. If it was lost, ask {name} for a request with a new one.";
+            DiagnosticSink.Report(SetupCodes.RevokedKeyAdmitted.Of(name, text));
         }
     }
 

@@ -65,12 +65,17 @@ internal static class MarketDemo
     {
         using var stop = new StopSignal(watchInput: false);
         await using var market = new DemoMarket();
+
+        // The narration shows the buyer's warnings beside the model, so its members report to a sink that shows nothing.
+        var sink = DiagnosticSink.Current;
+        DiagnosticSink.Current = parsed.GetValue(Pages) ? sink : new DiagnosticSink(_ => { });
         await market.StartAsync(
             parsed.GetValue(Scrambled),
             fixesRoles: !parsed.GetValue(Pages),
             ConsoleLog.At(LogLevel.Warning),
             stop.Token
         );
+        DiagnosticSink.Current = sink;
         if (!parsed.GetValue(Pages))
         {
             return await SellAsync(parsed, market, stop.Token);
@@ -177,19 +182,18 @@ internal static class MarketDemo
             coefficients[input] = adds;
         }
 
-        var warnings = new JsonArray();
-        foreach (string warning in buyer.WarningsOf(buyer.Known(sale)))
+        var warnings = buyer.WarningsOf(buyer.Known(sale));
+        foreach (var warning in warnings.Where(DiagnosticSink.Admit))
         {
-            text.WriteLine($"Warning: {warning}");
-            warnings.Add((JsonNode)warning);
+            text.WriteLine(TextTable.Printable(warning.ToString()));
         }
 
-        return new JsonObject
+        var result = new JsonObject
         {
             ["sold"] = true,
             ["payouts"] = payouts,
             ["coefficients"] = coefficients,
-            ["warnings"] = warnings,
         };
+        return DiagnosticJson.AddTo(result, warnings);
     }
 }

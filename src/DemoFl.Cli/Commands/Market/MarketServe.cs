@@ -141,7 +141,7 @@ internal static class MarketServe
         PortCheck.Require(settings.Address, ("--port", settings.Port));
         using var export = new OtlpExport("demofl-market", parsed.GetValue(Name)!);
         await using var others = await JoinAsync(parsed, settings);
-        HostWarnings.Write(parsed, MarketNotices.OfAccess(settings.Address, settings.Roster, parsed.GetValue(Open)));
+        DiagnosticSink.Report(MarketNotices.OfAccess(settings.Address, settings.Roster, parsed.GetValue(Open)));
         MarketNotices.AskForBackup(settings.Folder, MarketChain.KeyFile, "the market's fees and sales");
         await using var server = await MarketServer.StartAsync(
             others is null ? settings : settings with { Chain = others.Chain },

@@ -9,27 +9,24 @@ internal static class HostWarnings
     public static Option<bool> HttpTrusted() =>
         new("--http-trusted") { Description = "Only trusted machines reach --http-port: do not warn that it lacks TLS or tokens." };
 
-    public static void Write(ParseResult parsed, params IEnumerable<string?> warnings)
-    {
-        foreach (string warning in warnings.OfType<string>())
-        {
-            parsed.InvocationConfiguration.Error.WriteLine($"Warning: {TextTable.Printable(warning)}");
-        }
-    }
-
     /// <summary>Takes the words of the command line itself, without those of a configuration file or profile.</summary>
-    public static string? OfProxyLogin(string[] args)
+    public static Diagnostic? OfProxyLogin(string[] args)
     {
         var proxies = args.Where(
             (word, i) => word.StartsWith(Flags.Proxy, StringComparison.Ordinal) || (i > 0 && args[i - 1] == Flags.Proxy)
         );
         return proxies.Any(proxy => proxy.Contains('@', StringComparison.Ordinal))
-            ? "Other users of this machine can see the login in --proxy. Put the proxy into HTTPS_PROXY, a configuration file or a profile."
+            ? SetupCodes.ProxyLoginVisible.Of(
+                "Other users of this machine can see the login in --proxy. "
+                    + "Put the proxy into HTTPS_PROXY, a configuration file or a profile."
+            )
             : null;
     }
 
-    public static string? OfInstitutionConsole(IPAddress address, int? httpPort) =>
+    public static Diagnostic? OfInstitutionConsole(IPAddress address, int? httpPort) =>
         httpPort is null || IPAddress.IsLoopback(address)
             ? null
-            : "--http-port shows the whole console, with results, to everyone who reaches it. Firewall the port, and give --http-trusted.";
+            : ServerCodes.ConsoleOpen.Of(
+                "--http-port shows the whole console, with results, to everyone who reaches it. Firewall the port, and give --http-trusted."
+            );
 }

@@ -210,29 +210,35 @@ internal sealed partial class LedgerKeys(JobValues job)
     }
 
     /// <summary>Valid settings that are unlikely to do what the user expects.</summary>
-    public IEnumerable<string> Warnings()
+    public IEnumerable<Diagnostic> Warnings()
     {
         if (Decays && RateSchedule != LearningRateSchedule.EpsilonSquared && job.Rounds > UsefulDecayingBlocks)
         {
-            yield return $"The decaying schedule gives the last block {job.Rounds * (job.Rounds + 1L) / 2} times the noise of the first, "
-                + $"which usually ruins the model. Leave {RateKey} out, or use the uniform schedule.";
+            yield return LedgerCodes.GrowingNoise.Of(
+                $"The decaying schedule gives the last block {job.Rounds * (job.Rounds + 1L) / 2} times the noise of the first, "
+                    + $"which usually ruins the model. Leave {RateKey} out, or use the uniform schedule."
+            );
         }
 
         if (RateSchedule == LearningRateSchedule.EpsilonSquared && job.HasSchema)
         {
-            yield return "The decaying schedule amounts to about one gradient step, which learns little from columns that are scaled by a "
-                + $"schema's bounds. Leave {ScheduleKey} out, unless the values are centred within tight bounds.";
+            yield return LedgerCodes.DecayWithBounds.Of(
+                "The decaying schedule amounts to about one gradient step, which learns little from columns that are scaled by a "
+                    + $"schema's bounds. Leave {ScheduleKey} out, unless the values are centred within tight bounds."
+            );
         }
 
         if (job.IsPrivate && !job.HasSchema && Datasets.IsTable(job.Data) && !job.Data.Contains("scale=none", StringComparison.Ordinal))
         {
-            yield return "The model file holds the exact column means and standard deviations of the job's data, which epsilon does not "
-                + "cover. Set schema to use public bounds.";
+            yield return LedgerCodes.ExactScales.Of(
+                "The model file holds the exact column means and standard deviations of the job's data, which epsilon does not "
+                    + "cover. Set schema to use public bounds."
+            );
         }
 
         if (job.IsGiven(LocalTrainingKeys.Batch.Key) && !job.IsGiven(BatchKey))
         {
-            yield return "batch does not apply to a ledger. Set mini-batch instead.";
+            yield return LedgerCodes.BatchUnused.Of("batch does not apply to a ledger. Set mini-batch instead.");
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed record LedgerPlan(JobValues Job, LedgerTerms Terms, Dataset Exam
     public long Memory =>
         IRunPlan.RuntimeBytes + (2L * Examples.Count * Examples.Input.Length * sizeof(float)) + (3L * Job.Parties * Length * sizeof(long));
 
-    public IEnumerable<string> Warnings => LedgerWarnings.OfNoise(Job, Terms, Examples.Count / Terms.DataHolders);
+    public IEnumerable<Diagnostic> Diagnostics => LedgerWarnings.OfNoise(Job, Terms, Examples.Count / Terms.DataHolders);
 
     public static LedgerPlan Of(JobValues job, string folder)
     {

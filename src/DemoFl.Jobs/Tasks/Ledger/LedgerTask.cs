@@ -24,7 +24,8 @@ internal sealed class LedgerTask : TrainingTask
     public override string? LevelObjection(JobValues values) =>
         values.NamedLevel() is null ? null : "level is set, but does not apply to layout ledger. Leave it out; epsilon adds noise.";
 
-    public override IEnumerable<string> Warnings(JobValues values) => new LedgerKeys(values).Warnings().Concat(base.Warnings(values));
+    public override IEnumerable<Diagnostic> Diagnostics(JobValues values) =>
+        new LedgerKeys(values).Warnings().Concat(base.Diagnostics(values));
 
     public override Job Create(JobValues values) =>
         throw new SettingsException("layout is ledger, which has no server. `demofl run` runs all its parties on this machine.");

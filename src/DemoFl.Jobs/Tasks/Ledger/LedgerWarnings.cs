@@ -20,12 +20,14 @@ internal static class LedgerWarnings
     private const int MinBlocks = 50;
 
     /// <summary>The warning for an institution whose job has no noise and does not say so.</summary>
-    public static IEnumerable<string> OfExactGradients(JobValues job)
+    public static IEnumerable<Diagnostic> OfExactGradients(JobValues job)
     {
         if (new LedgerKeys(job).Cost is null && !job.IsGiven(PrivateJob.Epsilon.Key) && !job.IsGiven(LedgerLayout.RoundEpsilon.Key))
         {
-            yield return "This ledger has no noise, so every party sees this institution's exact gradients, which can reveal rows. "
-                + "Set epsilon to add noise, or set it to 0 to accept that.";
+            yield return LedgerCodes.ExactGradients.Of(
+                "This ledger has no noise, so every party sees this institution's exact gradients, which can reveal rows. "
+                    + "Set epsilon to add noise, or set it to 0 to accept that."
+            );
         }
     }
 
@@ -33,7 +35,7 @@ internal static class LedgerWarnings
     /// <param name="job">The job's settings.</param>
     /// <param name="terms">The ledger's terms.</param>
     /// <param name="rows">The training rows of one party; 0 for a computing node.</param>
-    public static IEnumerable<string> OfNoise(JobValues job, LedgerTerms terms, int rows)
+    public static IEnumerable<Diagnostic> OfNoise(JobValues job, LedgerTerms terms, int rows)
     {
         if (terms.SpentAfter(job.Rounds) is null || rows == 0)
         {
@@ -43,13 +45,15 @@ internal static class LedgerWarnings
         double excess = NoiseOf(terms, job.Rounds, rows) / MaxNoise;
         if (excess > 1)
         {
-            yield return Invariant($"The noise may keep the model from converging: for {terms.Length} parameters and {rows} rows a party, ")
-                + Invariant($"it is {excess:0.#} times the level that is usually harmless. ")
-                + "Evaluate the model before you use it; a larger epsilon, more rows or fewer columns help.";
+            yield return LedgerCodes.LargeNoise.Of(
+                Invariant($"The noise may keep the model from converging: for {terms.Length} parameters and {rows} rows a party, ")
+                    + Invariant($"it is {excess:0.#} times the level that is usually harmless. ")
+                    + "Evaluate the model before you use it; a larger epsilon, more rows or fewer columns help."
+            );
         }
         else if (terms.IsAdaptive && job.Rounds < MinBlocks)
         {
-            yield return $"The model may not converge in {job.Rounds} blocks. Set rounds to {MinBlocks} or more.";
+            yield return LedgerCodes.FewBlocks.Of($"The model may not converge in {job.Rounds} blocks. Set rounds to {MinBlocks} or more.");
         }
 
         if (terms.IsAdaptive || terms.RateSchedule == LearningRateSchedule.EpsilonSquared)
@@ -59,14 +63,18 @@ internal static class LedgerWarnings
 
         if (terms.RateSchedule.At(job.Rounds, terms.LearningRate) * rows > MaxRateTimesRows)
         {
-            yield return $"lr multiplies sums over {rows} rows, so even the last step is too large, and the model may not converge. "
-                + "Lower lr, or leave lr and lr-schedule out.";
+            yield return LedgerCodes.LargeStep.Of(
+                $"lr multiplies sums over {rows} rows, so even the last step is too large, and the model may not converge. "
+                    + "Lower lr, or leave lr and lr-schedule out."
+            );
         }
 
         if (!job.IsGiven(RuleKey.Setting.Key))
         {
-            yield return "The default rule compares only directions, so under noise it admits poisoned gradients of any length. "
-                + "Set lr-schedule to adaptive, which clips them, or set rule; rule nearest accepts this.";
+            yield return LedgerCodes.UnclippedGradients.Of(
+                "The default rule compares only directions, so under noise it admits poisoned gradients of any length. "
+                    + "Set lr-schedule to adaptive, which clips them, or set rule; rule nearest accepts this."
+            );
         }
     }
 
@@ -76,7 +84,7 @@ internal static class LedgerWarnings
     /// <param name="last">The state after them.</param>
     /// <param name="rows">The training rows at hand.</param>
     /// <param name="arePooled">Whether they are those of all parties.</param>
-    public static IEnumerable<string> OfResult(JobValues job, LedgerFolder ledger, LedgerState last, Dataset rows, bool arePooled)
+    public static IEnumerable<Diagnostic> OfResult(JobValues job, LedgerFolder ledger, LedgerState last, Dataset rows, bool arePooled)
     {
         if (last.Spent is not null)
         {
@@ -88,8 +96,10 @@ internal static class LedgerWarnings
         if (shortfall is var (loss, possible))
         {
             string whose = arePooled ? "the" : "this institution's";
-            yield return Invariant($"The model has not converged: its log loss on {whose} training rows is {loss:0.000}, ")
-                + Invariant($"and a logistic regression on them reaches {possible:0.000}. {AdviceFor(last)}");
+            yield return LedgerCodes.NotConverged.Of(
+                Invariant($"The model has not converged: its log loss on {whose} training rows is {loss:0.000}, ")
+                    + Invariant($"and a logistic regression on them reaches {possible:0.000}. {AdviceFor(last)}")
+            );
         }
 
         bool isKnownToBeGood = arePooled && shortfall is null;
@@ -101,14 +111,18 @@ internal static class LedgerWarnings
         var honest = review.Tally.Accounts.Skip(job.Garbage).ToArray();
         if (!job.IsGiven(RuleKey.Setting.Key) && MostlyLeftOut(account => account.Excluded) is [_, ..] excluded)
         {
-            yield return $"The default rule excluded {excluded} of {last.Height} blocks, so the model hardly reflects those rows. "
-                + "Compare the parties' units and classes. Set rule to mean if all are honest, or to nearest to accept this.";
+            yield return LedgerCodes.PartiesExcluded.Of(
+                $"The default rule excluded {excluded} of {last.Height} blocks, so the model hardly reflects those rows. "
+                    + "Compare the parties' units and classes. Set rule to mean if all are honest, or to nearest to accept this."
+            );
         }
 
         if (MostlyLeftOut(account => account.Omitted) is [_, ..] omitted)
         {
-            yield return $"The writers omitted {omitted} of {last.Height} blocks, so the model hardly reflects those rows. "
-                + "Set min-gradients to wait for parties that are slow or offline.";
+            yield return LedgerCodes.PartiesOmitted.Of(
+                $"The writers omitted {omitted} of {last.Height} blocks, so the model hardly reflects those rows. "
+                    + "Set min-gradients to wait for parties that are slow or offline."
+            );
         }
 
         string MostlyLeftOut(Func<LedgerTally.Account, int?> blocks) =>
@@ -119,7 +133,7 @@ internal static class LedgerWarnings
     /// The warning after an adaptive ledger with noise whose settings gave none. Epsilon does not cover it, so it is only for the rows'
     /// owner, and belongs in no event or report. The parameters are those of <see cref="OfResult"/>.
     /// </summary>
-    public static IEnumerable<string> OfNoisyResult(JobValues job, LedgerFolder ledger, LedgerState last, Dataset rows, bool arePooled)
+    public static IEnumerable<Diagnostic> OfNoisyResult(JobValues job, LedgerFolder ledger, LedgerState last, Dataset rows, bool arePooled)
     {
         int rowsOfParty = arePooled ? rows.Count / last.Terms.DataHolders : rows.Count;
         if (last.Spent is null || !last.Terms.IsAdaptive || OfNoise(job, last.Terms, rowsOfParty).Any())
@@ -129,15 +143,17 @@ internal static class LedgerWarnings
 
         if (new LedgerReview(ledger.Verify(), last).ShortfallOn(rows, arePooled) is var (loss, possible))
         {
-            yield return Invariant($"The model fits the training rows on this machine poorly: its log loss is {loss:0.000}, ")
-                + Invariant($"and a logistic regression on them reaches {possible:0.000}. Epsilon does not cover these figures. ")
-                + "Use a schema with narrow public bounds around typical values, because missing numbers become their midpoint. "
-                + "Compare the parties' units and classes, too.";
+            yield return LedgerCodes.PoorFit.Of(
+                Invariant($"The model fits the training rows on this machine poorly: its log loss is {loss:0.000}, ")
+                    + Invariant($"and a logistic regression on them reaches {possible:0.000}. Epsilon does not cover these figures. ")
+                    + "Use a schema with narrow public bounds around typical values, because missing numbers become their midpoint. "
+                    + "Compare the parties' units and classes, too."
+            );
         }
     }
 
     /// <summary>The warning after a neural network's last block without noise, from the rows at hand.</summary>
-    public static IEnumerable<string> OfOverfitting(LedgerState last, TrainTest rows)
+    public static IEnumerable<Diagnostic> OfOverfitting(LedgerState last, TrainTest rows)
     {
         if (last.Spent is not null || last.Terms.Hidden.IsEmpty || rows.Train.Count == 0 || rows.Test.Count == 0)
         {
@@ -151,9 +167,11 @@ internal static class LedgerWarnings
         double byChance = 2 / Math.Sqrt(rows.Test.Count);
         if (heldOut - training > (MaxOverfit * Math.Log(last.Terms.Classes)) + byChance)
         {
-            yield return Invariant($"The model is overfitted: its log loss is {training:0.000} on the training rows at hand, ")
-                + Invariant($"but {heldOut:0.000} on the held-out ones. ")
-                + Invariant($"Use fewer columns or units, or lr-schedule adaptive with an l2-penalty above {last.Terms.L2Penalty}.");
+            yield return LedgerCodes.Overfitted.Of(
+                Invariant($"The model is overfitted: its log loss is {training:0.000} on the training rows at hand, ")
+                    + Invariant($"but {heldOut:0.000} on the held-out ones. ")
+                    + Invariant($"Use fewer columns or units, or lr-schedule adaptive with an l2-penalty above {last.Terms.L2Penalty}.")
+            );
         }
     }
 
