@@ -6,9 +6,6 @@ namespace DemoFl.Node;
 /// <summary>Every log line of a node, with a stable id. Never a key, a token, a share or an update.</summary>
 internal static partial class Log
 {
-    public const int WorkFailedId = 107;
-    public const int CountsAsZeroId = 132;
-
     [LoggerMessage(101, LogLevel.Information, "{Name}: connected to {Server}")]
     public static partial void Connected(ILogger logger, string name, Uri server);
 
@@ -63,13 +60,8 @@ internal static partial class Log
     [LoggerMessage(119, LogLevel.Information, "{Name}: the keys with party {Party} are not post-quantum, since its release supports only P-256")]
     public static partial void ClassicalKeys(ILogger logger, string name, NodeId party);
 
-    [LoggerMessage(WorkFailedId, LogLevel.Warning, "{Name}: {Work} of round {Round} failed: {Reason}")]
+    [LoggerMessage(107, LogLevel.Warning, "{Name}: {Work} of round {Round} failed: {Reason}")]
     public static partial void WorkFailed(ILogger logger, string name, string work, Round round, string reason);
-
-    [LoggerMessage(
-        120, LogLevel.Warning,
-        "{Name}: another process, at {Address}, has shown this node's key, and the server has rejected it. If this machine was copied, make a key for the copy; if not, somebody has stolen this one: replace it")]
-    public static partial void KeyShown(ILogger logger, string name, string address);
 
     [LoggerMessage(121, LogLevel.Information, "There is no run to join now: {Servers}")]
     public static partial void NoRun(ILogger logger, string servers);
@@ -78,18 +70,7 @@ internal static partial class Log
     public static partial void CertificateRenewed(ILogger logger, string name);
 
     [LoggerMessage(
-        160, LogLevel.Warning,
-        "{Name}: the job uses rounds of release 2, which lack some rules of level strict. {Reveals} Set level in the policy to refuse them")]
-    public static partial void OldRounds(ILogger logger, string name, string reveals);
-
-    [LoggerMessage(130, LogLevel.Warning, "{Name}: the job asks for metrics that the trainer does not report: {Metrics}")]
-    public static partial void MetricsMissing(ILogger logger, string name, string metrics);
-
-    [LoggerMessage(131, LogLevel.Warning, "{Name}: the trainer's metrics {Metrics} stay on this node. List them in the job's `metrics`")]
-    public static partial void MetricsUnlisted(ILogger logger, string name, string metrics);
-
-    [LoggerMessage(
-        CountsAsZeroId, LogLevel.Warning,
+        132, LogLevel.Warning,
         "{Name}: the update of round {Round} is not finite in {Tensor}, and counts as zero. With differential privacy the server is not told")]
     public static partial void CountsAsZero(ILogger logger, string name, Round round, string tensor);
 }

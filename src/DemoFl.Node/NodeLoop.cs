@@ -201,7 +201,9 @@ internal sealed class NodeLoop : IDisposable
     {
         if (frame.KeyShown is { } shown)
         {
-            Log.KeyShown(_logger, _options.Name, shown.From);
+            string text = $"another process, at {shown.From}, has shown this node's key, and the server has rejected it. "
+                + "If this machine was copied, make a key for the copy; if not, somebody has stolen this one: replace it";
+            _logger.Report(NodeCodes.KeyUsedElsewhere.Of(shown.From, text).Within(_options.Name));
             return null;
         }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using DemoFl.Cli.Help;
+using DemoFl.Diagnostics;
 
 namespace DemoFl.Cli.Tests;
 
@@ -64,11 +65,10 @@ public sealed class ConventionTests : FolderTests
     {
         var (data, command) = (new OwnData(), new Command("node"));
         data.AddTo(command);
-        using var error = new StringWriter();
-        var parsed = command.Parse(line);
-        parsed.InvocationConfiguration.Error = error;
-        data.WarnIfSynthetic(parsed);
-        Assert.Equal(warns, error.ToString().Contains("SYNTHETIC data", StringComparison.Ordinal));
+        List<Diagnostic> shown = [];
+        DiagnosticSink.Current = new DiagnosticSink(shown.Add);
+        data.WarnIfSynthetic(command.Parse(line));
+        Assert.Equal(warns, shown.Exists(warning => warning.Is(NodeCodes.SyntheticDataByDefault)));
     }
 
     private static IEnumerable<Command> Below(Command command) => command.Subcommands.SelectMany(c => Below(c).Prepend(c));

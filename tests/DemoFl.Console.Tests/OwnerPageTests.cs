@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using DemoFl.Diagnostics;
 using Microsoft.Playwright;
 using static DemoFl.Tests.WatchedPage;
 
@@ -158,6 +159,7 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         await ReadAsync("Sent", "380 of your rows", TrialSites.Column, " masked answers");
         await ReadAsync("Data", "400 rows fits schema.json", "The table has changed", "Epsilon 0 of 10", "AUC");
         await ReadAsync("Policy", "at most 777 rounds a day", "has level strict");
+        await ReadAsync("Warnings", "These stay at your site");
 
         async Task ReadAsync(string section, params string[] texts)
         {

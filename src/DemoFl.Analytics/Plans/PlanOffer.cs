@@ -14,9 +14,6 @@ internal sealed record PlanOffer(StudyPlan Plan, string Site)
     /// <summary>Whether the owner's roster lists this name with this id. Without a roster, each party vouches for its own name.</summary>
     public Func<string, NodeId, bool> IsListed { get; init; } = (_, _) => true;
 
-    /// <summary>Tells the owner why the site has withheld an answer.</summary>
-    public Action<string> Tell { get; init; } = _ => { };
-
     /// <summary>The owner's request, without the version and details.</summary>
     public OwnerRequest Request => new(RequestKind.Plan, Plan.Text, PlanWords.Title(Plan));
 

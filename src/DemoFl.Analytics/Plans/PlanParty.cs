@@ -51,7 +51,8 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         catch (Exception e) when (e is UnapprovedException or NoAnswerException || TableVersion.IsUnreadable(e))
         {
             _question = null;
-            Offer.Tell($"{Offer.Site} does not answer the question '{planned.Name}': {e.Message}");
+            string text = $"{Offer.Site} does not answer the question '{planned.Name}': {NodeCodes.DetailOf(e)}";
+            DiagnosticSink.Report(NodeCodes.AnswerFailed.Of($"{Offer.Site}: {planned.Name}", text));
             return Withheld(
                 order,
                 e switch

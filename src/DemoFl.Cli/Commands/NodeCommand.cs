@@ -159,7 +159,9 @@ internal static class NodeCommand
     {
         LocalParty[] beside = [.. parsed.GetValue(Beside)!.Select(LocalParty.Parse)];
         int count = beside.Length > 0 ? 1 + beside.Length : OwnData.InRange(parsed, Count, 1, 10_000);
-        var authority = parsed.GetValue(TlsAuthority) is { } file ? ServerTrust.Follow(file.FullName, Console.Error.WriteLine) : null;
+        var authority = parsed.GetValue(TlsAuthority) is { } file
+            ? ServerTrust.Follow(file.FullName, FileWarnings.For(file.FullName))
+            : null;
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
         Uri[] servers = parsed.GetValue(ServerFromInput) ? [AwaitServer()] : parsed.GetValue(Servers) ?? [];
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
@@ -183,7 +185,7 @@ internal static class NodeCommand
             Started = () =>
             {
                 TrustWarning.Write(trust);
-                HostWarnings.Write(parsed, UnusedKit(parsed));
+                DiagnosticSink.Report(UnusedKit(parsed));
                 if (parsed.GetValue(WithText))
                 {
                     events?.Write(new NodeLine.Started());
@@ -208,7 +210,7 @@ internal static class NodeCommand
     }
 
     /// <summary>A configuration file states the owner's choice, and the nodes of a local run have no kit.</summary>
-    private static string? UnusedKit(ParseResult parsed)
+    private static Diagnostic? UnusedKit(ParseResult parsed)
     {
         if (parsed.GetValue<string?>(Flags.Config) is not null || parsed.GetValue(NoBook))
         {

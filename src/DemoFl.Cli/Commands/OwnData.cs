@@ -43,8 +43,8 @@ internal sealed class OwnData
     {
         if (!IsExternal(parsed) && parsed.GetResult(_data) is not { Implicit: false })
         {
-            parsed.InvocationConfiguration.Error.WriteLine(
-                "WARNING: no --data given, so this node trains on SYNTHETIC data. Pass --data FILE, or --data generated to confirm.");
+            DiagnosticSink.Report(NodeCodes.SyntheticDataByDefault.Of(
+                "no --data given, so this node trains on SYNTHETIC data. Pass --data FILE, or --data generated to confirm."));
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Cli.Commands;
@@ -36,7 +37,8 @@ internal sealed record NodeView(
     JobView? Job,
     string[] Refusals,
     RequestView[] Requests,
-    List<string> Problems
+    List<string> Problems,
+    JsonArray Diagnostics
 )
 {
     public string NoteReaders { get; } = DenialNote.Readers;
@@ -88,7 +90,7 @@ internal sealed record RequestView(
 /// <summary>A card that only informs.</summary>
 internal sealed record Panel(string Title, string About, PanelEntry[] Entries)
 {
-    private const int MaxEntries = 200;
+    public const int MaxEntries = 200;
 
     /// <summary>Reads the entries, newest first. A file that cannot be read spoils only its own panel.</summary>
     public static Panel Read(string title, string about, Func<IEnumerable<PanelEntry>> read)

@@ -49,7 +49,7 @@ internal static class PageOptions
             throw new CliException($"--page {place} is open to other machines, so it needs TLS. Add --page-tls-cert, or give only a port.");
         }
 
-        var certificate = path is null ? null : new FollowedFile<OwnCertificate>(path, Load, Console.Error.WriteLine);
+        var certificate = path is null ? null : new FollowedFile<OwnCertificate>(path, Load, FileWarnings.For(path));
         return node => PageHost.StartAsync(node, place, certificate);
 
         OwnCertificate Load(string file) => PemFiles.LoadOwnCertificate(file, key!);

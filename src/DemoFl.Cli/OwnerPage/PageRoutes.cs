@@ -14,6 +14,9 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
 
     private readonly LogPanels _log = new(node.Host);
 
+    /// <summary>The node's sink, which a web server's handlers do not inherit.</summary>
+    private readonly DiagnosticSink? _sink = DiagnosticSink.Current;
+
     private static OwnerPageJson Json => OwnerPageJson.Default;
 
     public static Task RefuseAsync(HttpContext http, int status, string reason)
@@ -24,6 +27,7 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
 
     public async Task AnswerAsync(HttpContext http)
     {
+        DiagnosticSink.Current = _sink;
         http.Response.Headers.CacheControl = "no-store";
         http.Response.Headers.XContentTypeOptions = "nosniff";
         string? steward = null;
@@ -76,6 +80,7 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
             ("GET", "/api/decisions") => WriteAsync([_log.Decisions()]),
             ("GET", "/api/sent") => WriteAsync([.. datasets.Select(dataset => dataset.Questions()).OfType<Panel>(), _log.Transmissions()]),
             ("GET", "/api/data") => WriteAsync([.. datasets.SelectMany(dataset => dataset.Overview())]),
+            ("GET", "/api/diagnostics") => WriteAsync([new DiagnosticPanel(_sink).Read()]),
             ("GET", "/api/policy") => WriteAsync(PolicyPanels.Of(node.Host)),
             _ => RefuseAsync(http, StatusCodes.Status404NotFound, "Not found."),
         };
@@ -136,7 +141,8 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
             job is null ? null : new JobView(job.Number, job.Name, job.Task, job.Author, job.Purpose),
             [.. node.Parties.SelectMany(party => party.Jobs.RefusedJobs)],
             requests,
-            problems
+            problems,
+            new DiagnosticPanel(_sink).ToJson()
         );
     }
 

@@ -23,7 +23,7 @@ internal static class TrustFiles
             throw new CliException("--approve-roster needs a signed roster. Pass it with --roster.");
         }
 
-        var certified = authority is null ? null : FederationTrust.Follow(authority, ErrorOutput.Current.WriteLine);
+        var certified = authority is null ? null : FederationTrust.Follow(authority, FileWarnings.For(authority));
         if (path is null)
         {
             return certified ?? (ITrustPolicy)new FirstUseTrust();
@@ -32,14 +32,14 @@ internal static class TrustFiles
         if (isSigned)
         {
             // A version that the owner puts into the file needs no further approval.
-            return new RosterTrust(RosterStore.Follow(path, folder(), ErrorOutput.Current.WriteLine))
+            return new RosterTrust(RosterStore.Follow(path, folder(), FileWarnings.For(path)))
             {
                 Approved = approves ? RosterStore.Follow(path, Path.Combine(folder(), "approved"), _ => { }) : null,
                 Authority = certified,
             };
         }
 
-        var plain = RosterTrust.Follow(path, ErrorOutput.Current.WriteLine);
+        var plain = RosterTrust.Follow(path, FileWarnings.For(path));
         return Directory.Exists(folder()) && Directory.EnumerateFiles(folder(), "*.roster").Any()
             ? throw new CliException(
                 $"{path} is not signed, but {folder()} holds a signed roster. Pass the signed file, or remove that folder."

@@ -25,7 +25,7 @@ internal sealed record UnusedKitSettings(string Name, NodePolicy Floors, int Min
     public bool ApprovesRoster { get; init; }
 
     /// <summary>The warning for a node with the roster at this full path; null if it lacks nothing.</summary>
-    public string? WarningFor(string? roster)
+    public Diagnostic? WarningFor(string? roster)
     {
         if (Path.GetDirectoryName(roster) is not { } kit)
         {
@@ -36,13 +36,20 @@ internal sealed record UnusedKitSettings(string Name, NodePolicy Floors, int Min
         if (Read(config) is not { } values)
         {
             bool skipsPolicy = !HasPolicy && File.Exists(Path.Combine(kit, "policy.yaml"));
-            return skipsPolicy ? $"The policy.yaml in {kit} is not applied. Set --policy, or move that file away." : null;
+            string unapplied = $"The policy.yaml in {kit} is not applied. Set --policy, or move that file away.";
+            return skipsPolicy ? NodeCodes.KitSettingsUnused.Of(kit, unapplied) : null;
         }
 
         string[] lacking = [.. Restrictions.Where(flag => values.TryGetValue(flag, out string? value) && Lacks(flag, value))];
-        return values.GetValueOrDefault(Flags.Name) == Name && lacking is not []
-            ? $"{config} is not read, so its restrictions are not applied. Set {Prose.List(lacking)} as it does, or remove them from it."
-            : null;
+        if (values.GetValueOrDefault(Flags.Name) != Name || lacking is [])
+        {
+            return null;
+        }
+
+        return NodeCodes.KitSettingsUnused.Of(
+            kit,
+            $"{config} is not read, so its restrictions are not applied. Set {Prose.List(lacking)} as it does, or remove them from it."
+        );
     }
 
     /// <summary>The values by flag; null if the file is missing or unreadable.</summary>

@@ -12,8 +12,7 @@ namespace DemoFl.Hosting.Nodes;
 /// <param name="owner">The policy and the state folder.</param>
 /// <param name="node">The node's name.</param>
 /// <param name="named">The tasks of <c>--allow</c>.</param>
-/// <param name="tell">Shows the owner a line.</param>
-internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList<string> named, Action<string> tell)
+internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList<string> named)
 {
     /// <summary>An institution's entry in the latch. No dataset has this name, so a node with the same folder is not affected.</summary>
     private const string OwnJobs = "(institution)";
@@ -32,7 +31,9 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
         foreach (var declared in !ApprovesJobs && datasets.Any(IsStrict) ? exact : [])
         {
             TellOnce(
-                $"Note: allowing {declared.Task} includes exact answers without a minimum count, which can show the server a single row. "
+                NodeCodes.ExactAnswersAllowed,
+                declared.Task,
+                $"allowing {declared.Task} includes exact answers without a minimum count, which can show the server a single row. "
                     + $"See `demofl node policy explain {declared.Task}`. To answer only with noise, set `level: dp` in a policy."
             );
         }
@@ -40,7 +41,9 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
         if (owner.Policy?.DataShare < 1 && Allowed.Except([Declarations.Training]).Any())
         {
             TellOnce(
-                "WARNING: data-share limits only training. The queries that you allow read all rows; offer a smaller table to limit them."
+                NodeCodes.DataShareOnlyTraining,
+                node,
+                "data-share limits only training. The queries that you allow read all rows; offer a smaller table to limit them."
             );
         }
 
@@ -48,8 +51,11 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
         if (Allowed.Contains(TreeDeclarations.Sealed) && open is not [])
         {
             TellOnce(
-                $"WARNING: {TreeDeclarations.Sealed} keeps a model from the server, but with {Prose.List(open)} allowed too, the server "
-                    + $"can ask for the same model openly. To prevent that, allow only {TreeDeclarations.Sealed}."
+                NodeCodes.OpenTreesAllowed,
+                node,
+                $"{TreeDeclarations.Sealed} keeps a model from the server, but with {Prose.List(open)} allowed too, the server "
+                    + $"can ask for the same model openly. To prevent that, allow only {TreeDeclarations.Sealed}.",
+                open
             );
         }
     }
@@ -65,7 +71,9 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
         if (!ApprovesJobs && Models.IsStandardized(model) && !hasEpsilon && owner.LevelOf(dataset) is null)
         {
             TellOnce(
-                "WARNING: this job sets standardize, which sums each column exactly, without disclosure control. "
+                NodeCodes.ExactStandardization,
+                node,
+                "this job sets standardize, which sums each column exactly, without disclosure control. "
                     + $"{TrainingDeclarations.Standardisation.Caveat} To refuse such jobs, set `level: strict` in a policy."
             );
         }
@@ -73,8 +81,11 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
         if (Allowed is not [] && (hasEpsilon || EpsilonLatch.In(Folder).IsSet(dataset)))
         {
             TellOnce(
-                $"Note: {(dataset is null ? "your data" : $"the dataset '{dataset}'")} answers with an epsilon, and may also answer "
-                    + $"{Prose.List(Allowed)} without one. No epsilon covers those answers. To refuse them, set `level: dp` in a policy."
+                NodeCodes.ExactAnswersBesideEpsilon,
+                dataset ?? "",
+                $"{(dataset is null ? "your data" : $"the dataset '{dataset}'")} answers with an epsilon, and may also answer "
+                    + $"{Prose.List(Allowed)} without one. No epsilon covers those answers. To refuse them, set `level: dp` in a policy.",
+                Allowed
             );
         }
     }
@@ -109,10 +120,10 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
             }
             else if (trainsExactly && latch.IsSet(OwnJobs) && !Allowed.Contains(Declarations.Training))
             {
-                tell(
-                    "WARNING: this institution has joined a job with an epsilon, and this job trains without noise. No epsilon covers it. "
-                        + "To refuse such jobs, set `level: dp` in a policy; to accept them, pass --allow training."
-                );
+                const string Text =
+                    "this institution has joined a job with an epsilon, and this job trains without noise. No epsilon covers it. "
+                    + "To refuse such jobs, set `level: dp` in a policy; to accept them, pass --allow training.";
+                DiagnosticSink.Report(NodeCodes.ExactTrainingAfterEpsilon.Of(node, Text));
             }
         }
         catch (RecordException)
@@ -127,7 +138,9 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
         if (servers.Any(server => !server.IsLoopback))
         {
             TellOnce(
-                "WARNING: with --no-book, a remote server can compare answers to expose single rows, and no privacy budget is kept. "
+                NodeCodes.NoDisclosureLog,
+                node,
+                "with --no-book, a remote server can compare answers to expose single rows, and no privacy budget is kept. "
                     + "Leave the option out, unless you own all parties' data."
             );
         }
@@ -138,7 +151,9 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
         if (!ApprovesJobs && IsStrict(dataset) && !Allowed.Contains(Declarations.Training))
         {
             TellOnce(
-                "Note: level strict does not cover training. Its sums are exact, and can show the count of a rare category by class. "
+                NodeCodes.ExactTraining,
+                node,
+                "level strict does not cover training. Its sums are exact, and can show the count of a rare category by class. "
                     + advice
             );
         }
@@ -147,15 +162,18 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
     /// <summary>False if the owner refuses all exact answers, or has accepted that they may expose rows.</summary>
     private bool IsStrict(string? dataset) => owner.Policy?.MaxEpsilon is null && owner.LevelOf(dataset) is null or ProtectionLevel.Strict;
 
-    private void TellOnce(string notice)
+    /// <summary>Reports a notice, unless the owner has had one with this code and subject about the same allowed tasks.</summary>
+    private void TellOnce(DiagnosticCode code, string subject, string text, params string[] tasks)
     {
-        string path = Path.Combine(owner.State, "notices", $"{node}-{OwnerRequest.IdOf(notice)}.txt");
+        string id = OwnerRequest.IdOf($"{code.Name}\n{subject}\n{string.Join(' ', tasks)}");
+        string path = Path.Combine(owner.State, "notices", $"{node}-{id}.txt");
         if (File.Exists(path))
         {
             return;
         }
 
-        tell(notice);
+        var notice = code.Of(subject, text);
+        DiagnosticSink.ReportAgain(notice);
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);

@@ -12,7 +12,6 @@ namespace DemoFl.Hosting.Nodes;
 internal sealed class DecisionLog : IAsyncDisposable
 {
     private readonly Lock _gate = new();
-    private readonly HashSet<string> _told = [];
     private readonly NodeHost _host;
     private readonly OwnerRecord[] _records;
     private readonly ITimer _timer;
@@ -41,12 +40,12 @@ internal sealed class DecisionLog : IAsyncDisposable
     {
         using var scope = _gate.EnterScope();
         string folder = FolderIn(_host.Owner.State);
-        Attempt(() =>
+        Attempt(folder, () =>
         {
             string[] waiting = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : [];
             foreach (string path in waiting.Order(StringComparer.Ordinal))
             {
-                Attempt(() => Move(path));
+                Attempt(path, () => Move(path));
             }
         });
     }
@@ -69,7 +68,7 @@ internal sealed class DecisionLog : IAsyncDisposable
         }
     }
 
-    private void Attempt(Action work)
+    private static void Attempt(string path, Action work)
     {
         try
         {
@@ -81,10 +80,7 @@ internal sealed class DecisionLog : IAsyncDisposable
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
-            if (_told.Add(e.Message))
-            {
-                _host.Tell($"The node cannot log a decision yet: {Refusals.Line(e)}");
-            }
+            DiagnosticSink.Report(NodeCodes.DecisionNotLogged.Of(path, $"The node cannot log a decision yet: {Refusals.Line(e)}"));
         }
     }
 }

@@ -3,7 +3,7 @@ using DemoFl.Identity;
 namespace DemoFl.Hosting.Nodes;
 
 /// <summary>Warns a node's owner of certificates that expire: monthly at first, and daily in the last two weeks.</summary>
-internal sealed class ExpiryReminder(Func<IEnumerable<CertificateExpiry>> expiries, Action<string> tell, TimeProvider clock)
+internal sealed class ExpiryReminder(Func<IEnumerable<CertificateExpiry>> expiries, TimeProvider clock)
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
     private static readonly TimeSpan Month = TimeSpan.FromDays(30);
@@ -25,7 +25,7 @@ internal sealed class ExpiryReminder(Func<IEnumerable<CertificateExpiry>> expiri
             if (expiry.End - now <= CertificateExpiry.LeafNotice || now - _told.GetValueOrDefault(expiry) >= Month)
             {
                 _told[expiry] = now;
-                tell($"Warning: {expiry.Warning(now)}");
+                DiagnosticSink.ReportAgain(NodeCodes.NodeCertificateExpires.Of(expiry.Subject, expiry.Warning(now)));
             }
         }
     }

@@ -14,7 +14,7 @@ namespace DemoFl.Hosting.Nodes;
 /// Enforces the approvals that one party needs before it joins a job: that of its study plan, or with <c>--require-approval</c> that of the
 /// job itself. The server hears only that the party waits or is denied, whatever its table holds.
 /// </summary>
-internal sealed class JobConsent(NodeHost host, string name, Action<string> tell)
+internal sealed class JobConsent(NodeHost host, string name)
 {
     private static readonly Holdup Waiting = new("it waits for its owner's approval", HoldKind.Approval);
 
@@ -44,12 +44,7 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
         }
 
         bool asksFreely = other is null && host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited && !host.RequiresApproval;
-        return new PlanOffer(plan, name)
-        {
-            NeedsApproval = host.KeepsBook && !asksFreely,
-            IsListed = IsListed,
-            Tell = tell,
-        };
+        return new PlanOffer(plan, name) { NeedsApproval = host.KeepsBook && !asksFreely, IsListed = IsListed };
     }
 
     /// <summary>Returns if the owner has approved the job, or need not be asked.</summary>

@@ -62,7 +62,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <summary>Times the wait for a server; the system's if null.</summary>
     public TimeProvider? Clock { get; init; }
 
-    /// <summary>Receives warnings and refusals.</summary>
+    /// <summary>Receives refusals and news. Warnings go to the <see cref="DiagnosticSink"/>.</summary>
     public TextWriter Messages { get; init; } = ErrorOutput.Current;
 
     /// <summary>Receives the line with which a party that stays ends a job; null for <see cref="Messages"/>.</summary>
@@ -81,8 +81,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public NodePolicy FloorsNow => Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain };
 
     /// <summary>Null if one person owns all parties' data.</summary>
-    public ConsentNotices? Notices =>
-        KeepsBook ? new(Owner, NameOf(0), Allowed, Messages.WriteLine) { ApprovesJobs = RequiresApproval } : null;
+    public ConsentNotices? Notices => KeepsBook ? new(Owner, NameOf(0), Allowed) { ApprovesJobs = RequiresApproval } : null;
 
     public string NameOf(int party)
     {
@@ -124,6 +123,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         {
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
             var parties = new List<(Node.Node Node, JobAttendance Jobs)>();
+            var boundaries = new JobBoundaries(Stays ? DiagnosticSink.Current : null);
 
             // With a pool of its own, every party that was ever sampled would keep three vectors.
             var spares = Beside.Count > 0 ? new Sharing.SpareVectors() : null;
@@ -134,7 +134,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
                 var options = WithState(OptionsOf(party, keys[party], trainer, connections[0].Address, group, incarnation));
                 options = options with { Spares = spares };
                 IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : new PartyJobs(this, datasets, party);
-                var jobs = new JobAttendance(options, connections, owner, Stays);
+                var jobs = new JobAttendance(options, connections, owner, Stays) { Announced = boundaries.Announce };
                 var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
                 parties.Add((node, jobs));
             }
@@ -148,11 +148,11 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             await ServerContact.RequireCommonGroundAsync(connections, stop);
             Started();
             Notices?.AtStart(Data.Specs.Keys);
-            var expiries = new ExpiryReminder(() => connections.SelectMany(c => c.LocalExpiries()), Tell, TimeProvider.System);
+            var expiries = new ExpiryReminder(() => connections.SelectMany(c => c.LocalExpiries()), TimeProvider.System);
             await using var reminders = expiries.Start();
             if (!KeepsBook && !Data.IsEmpty)
             {
-                new ConsentNotices(Owner, NameOf(0), Allowed, Messages.WriteLine).WithoutLog(connections.Select(server => server.Address));
+                new ConsentNotices(Owner, NameOf(0), Allowed).WithoutLog(connections.Select(server => server.Address));
             }
 
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -221,7 +221,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             }
             catch (Exception e) when (Refusals.IsExpected(e))
             {
-                Messages.WriteLine(Refusals.Line(e));
+                DiagnosticSink.Report(NodeCodes.RosterNotApplied.Of(Refusals.Line(e)));
             }
             finally
             {
@@ -232,7 +232,8 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
 
     private NodeOptions OptionsOf(int party, IdentityKey key, ITrainer trainer, Uri server, ServerGroup? group, Incarnation incarnation)
     {
-        var certificate = new NodeCertificate(Path.Combine(Owner.Keys, $"{NameOf(party)}.crt"), key, Messages.WriteLine);
+        string path = Path.Combine(Owner.Keys, $"{NameOf(party)}.crt");
+        var certificate = new NodeCertificate(path, key, FileWarnings.For(path));
         var options = new NodeOptions
         {
             Server = server,
@@ -280,7 +281,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     private Func<OwnCertificate?> FollowCertificate()
     {
         string path = Path.Combine(Owner.Keys, NameOf(0));
-        var file = new FollowedFile<OwnCertificate?>($"{path}.crt", Read, Messages.WriteLine, certificate =>
+        var file = new FollowedFile<OwnCertificate?>($"{path}.crt", Read, FileWarnings.For($"{path}.crt"), certificate =>
             File.Exists(certificate) && File.Exists($"{path}.key") ? Read(certificate) : null
         );
         return () => file.Current;

@@ -10,9 +10,8 @@ namespace DemoFl.Hosting.Nodes;
 internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int party) : IJobOwner
 {
     private readonly string _name = host.NameOf(party);
-    private bool _hasWarned;
 
-    private JobConsent Consent => field ??= new(host, _name, Tell);
+    private JobConsent Consent => field ??= new(host, _name);
 
     public IReadOnlyList<string> ListedDatasets => host.Data.Listed;
 
@@ -27,9 +26,10 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public JobData Open(JobOffer offer)
     {
         using var samePolicy = host.Owner.Gate.EnterScope();
-        if (KeepsModels && !offer.HasStandBy && !Interlocked.Exchange(ref _hasWarned, true))
+        if (KeepsModels && !offer.HasStandBy)
         {
-            Tell("WARNING: this server is of an earlier release and sends no final model, so --keep-model has no effect. Upgrade it.");
+            const string Text = "this server is of an earlier release and sends no final model, so --keep-model has no effect. Upgrade it.";
+            DiagnosticSink.Report(NodeCodes.FinalModelNotSent.Of(Text));
         }
 
         var dataset = datasets.Find(offer.Dataset)
@@ -53,7 +53,6 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var trainer = dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
         var decidedByJob = TaskRegistry.All.Where(task => task.HasOwnApproval(view)).Select(task => task.Name);
         SpendingRule? spending = null;
-        bool hasToldOfChange = false;
         return new JobData(
             host.Owner.RulesOf(_name),
             host.FloorsNow,
@@ -71,13 +70,13 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Consent.RequireStillApproved(current, view);
 
             // A plan reads the table for each question, and asks again if it has changed.
-            if (host.KeepsBook && view.Plan is null && !hasToldOfChange && dataset.LastWrite() != written)
+            if (host.KeepsBook && view.Plan is null && dataset.LastWrite() != written)
             {
-                hasToldOfChange = true;
-                Tell(
-                    $"WARNING: {_name}'s dataset has changed, but the running job keeps the rows that it has read. "
-                        + "To apply a correction or a withdrawal now, restart the node."
-                );
+                string text =
+                    $"{_name}'s dataset has changed, but the running job keeps the rows that it has read. "
+                    + "To apply a correction or a withdrawal now, restart the node.";
+                string subject = offer.Dataset is null ? _name : $"{_name}: {offer.Dataset}";
+                DiagnosticSink.Report(NodeCodes.DatasetChangedInJob.Of(subject, text));
             }
         }
     }
@@ -100,7 +99,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     {
         if (ApprovesJobs && FailureOf(() => Consent.Forget(hasEnded)) is { } failure)
         {
-            Tell($"{_name} cannot remove the approval of a job that has ended: {failure}");
+            string text = $"{_name} cannot remove the approval of a job that has ended: {failure}";
+            DiagnosticSink.Report(NodeCodes.ApprovalNotRemoved.Of(_name, text));
         }
     }
 
@@ -109,7 +109,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         string? path = null;
         if (FailureOf(() => path = KeptModel.Write(host.Owner.ModelsOf(_name), offer, checkpoint)) is { } failure)
         {
-            Tell($"{_name} cannot save the final model: {failure}");
+            DiagnosticSink.ReportAgain(NodeCodes.FinalModelNotSaved.Of(_name, $"{_name} cannot save the final model: {failure}"));
         }
         else if (path is not null)
         {

@@ -75,7 +75,8 @@ internal sealed class RequestNotifier : IDisposable
         {
             if (!_exit.IsCancellationRequested && await FailureOfAsync(program, notice, clock) is { } failure)
             {
-                _say($"WARNING: --on-request {program} {failure}. The request {notice.Id} still waits.");
+                string text = $"--on-request {program} {failure}. The request {notice.Id} still waits.";
+                DiagnosticSink.ReportAgain(NodeCodes.OnRequestFailed.Of(notice.Id, text));
             }
         }
     }

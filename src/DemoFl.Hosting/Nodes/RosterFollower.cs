@@ -9,7 +9,6 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
 {
     private readonly RosterStore _newest = trust.Store!;
     private SignedRoster _told = trust.Store!.Current;
-    private string? _failure;
 
     /// <summary>Called periodically, by one thread at a time.</summary>
     public void Look()
@@ -38,10 +37,8 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
-            if (Interlocked.Exchange(ref _failure, e.Message) != e.Message)
-            {
-                tell($"Roster version {roster.Version} cannot be approved: {Refusals.Line(e)}");
-            }
+            string version = $"Roster version {roster.Version}";
+            DiagnosticSink.Report(NodeCodes.RosterNotApplied.Of(version, $"{version} cannot be approved: {Refusals.Line(e)}"));
         }
     }
 

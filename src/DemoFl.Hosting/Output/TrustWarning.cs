@@ -11,10 +11,10 @@ internal static class TrustWarning
     {
         if (!policy.VouchesForKeys)
         {
-            ErrorOutput.Current.WriteLine(
+            const string Text =
                 "No --roster or --federation-key: using trust on first use. "
-                    + "This protects against a curious server, but not against one that forges keys."
-            );
+                + "This protects against a curious server, but not against one that forges keys.";
+            DiagnosticSink.Report(NodeCodes.TrustOnFirstUse.Of(Text));
         }
     }
 
@@ -26,10 +26,10 @@ internal static class TrustWarning
         }
 
         bool admitsAnyone = !settings.Trust.VouchesForKeys && settings.Tokens is null;
-        ErrorOutput.Current.WriteLine(
-            $"Warning: with --insecure, tokens and models cross the network unencrypted on port {address.Port}"
-                + (admitsAnyone ? ", and anyone who reaches it can join" : "")
-                + ". For real data, set up TLS and a roster with `demofl kit`."
-        );
+        string text =
+            $"with --insecure, tokens and models cross the network unencrypted on port {address.Port}"
+            + (admitsAnyone ? ", and anyone who reaches it can join" : "")
+            + ". For real data, set up TLS and a roster with `demofl kit`.";
+        DiagnosticSink.Report(NodeCodes.UnencryptedPort.Of($"port {address.Port}", text));
     }
 }

@@ -10,6 +10,7 @@ internal sealed class PolicyWatch
     private readonly FollowedFile<bool> _file;
     private readonly Action<OwnerPolicy> _apply;
     private readonly Action<string> _tell;
+    private readonly Action<string> _warn;
 
     /// <summary>The values of the policy in force, by key.</summary>
     private Dictionary<string, string> _values;
@@ -17,12 +18,13 @@ internal sealed class PolicyWatch
     /// <param name="path">The file.</param>
     /// <param name="written">Its time of writing when the policy in force was read, or null if that is its present content.</param>
     /// <param name="apply">Puts a policy in force, or throws if it does not fit the node.</param>
-    /// <param name="tell">Reports each outcome to the owner.</param>
+    /// <param name="tell">Tells the owner of a policy that has come into force.</param>
     public PolicyWatch(string path, DateTime? written, Action<OwnerPolicy> apply, Action<string> tell)
     {
         (_apply, _tell) = (apply, tell);
+        _warn = FileWarnings.For(path);
         _values = ValuesIn(path);
-        _file = new FollowedFile<bool>(path, Reload, tell, _ => written is null || written == WrittenAt(path) || Reload(path));
+        _file = new FollowedFile<bool>(path, Reload, _warn, _ => written is null || written == WrittenAt(path) || Reload(path));
     }
 
     /// <summary>A file's time of writing. Follows symbolic links, by which Kubernetes updates a mounted file.</summary>
@@ -40,19 +42,20 @@ internal sealed class PolicyWatch
             var (policy, keys) = PolicyReader.ReadAll(path);
             if (keys.Count == 0)
             {
-                _tell($"The changed policy {path} is empty, so the earlier policy stays in force. Restart the node to run without limits.");
+                _warn($"The changed policy {path} is empty, so the earlier policy stays in force. Restart the node to run without limits.");
                 return false;
             }
 
             _apply(policy);
             var values = keys.ToDictionary(key => key.Setting.Key, key => key.Value);
             _tell(TextTable.Printable($"Reloaded the policy {path}. It applies from the next job on.{ChangesTo(values)}"));
+            WarnOfRemoved(path, values);
             _values = values;
             return true;
         }
         catch (Exception e) when (e is SettingsException or CliException || Refusals.IsExpected(e))
         {
-            _tell($"The changed policy {path} cannot be used, so the earlier policy stays in force. {Refusals.Line(e)}");
+            _warn($"The changed policy {path} cannot be used, so the earlier policy stays in force. {Refusals.Line(e)}");
             return false;
         }
     }
@@ -74,8 +77,16 @@ internal sealed class PolicyWatch
     private string ChangesTo(Dictionary<string, string> values)
     {
         var changed = _values.Where(old => values.GetValueOrDefault(old.Key, old.Value) != old.Value);
-        string changes = string.Concat(changed.Select(old => $" {old.Key} was {old.Value}, and is now {values[old.Key]}."));
+        return string.Concat(changed.Select(old => $" {old.Key} was {old.Value}, and is now {values[old.Key]}."));
+    }
+
+    private void WarnOfRemoved(string path, Dictionary<string, string> values)
+    {
         string[] removed = [.. _values.Keys.Except(values.Keys)];
-        return removed is [] ? changes : $"{changes} WARNING: it no longer sets {Prose.List(removed)}. Check that the file is complete.";
+        if (removed is not [])
+        {
+            string text = $"it no longer sets {Prose.List(removed)}. Check that the file is complete.";
+            DiagnosticSink.ReportAgain(NodeCodes.PolicyLimitsRemoved.Of(text).Within(path));
+        }
     }
 }

@@ -39,12 +39,12 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     private bool IsOwnJob { get; init; }
 
     /// <summary>The same dataset for a job that its owner has started, whose plan or filter therefore needs no approval.</summary>
-    public PartyDataset ForOwnJob(JobValues job, string site, Action<string> tell) =>
+    public PartyDataset ForOwnJob(JobValues job, string site) =>
         this with
         {
             IsOwnJob = true,
             Filter = job.TextOf(CohortKeys.Where),
-            Plan = job.Task.PlanOf(job) is { } plan ? new PlanOffer(plan, site) { NeedsApproval = false, Tell = tell } : null,
+            Plan = job.Task.PlanOf(job) is { } plan ? new PlanOffer(plan, site) { NeedsApproval = false } : null,
         };
 
     /// <summary>The table for trees, whose rounds must use the announced filter.</summary>

@@ -15,15 +15,26 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
     /// <param name="round">Its closing cancels the work, and waits for it.</param>
     /// <param name="failed">What the machine is told when it fails: the round, and a reason that may leave this node.</param>
     /// <param name="work">The work; what it returns, if anything, is what the machine is told.</param>
-    public Task Start(string what, OpenRound round, Func<Round, Decline, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work)
+    public Task Start(
+        string what, OpenRound round, Func<Round, Decline, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work) =>
+        Start(what, round, failed, work, isAnswer: false);
+
+    /// <summary>Starts work that computes the party's answer from its data. The owner gets the details of a failure.</summary>
+    public Task StartAnswer(
+        string what, OpenRound round, Func<Round, Decline, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work) =>
+        Start(what, round, failed, work, isAnswer: true);
+
+    private Task Start(
+        string what, OpenRound round, Func<Round, Decline, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work, bool isAnswer)
     {
-        var running = RunAsync(what, round.Spec, failed, work, round.Closed);
+        var running = RunAsync(what, round.Spec, failed, work, isAnswer, round.Closed);
         round.Add(running);
         return running;
     }
 
     private async Task RunAsync(
-        string what, RoundOrder order, Func<Round, Decline, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work, CancellationToken cancellation)
+        string what, RoundOrder order, Func<Round, Decline, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work,
+        bool isAnswer, CancellationToken cancellation)
     {
         try
         {
@@ -43,10 +54,21 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
         catch (Exception e)
         {
             // Whatever went wrong is this round's loss, not the node's.
-            Log.WorkFailed(logger, name, what, order.Round, e is RpcException rpc ? rpc.Status.Detail : e.Message);
+            // The owner hears first, because the server may end the run as soon as it is told.
+            bool isForOwner = e is RecordException || (isAnswer && HasOwnDetails(e));
+            var failure = NodeCodes.AnswerFailed.Of($"{what} of round {order.Round} failed: {NodeCodes.DetailOf(e)}").Within(name);
+            if (!isForOwner || !RoundDiagnostics.TryShow(failure))
+            {
+                Log.WorkFailed(logger, name, what, order.Round, e is RpcException rpc ? rpc.Status.Detail : e.Message);
+            }
+
             await post(failed(order.Round, Outward(what, e, isPrivate: order.Noise is not null)));
         }
     }
+
+    /// <summary>False for a refusal, whose whole text the server gets, and for a failure of the connection.</summary>
+    private static bool HasOwnDetails(Exception e) =>
+        e is not (NoAnswerException or RpcException or WireFormatException or OperationCanceledException or ObjectDisposedException);
 
     /// <summary>
     /// The cause and reason that the server gets. An exception may quote the owner's data, so only its category leaves the node. With

@@ -30,11 +30,11 @@ internal sealed class RoundTasks(
     private readonly DisclosureGate _gate = DisclosureGate.Of(options);
     private readonly VectorStreams _streams = new(session, spares);
     private readonly VectorHandover _handover = new(options.Name, session, channels, background, times, logger);
+    private readonly RoundDiagnostics _diagnostics = new(logger);
     private readonly List<Task> _closing = [];
     private Task _training = Task.CompletedTask;
     private Task _summing = Task.CompletedTask;
     private OpenRound? _open = kept;
-    private bool _hasWarned;
 
     /// <summary>Whether a round is open.</summary>
     public bool IsOpen => _open is not null;
@@ -59,15 +59,16 @@ internal sealed class RoundTasks(
 
     public void Prepare(RoundOrder spec)
     {
-        if (!_hasWarned && spec.Handler() is not null && Declarations.Of(spec) is { Protection: Protection.Release2 } old)
+        if (spec.Handler() is not null && Declarations.Of(spec) is { Protection: Protection.Release2 } old)
         {
-            _hasWarned = true;
-            Log.OldRounds(logger, options.Name, old.Consent(spec.Layout));
+            string text = $"the job uses rounds of release 2, which lack some rules of level strict. {old.Consent(spec.Layout)} "
+                + "Set level in the policy to refuse them";
+            _diagnostics.Report(NodeCodes.WeakerRoundsAnswered.Of(text).Within(options.Name));
         }
 
         // A large model is fetched into the arrays that the previous round gives back.
         var (round, earlier) = (_open!, StreamedSum.Serves(spec) ? Task.WhenAll([_training, .. _closing]) : _training);
-        _training = Task.WhenAll(earlier, background.Start("making the update", round, NoUpdate, async cancellation =>
+        _training = Task.WhenAll(earlier, background.StartAnswer("making the update", round, NoUpdate, async cancellation =>
         {
             var content = new RoundContent(spec, options, _streams, times);
 
@@ -94,7 +95,7 @@ internal sealed class RoundTasks(
             return;
         }
 
-        round.Masking = background.Start("masking the vector", round, NoUpdate, async cancellation =>
+        round.Masking = background.StartAnswer("masking the vector", round, NoUpdate, async cancellation =>
         {
             try
             {

@@ -36,7 +36,7 @@ internal interface IJobOwner
     /// <summary>Reports a change of the node's state.</summary>
     void Tell(string message);
 
-    /// <summary>Tells the owner that a job has ended, which is no warning.</summary>
+    /// <summary>Tells the owner that a job has ended.</summary>
     void TellOfEnd(string message) => Tell(message);
 }
 

@@ -38,6 +38,9 @@ internal sealed class JobAttendance : IAsyncDisposable
 
     public IJobOwner Owner { get; }
 
+    /// <summary>Called with each announcement of a job, before its dataset is opened.</summary>
+    public Action<RunId>? Announced { get; init; }
+
     /// <summary>The job of the current attempt to join; null until it is announced.</summary>
     public JobOffer? Offer { get; private set; }
 
@@ -117,6 +120,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     public NodeOptions Equip(NodeOptions node, JobOffer offer)
     {
         Offer = offer;
+        Announced?.Invoke(offer.Run);
         var equipped = _jobs.Equip(node, offer);
         LastRules = equipped.Owner ?? new OwnerRules(new OwnerPolicy());
         return equipped;

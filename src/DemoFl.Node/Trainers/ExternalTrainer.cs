@@ -25,6 +25,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     public static readonly TimeSpan DescribeDeadline = TimeSpan.FromSeconds(10);
 
     private const string ServiceName = "demofl.v1.Trainer";
+    private const string MetricsKey = "metrics";
+    private const string RuleKey = "rule";
     private const string DoesNotMeasure =
         "the federation standardises its columns, and its trainer does not say that it can measure them; see docs/guides/schemas.md, or start this node with --data";
     private const string DoesNotClip =
@@ -35,6 +37,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
+    private readonly RoundDiagnostics _diagnostics = new(logger);
     private GrpcChannel _channel = address.Open();
     private JobTerms? _job;
     private DescribeRequest? _described;
@@ -42,7 +45,6 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private FixedColumns? _columns;
     private bool _measures;
     private bool _onlyStreams;
-    private (string Missing, string Unlisted) _metricsWarned = ("", "");
 
     /// <inheritdoc/>
     public bool HasValidationData { get; private set; }
@@ -99,6 +101,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
             var description = address.InProcess is { } own
                 ? await own.DescribeAsync(request, cancellation)
                 : await Client.DescribeAsync(request, Options(DescribeDeadline, cancellation));
+            Report(description.Diagnostics);
             (_measures, HasValidationData) = (description.Statistics, description.Evaluates);
             return description.Objection.Length > 0 ? $"its trainer objects: {TrainerWords.Quote(description.Objection)}"
                 : request.PerExample && !description.PerExample ? DoesNotClip
@@ -160,7 +163,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
             long weight = await InvokeAsync(order, call => call.TrainUncheckedAsync(header, values, cancellation), cancellation);
             if (TrainerCall.FirstNonFinite(values.Span, job.Tensors) is var (tensor, _, _))
             {
-                Log.CountsAsZero(logger, party, order.Round, tensor.ToString());
+                WarnOfZero(order.Round, tensor.ToString());
             }
 
             return weight;
@@ -192,7 +195,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
         try
         {
-            return await run(new TrainerCall(() => Client.Train(options), address, direct));
+            return await run(new TrainerCall(() => Client.Train(options), address, direct) { OnDiagnostics = Report });
         }
         catch (TrainerException e) when (own is not null)
         {
@@ -269,16 +272,37 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         string missing = string.Join(", ", wanted.Except(reported));
         string unlisted = string.Join(", ", result.Metrics.Where(m => !RepeatsAccuracy(m, result)).Select(m => m.Name).Except(wanted));
         bool areDue = spec.Purpose == RoundPurpose.Evaluation || (!HasValidationData && spec.Training.Stage == TrainingStage.Training);
-        if (areDue && missing.Length > 0 && missing != _metricsWarned.Missing)
+        if (areDue && missing.Length > 0)
         {
-            _metricsWarned.Missing = missing;
-            Log.MetricsMissing(logger, party, missing);
+            string text = $"the job asks for metrics that the trainer does not report: {missing}";
+            _diagnostics.Report(NodeCodes.MetricsMissing.Of(missing, text).Within(party));
         }
 
-        if (unlisted.Length > 0 && unlisted != _metricsWarned.Unlisted)
+        // A job that sets the key has made its choice, and one with a robust aggregation rule cannot list metrics.
+        bool isOverlooked = _described is { } job && !job.GivenKeys.Contains(MetricsKey) && !job.AveragingKeys.Contains(RuleKey);
+        if (unlisted.Length > 0 && isOverlooked)
         {
-            _metricsWarned.Unlisted = unlisted;
-            Log.MetricsUnlisted(logger, party, unlisted);
+            // The remedy is in the job, so the parties of a local run share one warning.
+            string text = $"the trainer's metrics {unlisted} stay on this node. List them in the job's `metrics`";
+            _diagnostics.Report(TrainerCodes.MetricsUnlisted.Of(text));
+        }
+    }
+
+    private void WarnOfZero(Round round, string tensor)
+    {
+        string text = $"the update of round {round} is not finite in {tensor}, and counts as zero. "
+            + "With differential privacy the server is not told";
+        if (!RoundDiagnostics.TryShow(NodeCodes.UpdateNotFinite.Of(text).Within(party)))
+        {
+            Log.CountsAsZero(logger, party, round, tensor);
+        }
+    }
+
+    private void Report(IEnumerable<TrainerDiagnostic> sent)
+    {
+        foreach (var diagnostic in TrainerDiagnostics.Read(sent))
+        {
+            _diagnostics.Report(diagnostic);
         }
     }
 

@@ -11,6 +11,9 @@ namespace DemoFl.Node.Trainers;
 internal sealed class TrainerCall(
     Func<AsyncDuplexStreamingCall<TrainRequest, TrainReply>> stream, TrainerAddress address, DirectExchange? direct = null)
 {
+    /// <summary>Receives the summary's diagnostics before the answer is checked, since they may explain an unusable one.</summary>
+    public Action<IEnumerable<TrainerDiagnostic>>? OnDiagnostics { get; init; }
+
     /// <exception cref="TrainerException">The trainer's answer is not one that can be used.</exception>
     /// <exception cref="RpcException">The call failed.</exception>
     public async Task<TrainingResult> RunAsync(TrainHeader header, Memory<float> parameters, ParameterLayout layout, CancellationToken cancellation)
@@ -67,14 +70,16 @@ internal sealed class TrainerCall(
     private async Task<TrainSummary> ExchangeAsync(
         TrainHeader header, ReadOnlyMemory<float> model, Memory<float> answer, CancellationToken cancellation)
     {
-        if (direct is not null && await direct(header, model, answer, cancellation) is { } summary)
+        var summary = direct is null ? null : await direct(header, model, answer, cancellation);
+        if (summary is null)
         {
-            return summary;
+            using var call = stream();
+            await SendAsync(call, header, model, cancellation);
+            summary = await ReceiveAsync(call, answer, cancellation);
         }
 
-        using var call = stream();
-        await SendAsync(call, header, model, cancellation);
-        return await ReceiveAsync(call, answer, cancellation);
+        OnDiagnostics?.Invoke(summary.Diagnostics);
+        return summary;
     }
 
     private static async Task SendAsync(

@@ -33,7 +33,7 @@ public sealed partial class KitTests
             ApprovesRoster = true,
         };
 
-        Assert.Matches("--policy, --require-approval, --approve-roster, --min-rows and --min-k as", bare.WarningFor(roster));
+        Assert.Matches("--policy, --require-approval, --approve-roster, --min-rows and --min-k as", bare.WarningFor(roster)?.Text);
         Assert.Null(full.WarningFor(roster));
         Assert.Null((bare with { Name = "east" }).WarningFor(roster));
     }

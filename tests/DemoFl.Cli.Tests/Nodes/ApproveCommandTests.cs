@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Threading.Channels;
+using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
 using DemoFl.Tables;
@@ -133,6 +134,7 @@ public sealed class ApproveCommandTests : FolderTests
     public async Task Request_ThatIsNew_IsAnnouncedOnceWithoutAShellOrDetails()
     {
         string program = Script($"echo \"$@\" >> '{Folder["heard"]}'; cat >> '{Folder["heard"]}'; exit 7");
+        DiagnosticSink.Current = new DiagnosticSink(diagnostic => _said.Writer.TryWrite($"{diagnostic}"));
         using var notifier = new RequestNotifier(program, State, line => _said.Writer.TryWrite(line), _clock);
         var source = SourceOf("t.csv", notifier);
         source.Approvals.Submit(Plan);
@@ -151,6 +153,7 @@ public sealed class ApproveCommandTests : FolderTests
     public async Task Program_ThatHangsOrIsMissing_IsReportedAndTheNextIsCalled(bool exists, string warning)
     {
         string program = exists ? Script("exec sleep 600") : Folder["none"];
+        DiagnosticSink.Current = new DiagnosticSink(diagnostic => _said.Writer.TryWrite($"{diagnostic}"));
         using var notifier = new RequestNotifier(program, State, line => _said.Writer.TryWrite(line), _clock);
         notifier.Call("1", "job", "", "", null);
         notifier.Call("2", "job", "", "", null);
@@ -164,7 +167,7 @@ public sealed class ApproveCommandTests : FolderTests
                 await Task.Yield();
             }
 
-            Assert.Matches($"{warning}.* The request {id} still waits", await said);
+            Assert.Matches($"{warning}.* The request {id} still waits.*on-request-failed", await said);
         }
     }
 

@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
@@ -54,29 +55,51 @@ public sealed class ConsentNoticesTests : FolderTests
     public void Reload_PolicyCutShort_NamesTheLostLimits()
     {
         List<string> told = [];
+        List<Diagnostic> shown = [];
+        DiagnosticSink.Current = new DiagnosticSink(shown.Add);
         var watch = new PolicyWatch(Folder.Write("policy.yaml", "min-k: 10\nlevel: dp\n"), written: null, _ => { }, told.Add);
 
         watch.Reload(Folder.Write("policy.yaml", "min-k: 1"));
 
-        Assert.Contains("min-k was 10, and is now 1. WARNING: it no longer sets level.", Assert.Single(told), StringComparison.Ordinal);
+        Assert.Contains("min-k was 10, and is now 1.", Assert.Single(told), StringComparison.Ordinal);
+        Assert.Matches(@"it no longer sets level\..*\[policy-limits-removed\]", $"{Assert.Single(shown)}");
+    }
+
+    [Fact]
+    public void AtJob_IgnoredNotice_IsRecordedAndRepeatedOnlyForOtherTasks()
+    {
+        List<Diagnostic> recorded = [];
+        using var owner = new DataOwner(policy: null, Folder.Path);
+        DiagnosticSink.Current = new DiagnosticSink(notice => Assert.Fail(notice.Text))
+        {
+            Ignored = [NodeCodes.ExactAnswersBesideEpsilon.Name],
+            Recorded = recorded.Add,
+        };
+
+        foreach (string allowed in (string[])["cox", "cox", "cox statistics"])
+        {
+            new ConsentNotices(owner, "north", allowed.Split(' ')).AtJob("trial", "softmax", hasEpsilon: true);
+        }
+
+        Assert.Equal(2, recorded.Count);
     }
 
     [Fact]
     public void Notices_OwnerApprovesEachJob_TellOnlyOfWhatNoRequestShows()
     {
-        using var told = new StringWriter();
+        List<Diagnostic> shown = [];
+        DiagnosticSink.Current = new DiagnosticSink(shown.Add);
         using var owner = new DataOwner(PolicyReader.Read(Folder.Write("policy.yaml", "data-share: 0.5\nsubjects: trees")), Folder.Path);
-        var host = new NodeHost([], "north", owner, DataSettings.Empty, new FirstUseTrust(), new NodeLines(told))
+        var host = new NodeHost([], "north", owner, DataSettings.Empty, new FirstUseTrust(), new NodeLines(TextWriter.Null))
         {
             RequiresApproval = true,
-            Messages = told,
         };
 
         host.Notices?.AtStart([DataSettings.Unnamed]);
         host.Notices?.AtExactTraining(dataset: null);
         host.Notices?.AtJob(dataset: null, "softmax", hasEpsilon: true);
 
-        Assert.Matches(@"^WARNING: data-share.*\nNote: your data answers with an epsilon.*\n$", told.ToString());
+        Assert.Equal(["data-share-only-training", "exact-answers-beside-epsilon"], shown.Select(notice => notice.Code));
     }
 
     [Theory]
@@ -104,7 +127,8 @@ public sealed class ConsentNoticesTests : FolderTests
         using var owner = new DataOwner(PolicyReader.Read(Folder.Write("policy.yaml", policy)), Folder.Path);
         for (int start = 0; start < 2; start++)
         {
-            act(new ConsentNotices(owner, "north", allowed.Split(' ', StringSplitOptions.RemoveEmptyEntries), told.Add));
+            DiagnosticSink.Current = new DiagnosticSink(notice => told.Add(notice.Text));
+            act(new ConsentNotices(owner, "north", allowed.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
         }
 
         Assert.Equal(expected is null ? 0 : 1, told.Count);

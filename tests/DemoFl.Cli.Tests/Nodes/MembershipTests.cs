@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Node.Owner;
@@ -291,6 +292,7 @@ public sealed class MembershipTests : FolderTests
     [Fact]
     public async Task Policy_ThatChanges_AppliesToTheNextJobUnlessItIsBroken()
     {
+        DiagnosticSink.Current = new DiagnosticSink(warning => _said.Enqueue($"{warning}"));
         var first = Sign(null, Founders);
         string file = Folder.Write("policy.yaml", "servers: [another]\n");
         using var owner = new DataOwner(new OwnerPolicy { Servers = ["another"] }, Folder["keys"], Folder["state"]) { PolicyFile = file };
@@ -301,7 +303,7 @@ public sealed class MembershipTests : FolderTests
         Assert.Equal("its owner's policy (servers)", await federation.HoldAsync(1, V1.HoldKind.Refused));
 
         Replace("servers: [hub]\nmax-epochs: many\n");
-        await UntilAsync(() => Said("the earlier policy stays in force", "max-epochs") > 0);
+        await UntilAsync(() => Said("the earlier policy stays in force", "max-epochs", "[file-not-reloaded]") > 0);
         Assert.Equal(["another"], owner.Policy!.Servers);
 
         // The server calls itself 'server', and the roster calls it 'hub'.

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using DemoFl.Cli.OwnerPage;
+using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
@@ -33,7 +34,7 @@ public sealed class OwnerPageAccessTests : FolderTests
         using var signedIn = await http.PostAsJsonAsync("api/session", new { key });
         var session = (PageSessions.Header, (await signedIn.Content.ReadFromJsonAsync<string>())!);
 
-        foreach (string route in new[] { "state", "decisions", "sent", "data", "policy" })
+        foreach (string route in new[] { "state", "decisions", "sent", "data", "policy", "diagnostics" })
         {
             Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync($"api/{route}")).StatusCode);
         }
@@ -74,6 +75,29 @@ public sealed class OwnerPageAccessTests : FolderTests
             using var answer = await http.SendAsync(call);
             return (int)answer.StatusCode;
         }
+    }
+
+    [Fact]
+    public async Task Diagnostics_OfTheNodesSink_AreListedNewestFirstWithIgnoredOnesMarked()
+    {
+        DiagnosticSink.Current = new DiagnosticSink(_ => { }) { Ignored = [NodeCodes.FileNotReloaded.Name] };
+        using var owner = new DataOwner(policy: null, Folder.Path);
+        var host = HostOf(owner) with { Events = new EventLines(TextWriter.Null) };
+        string key = new Stewards(Folder.Path).Add("maria");
+        await using var decisions = new DecisionLog(host);
+        await using var page = (WebApplication)await PageHost.StartAsync(new(host, [], decisions), new(IPAddress.Loopback, 0), null);
+        using var http = new HttpClient(TestTls.Handler()) { BaseAddress = new Uri(page.Urls.Single()) };
+        using var signedIn = await http.PostAsJsonAsync("api/session", new { key });
+        http.DefaultRequestHeaders.Add(PageSessions.Header, await signedIn.Content.ReadFromJsonAsync<string>());
+
+        FileWarnings.For("roster.txt")("It is empty.");
+        FileWarnings.For("roster.txt")("It is damaged.");
+        DiagnosticSink.Report(NodeCodes.AnswerFailed.Of("alice", "Line 7 is short."));
+
+        var state = JsonNode.Parse(await http.GetStringAsync("api/state"));
+        var entries = JsonNode.Parse(await http.GetStringAsync("api/diagnostics"))![0]!["entries"]!.AsArray();
+        Assert.Equal(["Line 7 is short.", "It is damaged."], DiagnosticJson.ListIn(state).Select(diagnostic => diagnostic.Text));
+        Assert.Equal(["Warning: answer-failed", "Warning: file-not-reloaded (ignored)"], entries.Select(entry => $"{entry!["title"]}"));
     }
 
     [Fact]

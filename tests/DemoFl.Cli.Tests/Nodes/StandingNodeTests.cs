@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Protocol;
@@ -171,16 +172,10 @@ public sealed class StandingNodeTests : FolderTests
     [Fact]
     public async Task Job_TableChangedAndThenDeniedWhileItRuns_WarnsAndAnswersNoFurtherRound()
     {
-        using var messages = new StringWriter();
+        var shown = new System.Collections.Concurrent.ConcurrentQueue<Diagnostic>();
+        DiagnosticSink.Current = new DiagnosticSink(shown.Enqueue);
         await using var federation = await StartAsync();
-        _ = federation.Start("alice", host =>
-            host with
-            {
-                RequiresApproval = true,
-                KeepsBook = true,
-                Messages = TextWriter.Synchronized(messages),
-            }
-        );
+        _ = federation.Start("alice", host => host with { RequiresApproval = true, KeepsBook = true });
         Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name));
         var approvals = new Hosting.Nodes.ApprovalPlaces(Folder["state"]).OfJobs("alice");
         NodeEvent.Declined? declined = null;
@@ -207,7 +202,24 @@ public sealed class StandingNodeTests : FolderTests
         Assert.Null(await job);
         Assert.Equal(4UL, declined?.Round.Value);
         Assert.Contains("Consent withdrawn.", declined!.Reason, StringComparison.Ordinal);
-        Assert.Equal(1, $"{messages}".AsSpan().Count("dataset has changed"));
+        Assert.Single(shown, warning => warning.Is(NodeCodes.DatasetChangedInJob));
+        Assert.DoesNotContain(shown, warning => warning.Is(NodeCodes.AnswerFailed));
+    }
+
+    [Fact]
+    public void Warning_OfANodeThatStays_IsRepeatedOnlyInANewJob()
+    {
+        List<string> shown = [];
+        var sink = new DiagnosticSink(warning => shown.Add(warning.Text));
+        var boundaries = new Hosting.Nodes.JobBoundaries(sink);
+
+        foreach (uint run in (uint[])[1, 1, 2, 1, 2])
+        {
+            boundaries.Announce(new RunId(run));
+            sink.Add(NodeCodes.AnswerFailed.Of("alice", $"Job {run}."));
+        }
+
+        Assert.Equal(["Job 1.", "Job 2."], shown);
     }
 
     private async Task<StandingFederation> StartAsync(LogBook? log = null)

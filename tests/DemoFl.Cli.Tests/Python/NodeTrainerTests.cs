@@ -60,7 +60,7 @@ public sealed class NodeTrainerTests : IDisposable
         var carol = await nodes["carol"].EndAsync();
         string line = Assert.Single(carol.Error.Split('\n'), l => l.Contains("trainer", StringComparison.Ordinal));
         Assert.Contains("making the update of round 2 failed: the trainer at unix:", line, StringComparison.Ordinal);
-        Assert.EndsWith("ValueError: carol's ledger, page 9", line, StringComparison.Ordinal);
+        Assert.EndsWith("ValueError: carol's ledger, page 9. [answer-failed]", line, StringComparison.Ordinal);
         AssertMoved(server.Events("finished").Single().Text("checkpoint"), rounds: 3);
         foreach (var node in nodes.Values)
         {

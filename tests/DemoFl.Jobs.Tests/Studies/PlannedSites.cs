@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Plans;
+using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -51,6 +52,15 @@ internal sealed class PlannedSites(TemporaryFolder folder)
     /// <param name="announced">The plan that it announces, if that is another.</param>
     public async Task<TaskResult> RunAsync(string plan, string? announced = null)
     {
+        var outer = DiagnosticSink.Current;
+        DiagnosticSink.Current = new DiagnosticSink(diagnostic =>
+        {
+            outer?.Add(diagnostic);
+            if (diagnostic.Is(NodeCodes.AnswerFailed))
+            {
+                Told.Add(diagnostic.Text);
+            }
+        });
         var (job, offered) = (JobFactory.Make(ValuesOf(plan)), PlanOf(announced ?? plan));
         var parties = Names.Select((name, site) => PartyOf(offered, name, Hospitals.SourceOf(site))).ToArray();
         var state = job.Begin!;
@@ -85,5 +95,5 @@ internal sealed class PlannedSites(TemporaryFolder folder)
         (await Assert.ThrowsAsync<NoAnswerException>(() => RunAsync(plan, announced))).Message;
 
     private PlanParty PartyOf(StudyPlan plan, string name, OwnerTableSource source) =>
-        new(new PlanOffer(plan, name) { IsListed = IsListed, Tell = Told.Add }, () => source, minRows: 10);
+        new(new PlanOffer(plan, name) { IsListed = IsListed }, () => source, minRows: 10);
 }

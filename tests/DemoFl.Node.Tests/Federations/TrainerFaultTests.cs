@@ -1,3 +1,5 @@
+using DemoFl.Diagnostics;
+
 namespace DemoFl.Node.Tests.Federations;
 
 /// <summary>Parties that fail, are slow or are not drawn: the round goes on without them or aborts (DESIGN section 7).</summary>
@@ -17,6 +19,25 @@ public sealed class TrainerFaultTests
         Assert.Equal((broken.Id, "making the update failed with an unexpected error"), (refused.Node, refused.Reason));
         await federation.Log.WhenAsync<LogLine>(l => l.Category.StartsWith("DemoFl.Node", StringComparison.Ordinal) && l.Text.Contains("patient 17", StringComparison.Ordinal));
         Assert.DoesNotContain(federation.Log.All, l => l.Category.StartsWith("DemoFl.Relay", StringComparison.Ordinal) && l.Text.Contains("patient", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Run_TrainerThrowsInAHost_IsTheOwnersDiagnosticAndNotLoggedTwice()
+    {
+        var sink = new DiagnosticSink(_ => { });
+        DiagnosticSink.Current = sink;
+        await using var federation = await Federation.StartAsync(Rules.Of(nodes: 4, rounds: 1));
+        federation.JoinAll(3);
+        federation.Join("broken", new StubTrainer((_, _, _) => throw new InvalidDataException("ward.csv:\n  line 17 is short")));
+
+        var refused = await federation.Events.WhenAsync<CoordinatorEvent.Refused>();
+        var failure = Assert.Single(sink.All, diagnostic => diagnostic.Is(NodeCodes.AnswerFailed));
+        await federation.CompleteAsync();
+
+        Assert.Equal(("broken", DiagnosticAudience.Owner), (failure.Subject, failure.Audience));
+        Assert.Equal($"broken: making the update of round {refused.Round} failed: ward.csv: line 17 is short.", failure.Text);
+        Assert.DoesNotContain("ward.csv", refused.Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain(federation.Log.All, l => l.Text.Contains($"round {refused.Round} failed: ward", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Node.Trainers;
 using DemoFl.V1;
 using Grpc.Core;
@@ -55,8 +56,30 @@ public sealed class ExternalTrainerTests : FolderTests
         await trainer.ObjectionAsync(FakeTrainer.Job, CancellationToken.None);
 
         await trainer.TrainAsync(new float[15], Some.Spec(), CancellationToken.None);
+        await trainer.TrainAsync(new float[15], Some.Spec(), CancellationToken.None);
 
         Assert.Contains("metrics mae stay", Assert.Single(log.Lines.All).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task TrainAsync_TrainersDiagnostics_ReachTheOwnerOnceAndBounded()
+    {
+        List<Diagnostic> shown = [];
+        DiagnosticSink.Current = new DiagnosticSink(shown.Add);
+        var summary = FakeTrainer.GoodSummary();
+        summary.Diagnostics.Add(new TrainerDiagnostic { Code = "own-code", Subject = "fc", Text = "Two\nlines.", IsNote = true });
+        summary.Diagnostics.Add(new TrainerDiagnostic { Code = "No code", Text = "Careful." });
+        string tooLong = new('x', TrainerDiagnostics.MaxText + 1);
+        summary.Diagnostics.Add(Enumerable.Range(0, 70).Select(i => new TrainerDiagnostic { Code = $"many-{i}", Text = tooLong }));
+        await using var fake = await new FakeTrainer((_, model, reply, _) => FakeTrainer.ReplyAsync(reply, model, summary)).StartAsync();
+        using var trainer = await JoinedAsync(fake);
+
+        await trainer.TrainAsync(new float[15], Some.Spec(), CancellationToken.None);
+        await trainer.TrainAsync(new float[15], Some.Spec(), CancellationToken.None);
+
+        Assert.Equal(["Note: Two lines. [own-code]", "Warning: Careful. [uncoded]"], shown.Take(2).Select(one => $"{one}"));
+        Assert.Equal((TrainerDiagnostics.MaxPerReply, TrainerDiagnostics.MaxText), (shown.Count, shown[^1].Text.Length));
+        Assert.All(shown, one => Assert.Equal(DiagnosticAudience.Owner, one.Audience));
     }
 
     [Fact]

@@ -10,7 +10,10 @@ const POLL = 2000
 const SESSION = 'DemoFl-Session'
 
 /** The titles of the sections with panels, which are read when the section is opened. */
-const TITLES = new Map([['decisions', 'Past decisions'], ['sent', 'What has left your site'], ['data', 'Your data'], ['policy', 'Your policy']])
+const TITLES = new Map([
+  ['decisions', 'Past decisions'], ['sent', 'What has left your site'], ['data', 'Your data'], ['policy', 'Your policy'],
+  ['diagnostics', 'Warnings and notes'],
+])
 
 const $ = id => document.getElementById(id)
 
