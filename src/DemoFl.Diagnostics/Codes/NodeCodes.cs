@@ -142,14 +142,6 @@ internal static class NodeCodes
         "Fix the cause that the text names, such as a state folder that cannot be written. The node keeps trying."
     );
 
-    public static readonly DiagnosticCode NodeCertificateExpires = new(
-        "node-certificate-expires",
-        Owner,
-        "A node's certificate expires within 14 days, or its CA certificate within a year. The node repeats this monthly, and "
-            + "daily in the last 14 days.",
-        "Install a newly issued kit, or replace the certificate's file."
-    );
-
     public static readonly DiagnosticCode KeyUsedElsewhere = new(
         "key-used-elsewhere",
         Owner,

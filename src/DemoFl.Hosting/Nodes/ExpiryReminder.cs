@@ -25,7 +25,7 @@ internal sealed class ExpiryReminder(Func<IEnumerable<CertificateExpiry>> expiri
             if (expiry.End - now <= CertificateExpiry.LeafNotice || now - _told.GetValueOrDefault(expiry) >= Month)
             {
                 _told[expiry] = now;
-                DiagnosticSink.ReportAgain(NodeCodes.NodeCertificateExpires.Of(expiry.Subject, expiry.Warning(now)));
+                DiagnosticSink.ReportAgain(ServerCodes.CertificateExpires.Of(expiry.Subject, expiry.Warning(now)).ForOwner());
             }
         }
     }

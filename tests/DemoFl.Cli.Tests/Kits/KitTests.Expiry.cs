@@ -98,7 +98,7 @@ public sealed partial class KitTests
         string[] doctors = [$"--config={Folder["s1", "server.yaml"]}", $"--config={Folder["north", "node.yaml"]}", "--profile=ada@study"];
 
         await UntilWarnedOfAsync("the TLS certificate of the server", "the CA certificate at north", "the CA certificate at this machine");
-        Assert.Contains((NodeCodes.NodeCertificateExpires.Name, "the CA certificate at this machine"), sink.All.Select(one => one.Key));
+        Assert.Contains((ServerCodes.CertificateExpires.Name, "the CA certificate at this machine"), sink.All.Select(one => one.Key));
         foreach (string doctor in doctors)
         {
             string findings = (await ConsoleRun.InvokeAsync("doctor", doctor)).Output;
