@@ -30,10 +30,10 @@ internal sealed class ScriptedJobs : V1.Jobs.JobsBase, IAsyncDisposable
 
     public static CallOptions Call => new(new Metadata { { Authorization.Name, Authorization.Value } });
 
-    public static async Task<ScriptedJobs> StartAsync(string folder)
+    public static async Task<ScriptedJobs> StartAsync(string folder, bool isLocalRun = false)
     {
         var jobs = new ScriptedJobs();
-        var settings = TestServer.Settings(folder, jobs._key) with { AdminToken = new AdminToken(Token) };
+        var settings = TestServer.Settings(folder, jobs._key) with { AdminToken = new AdminToken(Token), IsLocalRun = isLocalRun };
         jobs._listener = await Listener.StartAsync(
             settings,
             Path.Combine(folder, "audit.jsonl"),

@@ -1,3 +1,5 @@
+using DemoFl.Diagnostics;
+
 namespace DemoFl.Relay.Tests.Peers;
 
 /// <summary>Handling of unexpected service exceptions.</summary>
@@ -21,6 +23,26 @@ public sealed class ExceptionInterceptorTests : FolderTests
         Assert.Equal(2, jobs.Errors.Count);
         Assert.All(jobs.Errors, e => Assert.Contains("/demofl.v1.Jobs/", e, StringComparison.Ordinal));
         Assert.All(AuditReader.Lines(Folder["audit.jsonl"]), line => Assert.Equal("message_refused", line.GetProperty("kind").GetString()));
+    }
+
+    [Fact]
+    public async Task LocalRun_CallsThatFail_ReportsTheFirstCauseToTheSinkOfItsStart()
+    {
+        var sink = new DiagnosticSink(_ => { });
+        DiagnosticSink.Current = sink;
+        await using var jobs = await ScriptedJobs.StartAsync(Folder.Path, isLocalRun: true);
+        DiagnosticSink.Current = null;
+        var client = new V1.Jobs.JobsClient(jobs.Connect());
+        string[] causes = ["The disk is full.", "It still is."];
+
+        foreach (string cause in causes)
+        {
+            jobs.Work = _ => throw new IOException(cause);
+            await Assert.ThrowsAsync<RpcException>(() => client.ListAsync(new JobListRequest(), ScriptedJobs.Call).ResponseAsync);
+        }
+
+        string line = Assert.Single(sink.All).ToString();
+        Assert.EndsWith("List failed IOException: The disk is full. [server-call-failed]", line, StringComparison.Ordinal);
     }
 
     [Fact]
