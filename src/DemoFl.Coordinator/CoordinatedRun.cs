@@ -49,7 +49,7 @@ public sealed class CoordinatedRun : IDisposable
         Vectors = new VectorIntake(vectorMemoryBytes, Path.Combine(durable.Folder, RunFiles.Spill));
         _work = new RoundWork(job, durable, Vectors, Traffic, progress, oneAtATime, loggers.CreateLogger<RoundWork>())
         {
-            Checks = job.Definition.CreateChecks(oneAtATime, node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
+            Checks = job.Definition.CreateChecks(node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
         };
         Loop = new CoordinatorLoop(
             new CoordinatorMachine(job.Rules, coordinator, entropy),

@@ -140,9 +140,9 @@ public sealed class CoordinatorLoop(
             this
         );
         work.Begin();
-        foreach (string warning in job.Description.Warnings)
+        foreach (var diagnostic in job.Description.Diagnostics)
         {
-            Report(new CoordinatorEvent.Warning(warning.TrimEnd('.')));
+            Report(new CoordinatorEvent.Warning(diagnostic));
         }
 
         while (_outcome is null)
@@ -270,7 +270,7 @@ public sealed class CoordinatorLoop(
                 // A refusal that ends the run is told once, as its reason.
                 foreach (var row in _dropped.Rows.Where(row => !row.IsToldBy(m)))
                 {
-                    Report(new CoordinatorEvent.Warning(row.Describe()) { IsSummary = true });
+                    Report(new CoordinatorEvent.Warning(row.ToDiagnostic()) { IsSummary = true });
                 }
 
                 if (!m.Succeeded)

@@ -26,7 +26,7 @@ public static class JobFactory
             Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds),
             Description = QueueKeys.Apply(job.Description, values) with
             {
-                Warnings = [.. task.Warnings(values), .. job.Description.Warnings],
+                Diagnostics = [.. task.Diagnostics(values), .. job.Description.Diagnostics],
             },
         };
     }

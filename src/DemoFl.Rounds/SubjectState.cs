@@ -35,8 +35,8 @@ public sealed record SubjectStep(SubjectState State, RoundTotals Totals)
     /// <summary>The round's deviation from exact averaging, or null.</summary>
     public Clipping? Clipping { get; init; }
 
-    /// <summary>A warning that may recur in every round, and is reported once; or null.</summary>
-    internal string? Warning { get; init; }
+    /// <summary>Findings for the analyst. They may recur in every round, and are reported once for each code and subject.</summary>
+    internal IReadOnlyList<Diagnostic> Diagnostics { get; init; } = [];
 
     /// <summary>The indices of the answers that an aggregation rule has excluded, unless they resemble its result anyway.</summary>
     internal IReadOnlyList<int> Excluded { get; init; } = [];

@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Reporting;
 using Microsoft.Playwright;
 using static DemoFl.Tests.WatchedPage;
@@ -75,7 +76,7 @@ public sealed class JobPageTests(Chromium chromium)
         var result = new TaskResult("Model", [new("exact", "Exact", ["term"], [new object?[] { "hidden" }])])
         {
             Shown = [new("summary", "Terms", ["term", "ratio"], rows)],
-            Warnings = ["Few rows."],
+            Diagnostics = [GeneralCodes.OfText("Few rows.")],
             Notes = ["Three sites."],
         };
         var json = result.ToJson("cox");
@@ -95,7 +96,7 @@ public sealed class JobPageTests(Chromium chromium)
         await CountsAsync(page.Locator(".result"), 2);
         foreach (var card in await page.Locator(".result").AllAsync())
         {
-            await SaysAsync(card.Locator(".warning"), "Warning: Few rows.");
+            await SaysAsync(card.Locator(".warning"), "Warning: Few rows. [uncoded]");
             await SaysAsync(card.Locator("table"), "termratiostage0.125<i>II</i>12.5");
             await SaysAsync(card.Locator(".indented + [data-padding='00']"), "12.5");
             await SaysAsync(card, "Three sites.");
@@ -108,6 +109,19 @@ public sealed class JobPageTests(Chromium chromium)
         await SaysAsync(page.Locator("#account"), "alice");
         var download = await page.RunAndWaitForDownloadAsync(() => page.GetByText("LaTeX").ClickAsync());
         Assert.Equal(await File.ReadAllTextAsync(latex), await File.ReadAllTextAsync(await download.PathAsync()));
+    }
+
+    [BrowserFact]
+    public async Task Report_WithADiagnostic_ShowsItOnceAsTextWithItsCode()
+    {
+        await using var service = await StoredService.StartAsync();
+        var report = DiagnosticJson.AddTo([], [TrainingCodes.FeatureConstant.Of("x", "<i>x</i> is constant")]);
+        service.Folder.Write("jobs/0001/report.json", report.ToJsonString());
+
+        await using var watched = await chromium.OpenAsync(new Uri(service.Listener.Pages!, "#job=1"));
+
+        await CountsAsync(watched.Page.Locator(".diagnostic"), 1);
+        await SaysAsync(watched.Page.Locator(".diagnostic"), "Warning: <i>x</i> is constant. [feature-constant]");
     }
 
     [Fact]

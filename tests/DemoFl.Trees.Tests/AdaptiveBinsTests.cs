@@ -168,7 +168,7 @@ public sealed class AdaptiveBinsTests : FolderTests
     {
         var units = new GradientUnits(Patients.Sick.Objective, countBits, 1, TableMethod.Adaptive);
         var progress = TreeProgress.Cut(Patients.Sick, Few, [], units, [], start: 1e-4f);
-        Assert.Equal(warns, TreeWarnings.AfterBinning(progress, 1, []) is not null);
+        Assert.Equal(warns, TreeWarnings.AfterBinning(progress, 1, []) is not []);
     }
 
     private TreeRunFixture Play(TableTask task, TreeSettings settings, string[] lines)

@@ -48,7 +48,7 @@ internal sealed class RoundsFixture(
             var (vector, lanes) = (new RingVector(RingWidth.Bits64, order.Length), new RingVector(RingWidth.Bits64, Lanes.Count));
             new ExactAnswer([.. revealed, .. new long[order.Length - revealed.Length]]).Write(vector, lanes);
             var step = run.Take(state, order, new RoundSum(Nodes.Length, vector, lanes, []));
-            (state, Warnings) = (step.State, Warnings + (step.Notice as CoordinatorEvent.Warning)?.Reason);
+            (state, Warnings) = (step.State, Warnings + string.Concat(step.Diagnostics));
         }
 
         return state;

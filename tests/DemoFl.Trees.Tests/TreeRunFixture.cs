@@ -117,7 +117,7 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
         var received = new RoundSum(_owners.Count, sum, lanes, []);
         Seen.Add((TreeState.Of(state).Progress.Stage, order.Length, received.Integers()));
         var step = _run.Take(state, order, received);
-        Warnings += (step.Notice as CoordinatorEvent.Warning)?.Reason;
+        Warnings += string.Concat(step.Diagnostics);
         return step.State;
     }
 }

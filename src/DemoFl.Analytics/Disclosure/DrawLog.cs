@@ -19,15 +19,19 @@ internal sealed record RunDraws(string Run, string Task, int Rows, ulong Digest,
 /// </summary>
 internal sealed record DrawLog(string Path)
 {
-    public const string Changed =
+    public static readonly Diagnostic Changed = TrainingCodes.HeldOutRowsChanged.Of(
         "The table's rows or their order have changed since this run began, so it may now hold out rows that it has trained on, which "
-        + "makes its metrics too good. Restore the table, or begin a new run. A query keeps its order only with ORDER BY.";
+            + "makes its metrics too good. Restore the table, or begin a new run. A query keeps its order only with ORDER BY."
+    );
 
     private const int MaxRuns = 200;
 
     /// <summary>The warning for a run that cannot draw by person.</summary>
-    public static string IgnoresPersons(string column, string remedy) =>
-        $"'{column}' repeats, but this run holds out rows and not persons, which makes its metrics too good. {remedy}";
+    public static Diagnostic IgnoresPersons(string column, string remedy) =>
+        TrainingCodes.HeldOutIgnoresPersons.Of(
+            column,
+            $"'{column}' repeats, but this run holds out rows and not persons, which makes its metrics too good. {remedy}"
+        );
 
     public RunDraws? Find(RunId run) => Array.Find(Read(), draws => draws.Run == $"{run}");
 

@@ -13,7 +13,7 @@ internal sealed class DirectionCheck(TrainingOptions? options)
     private int _changes;
     private int _likeAnError;
 
-    public string? Check(CheckedRound round)
+    public Diagnostic? Check(CheckedRound round)
     {
         if (options is not { IsDirectionInferred: true, BestBy: { } name } || MetricNames.DirectionOf(name) != MetricDirection.Unknown)
         {
@@ -28,8 +28,11 @@ internal sealed class DirectionCheck(TrainingOptions? options)
         // Checked before the final evaluation too, which would restart the series of a trainer that reports training figures.
         bool hasFallen = _first is { } first && _previous.Score < first.Score && !(_previous.Loss > first.Loss);
         return hasFallen && 2 * _likeAnError > _changes && (_changes >= Changes || round.IsLast)
-            ? $"best-by maximises '{name}', but it falls as training proceeds, so the best model may be the worst one. "
-                + $"Set best-by to min:{name} if lower is better"
+            ? TrainingCodes.BestByDirection.Of(
+                name,
+                $"best-by maximises '{name}', but it falls as training proceeds, so the best model may be the worst one. "
+                    + $"Set best-by to min:{name} if lower is better"
+            )
             : null;
     }
 

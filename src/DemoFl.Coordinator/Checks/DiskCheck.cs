@@ -23,7 +23,7 @@ internal sealed class DiskCheck(long models, long vectorMemory, Func<long?> free
         return (checkpoints * (1 + Moments.PerParameter(optimizer))) + BestModels;
     }
 
-    public string? Check(RoundOrder order)
+    public Diagnostic? Check(RoundOrder order)
     {
         if (_isDone || !order.HasLargeUpdates())
         {
@@ -33,8 +33,10 @@ internal sealed class DiskCheck(long models, long vectorMemory, Func<long?> free
         _isDone = true;
         long needed = (models * order.Length * sizeof(float)) + SpilledBytes(order);
         return freeBytes() is { } free && free < needed
-            ? $"the run may need {Bytes.Show(needed)} in the coordinator's run folder, where {Bytes.Show(free)} are free. "
-                + "Free some space there, lower --keep-checkpoints, or use a --folder on a larger disk"
+            ? TrainingCodes.CoordinatorDiskLow.Of(
+                $"the run may need {Bytes.Show(needed)} in the coordinator's run folder, where {Bytes.Show(free)} are free. "
+                    + "Free some space there, lower --keep-checkpoints, or use a --folder on a larger disk"
+            )
             : null;
     }
 

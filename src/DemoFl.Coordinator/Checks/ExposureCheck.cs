@@ -22,9 +22,9 @@ internal sealed class ExposureCheck(Job job)
         }
     }
 
-    public List<string> Check(CheckedRound round)
+    public List<Diagnostic> Check(CheckedRound round)
     {
-        List<string> warnings = [];
+        List<Diagnostic> warnings = [];
         if (!round.Spec.Delivery.HasLeaders || job.Rule is not null)
         {
             return warnings;
@@ -40,30 +40,42 @@ internal sealed class ExposureCheck(Job job)
         foreach (var metric in totals.Metrics.Where(metric => metric.Count > 0 && _rareMetrics.Contains(metric.Name)))
         {
             warnings.Add(
-                $"fewer than k-min parties report the metric '{metric.Name}', so its total reveals their own figures. "
-                    + "Let every trainer report it, or remove it from metrics"
+                TrainingCodes.MetricExposed.Of(
+                    metric.Name,
+                    $"fewer than k-min parties report the metric '{metric.Name}', so its total reveals their own figures. "
+                        + "Let every trainer report it, or remove it from metrics"
+                )
             );
         }
 
         _partialAccuracies = totals.Classified > 0 && totals.Classified < totals.Evaluated ? _partialAccuracies + 1 : 0;
         if (_partialAccuracies >= AccuracyRounds || (round.IsLast && _partialAccuracies == round.Trained))
         {
-            warnings.Add("only some parties report an accuracy, so the total may be one party's own. Let all trainers report it, or none");
+            warnings.Add(
+                TrainingCodes.MetricExposed.Of(
+                    "accuracy",
+                    "only some parties report an accuracy, so the total may be one party's own. Let all trainers report it, or none"
+                )
+            );
         }
 
         if (totals.Source == MetricSource.Validation && DifferByTooFew(_justValidated, round.Parties))
         {
             warnings.Add(
-                "a model was validated twice by almost the same parties, so the difference reveals the metrics of those that missed a "
-                    + "round. Remove evaluate-every: these trainers validate every model anyway"
+                TrainingCodes.ValidationExposed.Of(
+                    "a model was validated twice by almost the same parties, so the difference reveals the metrics of those that missed a "
+                        + "round. Remove evaluate-every: these trainers validate every model anyway"
+                )
             );
         }
 
         if (IsPooledFit(round.Spec) && DifferByTooFew(_lastFitted, round.Parties))
         {
             warnings.Add(
-                "a party left or joined during the fit, so the difference of two sums can reveal its gradient. "
-                    + "Set k-min to the number of parties to prevent that"
+                TrainingCodes.GradientExposed.Of(
+                    "a party left or joined during the fit, so the difference of two sums can reveal its gradient. "
+                        + "Set k-min to the number of parties to prevent that"
+                )
             );
         }
 

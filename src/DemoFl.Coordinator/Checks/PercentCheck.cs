@@ -8,15 +8,17 @@ internal sealed class PercentCheck(Job job)
 
     private bool _hasSeenPercent;
 
-    public string? Check(CheckedRound round)
+    public Diagnostic? Check(CheckedRound round)
     {
         var metrics = round.Metrics;
         _hasSeenPercent |= metrics.Accuracy > 1;
         bool stopsAsFraction = job.HeldOut is null && metrics.Accuracy <= 1 && metrics.Accuracy >= job.Rules.Target?.Accuracy;
         bool looksUntrained = job.Model is null && round.Trained == 1 && metrics.Loss > GuessingLoss;
         return stopsAsFraction && (_hasSeenPercent || looksUntrained)
-            ? "stop-accuracy ends the run at an accuracy that was read as a fraction, but may be in percent. Let the trainers report "
-                + "accuracy as a fraction from 0 to 1"
+            ? TrainingCodes.StopAccuracyAmbiguous.Of(
+                "stop-accuracy ends the run at an accuracy that was read as a fraction, but may be in percent. Let the trainers report "
+                    + "accuracy as a fraction from 0 to 1"
+            )
             : null;
     }
 }

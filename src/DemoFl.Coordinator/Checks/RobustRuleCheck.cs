@@ -14,9 +14,9 @@ internal sealed class RobustRuleCheck(Func<NodeId, string> nameOf)
     /// <summary>For each party, the chance of its exclusions under random selection; infinite after a round that represents it.</summary>
     private readonly Dictionary<NodeId, double> _chances = [];
 
-    public List<string> Check(CheckedRound round)
+    public List<Diagnostic> Check(CheckedRound round)
     {
-        List<string> warnings = [];
+        List<Diagnostic> warnings = [];
         var excluded = round.Step.Excluded;
         foreach (var (index, party) in round.Parties.Index())
         {
@@ -29,8 +29,10 @@ internal sealed class RobustRuleCheck(Func<NodeId, string> nameOf)
         {
             string more = names.Length > MaxNames ? $" and {names.Length - MaxNames} more" : "";
             warnings.Add(
-                $"the aggregation rule excluded {string.Join(", ", names.Take(MaxNames))}{more} in every round, so the model lacks their "
-                    + "data. If they are honest, use a rule that selects no parties, such as geometric-median"
+                TrainingCodes.RuleExcludesParties.Of(
+                    $"the aggregation rule excluded {string.Join(", ", names.Take(MaxNames))}{more} in every round, so the model "
+                        + "lacks their data. If they are honest, use a rule that selects no parties, such as geometric-median"
+                )
             );
         }
 
@@ -38,7 +40,10 @@ internal sealed class RobustRuleCheck(Func<NodeId, string> nameOf)
         if (Magnitude.OfDifference(round.Before.Parameters, round.After.Parameters) >= OpenUpdate.MaxChange / 2)
         {
             warnings.Add(
-                "a value of the model changes at or near a robust rule's cap of 65,536 a round, so it may lag behind. Scale the features"
+                TrainingCodes.RuleCapsUpdates.Of(
+                    "a value of the model changes at or near a robust rule's cap of 65,536 a round, so it may lag behind. "
+                        + "Scale the features"
+                )
             );
         }
 

@@ -8,7 +8,7 @@ internal static class SettingChecks
 
     private const int MaxNames = 3;
 
-    public static IEnumerable<string> Check(Job job, CheckedRound round)
+    public static IEnumerable<Diagnostic> Check(Job job, CheckedRound round)
     {
         var spec = round.Spec;
         bool isSgdUnasked =
@@ -16,21 +16,27 @@ internal static class SettingChecks
             && !given.Intersect(asking).Any();
         if (isSgdUnasked && round.Trained == 1 && spec.Details is not { IsGradient: true })
         {
-            yield return "this linear model is trained by SGD and will not be the pooled fit, because the job sets rounds, start, loss or "
-                + "class-weights. Set solver to lbfgs for the pooled fit, or to sgd to confirm";
+            yield return TrainingCodes.SgdImplied.Of(
+                "this linear model is trained by SGD and will not be the pooled fit, because the job sets rounds, start, loss or "
+                    + "class-weights. Set solver to lbfgs for the pooled fit, or to sgd to confirm"
+            );
         }
 
         if (spec is { IsInRing: true, Encoding.RingBits: 32, Participants.Length: >= ManyParties })
         {
-            yield return "with thousands of parties in a round, the mean in 32 bits has only about three correct digits. Set ring to 64, "
-                + "which doubles the upload, or lower fraction";
+            yield return TrainingCodes.AveragingImprecise.Of(
+                "with thousands of parties in a round, the mean in 32 bits has only about three correct digits. Set ring to 64, "
+                    + "which doubles the upload, or lower fraction"
+            );
         }
 
         if (round.Trained == 1 && spec.Training.Server.Method != ServerMethod.None && job.Parameters.Buffers.Doubtful is [_, ..] names)
         {
-            yield return "the server optimiser is applied to tensors that sound like running statistics, which it would damage: "
-                + $"{string.Join(", ", names.Take(MaxNames))}{(names.Count > MaxNames ? " and more" : "")}. List the buffers in the "
-                + "start file with demofl.safetensors.save(..., buffers=[...]); an empty list means that all tensors are trained";
+            yield return TrainingCodes.BuffersUndeclared.Of(
+                "the server optimiser is applied to tensors that sound like running statistics, which it would damage: "
+                    + $"{string.Join(", ", names.Take(MaxNames))}{(names.Count > MaxNames ? " and more" : "")}. List the buffers in the "
+                    + "start file with demofl.safetensors.save(..., buffers=[...]); an empty list means that all tensors are trained"
+            );
         }
     }
 }

@@ -24,7 +24,7 @@ internal sealed class StandstillCheck(Job job)
                 ? new ExactEncoding(spec.Participants.Length, job.Parameters.Ranges()).TotalMagnitude(lanes)
                 : null;
 
-    public string? Check(CheckedRound round)
+    public Diagnostic? Check(CheckedRound round)
     {
         if (round.Spec.Details is { IsGradient: true } || round.Spec.Training.LearningRate == 0)
         {
@@ -51,7 +51,7 @@ internal sealed class StandstillCheck(Job job)
             _magnitude > 0
                 ? "The parties sent updates, so check that the strategy applies them"
                 : "Check that each trainer returns the weights that it trains, not those of a copy, and that its learning rate is above 0";
-        return $"no tensor of the model changed in training, {effect}. {remedy}";
+        return TrainingCodes.ModelUnchanged.Of($"no tensor of the model changed in training, {effect}. {remedy}");
     }
 
     private bool IsIdle(CheckedRound round)

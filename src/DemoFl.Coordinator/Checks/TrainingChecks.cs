@@ -1,5 +1,4 @@
 using DemoFl.Learning;
-using DemoFl.Relay;
 
 namespace DemoFl.Coordinator.Checks;
 
@@ -22,16 +21,11 @@ internal sealed record CheckedRound(
 }
 
 /// <summary>
-/// Warns the analyst of likely mistakes in a training run, from the sums that the coordinator has anyway. Each warning is given once by a
-/// coordinator, and none under differential privacy. One call at a time.
+/// Finds likely mistakes in a training run, from the sums that the coordinator has anyway, and none under differential privacy.
+/// One call at a time.
 /// </summary>
-internal sealed class TrainingChecks(Job job, IRoundSubject subject, IRunObserver observer, Func<NodeId, string> nameOf)
+internal sealed class TrainingChecks(Job job, IRoundSubject subject, Func<NodeId, string> nameOf)
 {
-    /// <summary>The warning of an L-BFGS run that ends between two steps. The report drops it once the run has succeeded.</summary>
-    public const string TrialStep =
-        "the fit was interrupted, so its last model may be a poor trial step of L-BFGS. Use best.safetensors, or resume the run";
-
-    private readonly HashSet<string> _given = [];
     private readonly StandstillCheck _standstill = new(job);
     private readonly DirectionCheck _direction = new(job.Rules.Options);
     private readonly PercentCheck _percent = new(job);
@@ -48,7 +42,8 @@ internal sealed class TrainingChecks(Job job, IRoundSubject subject, IRunObserve
         }
     }
 
-    public void OnCommit(RoundOrder order, PartySet parties, SubjectState before, SubjectStep step, NextStep next)
+    /// <summary>The findings of a committed round, which may repeat earlier ones.</summary>
+    public Diagnostic[] OnCommit(RoundOrder order, PartySet parties, SubjectState before, SubjectStep step, NextStep next)
     {
         if (
             Checked(order) is not { } spec
@@ -57,25 +52,29 @@ internal sealed class TrainingChecks(Job job, IRoundSubject subject, IRunObserve
             || subject.ProgressOf(step.State) is not { } progress
         )
         {
-            return;
+            return [];
         }
 
         bool isLast = next is NextStep.End or NextStep.Ask { Question: SubjectQuestion or TrainingQuestion { IfSkipped: NextStep.End } };
         var round = new CheckedRound(spec, [.. parties.Contributions.Select(c => c.Party)], earlier, step, progress.Done, isLast);
-        Warn(step.Warning, _direction.Check(round), _percent.Check(round));
-        Warn(_exposure.Check(round));
+        List<Diagnostic?> found = [_direction.Check(round), _percent.Check(round), .. _exposure.Check(round)];
 
         // Evaluations, and all groups but the last, leave the model as it is.
         if (progress.Done > subject.ProgressOf(before)?.Done)
         {
-            Warn(SettingChecks.Check(job, round));
-            Warn(_standstill.Check(round));
-            Warn(job.Rule is null ? [] : _rule.Check(round));
+            found.AddRange(SettingChecks.Check(job, round));
+            found.Add(_standstill.Check(round));
+            if (job.Rule is not null)
+            {
+                found.AddRange(_rule.Check(round));
+            }
         }
+
+        return [.. found.OfType<Diagnostic>()];
     }
 
     /// <summary>Takes the last committed state of a run that was stopped or has failed.</summary>
-    public void OnInterrupted(SubjectState state)
+    public Diagnostic? OnInterrupted(SubjectState state)
     {
         if (
             state is TrainingState { History: { IsLbfgs: true, HasConverged: false } }
@@ -83,20 +82,12 @@ internal sealed class TrainingChecks(Job job, IRoundSubject subject, IRunObserve
             && progress.Done < progress.Total
         )
         {
-            Warn(TrialStep);
+            return TrainingCodes.FitInterrupted.Of(
+                "the fit was interrupted, so its last model may be a poor trial step of L-BFGS. Use best.safetensors, or resume the run"
+            );
         }
-    }
 
-    /// <summary>Reports each reason that is not null, unless it has been reported.</summary>
-    public void Warn(params IEnumerable<string?> reasons)
-    {
-        foreach (string? reason in reasons)
-        {
-            if (reason is not null && _given.Add(reason))
-            {
-                observer.On(new CoordinatorEvent.Warning(reason));
-            }
-        }
+        return null;
     }
 
     private RoundSpec? Checked(RoundOrder order) =>

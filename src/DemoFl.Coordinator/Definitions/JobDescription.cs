@@ -27,8 +27,8 @@ internal sealed record JobDescription
     /// <summary>The keys that ask for SGD, if the job uses it where L-BFGS would give the pooled fit; otherwise empty.</summary>
     public IReadOnlyList<string> SgdKeys { get; init; } = [];
 
-    /// <summary>Sentences about the job's settings, which the coordinator reports as the run begins.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
+    /// <summary>Findings about the job's settings, which the coordinator reports as the run begins.</summary>
+    public IReadOnlyList<Diagnostic> Diagnostics { get; init; } = [];
 
     /// <summary>Why a queue does not take the job, which is valid but cannot succeed; or null. A queued job still runs.</summary>
     public string? Objection { get; init; }

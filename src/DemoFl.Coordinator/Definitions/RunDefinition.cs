@@ -2,7 +2,6 @@ using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
-using DemoFl.Relay;
 using DemoFl.V1;
 using DemoFl.Wire;
 
@@ -52,7 +51,7 @@ internal abstract class RunDefinition
     public abstract IRoundSubject CreateRounds();
 
     /// <summary>The checks that warn the analyst during the run; null if the task puts its warnings into its result.</summary>
-    public virtual TrainingChecks? CreateChecks(IRunObserver observer, Func<NodeId, string> nameOf) => null;
+    public virtual TrainingChecks? CreateChecks(Func<NodeId, string> nameOf) => null;
 
     public abstract ModelSnapshot InitialState();
 

@@ -2,7 +2,6 @@ using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Compatibility;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
-using DemoFl.Relay;
 using DemoFl.Sharing;
 using DemoFl.Wire;
 
@@ -64,8 +63,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
         return job.Rule is { } rule ? rule(averaging) : averaging;
     }
 
-    public override TrainingChecks CreateChecks(IRunObserver observer, Func<NodeId, string> nameOf) =>
-        new(job, CreateRounds(), observer, nameOf);
+    public override TrainingChecks CreateChecks(Func<NodeId, string> nameOf) => new(job, CreateRounds(), nameOf);
 
     public override ModelSnapshot InitialState()
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using DemoFl.Reporting;
 
 namespace DemoFl.Coordinator.Events;
 
@@ -19,6 +20,11 @@ public static class EventWords
     /// <summary>Formats an event's record.</summary>
     internal static string Of(RunLine line, Func<string, string>? name = null)
     {
+        if (RunLine.DiagnosticOf(line) is { } diagnostic)
+        {
+            return TextTable.Printable(diagnostic.ToString());
+        }
+
         return line switch
         {
             RunLine.WaitingForNodes m => string.Create(CultureInfo.InvariantCulture, $"{m.Present:N0} of {m.Needed:N0} nodes are here"),
@@ -32,8 +38,6 @@ public static class EventWords
                 $"the next round waits at least {Seconds(seconds)} for {Names(m.Nodes)} to recover"
                     + (m.AttemptsLeft is { } left ? $"; attempts left: {left}" : ""),
             RunLine.TurnedAway m => $"{m.Name} ({m.Node}) takes no part: {m.Reason}",
-            RunLine.ClassicalKeys m => $"{m.Name} ({m.Node}) runs the first release, which lacks ML-KEM: its keys are not post-quantum, "
-                + "so recorded messages could be decrypted later. Set `hybrid-keys: true` to reject such nodes",
             RunLine.LeadersSeated m => $"term {m.Term}: leaders {Names(m.Leaders)} elected in {Seconds(m.Seconds)}",
             RunLine.KeysReady m => $"term {m.Term}: {m.Nodes} nodes agreed keys with them in {Seconds(m.Seconds)}"
                 + (m.Absent > 0 ? $", {m.Absent} have not" : ""),
@@ -41,22 +45,8 @@ public static class EventWords
             RunLine.Refused { Repeat: false } m => $"round {m.Round}: {Name(m.Node)} sits out: {m.Reason}",
             RunLine.Dropped { Declined: false } m => $"round {m.Round}: {m.Name} is dropped: {m.Reason}",
             RunLine.Aborted m => $"round {m.Round} aborted: {m.Reason}",
-            RunLine.LegacyNodes m => $"WARNING: nodes before version 0.3 are connected ({Some(m.Names)}), so updates are clipped, "
-                + "weights are capped at max-samples and parties do not evaluate. Upgrade them for exact averaging.",
-            RunLine.PreparationLimited m => $"WARNING: {m.Reason}. See docs/concepts/protection-levels.md.",
-            RunLine.Warning m => $"WARNING: {m.Reason}.",
-            RunLine.SgdFallback m => $"WARNING: {m.Reason}. See docs/guides/jobs.md.",
             RunLine.Calibrated m => $"round {m.Round}: {m.Parties} parties calibrated the fixed-point scales in {Seconds(m.Seconds)}",
             RunLine.Evaluated m => m.Row.Describe(),
-            RunLine.Clipped { Harmless: false } m => $"WARNING: round {m.Round} is not exact federated averaging: "
-                + $"{m.Clipping.Describe()}. See docs/guides/averaging.md.",
-            RunLine.StatisticsClipped m => string.Create(
-                CultureInfo.InvariantCulture,
-                $"WARNING: round {m.Round}: {m.Values} of the parties' {m.Stage} of columns were clipped at "
-                    + $"{m.Clip:0} and are wrong, so those columns are badly scaled. "
-                    + $"Look for columns beyond {StatisticsEncoding.MeansClip:0}, or that are 0 except for one example in a million; "
-                    + $"change their unit or leave them out."
-            ),
             RunLine.GroupsLost m =>
                 $"{Names(m.Parties)} are dropped: a member of their group did not answer, and a group's sum needs every member. "
                     + $"{m.Left} groups continue",
@@ -94,7 +84,4 @@ public static class EventWords
         parties == 0 ? "no vector was complete yet" : $"{parties} {(parties == 1 ? "party" : "parties")} resealed";
 
     private static string Seconds(double seconds) => string.Create(CultureInfo.InvariantCulture, $"{seconds:0.00} s");
-
-    private static string Some(IReadOnlyList<string> names) =>
-        string.Join(", ", names.Take(5)) + (names.Count > 5 ? $" and {names.Count - 5} more" : "");
 }

@@ -8,7 +8,13 @@ namespace DemoFl.Coordinator.Events;
 internal abstract partial record RunLine
 {
     /// <summary>Null for an event that is not printed.</summary>
-    public static RunLine? Of(CoordinatorEvent happened) =>
+    public static RunLine? Of(CoordinatorEvent happened)
+    {
+        var line = RecordOf(happened);
+        return line is Finding finding ? finding with { Diagnostic = DiagnosticOf(finding) } : line;
+    }
+
+    private static RunLine? RecordOf(CoordinatorEvent happened) =>
         happened switch
         {
             CoordinatorEvent.WaitingForNodes m => new WaitingForNodes(m.Present, m.Needed),
@@ -43,9 +49,10 @@ internal abstract partial record RunLine
             CoordinatorEvent.TurnedAway m => new TurnedAway($"{m.Node}", m.Name, m.Reason),
             CoordinatorEvent.ClassicalKeys m => new ClassicalKeys($"{m.Node}", m.Name),
             CoordinatorEvent.LegacyNodes m => new LegacyNodes([.. m.Names]),
-            CoordinatorEvent.PreparationLimited m => new PreparationLimited(m.Reason),
-            CoordinatorEvent.Warning m => new Warning(m.Reason),
-            CoordinatorEvent.SgdFallback m => new SgdFallback(m.Reason),
+            CoordinatorEvent.PreparationLimited m => new PreparationLimited(m.Reason) { Diagnostic = m.Diagnostic },
+            CoordinatorEvent.Warning { Diagnostic.IsWarning: false } m => Of(m.Diagnostic),
+            CoordinatorEvent.Warning m => new Warning(m.Reason) { Diagnostic = m.Diagnostic },
+            CoordinatorEvent.SgdFallback m => new SgdFallback(m.Reason) { Diagnostic = TrainingCodes.SgdFallback.Of(m.Reason) },
             CoordinatorEvent.Calibrated m => new Calibrated(m.Round.Value, m.Parties, m.Took.TotalSeconds),
             CoordinatorEvent.Clipped m => new Clipped(m.Round.Value, ClippingRow.Of(m.Clipping)) { Harmless = m.Clipping.IsHarmless },
             CoordinatorEvent.StatisticsClipped m => new StatisticsClipped(m.Round.Value, EventJson.StageOf(m.Stage), m.Values, m.Clip),
@@ -117,25 +124,27 @@ internal abstract partial record RunLine
 
     public sealed record TurnedAway(string Node, string Name, string Reason) : RunLine;
 
-    public sealed record ClassicalKeys(string Node, string Name) : RunLine;
+    public sealed record ClassicalKeys(string Node, string Name) : Finding;
 
-    public sealed record LegacyNodes(IReadOnlyList<string> Names) : RunLine;
+    public sealed record LegacyNodes(IReadOnlyList<string> Names) : Finding;
 
-    public sealed record PreparationLimited(string Reason) : RunLine;
+    public sealed record PreparationLimited(string Reason) : Finding;
 
-    public sealed record Warning(string Reason) : RunLine;
+    public sealed record Warning(string Reason) : Finding;
 
-    public sealed record SgdFallback(string Reason) : RunLine;
+    public sealed record Note(string Reason) : Finding;
+
+    public sealed record SgdFallback(string Reason) : Finding;
 
     public sealed record Calibrated(ulong Round, int Parties, double Seconds) : RunLine;
 
-    public sealed record Clipped(ulong Round, ClippingRow Clipping) : RunLine
+    public sealed record Clipped(ulong Round, ClippingRow Clipping) : Finding
     {
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool Harmless { get; init; }
     }
 
-    public sealed record StatisticsClipped(ulong Round, string? Stage, ulong Values, double Clip) : RunLine;
+    public sealed record StatisticsClipped(ulong Round, string? Stage, ulong Values, double Clip) : Finding;
 
     public sealed record GroupsLost(IReadOnlyList<string> Parties, int Left) : RunLine;
 

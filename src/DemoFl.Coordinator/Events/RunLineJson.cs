@@ -21,6 +21,7 @@ namespace DemoFl.Coordinator.Events;
 [JsonSerializable(typeof(RunLine.LegacyNodes))]
 [JsonSerializable(typeof(RunLine.PreparationLimited))]
 [JsonSerializable(typeof(RunLine.Warning))]
+[JsonSerializable(typeof(RunLine.Note))]
 [JsonSerializable(typeof(RunLine.SgdFallback))]
 [JsonSerializable(typeof(RunLine.Calibrated))]
 [JsonSerializable(typeof(RunLine.Clipped))]

@@ -54,6 +54,9 @@ internal sealed record DroppedRow(
         return $"{Name} was dropped from round{(Rounds.Count == 1 ? "" : "s")} {shown}{more}: {Reason.TrimEnd('.')}";
     }
 
+    /// <summary>The row's warning. Its subject is the row's key, which stays the same as rounds are added.</summary>
+    public Diagnostic ToDiagnostic() => TrainingCodes.PartyDropped.Of($"{Name}: {Reason}", Describe());
+
     private static string NameOf(DeclineCause cause) =>
         cause switch
         {

@@ -25,12 +25,15 @@ internal sealed class ModelAttendance(RunReport earlier, Func<IEnumerable<NodeId
     public void Add(IEnumerable<NodeId> parties) => Sites = (Sites ?? earlier.Sites ?? new ModelSites([], [])).With(describe(parties));
 
     /// <summary>The warning at the run's end, or null. Dropped parties have a warning of their own.</summary>
-    public string? Warning(IEnumerable<DroppedRow> dropped)
+    public Diagnostic? Warning(IEnumerable<DroppedRow> dropped)
     {
         var reported = dropped.Concat(earlier.Dropped).Select(row => row.Name).ToHashSet();
         var missing = Array.FindAll(Sites?.Absent ?? [], member => !member.IsIntended && !reported.Contains(member.Name));
         return warns && missing is not []
-            ? $"no round included {Participation.WithReasons(missing)}; to wait for every member, set sites to all, or name the job's sites"
+            ? TrainingCodes.MembersAbsent.Of(
+                $"no round included {Participation.WithReasons(missing)}; to wait for every member, "
+                    + "set sites to all, or name the job's sites"
+            )
             : null;
     }
 }

@@ -54,7 +54,7 @@ internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
         string note = $"Sites asked: {Listed(Asked)}.{(NotAsked is [] ? "" : $" Not asked: {WithReasons(NotAsked)}.")}";
         var missing = Array.FindAll(NotAsked, member => !member.IsIntended);
         string warning = $"The result lacks {WithReasons(missing)}. To wait for every member, set sites to all; or name the sites to ask.";
-        return result.With(missing is [] ? [] : [warning], note);
+        return result.With(missing is [] ? [] : [TrainingCodes.MembersAbsent.Of(warning)], note);
     }
 
     public static string WithReasons(AbsentMember[] members) =>

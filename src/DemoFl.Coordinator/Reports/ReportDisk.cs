@@ -26,7 +26,8 @@ internal sealed class ReportDisk(string path, TimeProvider clock)
         {
             // Keep the unreadable file for inspection.
             Try(() => FileRename.Move(path, $"{path}.unreadable", overwrite: true));
-            return new RunReport().WithNotices([$"{RunReport.FileName} is damaged or unreadable, so earlier rounds are missing."]);
+            var damage = TrainingCodes.ReportDamaged.Of($"{RunReport.FileName} is damaged or unreadable, so earlier rounds are missing.");
+            return new RunReport().WithDiagnostics([damage]);
         }
     }
 

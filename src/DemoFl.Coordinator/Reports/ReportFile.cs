@@ -15,7 +15,12 @@ namespace DemoFl.Coordinator.Reports;
 public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string> job, TimeProvider clock) : IRunObserver
 {
     /// <summary>Keeps an addition within the size of a consensus log entry.</summary>
-    private const int DroppedPerNews = 8;
+    private const int DroppedPerNews = 4;
+
+    private const int MaxNewsBytes = 16 * 1024;
+
+    /// <summary>An addition has a subject and three copies of a text, at up to six bytes a character.</summary>
+    private const int ShortenedLength = 600;
 
     private readonly Lock _gate = new();
     private readonly ReportDisk _disk = new(Path.Combine(folder, RunReport.FileName), clock);
@@ -70,14 +75,14 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             Share(new RunReport { Evaluations = [EvaluationRow.Of(evaluated)] });
         }
 
-        if (NoticeOf(happened) is { } notice)
-        {
-            Share(new RunReport { Notices = [$"{notice}."] });
-        }
-
         if (RunLine.Of(happened) is not { } line)
         {
             return;
+        }
+
+        if (happened is not CoordinatorEvent.Warning { IsSummary: true } && RunLine.DiagnosticOf(line) is { } diagnostic)
+        {
+            Add(diagnostic);
         }
 
         lock (_gate)
@@ -149,7 +154,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         lock (_gate)
         {
             var known = Known();
-            _report = known.WithNotices(news.Notices) with
+            _report = known.WithDiagnostics(news.Findings) with
             {
                 ElectionSeconds = news.ElectionSeconds,
                 KeySeconds = news.KeySeconds,
@@ -204,12 +209,12 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
     {
         lock (_gate)
         {
-            _report = Known() with
+            var known = succeeded ? Known().Without(TrainingCodes.FitInterrupted) : Known();
+            _report = known with
             {
                 Job = job,
                 Succeeded = succeeded,
                 Reason = reason,
-                Notices = succeeded ? [.. Known().Notices.Except([$"{Checks.TrainingChecks.TrialStep}."])] : Known().Notices,
                 Checkpoint = models.NewestCheckpoint,
                 Best = models.Best.Path,
                 BestRound = models.Best.Round?.Value,
@@ -217,7 +222,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             if (succeeded && models.Best.Path is not null && CommittedRounds?.Invoke() is { } all && all > _rounds.Count)
             {
                 string notice = $"this server missed the metrics of {all - _rounds.Count} of {all} rounds, which may have the best model.";
-                _report = _report.WithNotices([notice]);
+                _report = _report.WithDiagnostics([TrainingCodes.ReportIncomplete.Of(notice)]);
             }
         }
 
@@ -263,14 +268,36 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         Array.ForEach(news, part => Tell?.Invoke(part));
     }
 
-    private static string? NoticeOf(CoordinatorEvent happened) =>
-        happened switch
+    private void Add(Diagnostic diagnostic)
+    {
+        if (NewsOf(diagnostic).ToJson().Length > MaxNewsBytes)
         {
-            CoordinatorEvent.Warning { IsSummary: false } warning => warning.Reason,
-            CoordinatorEvent.PreparationLimited limited => limited.Reason,
-            CoordinatorEvent.SgdFallback fallback => fallback.Reason,
-            _ => null,
-        };
+            diagnostic = diagnostic with { Subject = Shortened(diagnostic.Subject), Text = Shortened(diagnostic.Text) };
+        }
+
+        lock (_gate)
+        {
+            if (Known().Findings.Any(known => known.Key == diagnostic.Key))
+            {
+                return;
+            }
+        }
+
+        Share(NewsOf(diagnostic));
+    }
+
+    private static RunReport NewsOf(Diagnostic diagnostic) => new RunReport().WithDiagnostics([diagnostic]);
+
+    private static string Shortened(string text)
+    {
+        if (text.Length <= ShortenedLength)
+        {
+            return text;
+        }
+
+        int end = char.IsLowSurrogate(text[ShortenedLength]) ? ShortenedLength - 1 : ShortenedLength;
+        return $"{text[..end]}...";
+    }
 
     private void Share(RunReport news)
     {

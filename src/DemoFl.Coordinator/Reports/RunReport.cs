@@ -15,7 +15,7 @@ public sealed record RunReport
     /// <summary>The reason of a run that has not ended.</summary>
     public const string UnderWay = "under way";
 
-    private const int MaxNotices = 100;
+    private const int MaxFindings = 100;
 
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
@@ -83,18 +83,41 @@ public sealed record RunReport
     [JsonPropertyName("dropped")]
     internal IReadOnlyList<DroppedRow> Dropped { get; init; } = [];
 
-    /// <summary>The run's warnings about its data and its nodes, as sentences.</summary>
+    /// <summary>The run's diagnostics, with one for each row of <see cref="Dropped"/>.</summary>
+    internal IReadOnlyList<Diagnostic> Diagnostics =>
+        IsUncoded ? [.. Findings, .. Dropped.Select(row => GeneralCodes.OfText(row.Describe()))] : Written;
+
+    /// <summary>The texts of the warnings, apart from those of dropped parties. Earlier releases read only these.</summary>
     [JsonInclude]
     [JsonPropertyName("notices")]
-    internal IReadOnlyList<string> Notices { get; init; } = [];
+    internal IReadOnlyList<string> Notices => [.. Findings.WarningTexts()];
 
     /// <summary>The <see cref="Notices"/>, and a sentence for each row of <see cref="Dropped"/>.</summary>
     [JsonInclude]
     [JsonPropertyName("warnings")]
-    internal IEnumerable<string> Warnings => Notices.Concat(Dropped.Select(row => $"{row.Describe()}."));
+    internal IEnumerable<string> Warnings => Written.WarningTexts();
 
-    /// <summary>The report with further notices, each once.</summary>
-    internal RunReport WithNotices(IEnumerable<string> more) => this with { Notices = [.. Notices.Union(more).Take(MaxNotices)] };
+    /// <summary>The diagnostics that do not follow from <see cref="Dropped"/>.</summary>
+    internal IReadOnlyList<Diagnostic> Findings { get; private init; } = [];
+
+    [JsonInclude]
+    [JsonPropertyName(DiagnosticJson.ListField)]
+    private IReadOnlyList<Diagnostic> Written => [.. Findings, .. Dropped.Select(row => row.ToDiagnostic())];
+
+    /// <summary>Whether its writer had no codes. Its dropped parties are then uncoded too, to match that writer's events.</summary>
+    private bool IsUncoded { get; init; }
+
+    /// <summary>The report with further diagnostics, each once. An owner's are left out, because a report gets passed on.</summary>
+    internal RunReport WithDiagnostics(IEnumerable<Diagnostic> more)
+    {
+        var storable = more.Where(diagnostic => diagnostic.Audience != DiagnosticAudience.Owner)
+            .Where(diagnostic => !diagnostic.Is(TrainingCodes.PartyDropped))
+            .Select(diagnostic => diagnostic with { IsIgnored = false });
+        return this with { Findings = [.. Findings.Concat(storable).WithoutRepeats().Take(MaxFindings)] };
+    }
+
+    /// <summary>The report without the diagnostics of a code that no longer holds.</summary>
+    internal RunReport Without(DiagnosticCode code) => this with { Findings = [.. Findings.Where(diagnostic => !diagnostic.Is(code))] };
 
     /// <summary>Reads a report of this or an earlier release; null where there is no such file.</summary>
     /// <exception cref="InvalidDataException">The file is not a run report.</exception>
@@ -123,16 +146,18 @@ public sealed record RunReport
     {
         string text = JsonChecksum.Verify(Encoding.UTF8.GetString(json)) ?? throw new JsonException("It does not match its checksum.");
         var report = JsonSerializer.Deserialize<RunReport>(text) ?? new RunReport();
+        var lists = JsonSerializer.Deserialize<StoredLists>(text) ?? new StoredLists(null, null);
+        var diagnostics = lists.Records?.OfType<Diagnostic>() ?? (lists.Texts ?? []).OfType<string>().Select(GeneralCodes.OfText);
 
         // Treat null fields as absent.
-        return report with
+        return report.WithDiagnostics(diagnostics) with
         {
             Job = report.Job ?? new Dictionary<string, string>(),
             Reason = report.Reason ?? "",
             Sites = report.Sites is { IsComplete: true } ? report.Sites : null,
             Rounds = [.. (report.Rounds ?? []).OfType<ReportedRound>()],
             Evaluations = [.. (report.Evaluations ?? []).OfType<EvaluationRow>()],
-            Notices = [.. (report.Notices ?? []).OfType<string>()],
+            IsUncoded = lists.Records is null,
             Dropped =
             [
                 .. (report.Dropped ?? []).Where(row => row is { Name: not null, Cause: not null, Reason: not null, Rounds.Count: > 0 }),
@@ -151,4 +176,10 @@ public sealed record RunReport
         string json = JsonChecksum.Add(JsonSerializer.Serialize(this, Indented));
         DurableFile.WriteShared(path, file => file.Write(Encoding.UTF8.GetBytes(json + "\n")));
     }
+
+    /// <summary>The sources of <see cref="Findings"/>. An earlier release wrote only the texts.</summary>
+    private sealed record StoredLists(
+        [property: JsonPropertyName(DiagnosticJson.ListField)] Diagnostic?[]? Records,
+        [property: JsonPropertyName("notices")] string?[]? Texts
+    );
 }

@@ -23,7 +23,7 @@ internal sealed class TestSetWatch(Dataset testSet, ReportFile file, IRunObserve
                 string warning =
                     $"the test set in data differs from round {report.Round} on, so the metrics and the choice of the best model mix "
                     + "two sets. Keep the same file on every server until a job ends";
-                next.On(new CoordinatorEvent.Warning(warning));
+                next.On(new CoordinatorEvent.Warning(TrainingCodes.TestSetChanged.Of(warning)));
             }
         }
 

@@ -26,6 +26,7 @@ public sealed class RoundWork(
     private Aggregate? _closing = progress.ClosingSum;
     private Release? _release;
     private readonly RoundCosts _costs = new(traffic);
+    private readonly RoundDiagnostics _diagnostics = new();
     private Clipping? _clipping;
     private Participation? _participation;
 
@@ -57,18 +58,12 @@ public sealed class RoundWork(
     internal ModelAttendance? Attendance { get; set; }
 
     /// <summary>Takes a round that has opened.</summary>
-    internal void Opened(RoundOrder order)
-    {
-        if (Disk?.Check(order) is { } warning)
-        {
-            observer.On(new CoordinatorEvent.Warning(warning));
-        }
-    }
+    internal void Opened(RoundOrder order) => Warn(Disk?.Check(order));
 
     /// <summary>Takes the end of a run that was stopped or has failed.</summary>
     internal void Interrupted() => Enqueue(() =>
     {
-        Checks?.OnInterrupted(_state);
+        Warn(Checks?.OnInterrupted(_state));
         return ValueTask.CompletedTask;
     });
 
@@ -200,7 +195,8 @@ public sealed class RoundWork(
         Progress = _subject.ProgressOf(step.State);
         Attendance?.Add(effect.Intersection.Contributions.Select(c => c.Party));
         var next = _subject.Next(step.State);
-        Checks?.OnCommit(order, effect.Intersection, before, step, next);
+        Warn(step.Diagnostics);
+        Warn(Checks?.OnCommit(order, effect.Intersection, before, step, next) ?? []);
         return new CoordinatorInput.CommitDone(order.Round, model.Hash, step.Totals, next) { Notice = step.Notice };
     }
 
@@ -220,7 +216,7 @@ public sealed class RoundWork(
         }
         catch (UnusableSumException e) when (e.Told is { } told)
         {
-            Checks?.Warn(e.Message.TrimEnd('.'));
+            Warn(TrainingCodes.StrategyFailed.Of(e.Message));
             answer = new CoordinatorInput.CommitFailed(round, told);
         }
         catch (Exception e) when (e is UnusableSumException or InvalidDataException)
@@ -284,6 +280,14 @@ public sealed class RoundWork(
             IsAsReceived = totals.IsAsReceived,
             IsExact = order.AveragesExactly(),
         };
+    }
+
+    private void Warn(params IEnumerable<Diagnostic?> diagnostics)
+    {
+        foreach (var happened in _diagnostics.NewEvents(diagnostics))
+        {
+            observer.On(happened);
+        }
     }
 
     private void Publish(RoundReport report)

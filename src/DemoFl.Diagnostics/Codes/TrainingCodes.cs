@@ -1,3 +1,155 @@
+using static DemoFl.Diagnostics.DiagnosticAudience;
+
 namespace DemoFl.Diagnostics;
 
-internal static class TrainingCodes { }
+/// <summary>The codes about training, and about the rounds of any job.</summary>
+internal static partial class TrainingCodes
+{
+    public static readonly DiagnosticCode AveragingInexact = new(
+        "averaging-inexact",
+        Analyst,
+        "A round is not exact federated averaging: values were clipped, or `max-samples` capped a party's weight. With compression,"
+            + " clipping counts only if the next update cannot make up for it.",
+        "Raise `clip` or `max-samples`, or use exact averaging."
+    );
+
+    public static readonly DiagnosticCode AveragingImprecise = new(
+        "averaging-imprecise",
+        Analyst,
+        "A round has 2,000 parties or more, so its mean in 32 bits has only about three correct digits.",
+        "Set `ring` to 64, which doubles the upload, or lower `fraction`."
+    );
+
+    public static readonly DiagnosticCode ModelUnchanged = new(
+        "model-unchanged",
+        Analyst,
+        "Training rounds changed no tensor of the model, although it has not converged.",
+        "Check that each trainer returns the weights that it trains, that its learning rate is above 0, and that a strategy applies"
+            + " the updates."
+    );
+
+    public static readonly DiagnosticCode BestByDirection = new(
+        "best-by-direction",
+        Analyst,
+        "`best-by` maximises a metric of an unknown name that falls with the loss, so the best model may be the worst one.",
+        "Set `best-by` to `min:NAME` if lower is better."
+    );
+
+    public static readonly DiagnosticCode StopAccuracyAmbiguous = new(
+        "stop-accuracy-ambiguous",
+        Analyst,
+        "`stop-accuracy` ended the run at an accuracy that was read as a fraction, but may be in percent.",
+        "Let the trainers report accuracy as a fraction from 0 to 1."
+    );
+
+    public static readonly DiagnosticCode TestSetChanged = new(
+        "test-set-changed",
+        Analyst,
+        "The server's test set changed at a restart or failover, so the metrics and the choice of the best model mix two sets.",
+        "Keep the same file on every server until a job ends."
+    );
+
+    public static readonly DiagnosticCode MetricExposed = new(
+        "metric-exposed",
+        Analyst,
+        "Fewer than `k-min` parties report a named metric, or only some report an accuracy, so the total can reveal their own "
+            + "figures. The check of named metrics needs exact averaging.",
+        "Let every trainer report the metric, or none."
+    );
+
+    public static readonly DiagnosticCode ValidationExposed = new(
+        "validation-exposed",
+        Analyst,
+        "Two sets that differ by fewer than `k-min` parties validated one model, so the difference reveals those parties' metrics.",
+        "Remove `evaluate-every` if the trainers validate every model anyway."
+    );
+
+    public static readonly DiagnosticCode GradientExposed = new(
+        "gradient-exposed",
+        Analyst,
+        "A party left or joined during a pooled fit, so the difference of two sums can reveal its gradient.",
+        "Set `k-min` to the number of parties."
+    );
+
+    public static readonly DiagnosticCode SgdImplied = new(
+        "sgd-implied",
+        Analyst,
+        "A linear model is trained by SGD and will not be the pooled fit, because the job sets `rounds`, `start`, `loss` or "
+            + "`class-weights`.",
+        "Set `solver` to `lbfgs` for the pooled fit, or to `sgd` to confirm."
+    );
+
+    public static readonly DiagnosticCode SgdFallback = new(
+        "sgd-fallback",
+        Analyst,
+        "The run uses SGD instead of L-BFGS, because a node has a custom trainer or is too old to compute gradients.",
+        "Use the built-in trainer and upgrade the node, or set `solver` to `sgd`."
+    );
+
+    public static readonly DiagnosticCode FitInterrupted = new(
+        "fit-interrupted",
+        Analyst,
+        "A fit by L-BFGS ended early, so its last model may be a poor trial step. The report drops this warning once the run "
+            + "succeeds.",
+        "Use `best.safetensors`, or resume the run."
+    );
+
+    public static readonly DiagnosticCode PoissonRateHigh = new(
+        "poisson-rate-high",
+        Analyst,
+        "The target's maximum in the schema times `lr` exceeds 5, so the loss `poisson` can diverge.",
+        "Set `lr` to about 0.1 divided by the mean count, or use trees."
+    );
+
+    public static readonly DiagnosticCode BuffersUndeclared = new(
+        "buffers-undeclared",
+        Analyst,
+        "The server optimiser is applied to tensors whose names suggest running statistics, which it would damage.",
+        "List the buffers in the start file with `demofl.safetensors.save(..., buffers=[...])`. An empty list means that all "
+            + "tensors are trained."
+    );
+
+    public static readonly DiagnosticCode StrategyMovesBuffers = new(
+        "strategy-moves-buffers",
+        Analyst,
+        "A strategy moves running variances beyond the parties' mean, which damages them.",
+        "Add the mean update to buffers without momentum. In Python, `round.buffers` names them."
+    );
+
+    public static readonly DiagnosticCode StrategyFailed = new(
+        "strategy-failed",
+        Analyst,
+        "The job's strategy failed, which aborted a round. The text has its first error, which the parties do not receive.",
+        "Fix the strategy, and resume the run."
+    );
+
+    public static readonly DiagnosticCode RuleExcludesParties = new(
+        "rule-excludes-parties",
+        Analyst,
+        "A robust aggregation rule excluded the same parties in every round, so the model lacks their data. Random selection would "
+            + "do that with a chance of at most 0.1 %.",
+        "If they are honest, use a rule that selects no parties, such as `geometric-median`."
+    );
+
+    public static readonly DiagnosticCode RuleCapsUpdates = new(
+        "rule-caps-updates",
+        Analyst,
+        "A value of the model changes by at least half of a robust rule's cap of 65,536 a round, so it may lag behind.",
+        "Scale the features."
+    );
+
+    public static readonly DiagnosticCode NoiseExceedsUpdates = new(
+        "noise-exceeds-updates",
+        Analyst,
+        "With `unit: owner`, the job has so few parties that the averaged noise on each weight exceeds a tenth of a whole update's "
+            + "norm.",
+        "Add parties, raise `epsilon`, or set `unit` to `record`."
+    );
+
+    public static readonly DiagnosticCode BuffersNoised = new(
+        "buffers-noised",
+        Analyst,
+        "With `unit: owner`, the buffers of the start file get noise too.",
+        "Keep running statistics and constants local, with the trainer's `local=`."
+    );
+}

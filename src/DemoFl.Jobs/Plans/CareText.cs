@@ -16,7 +16,7 @@ internal static class CareText
     public static string Loss(JobValues job) => $"a leader that hangs is noticed after {Seconds(Patience(job))}";
 
     /// <summary>Settings that are allowed, and leave a lost leader's round no way to go on.</summary>
-    public static IEnumerable<string> Warnings(JobValues job, int processes)
+    public static IEnumerable<Diagnostic> Diagnostics(JobValues job, int processes)
     {
         if (!job.Delivery.HasLeaders || job.OnLeaderLost == LossPolicy.Abort)
         {
@@ -25,19 +25,26 @@ internal static class CareText
 
         if (job.Leaders == 1)
         {
-            yield return "A single leader has no other leader to approve its replacement: a round that loses it is aborted. Raise leaders.";
+            yield return TrainingCodes.SingleLeader.Of(
+                "A single leader has no other leader to approve its replacement: a round that loses it is aborted. Raise leaders."
+            );
         }
         else if (job.Leaders == processes)
         {
-            yield return $"All {processes} processes lead, and a node holds one slot: a round that loses a leader is aborted. "
-                + (job.Candidates is [] ? "Raise processes, or add --spares and name them as candidates." : "Name more candidates.");
+            yield return TrainingCodes.NoSpareLeader.Of(
+                $"All {processes} processes lead, and a node holds one slot: a round that loses a leader is aborted. "
+                    + (job.Candidates is [] ? "Raise processes, or add --spares and name them as candidates." : "Name more candidates.")
+            );
         }
 
         if (Patience(job) >= job.CloseDeadline)
         {
-            yield return $"A leader that hangs is noticed after {Seconds(Patience(job))}, and a round has {Seconds(job.CloseDeadline)} to close: it is aborted. "
-                + "Lower heartbeat or missed-beats, or raise close-deadline"
-                + (job.DeadlineCap is null ? "." : " and set deadline-cap, without which the deadlines become fixed.");
+            yield return TrainingCodes.HeartbeatTooSlow.Of(
+                $"A leader that hangs is noticed after {Seconds(Patience(job))}, and a round has "
+                    + $"{Seconds(job.CloseDeadline)} to close: it is aborted. "
+                    + "Lower heartbeat or missed-beats, or raise close-deadline"
+                    + (job.DeadlineCap is null ? "." : " and set deadline-cap, without which the deadlines become fixed.")
+            );
         }
     }
 

@@ -16,7 +16,7 @@ internal interface IRunPlan
     long FolderBytes { get; }
 
     /// <summary>The warnings that depend on the size of the data.</summary>
-    IEnumerable<string> Warnings => [];
+    IEnumerable<Diagnostic> Diagnostics => [];
 
     /// <summary>Estimated memory of all processes in bytes.</summary>
     long Memory { get; }

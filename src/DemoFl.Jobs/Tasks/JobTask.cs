@@ -137,7 +137,7 @@ internal abstract class JobTask
     public virtual string? Objection(JobValues values) => null;
 
     /// <summary>Valid settings that are unlikely to do what the user expects. A query's result has its own warnings.</summary>
-    public virtual IEnumerable<string> Warnings(JobValues values) =>
+    public virtual IEnumerable<Diagnostic> Diagnostics(JobValues values) =>
         HasModel && values.HasSchema ? OpenQuestions.WarningsForModel(values.ReadSchema(values.Schema), values.IsPrivate) : [];
 
     /// <summary>The keys, apart from inputs, that make the server open a path or an address; each with its path, if it has one.</summary>

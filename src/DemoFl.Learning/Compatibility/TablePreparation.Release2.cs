@@ -35,7 +35,9 @@ internal partial class TablePreparation
             return (mean, stdDev, count >= FullSupport, false);
         }
 
-        protected override string Caveat(long[] sum) =>
-            "the columns were measured as in release 2, without the rules of level strict; upgrade every node";
+        protected override Diagnostic Caveat(long[] sum) =>
+            TrainingCodes.ScalesUnprotected.Of(
+                "the columns were measured as in release 2, without the rules of level strict; upgrade every node"
+            );
     }
 }

@@ -28,8 +28,10 @@ internal static class CheckedMapping
         {
             TableRead.Warn(
                 table,
-                $"It was checked with a mapping that changes its values, but is read without it. Append ,mapping={mapping} "
-                    + "to its path. If it needs none, run `demofl data check` without --mapping and --out."
+                TrainingCodes.MappingOmitted.Of(
+                    $"It was checked with a mapping that changes its values, but is read without it. Append ,mapping={mapping} "
+                        + "to its path. If it needs none, run `demofl data check` without --mapping and --out."
+                )
             );
         }
     }

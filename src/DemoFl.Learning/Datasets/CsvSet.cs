@@ -73,10 +73,15 @@ internal sealed class CsvSet
         );
         var person = PersonFile.Read(_path, book: null);
         var copy = new TableCopy(table, rows, TableExamples.LabelColumn(table, _label), _classes, keepsOrder, person);
-        foreach (string note in rows.RowNotes())
+        foreach (var note in rows.RowNotes())
             TableRead.Warn(_path, note);
         if (mapping.Fields.Values.Any(entry => entry.ChangesValues))
-            TableRead.Warn(_path, "Its cells are copied without the mapping's changes, so the copies need these changes in a mapping too.");
+            TableRead.Warn(
+                _path,
+                TrainingCodes.MappingNotCopied.Of(
+                    "Its cells are copied without the mapping's changes, so the copies need these changes in a mapping too."
+                )
+            );
         return (copy, Deal(copy.Labels, DatasetLimits.None));
     }
 
@@ -181,7 +186,10 @@ internal sealed class CsvSet
             if (entry.ChangesValues && limits.Columns?.Contains(entry.Column ?? name) != false)
                 TableRead.Warn(
                     _path,
-                    $"Without a schema, '{name}' is read as written, and not by its mapping. Use a job or model with a schema."
+                    TrainingCodes.MappingNeedsSchema.Of(
+                        name,
+                        $"Without a schema, '{name}' is read as written, and not by its mapping. Use a job or model with a schema."
+                    )
                 );
         }
 

@@ -23,7 +23,8 @@ internal static class NamedColumn
             bool isRenamed = NameKey.FindColumn([agreed], name) < 0;
             if (isRenamed && (entry.Converts || !entry.Codes.IsEmpty))
             {
-                TableRead.Warn(path, $"'{name}' is counted in this file's own unit or codes. The mapping converts it only as '{agreed}'.");
+                string text = $"'{name}' is counted in this file's own unit or codes. The mapping converts it only as '{agreed}'.";
+                TableRead.Warn(path, TrainingCodes.MappingBypassed.Of(name, text));
                 entry = entry with { Factor = 1, Offset = 0 };
             }
             else if (!entry.Codes.IsEmpty)

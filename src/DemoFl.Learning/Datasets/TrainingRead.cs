@@ -45,7 +45,7 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
         var earlier = begun ?? (HasStart ? log.Latest(key) : null);
         if (earlier is not null && earlier.Digest != DigestOf(all, heldOut.Where(row => row < earlier.Rows)))
         {
-            TableRead.Warn(Source.Path, begun is null ? ChangedSinceLastRun : DrawLog.Changed);
+            TableRead.Warn(Source.Path, begun is null ? TrainingCodes.HeldOutRowsChanged.Of(ChangedSinceLastRun) : DrawLog.Changed);
         }
 
         if (begun is null)
@@ -62,8 +62,11 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
         {
             TableRead.Warn(
                 Source.Path,
-                $"The table has {own} of the job's {Classes} classes and numbers them alphabetically, so its labels may mean other "
-                    + "classes than at other sites. List all classes in the job's order after its path, as in ,classes=high/low/medium."
+                TrainingCodes.ClassNumbersAmbiguous.Of(
+                    $"The table has {own} of the job's {Classes} classes and numbers them alphabetically, so its labels may mean other "
+                        + "classes than at other sites. List all classes in the job's order after its path, "
+                        + "as in ,classes=high/low/medium."
+                )
             );
         }
     }
@@ -82,8 +85,10 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
         {
             TableRead.Warn(
                 Source.Path,
-                $"Every value of {string.Join(", ", names)} lies over {FarDistance} standard deviations from its column's mean "
-                    + "in the job's table. Check the units; if they are right, ask for a job with a schema."
+                TrainingCodes.FeatureUnitsDiffer.Of(
+                    $"Every value of {string.Join(", ", names)} lies over {FarDistance} standard deviations from its column's mean "
+                        + "in the job's table. Check the units; if they are right, ask for a job with a schema."
+                )
             );
         }
 

@@ -7,10 +7,14 @@ internal sealed class PoissonLoss : NumericLoss
     private const double MostRateTimesMaximum = 5;
 
     /// <summary>A warning if the schema allows counts that are too large for the learning rate; otherwise null.</summary>
-    public static string? Warning(TableTask task, double learningRate) =>
+    public static Diagnostic? Warning(TableTask task, double learningRate) =>
         task.Objective.Loss == LossKind.Poisson && task.Target.Maximum * learningRate > MostRateTimesMaximum
-            ? FormattableString.Invariant($"'{task.Target.Name}' has counts up to {task.Target.Maximum}, so loss poisson can diverge ")
-                + FormattableString.Invariant($"at lr {learningRate}; set lr to about 0.1 divided by the mean count, or use model trees")
+            ? TrainingCodes.PoissonRateHigh.Of(
+                task.Target.Name,
+                FormattableString.Invariant($"'{task.Target.Name}' has counts up to {task.Target.Maximum}, so loss poisson can diverge ")
+                    + FormattableString.Invariant($"at lr {learningRate}; set lr to about 0.1 divided by the mean count, ")
+                    + "or use model trees"
+            )
             : null;
 
     public override bool Takes(float target) => target >= 0;

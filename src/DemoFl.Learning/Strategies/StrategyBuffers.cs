@@ -9,7 +9,12 @@ internal static class StrategyBuffers
     /// A warning if a variance has left the interval from its old value to the parties' mean; otherwise null. Other buffers may belong to
     /// the strategy, as SCAFFOLD's control variate does.
     /// </summary>
-    public static string? Warning(ParameterLayout? layout, ReadOnlySpan<float> before, ReadOnlySpan<float> mean, ReadOnlySpan<float> after)
+    public static Diagnostic? Warning(
+        ParameterLayout? layout,
+        ReadOnlySpan<float> before,
+        ReadOnlySpan<float> mean,
+        ReadOnlySpan<float> after
+    )
     {
         foreach (var range in layout?.Buffers.Variances ?? [])
         {
@@ -19,8 +24,10 @@ internal static class StrategyBuffers
                 var (low, high) = (Math.Min(before[i], averaged), Math.Max(before[i], averaged));
                 if (after[i] < low - (Tolerance * high) || after[i] > high + (Tolerance * high))
                 {
-                    return "the strategy moves running statistics beyond the parties' mean, which damages them. Add the mean update to "
-                        + "buffers as it is, without momentum; in Python, round.buffers names them";
+                    return TrainingCodes.StrategyMovesBuffers.Of(
+                        "the strategy moves running statistics beyond the parties' mean, which damages them. Add the mean update to "
+                            + "buffers as it is, without momentum; in Python, round.buffers names them"
+                    );
                 }
             }
         }

@@ -1,3 +1,5 @@
+using DemoFl.Diagnostics;
+
 namespace DemoFl.Protocol;
 
 /// <summary>Adapts a run's rounds to the nodes of earlier releases that are connected, and warns of each adaptation once.</summary>
@@ -11,7 +13,7 @@ internal sealed class EarlierNodes
         + "use those, or have a new run started with solver sgd";
 
     private ValueList<string> _withoutDetails;
-    private string? _warning;
+    private (string Code, string Subject) _reported;
 
     /// <summary>Whether every node that was last observed knows <see cref="RoundDetails"/>.</summary>
     public bool AllowDetails => _withoutDetails.Count == 0;
@@ -48,12 +50,14 @@ internal sealed class EarlierNodes
         if (asked.Release3Terms is { } terms && behind.Length > 0)
         {
             asked = asked with { Terms = terms };
-            string warning =
-                $"nodes of an earlier release are connected ({string.Join(", ", behind.Take(10))}), so {asked.Release3Drawback}. "
-                + "Upgrade them, and start a new run";
-            if (warning != _warning)
+            string nodes = string.Join(", ", behind.Take(10));
+            var warning = TrainingCodes.EarlierNodesMethod.Of(
+                nodes,
+                $"nodes of an earlier release are connected ({nodes}), so {asked.Release3Drawback}. Upgrade them, and start a new run"
+            );
+            if (warning.Key != _reported)
             {
-                _warning = warning;
+                _reported = warning.Key;
                 effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(warning)));
             }
         }

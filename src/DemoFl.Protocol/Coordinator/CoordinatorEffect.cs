@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Diagnostics;
 
 namespace DemoFl.Protocol;
 
@@ -192,11 +193,30 @@ public abstract partial record CoordinatorEvent
     public sealed record SgdFallback(string Reason) : CoordinatorEvent;
 
     /// <summary>Disclosure control changed the preparation of tables, or could not be applied.</summary>
-    public sealed record PreparationLimited(string Reason) : CoordinatorEvent;
+    public sealed record PreparationLimited(string Reason) : CoordinatorEvent
+    {
+        private readonly Diagnostic? _diagnostic;
+
+        /// <summary>The event of a diagnostic.</summary>
+        public PreparationLimited(Diagnostic diagnostic)
+            : this(diagnostic.Text.TrimEnd('.')) => _diagnostic = diagnostic;
+
+        /// <summary>The finding with its code, which is <c>uncoded</c> for an event that was made from a reason alone.</summary>
+        public Diagnostic Diagnostic => _diagnostic ?? GeneralCodes.OfText(Reason);
+    }
 
     /// <summary>The run continues, but its result may be worse than expected. The reason has no final full stop.</summary>
     public sealed record Warning(string Reason) : CoordinatorEvent
     {
+        private readonly Diagnostic? _diagnostic;
+
+        /// <summary>The event of a diagnostic.</summary>
+        public Warning(Diagnostic diagnostic)
+            : this(diagnostic.Text.TrimEnd('.')) => _diagnostic = diagnostic;
+
+        /// <summary>The finding with its code, which is <c>uncoded</c> for an event that was made from a reason alone.</summary>
+        public Diagnostic Diagnostic => _diagnostic ?? GeneralCodes.OfText(Reason);
+
         /// <summary>Whether it sums up earlier events, such as a party's dropped rounds.</summary>
         public bool IsSummary { get; init; }
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Diagnostics;
 
 namespace DemoFl.Protocol;
 
@@ -94,7 +95,7 @@ internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool
             string reason =
                 $"round {spec.Round} takes far longer than earlier ones, and waits for {some} until deadline-cap. "
                 + "Restart a trainer that hangs";
-            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(reason)));
+            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(TrainingCodes.RoundOverdue.Of(some, reason))));
         }
     }
 

@@ -115,7 +115,7 @@ internal sealed partial class JoinHandshake
             string warning =
                 $"{name} is older than version 0.4, and reads typed durations as seconds instead of in the schema's unit. "
                 + "If its table has such a column, upgrade it and start a new run";
-            Name(session.Node, new CoordinatorEvent.Warning(warning));
+            Name(session.Node, new CoordinatorEvent.Warning(TrainingCodes.EarlierNodeDurations.Of(name, warning)));
         }
     }
 

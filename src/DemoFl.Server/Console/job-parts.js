@@ -44,14 +44,19 @@ function resultTable({ title, columns, rows }) {
   return scrolling(title, columns, texts, cell)
 }
 
-function resultCard({ job, result, figure: drawing, files }) {
+function diagnosticLine({ severity, text, code }) {
+  const [style, label] = severity === 'note' ? ['about', 'Note:'] : ['warning', 'Warning:']
+  return html('p', { class: `${style} diagnostic` }, html('strong', { text: label }), ` ${text} [${code}]`)
+}
+
+function resultCard({ job, result, figure: drawing, files, diagnostics }) {
   const status = html('p', { class: 'about', role: 'status' })
   const link = (text, name) => files.some(file => file.name === name) ? [downloadButton(job, name, status, text)] : []
 
   // As an image, the figure can neither run a script nor load anything.
   const image = () => html('img', { src: `data:image/svg+xml,${encodeURIComponent(drawing)}`, alt: `Figure: ${result.title}` })
   return set(card(result.title,
-    ...result.warnings.map(text => html('p', { class: 'warning' }, html('strong', { text: 'Warning:' }), ` ${text}`)),
+    ...diagnostics.map(diagnosticLine),
     ...(drawing ? [html('figure', {}, image(), ...link('Figure as SVG', 'result-figure.svg'))] : []),
     ...(result.shown ?? result.tables).filter(t => t.rows.length > 0)
       .flatMap(t => [html('h3', {}, t.title, ...link('LaTeX', `result-${t.name}.tex`)), resultTable(t)]),
@@ -60,8 +65,9 @@ function resultCard({ job, result, figure: drawing, files }) {
 }
 
 export function resultCards(detail) {
-  const { job, result, plot } = detail
+  const { job, result, plot, diagnostics } = detail
   const cards = result ? [resultCard(detail)] : []
+  if (!result && diagnostics.length > 0) cards.push(card('Warnings and notes', ...diagnostics.map(diagnosticLine)))
   if (plot && job.task === 'training') {
     // An evaluation mixes shares and counts, which have no common scale.
     cards.push(card(plot.title, table(plot.title, ['metric', 'value'], plot.bars.map(bar => [bar.label, bar.value]))))

@@ -92,8 +92,11 @@ internal sealed class JobEventLog : IDisposable
 
     public void Dispose() => Writer.Dispose();
 
-    private static string WarningAt(long offset) =>
-        new RunLine.Warning($"{JobFolder.Events} is damaged at byte {offset}, so events may be missing here").ToJson();
+    private static string WarningAt(long offset)
+    {
+        string text = $"{JobFolder.Events} is damaged at byte {offset}, so events may be missing here";
+        return RunLine.Of(TrainingCodes.EventLogDamaged.Of($"byte {offset}", text)).ToJson();
+    }
 
     private static bool IsJson(string line)
     {

@@ -21,6 +21,7 @@ internal sealed class FederationView
     private readonly Ledger<long, LogRow> _log;
     private readonly NodesView _nodes;
     private readonly RoundsView _rounds;
+    private readonly Queue<(string Code, string Subject)> _diagnosed = new();
     private long _lines;
     private Round? _streak;
     private bool _begun;
@@ -81,6 +82,10 @@ internal sealed class FederationView
         {
             WriteCommitted(committed, at);
         }
+        else if (RunLine.DiagnosticOf(RunLine.Of(happened)) is { } diagnostic)
+        {
+            WriteOnce(diagnostic, EventWords.Of(happened), at);
+        }
         else if (LogWords.KindOf(happened) is { } kind)
         {
             Write(kind, EventWords.Of(happened, _nodes.Name), at);
@@ -126,6 +131,22 @@ internal sealed class FederationView
         _lines -= _streak is null ? 0 : 1;
         Write("good", LogWords.Committed(first, committed), at, isNeutral: true);
         _streak = first;
+    }
+
+    private void WriteOnce(Diagnostic diagnostic, string text, long at)
+    {
+        if (_diagnosed.Contains(diagnostic.Key))
+        {
+            return;
+        }
+
+        _diagnosed.Enqueue(diagnostic.Key);
+        if (_diagnosed.Count > MaxLines)
+        {
+            _diagnosed.Dequeue();
+        }
+
+        Write(diagnostic.IsWarning ? "warning" : "note", text, at);
     }
 
     private void Write(string kind, string text, long at, bool isNeutral = false)

@@ -50,6 +50,7 @@ internal sealed class JobDetails
             result.Content,
             figure.Content,
             [.. files.Select(file => new JobFileRow(file.Name, file.Size, file.Sha256, job.Inputs.Contains(file)))],
+            [.. DiagnosticJson.ListIn(result.Content).Concat(report.Content?.Diagnostics ?? []).WithoutRepeats()],
             report.Problem ?? result.Problem ?? figure.Problem ?? (missing is null ? null : $"{missing.Name} is missing on this server.")
         );
     }

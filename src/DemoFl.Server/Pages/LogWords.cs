@@ -6,22 +6,18 @@ namespace DemoFl.Relay.Pages;
 /// <summary>Severities and summary lines for the console's event log.</summary>
 internal static class LogWords
 {
-    /// <summary>An event's severity; null for events that are shown elsewhere on the page and would clutter the log.</summary>
+    /// <summary>An event's severity; null for diagnostics, which have their own, and for events that the page shows elsewhere.</summary>
     public static string? KindOf(CoordinatorEvent happened) =>
         happened switch
         {
             CoordinatorEvent.Aborted { IsOverflow: true } or CoordinatorEvent.Calibrated or CoordinatorEvent.Evaluated => "note",
-            CoordinatorEvent.Refused { IsRepeat: true } or CoordinatorEvent.Clipped { Clipping.IsHarmless: true } => null,
+            CoordinatorEvent.Refused { IsRepeat: true } => null,
             CoordinatorEvent.Dropped { IsRepeat: false, Cause: OutCause.Late or OutCause.Unheld or OutCause.Unkeyed } => "warning",
-            CoordinatorEvent.PreparationLimited or CoordinatorEvent.Warning => "warning",
-            CoordinatorEvent.Clipped or CoordinatorEvent.LegacyNodes or CoordinatorEvent.SgdFallback => "warning",
             CoordinatorEvent.Aborted or CoordinatorEvent.LeaderLost => "bad",
             CoordinatorEvent.Refused
             or CoordinatorEvent.WaitingForParties
             or CoordinatorEvent.WaitingForRecovery
             or CoordinatorEvent.TurnedAway
-            or CoordinatorEvent.ClassicalKeys
-            or CoordinatorEvent.StatisticsClipped
             or CoordinatorEvent.GroupsLost
             or CoordinatorEvent.Reorganising => "warning",
             CoordinatorEvent.Replaced or CoordinatorEvent.Resumed => "mended",

@@ -55,6 +55,7 @@ internal sealed record JobDetail(
     JsonNode? Result,
     string? Figure,
     IReadOnlyList<JobFileRow> Files,
+    IReadOnlyList<Diagnostic> Diagnostics,
     string? Problem
 );
 

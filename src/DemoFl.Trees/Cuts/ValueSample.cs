@@ -43,7 +43,11 @@ internal sealed class ValueSample(string path, TreeInputs inputs)
             double origin = origins?.ElementAtOrDefault(feature) ?? 0;
             if (values.Count >= Math.Max(LeastDistinct, ValuesPerFloat * values.DistinctBy(value => (float)(value - origin)).Count()))
             {
-                Warn(feature, "its values lie too close together for float32. Subtract a constant from it at every site.");
+                Warn(
+                    TrainingCodes.TreeBinsRounded,
+                    feature,
+                    "its values lie too close together for float32. Subtract a constant from it at every site."
+                );
             }
         }
     }
@@ -63,7 +67,11 @@ internal sealed class ValueSample(string path, TreeInputs inputs)
                 .MaxBy(c => c.Length)!;
             if (fullest.Length >= NoisyHistogram.CrowdedShare * values.Length && fullest.Distinct().Count() >= LeastDistinct)
             {
-                Warn(feature, "most of its values lie within one bin. Set its minimum and maximum in the schema close to its values.");
+                Warn(
+                    TrainingCodes.TreeBinsCrowded,
+                    feature,
+                    "most of its values lie within one bin. Set its minimum and maximum in the schema close to its values."
+                );
             }
         }
     }
@@ -71,6 +79,9 @@ internal sealed class ValueSample(string path, TreeInputs inputs)
     private HashSet<double> DistinctOf(int feature, Func<double, bool> counts) =>
         [.. _rows.Select(row => row[feature]).Where(value => !double.IsNaN(value) && counts(value))];
 
-    private void Warn(int feature, string advice) =>
-        TableRead.Warn(path, $"too few bins for '{TextTable.Printable(inputs.Features[feature].Name)}': {advice}");
+    private void Warn(DiagnosticCode code, int feature, string advice)
+    {
+        string name = inputs.Features[feature].Name;
+        TableRead.Warn(path, code.Of(name, $"too few bins for '{TextTable.Printable(name)}': {advice}"));
+    }
 }

@@ -46,7 +46,7 @@ internal sealed class PartyDraws(OwnerTableSource source, RunId run)
         return byRow;
     }
 
-    private static string? WarningFor(RunDraws? begun, Persons? persons, ulong[] byRow)
+    private static Diagnostic? WarningFor(RunDraws? begun, Persons? persons, ulong[] byRow)
     {
         if (persons is not null)
         {

@@ -37,12 +37,12 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
         return new ExactAnswer(answer) { Book = book, Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog };
     }
 
-    /// <summary>Shows a warning to the owner, if there is one.</summary>
-    public void Warn(CoordinatorEvent.Warning? warning)
+    /// <summary>Shows warnings to the owner.</summary>
+    public void Warn(IEnumerable<Diagnostic> warnings)
     {
-        if (warning is not null)
+        foreach (var warning in warnings)
         {
-            TableRead.Warn(source().Path, $"{char.ToUpperInvariant(warning.Reason[0])}{warning.Reason[1..]}.");
+            TableRead.Warn(source().Path, warning with { Text = $"{char.ToUpperInvariant(warning.Text[0])}{warning.Text[1..]}" });
         }
     }
 

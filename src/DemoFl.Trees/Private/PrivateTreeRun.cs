@@ -69,8 +69,8 @@ internal sealed class PrivateTreeRun : IRoundSubject
         var after = Read(state).And(line);
         return new SubjectStep(new State([.. state.Content.Span, .. line], after), new RoundTotals(0, 0, 0, 0, 0))
         {
-            Notice =
-                after.Method.Rules().WarnsOfData && after is { IsGrowing: true, Grown.Count: 0 } ? TreeWarnings.OfPrivate(after) : null,
+            Diagnostics =
+                after.Method.Rules().WarnsOfData && after is { IsGrowing: true, Grown.Count: 0 } ? TreeWarnings.OfPrivate(after) : [],
         };
     }
 

@@ -96,10 +96,10 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         bool isBinned = standing.Progress.Stage == TreeStage.Cuts && next.Progress.Stage == TreeStage.Level;
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0))
         {
-            Notice =
+            Diagnostics =
                 isBinned && next.Progress.Method.Rules().WarnsOfData
                     ? TreeWarnings.AfterBinning(next.Progress, integers[0], integers.AsSpan(new BinningLayout(standing.Progress).Target))
-                    : null,
+                    : [],
         };
     }
 

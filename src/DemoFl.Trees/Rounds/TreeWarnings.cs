@@ -1,6 +1,5 @@
 using System.Globalization;
 using DemoFl.Learning;
-using DemoFl.Protocol;
 using DemoFl.Reporting;
 
 namespace DemoFl.Trees;
@@ -20,26 +19,22 @@ internal static class TreeWarnings
     /// <summary>A bias of this share of the leaves' span costs about as much.</summary>
     private const double MaxBiasShare = 0.05;
 
-    /// <summary>One event for any number of warnings; null for none.</summary>
-    public static CoordinatorEvent.Warning? Of(params IEnumerable<string?> reasons) =>
-        string.Join(". Also, ", reasons.OfType<string>()) is { Length: > 0 } all ? new(all) : null;
-
     /// <summary>The warnings of exact trees, once their bins are final.</summary>
     /// <param name="progress">The state after the last binning round.</param>
     /// <param name="rows">The number of rows.</param>
     /// <param name="target">That round's target statistics.</param>
-    public static CoordinatorEvent.Warning? AfterBinning(TreeProgress progress, long rows, ReadOnlySpan<long> target) =>
+    public static Diagnostic[] AfterBinning(TreeProgress progress, long rows, ReadOnlySpan<long> target) =>
         Of(Origins(progress.Features, progress.Origins), TooFine(progress), NarrowTarget(progress, rows, target), RareEvents(progress));
 
     /// <summary>The warnings of coopetitive trees after a round.</summary>
     /// <param name="before">The state before it.</param>
     /// <param name="after">The state after it.</param>
     /// <param name="isLast">Whether all trees have grown.</param>
-    public static CoordinatorEvent.Warning? OfJoint(JointProgress before, JointProgress after, bool isLast)
+    public static Diagnostic[] OfJoint(JointProgress before, JointProgress after, bool isLast)
     {
         if (!after.Method.Rules().WarnsOfData || after.Trees is not { } trees)
         {
-            return null;
+            return [];
         }
 
         if (before.Trees is null)
@@ -48,11 +43,11 @@ internal static class TreeWarnings
             return Of(Origins(trees.Features, trees.Origins), FewBins(unresolved));
         }
 
-        return isLast && after.Task.Objective.IsRegression ? Of(LooseTarget(trees)) : null;
+        return isLast && after.Task.Objective.IsRegression ? Of(LooseTarget(trees)) : [];
     }
 
     /// <summary>The warnings of private trees, once their histograms are final.</summary>
-    public static CoordinatorEvent.Warning? OfPrivate(PrivateProgress progress)
+    public static Diagnostic[] OfPrivate(PrivateProgress progress)
     {
         var (features, crowded) = (progress.Columns.Inputs.Features, progress.Histograms.Where(column => column.Value.HasFewCells));
         return Of(
@@ -61,14 +56,16 @@ internal static class TreeWarnings
         );
     }
 
+    private static Diagnostic[] Of(params IEnumerable<Diagnostic?> found) => [.. found.OfType<Diagnostic>()];
+
     /// <summary>The harm that a target's bounds have done to finished coopetitive trees, as far as their leaves show it.</summary>
-    private static string? LooseTarget(TreeProgress trees)
+    private static Diagnostic? LooseTarget(TreeProgress trees)
     {
         string target = TextTable.Printable(trees.Task.Target.Name);
         string advice = $"Coopetitive trees scale '{target}' by its minimum and maximum in the schema, so set those close to its values";
         if (trees.Grown.TrueForAll(tree => tree.Length == 1))
         {
-            return $"no tree has a split. {advice}";
+            return TrainingCodes.TreeTargetBoundsLoose.Of(trees.Task.Target.Name, $"no tree has a split. {advice}");
         }
 
         // Before shrinkage, a leaf's weight is about the mean residual of its rows.
@@ -77,25 +74,30 @@ internal static class TreeWarnings
         double span = residuals.Max(leaves => leaves.Max() - leaves.Min());
         if (span < LeastLeafSteps * JointLevel.Unit * JointScale.Of(trees).Leaf)
         {
-            return $"the leaf weights are coarsely rounded. {advice}";
+            return TrainingCodes.TreeTargetBoundsLoose.Of(trees.Task.Target.Name, $"the leaf weights are coarsely rounded. {advice}");
         }
 
         // This is positive only if all leaves of the last tree still move the predictions in one direction.
         double[] last = residuals[^1];
         double shared = Math.Max(last.Min(), -last.Max());
         return shared > 0 && shared * (1 - rate) > MaxBiasShare * span
-            ? $"the predictions of '{target}' are still too {(last[0] > 0 ? "low" : "high")}, because boosting starts midway between its "
-                + "minimum and maximum in the schema. Set those close to its values, or raise rounds or lr"
+            ? TrainingCodes.TreePredictionsBiased.Of(
+                trees.Task.Target.Name,
+                $"the predictions of '{target}' are still too {(last[0] > 0 ? "low" : "high")}, because boosting starts midway "
+                    + "between its minimum and maximum in the schema. Set those close to its values, or raise rounds or lr"
+            )
             : null;
     }
 
-    private static string? FewBins(IEnumerable<string> columns) =>
+    private static Diagnostic? FewBins(IEnumerable<string> columns) =>
         string.Join(", ", columns.Select(name => $"'{TextTable.Printable(name)}'")) is { Length: > 0 } names
-            ? $"too few bins for {names}: many values lie within one bin. Unless they are equal, set the column's minimum and maximum in "
-                + "the schema close to its values, or subtract a constant from it at every site"
+            ? TrainingCodes.TreeBinsCrowded.Of(
+                $"too few bins for {names}: many values lie within one bin. Unless they are equal, set the column's minimum and "
+                    + "maximum in the schema close to its values, or subtract a constant from it at every site"
+            )
             : null;
 
-    private static string? Origins(IEnumerable<TreeFeature> features, IEnumerable<double> origins)
+    private static Diagnostic? Origins(IEnumerable<TreeFeature> features, IEnumerable<double> origins)
     {
         var shifted = features.Zip(origins).Where(column => column.Second != 0);
         string list = string.Join(
@@ -104,17 +106,21 @@ internal static class TreeWarnings
         );
         return list.Length == 0
             ? null
-            : $"XGBoost's float32 cannot hold the thresholds of every column, so the model subtracts {list}. DemoFl and "
-                + "demofl.trees.dmatrix do that for you; subtract it yourself if you pass rows to XGBoost in another way";
+            : TrainingCodes.TreeFeaturesShifted.Of(
+                $"XGBoost's float32 cannot hold the thresholds of every column, so the model subtracts {list}. DemoFl and "
+                    + "demofl.trees.dmatrix do that for you; subtract it yourself if you pass rows to XGBoost in another way"
+            );
     }
 
     /// <summary>Columns with bins to spare, of which two edges are only one step of <see cref="FineOrder"/> apart.</summary>
-    private static string? TooFine(TreeProgress progress)
+    private static Diagnostic? TooFine(TreeProgress progress)
     {
         var columns = Enumerable.Range(0, progress.Cuts.Length).Where(IsTooFine);
         string names = string.Join(", ", columns.Select(f => $"'{TextTable.Printable(progress.Features[f].Name)}'"));
         return names.Length > 0
-            ? $"too few bins for {names}: the values differ only beyond 14 digits. Subtract a constant from them at every site"
+            ? TrainingCodes.TreeBinsRounded.Of(
+                $"too few bins for {names}: the values differ only beyond 14 digits. Subtract a constant from them at every site"
+            )
             : null;
 
         bool IsTooFine(int feature)
@@ -125,17 +131,20 @@ internal static class TreeWarnings
         }
     }
 
-    private static string? NarrowTarget(TreeProgress progress, long rows, ReadOnlySpan<long> target)
+    private static Diagnostic? NarrowTarget(TreeProgress progress, long rows, ReadOnlySpan<long> target)
     {
         double scale = (double)(1L << progress.Units!.Bits) * rows;
         return progress.Task.Objective.IsRegression && target[1] > 0 && (target[1] / scale) - Math.Pow(target[0] / scale, 2) < LeastVariance
-            ? $"the target '{TextTable.Printable(progress.Task.Target.Name)}' varies too little around {NumberText.Trimmed(progress.Base)} "
-                + "for float32, in which trees predict. Subtract a constant from it at every site"
+            ? TrainingCodes.TargetRounded.Of(
+                progress.Task.Target.Name,
+                $"the target '{TextTable.Printable(progress.Task.Target.Name)}' varies too little around "
+                    + $"{NumberText.Trimmed(progress.Base)} for float32, in which trees predict. Subtract a constant from it at every site"
+            )
             : null;
     }
 
     /// <summary>The Hessian's resolution falls with the square of the row count.</summary>
-    private static string? RareEvents(TreeProgress progress)
+    private static Diagnostic? RareEvents(TreeProgress progress)
     {
         var (objective, mean) = (progress.Task.Objective, (double)progress.Base);
         double hessian =
@@ -143,8 +152,10 @@ internal static class TreeWarnings
             : objective.Loss == LossKind.Poisson ? mean
             : 0.25;
         return hessian * progress.Units!.ToHessian < LeastHessianSteps
-            ? "the events are too rare for exact Hessian sums over this many rows, so leaf values are imprecise. Use a sample of the rows "
-                + "without an event"
+            ? TrainingCodes.TreeEventsRare.Of(
+                "the events are too rare for exact Hessian sums over this many rows, so leaf values are imprecise. Use a sample "
+                    + "of the rows without an event"
+            )
             : null;
     }
 }

@@ -96,7 +96,7 @@ internal sealed partial class VerifiedTreeRun(int rounds, bool isSealed, TimeSpa
                 : throw new InvalidDataException("the next round's length is out of range");
         });
         var after = LogOf(step.State);
-        return step with { Notice = TreeWarnings.OfJoint(log.Progress, after.Progress, isLast: after.Last.Trees >= rounds) };
+        return step with { Diagnostics = TreeWarnings.OfJoint(log.Progress, after.Progress, isLast: after.Last.Trees >= rounds) };
     }
 
     private static VerifiedLog LogOf(SubjectState state) => (state as State)?.Log ?? VerifiedLog.Read(state.Content);

@@ -15,7 +15,7 @@ public sealed class DiskCheckTests
     public void Check_FourParties_WarnsOnlyBelowTheNeed(Layout layout, int ring, int modelsInMemory, int modelsOnDisk)
     {
         string? WarningAt(long free) =>
-            new DiskCheck(8, modelsInMemory * ModelBytes, () => free).Check(Some.Spec(layout, Parameters, ring));
+            new DiskCheck(8, modelsInMemory * ModelBytes, () => free).Check(Some.Spec(layout, Parameters, ring))?.Text;
 
         Assert.Null(WarningAt(modelsOnDisk * ModelBytes));
         Assert.Contains("Free some space", WarningAt((modelsOnDisk * ModelBytes) - 1), StringComparison.Ordinal);

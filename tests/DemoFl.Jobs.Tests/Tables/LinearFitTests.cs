@@ -93,7 +93,7 @@ public sealed class LinearFitTests
         Assert.Equal("10 rounds committed", report.Reason);
         Assert.Equal(4, run!.Events.All.OfType<CoordinatorEvent.Committed>().ElementAt(^2).Intersection);
         Assert.StartsWith(
-            "WARNING: the run uses solver sgd instead of lbfgs, because own has a custom trainer",
+            "Warning: the run uses solver sgd instead of lbfgs, because own has a custom trainer",
             EventWords.Of(Assert.Single(run.Events.All.OfType<CoordinatorEvent.SgdFallback>())),
             StringComparison.Ordinal
         );

@@ -143,7 +143,7 @@ public sealed class UnusualColumnTests : FolderTests
         Prepare(task, path, layer);
         var rows = SchemaExamples.Read(path, task, null, new TableOptions()).Examples;
         var warnings = imputation.Apply(imputation.Measure(rows, layer), layer);
-        Assert.Equal(warns, warnings.Exists(warning => warning.Contains("imputed for 'x' is coarse", StringComparison.Ordinal)));
+        Assert.Equal(warns, warnings.Exists(warning => warning.Text.Contains("imputed for 'x' is coarse", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public sealed class UnusualColumnTests : FolderTests
             return parameters;
         }
 
-        Assert.Contains("set lr to about 0.1 divided by the mean count", PoissonLoss.Warning(task, 0.05f), StringComparison.Ordinal);
+        Assert.Contains("set lr to about 0.1 divided by the mean count", PoissonLoss.Warning(task, 0.05f)?.Text, StringComparison.Ordinal);
         Assert.Throws<TrainingDivergedException>(() => Fit(0.05f));
         Assert.Null(PoissonLoss.Warning(task, 0.1f / 500));
         Assert.Equal([0.2f, MathF.Log(500)], Fit(0.1f / 500), (float a, float b) => Math.Abs(a - b) < 0.01);
@@ -175,7 +175,7 @@ public sealed class UnusualColumnTests : FolderTests
     {
         var (preparation, rows) = (new TablePreparation(task), SchemaExamples.Read(path, task, null, new TableOptions()).Examples);
         Assert.Empty(preparation.Apply(preparation.Measure(rows, default), 1, layer, out var unresolved));
-        return unresolved;
+        return unresolved.ConvertAll(warning => warning.Text);
     }
 
     private string Table(Func<int, FormattableString> cell) =>

@@ -79,7 +79,9 @@ public sealed class TableTests : IDisposable
                 )
             );
             await federation.CompleteAsync();
-            Assert.Equal(withdrawn, federation.Events.All.OfType<CoordinatorEvent.PreparationLimited>().Count());
+            var limits = federation.Events.All.OfType<CoordinatorEvent.PreparationLimited>().ToArray();
+            Assert.Equal(withdrawn, limits.Count(limit => limit.Diagnostic.Code == "scales-noisy"));
+            Assert.Equal(withdrawn == 0, limits.Length == 0);
         }
     }
 

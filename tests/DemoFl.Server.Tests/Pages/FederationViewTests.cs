@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Relay.Pages;
 
 namespace DemoFl.Relay.Tests.Pages;
@@ -18,6 +19,15 @@ public sealed class FederationViewTests
         watched.Look(new RoundStanding(1, 0, null));
         (nodes, rounds, log) = watched.View.Since(seen);
         Assert.Equal(0, nodes.Count + rounds.Count + log.Count);
+    }
+
+    [Fact]
+    public void Log_OfARepeatedDiagnostic_ShowsItOnceWithItsCode()
+    {
+        var watched = new Watched();
+        watched.Happens(new CoordinatorEvent.Warning(TrainingCodes.RoundOverdue.Of("ada", "round 2 waits")));
+        watched.Happens(new CoordinatorEvent.Warning(TrainingCodes.RoundOverdue.Of("ada", "round 3 waits")));
+        Assert.EndsWith("Warning: round 2 waits. [round-overdue]", Assert.Single(watched.Lines), StringComparison.Ordinal);
     }
 
     [Fact]

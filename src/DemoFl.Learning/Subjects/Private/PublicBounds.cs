@@ -105,8 +105,11 @@ public static class PublicBounds
             {
                 TableRead.Warn(
                     path,
-                    $"the bounds of '{field.Name}' lie too close together for float32, so its values are rounded. Give it a \"center\" "
-                        + "and a \"scale\" in the schema."
+                    TrainingCodes.FeatureRounded.Of(
+                        field.Name,
+                        $"the bounds of '{field.Name}' lie too close together for float32, so its values are rounded. "
+                            + "Give it a \"center\" and a \"scale\" in the schema."
+                    )
                 );
             }
         }
@@ -117,8 +120,11 @@ public static class PublicBounds
             {
                 TableRead.Warn(
                     path,
-                    $"values of '{input.Name}' lie over {MaxScaled} times its \"scale\" from its \"center\", and this job does not "
-                        + "standardise them, so they can ruin the model. Raise its \"scale\" in the schema."
+                    TrainingCodes.FixedScaleSmall.Of(
+                        input.Name,
+                        $"values of '{input.Name}' lie over {MaxScaled} times its \"scale\" from its \"center\", and this job does not "
+                            + "standardise them, so they can ruin the model. Raise its \"scale\" in the schema."
+                    )
                 );
             }
         }
@@ -146,8 +152,11 @@ public static class PublicBounds
             {
                 TableRead.Warn(
                     path,
-                    $"most values of '{field.Name}' span under 1 % of its bounds, by which this job scales them, so the model can hardly "
-                        + "learn from them. Narrow its minimum and maximum in the schema, or use its logarithm."
+                    TrainingCodes.ScalingBoundsLoose.Of(
+                        field.Name,
+                        $"most values of '{field.Name}' span under 1 % of its bounds, by which this job scales them, so the model "
+                            + "can hardly learn from them. Narrow its minimum and maximum in the schema, or use its logarithm."
+                    )
                 );
             }
         }

@@ -74,9 +74,9 @@ internal sealed class TableImputation
     }
 
     /// <summary>Writes the imputation values into the model's preprocessing layer, and returns warnings of coarse medians.</summary>
-    public List<string> Apply(ReadOnlySpan<long> sum, Span<float> layer)
+    public List<Diagnostic> Apply(ReadOnlySpan<long> sum, Span<float> layer)
     {
-        List<string> warnings = [];
+        List<Diagnostic> warnings = [];
         PreparationLayer.Split(layer, out var centers, out var scales, out var fills, out _);
         for (int i = 0; i < _medians.Length; i++)
         {
@@ -91,9 +91,12 @@ internal sealed class TableImputation
             if (isCrowded && !isOneValue && !field.Indicator)
             {
                 warnings.Add(
-                    $"the median that is imputed for '{field.Name}' is coarse: over a quarter of the values lie in its bin, 1/32 of a "
-                        + "standard deviation wide; unless they are equal, use the column's logarithm, or set \"indicator\": true in "
-                        + "the schema"
+                    TrainingCodes.ImputedMedianCoarse.Of(
+                        field.Name,
+                        $"the median that is imputed for '{field.Name}' is coarse: over a quarter of the values lie in its bin, "
+                            + "1/32 of a standard deviation wide; unless they are equal, use the column's logarithm, "
+                            + "or set \"indicator\": true in the schema"
+                    )
                 );
             }
         }

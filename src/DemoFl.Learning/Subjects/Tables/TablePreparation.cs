@@ -65,13 +65,13 @@ internal partial class TablePreparation
 
     /// <summary>Writes the constants into the model's preprocessing layer, and returns the limits of disclosure control.</summary>
     /// <exception cref="UnusableSumException">The aggregate is inconsistent.</exception>
-    public List<string> Apply(long[] sum, int parties, Span<float> layer, out List<string> unresolved)
+    public List<Diagnostic> Apply(long[] sum, int parties, Span<float> layer, out List<Diagnostic> unresolved)
     {
         PreparationLayer.Split(layer, out var centers, out var scales, out var fills, out var target);
         var least = new SmallestCount(FullSupport, parties);
         List<string> ignored = [],
-            rough = [],
-            warnings = [];
+            rough = [];
+        List<Diagnostic> warnings = [];
         foreach (var column in Columns)
         {
             var (mean, stdDev, isKnown, isRough) = Estimate(column, sum, least);
@@ -109,16 +109,18 @@ internal partial class TablePreparation
     }
 
     /// <summary>A warning about all columns, or null.</summary>
-    protected virtual string? Caveat(long[] sum) =>
+    protected virtual Diagnostic? Caveat(long[] sum) =>
         sum[0] != 0
-            ? "the columns' scales have noise at level strict: a few rows or the parties have changed since an earlier answer, "
-                + "the job has a filter, a party dropped out, or a disclosure log is unusable; level audited is exact"
+            ? TrainingCodes.ScalesNoisy.Of(
+                "the columns' scales have noise at level strict: a few rows or the parties have changed since an earlier answer, "
+                    + "the job has a filter, a party dropped out, or a disclosure log is unusable; level audited is exact"
+            )
             : null;
 
     private static bool HasSpread(double mean, double stdDev) => stdDev > MinRelativeStdDev * Math.Abs(mean);
 
     /// <summary>A warning for a column whose values the model cannot tell apart, or null.</summary>
-    private static string? Unresolved(Column column, double mean, double stdDev)
+    private static Diagnostic? Unresolved(Column column, double mean, double stdDev)
     {
         if (stdDev > 0 && !Rounding.ExceedsFloat(mean, stdDev))
         {
@@ -131,7 +133,8 @@ internal partial class TablePreparation
             : "give it a \"center\" and a \"scale\" in the schema";
         if (stdDev > 0)
         {
-            return $"the values of {name} lie too close together for float32, and are rounded; {remedy}";
+            var code = column.Feature is null ? TrainingCodes.TargetRounded : TrainingCodes.FeatureRounded;
+            return code.Of(column.Field.Name, $"the values of {name} lie too close together for float32, and are rounded; {remedy}");
         }
 
         if (column.Field.Indicator)
@@ -141,14 +144,20 @@ internal partial class TablePreparation
 
         if (column.Feature is null)
         {
-            return $"the target {name} has one value as float32; if its values lie close together, {remedy}";
+            return TrainingCodes.TargetRounded.Of(
+                column.Field.Name,
+                $"the target {name} has one value as float32; if its values lie close together, {remedy}"
+            );
         }
 
-        return $"the model ignores {name}, which has one value; if a blank means no, set \"indicator\": true in the schema"
-            + (column.Field.HasLevels ? "" : $", and if its values lie too close together for float32, {remedy}");
+        return TrainingCodes.FeatureConstant.Of(
+            column.Field.Name,
+            $"the model ignores {name}, which has one value; if a blank means no, set \"indicator\": true in the schema"
+                + (column.Field.HasLevels ? "" : $", and if its values lie too close together for float32, {remedy}")
+        );
     }
 
-    private static IEnumerable<string> Warnings(string? caveat, List<string> ignored, List<string> rough)
+    private static IEnumerable<Diagnostic> Warnings(Diagnostic? caveat, List<string> ignored, List<string> rough)
     {
         if (caveat is not null)
         {
@@ -157,12 +166,16 @@ internal partial class TablePreparation
 
         if (rough.Count > 0)
         {
-            yield return $"no site has enough values of {Names(rough)} for exact scales, so bounds or noisy counts are used";
+            yield return TrainingCodes.ScalesApproximate.Of(
+                $"no site has enough values of {Names(rough)} for exact scales, so bounds or noisy counts are used"
+            );
         }
 
         if (ignored.Count > 0)
         {
-            yield return $"the model ignores {Names(ignored)}: too few rows have a value other than zero, and a mean would reveal them";
+            yield return TrainingCodes.FeatureTooSparse.Of(
+                $"the model ignores {Names(ignored)}: too few rows have a value other than zero, and a mean would reveal them"
+            );
         }
     }
 

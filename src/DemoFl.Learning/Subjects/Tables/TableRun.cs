@@ -78,7 +78,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
         long[] words = sum.Integers();
         var history = current.HistoryUnder(rules) with { IsEvaluation = false, Measured = null };
-        List<string> limits = [],
+        List<Diagnostic> limits = [],
             unresolved = [];
         var next = other.Terms.Subject switch
         {
@@ -94,14 +94,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         };
         bool isFirst = current.CommittedRounds == 0;
         unresolved.AddRange(isFirst && PoissonLoss.Warning(task, rules.Training.LearningRate) is { } warning ? [warning] : []);
-        string reason = string.Join(". Also, ", limits.Concat(unresolved));
-        return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0))
-        {
-            Notice =
-                limits.Count > 0 ? new CoordinatorEvent.PreparationLimited(reason)
-                : unresolved.Count > 0 ? new CoordinatorEvent.Warning(reason)
-                : null,
-        };
+        return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0)) { Diagnostics = [.. limits, .. unresolved] };
     }
 
     /// <inheritdoc/>

@@ -38,7 +38,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
 
         var limits = WeightedMean.NextLimits(spec, sum, state.Parameters, layout);
         ReadOnlyMemory<byte> beside = default;
-        string? warning = null;
+        Diagnostic? warning = null;
         var (next, moments, totals) = Strategy is null
             ? Step(state, spec, sum)
             : StepOf(Strategy, state, spec, sum, out beside, out warning);
@@ -57,7 +57,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             clipping = clipping with { IsHarmless = true };
         }
 
-        return new SubjectStep(after, totals) { Clipping = clipping, Warning = warning };
+        return new SubjectStep(after, totals) { Clipping = clipping, Diagnostics = warning is null ? [] : [warning] };
     }
 
     public SubjectReport Show(TrainingState state) => _selection.Show(state);
@@ -86,7 +86,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         RoundSpec spec,
         RoundSum sum,
         out ReadOnlyMemory<byte> beside,
-        out string? warning
+        out Diagnostic? warning
     )
     {
         var mean = Blob.Allocate(spec.Length);
@@ -116,7 +116,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
 
             kept.CopyTo(parameters);
         });
-        warning = StrategyBuffers.Warning(layout, state.Parameters, mean.Span, next.Values.Span);
+        warning = rules.Noise is null ? StrategyBuffers.Warning(layout, state.Parameters, mean.Span, next.Values.Span) : null;
         beside = StrategyMemory.Of(round).ToBytes();
         return (next, state.Moments, totals);
     }

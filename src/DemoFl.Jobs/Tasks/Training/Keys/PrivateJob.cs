@@ -103,7 +103,7 @@ internal static class PrivateJob
         );
 
     /// <summary>Warns if the noise on each weight, averaged over all rounds and owners, exceeds a tenth of a whole update's norm.</summary>
-    public static IEnumerable<string> Warnings(JobValues values)
+    public static IEnumerable<Diagnostic> Warnings(JobValues values)
     {
         if (values is not { IsPrivate: true, IsLedger: false, Unit: PrivacyUnit.Owner })
         {
@@ -115,18 +115,22 @@ internal static class PrivateJob
         double needed = Math.Ceiling(10 * deviation);
         if (values.Parties < needed)
         {
-            yield return $"with unit owner and {values.Parties} parties, the noise will swamp the updates: at this epsilon even a small "
-                + $"model needs about {needed:N0} parties. Add parties, raise epsilon, or set unit to record";
+            yield return TrainingCodes.NoiseExceedsUpdates.Of(
+                $"with unit owner and {values.Parties} parties, the noise will swamp the updates: at this epsilon even a small "
+                    + $"model needs about {needed:N0} parties. Add parties, raise epsilon, or set unit to record"
+            );
         }
     }
 
     /// <summary>A trainer that is a solver marks all its tensors as buffers.</summary>
-    private static IEnumerable<string> BufferWarnings(ParameterLayout layout, PrivacyUnit unit)
+    private static IEnumerable<Diagnostic> BufferWarnings(ParameterLayout layout, PrivacyUnit unit)
     {
         if (unit == PrivacyUnit.Owner && layout.Buffers.Names is [_, ..] names && names.Count < layout.Tensors.Count)
         {
-            yield return $"with unit owner, the buffers of the start file get noise too: {Prose.List(names, limit: 3)}. "
-                + "Keep running statistics and constants local, with the trainer's local=";
+            yield return TrainingCodes.BuffersNoised.Of(
+                $"with unit owner, the buffers of the start file get noise too: {Prose.List(names, limit: 3)}. "
+                    + "Keep running statistics and constants local, with the trainer's local="
+            );
         }
     }
 
@@ -189,7 +193,10 @@ internal static class PrivateJob
         return job with
         {
             Text = $"{job.Text} noise-rounds={values.Rounds}",
-            Description = job.Description with { Warnings = [.. noise.Plan is null ? [] : BufferWarnings(job.Parameters, values.Unit)] },
+            Description = job.Description with
+            {
+                Diagnostics = [.. noise.Plan is null ? [] : BufferWarnings(job.Parameters, values.Unit)],
+            },
             Start =
                 first is null ? job.Start
                 : isNewOfTables ? Prepared(job.Table!, job.Model!, first)

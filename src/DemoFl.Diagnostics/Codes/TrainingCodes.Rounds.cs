@@ -1,0 +1,106 @@
+using static DemoFl.Diagnostics.DiagnosticAudience;
+
+namespace DemoFl.Diagnostics;
+
+// A run's parties, leaders and files.
+internal static partial class TrainingCodes
+{
+    public static readonly DiagnosticCode PartyDropped = new(
+        "party-dropped",
+        Analyst,
+        "Rounds ended without a party. There is one warning for each party and reason.",
+        "Follow the reason in the text. The party's owner finds the details in the node's output."
+    );
+
+    public static readonly DiagnosticCode MembersAbsent = new(
+        "members-absent",
+        Analyst,
+        "A result or a model lacks members of the federation that the job did not mean to leave out.",
+        "Set `sites` to `all` to wait for every member, or name the job's sites."
+    );
+
+    public static readonly DiagnosticCode RoundOverdue = new(
+        "round-overdue",
+        Analyst,
+        "A round takes far longer than earlier ones, and waits for the named parties until `deadline-cap`.",
+        "Restart a trainer that hangs."
+    );
+
+    public static readonly DiagnosticCode SingleLeader = new(
+        "single-leader",
+        Analyst,
+        "A single leader has no other leader to approve its replacement, so a round that loses it is aborted.",
+        "Raise `leaders`, or set `on-leader-lost` to `abort`."
+    );
+
+    public static readonly DiagnosticCode NoSpareLeader = new(
+        "no-spare-leader",
+        Analyst,
+        "Every process that can lead holds a slot, so a round that loses a leader is aborted.",
+        "Raise `processes`, or name more `candidates`."
+    );
+
+    public static readonly DiagnosticCode HeartbeatTooSlow = new(
+        "heartbeat-too-slow",
+        Analyst,
+        "`heartbeat` times `missed-beats` is at least `close-deadline`, so a round is aborted before a hanging leader is replaced.",
+        "Lower `heartbeat` or `missed-beats`, or raise `close-deadline`."
+    );
+
+    public static readonly DiagnosticCode EarlierNodesAveraging = new(
+        "earlier-nodes-averaging",
+        Analyst,
+        "Nodes of an earlier release are connected, so updates are clipped, weights are capped at `max-samples` and parties do not "
+            + "evaluate.",
+        "Upgrade the named nodes."
+    );
+
+    public static readonly DiagnosticCode EarlierNodesMethod = new(
+        "earlier-nodes-method",
+        Analyst,
+        "Nodes of an earlier release are connected, so the job uses an earlier method, whose drawback the text names.",
+        "Upgrade the named nodes, and start a new run."
+    );
+
+    public static readonly DiagnosticCode EarlierNodeDurations = new(
+        "earlier-node-durations",
+        Analyst,
+        "A node of an earlier release reads typed durations as seconds, and not in the schema's unit.",
+        "If its table has such a column, upgrade the node and start a new run."
+    );
+
+    public static readonly DiagnosticCode EarlierNodeKeys = new(
+        "earlier-node-keys",
+        Analyst,
+        "A node of an earlier release lacks ML-KEM. Its keys are not post-quantum, so recorded messages could be decrypted later.",
+        "Upgrade the node, or set `hybrid-keys: true` to reject such nodes."
+    );
+
+    public static readonly DiagnosticCode CoordinatorDiskLow = new(
+        "coordinator-disk-low",
+        Analyst,
+        "A large model's checkpoints and uploads may need more space than the coordinator's run folder has.",
+        "Free some space, lower `--keep-checkpoints`, or use a `--folder` on a larger disk."
+    );
+
+    public static readonly DiagnosticCode ReportDamaged = new(
+        "report-damaged",
+        Analyst,
+        "`report.json` was damaged or unreadable, so the report lacks the earlier rounds.",
+        "Check the disk. The earlier file is kept as `report.json.unreadable` if it could be renamed."
+    );
+
+    public static readonly DiagnosticCode ReportIncomplete = new(
+        "report-incomplete",
+        Analyst,
+        "A server of a cluster missed the metrics of some rounds, which may have had the best model.",
+        "Use the last model, or compare it with the best one on your own data."
+    );
+
+    public static readonly DiagnosticCode EventLogDamaged = new(
+        "event-log-damaged",
+        Analyst,
+        "A job's event log is damaged on the server, so events may be missing.",
+        "Read the rounds in the job's report, and ask the operator to check the disk."
+    );
+}

@@ -1,0 +1,188 @@
+using static DemoFl.Diagnostics.DiagnosticAudience;
+
+namespace DemoFl.Diagnostics;
+
+// The preparation of tables for a model, and trees.
+internal static partial class TrainingCodes
+{
+    public static readonly DiagnosticCode ScalesNoisy = new(
+        "scales-noisy",
+        Analyst,
+        "The columns' scales have noise at level `strict`: a few rows or the parties have changed since an earlier answer, the job "
+            + "has a filter, a party dropped out, or a disclosure log is unusable.",
+        "Use level `audited` for exact scales, if the owners allow it."
+    );
+
+    public static readonly DiagnosticCode ScalesApproximate = new(
+        "scales-approximate",
+        Analyst,
+        "No site has enough values of a column for exact scales, so its bounds or noisy counts are used.",
+        "Give the column a `center` and a `scale` in the schema."
+    );
+
+    public static readonly DiagnosticCode ScalesUnprotected = new(
+        "scales-unprotected",
+        Analyst,
+        "The columns were measured without the rules of level `strict`, because a node of an earlier release takes part.",
+        "Upgrade every node."
+    );
+
+    public static readonly DiagnosticCode ScalesClipped = new(
+        "scales-clipped",
+        Analyst,
+        "Some parties' statistics of columns exceeded the range of a round before training, so those columns are badly scaled.",
+        "Change the unit of columns that are huge or nearly always 0, or leave them out."
+    );
+
+    public static readonly DiagnosticCode FeatureTooSparse = new(
+        "feature-too-sparse",
+        Analyst,
+        "The model ignores a column in which too few rows have a value other than zero, because a mean would reveal them.",
+        "Exclude the column in the schema, or add sites that have values in it."
+    );
+
+    public static readonly DiagnosticCode FeatureConstant = new(
+        "feature-constant",
+        Analyst,
+        "The model ignores a column that has one value as float32.",
+        "If a blank means no, set `\"indicator\": true` in the schema. If the values lie close together, give the column a `center`"
+            + " and a `scale`."
+    );
+
+    public static readonly DiagnosticCode FeatureRounded = new(
+        "feature-rounded",
+        Analyst,
+        "A column's values or bounds lie too close together for float32, so its values are rounded.",
+        "Give the column a `center` and a `scale` in the schema."
+    );
+
+    public static readonly DiagnosticCode TargetRounded = new(
+        "target-rounded",
+        Analyst,
+        "The target varies too little for float32, or not at all.",
+        "Subtract a constant from it at every site, with `offset` in the mappings."
+    );
+
+    public static readonly DiagnosticCode ImputedMedianCoarse = new(
+        "imputed-median-coarse",
+        Analyst,
+        "Over a quarter of a column's values lie in the bin of its imputed median, which is 1/32 of a standard deviation wide.",
+        "Unless those values are equal, use the column's logarithm, or set `\"indicator\": true` in the schema."
+    );
+
+    public static readonly DiagnosticCode ScalingBoundsLoose = new(
+        "scaling-bounds-loose",
+        Owner,
+        "The job scales a column by its bounds, and the middle 90 % of its distinct values span under 1 % of them.",
+        "Narrow its `minimum` and `maximum` in the schema, or use its logarithm."
+    );
+
+    public static readonly DiagnosticCode FixedScaleSmall = new(
+        "fixed-scale-small",
+        Owner,
+        "Values of a column lie many times its `scale` from its `center`, and the job does not standardise them.",
+        "Raise its `scale` in the schema."
+    );
+
+    public static readonly DiagnosticCode FeatureUnitsDiffer = new(
+        "feature-units-differ",
+        Owner,
+        "Every value of a column lies over 10 standard deviations from that column's mean in the job's table.",
+        "Check the units. If they are right, ask for a job with a schema."
+    );
+
+    public static readonly DiagnosticCode ClassNumbersAmbiguous = new(
+        "class-numbers-ambiguous",
+        Owner,
+        "A table lacks some of the job's classes and numbers its own alphabetically, so its labels may mean other classes than at "
+            + "other sites.",
+        "List all classes in the job's order after the table's path, as in `,classes=high/low/medium`."
+    );
+
+    public static readonly DiagnosticCode HeldOutRowsChanged = new(
+        "held-out-rows-changed",
+        Owner,
+        "A table's rows or their order have changed since the run began, or since the last run if the job has a start model. The "
+            + "model may thus be evaluated on rows that it was trained on.",
+        "Restore the table, or train a new model. A query keeps its order only with `ORDER BY`."
+    );
+
+    public static readonly DiagnosticCode HeldOutIgnoresPersons = new(
+        "held-out-ignores-persons",
+        Owner,
+        "Persons have several rows, but the run holds out rows and not persons, which makes its metrics too good.",
+        "Begin a new run with a `schema`, on an upgraded server."
+    );
+
+    public static readonly DiagnosticCode MappingOmitted = new(
+        "mapping-omitted",
+        Owner,
+        "A table was checked with a mapping that changes its values, but is read without it.",
+        "Append `,mapping=FILE` to its path. If it needs none, run `demofl data check` without `--mapping` and `--out`."
+    );
+
+    public static readonly DiagnosticCode MappingNeedsSchema = new(
+        "mapping-needs-schema",
+        Owner,
+        "Without a schema, a column is read as written, and not by its mapping.",
+        "Use a job or a model with a schema."
+    );
+
+    public static readonly DiagnosticCode MappingNotCopied = new(
+        "mapping-not-copied",
+        Owner,
+        "A table's cells are copied without the changes that its mapping makes.",
+        "Give the copies a mapping with these changes too."
+    );
+
+    public static readonly DiagnosticCode MappingBypassed = new(
+        "mapping-bypassed",
+        Owner,
+        "A job names a column as the file does, so the column is counted in the file's own unit or codes.",
+        "Ask for the column by the name that the mapping gives it."
+    );
+
+    public static readonly DiagnosticCode TreeBinsCrowded = new(
+        "tree-bins-crowded",
+        Analyst,
+        "Many of a column's values lie within one bin, so trees cannot separate them. Under an epsilon, noise can hide the case.",
+        "Unless the values are equal, set the column's `minimum` and `maximum` in the schema close to them, or subtract a constant "
+            + "at every site."
+    );
+
+    public static readonly DiagnosticCode TreeBinsRounded = new(
+        "tree-bins-rounded",
+        Analyst,
+        "A column's values lie too close together for the number format of split thresholds, so it gets too few bins.",
+        "Subtract a constant from the column at every site."
+    );
+
+    public static readonly DiagnosticCode TreeFeaturesShifted = new(
+        "tree-features-shifted",
+        Analyst,
+        "XGBoost's float32 cannot hold the thresholds of a column, so the model subtracts a constant from it.",
+        "Predict with DemoFl or `demofl.trees.dmatrix`, or subtract the constant before you pass rows to XGBoost."
+    );
+
+    public static readonly DiagnosticCode TreeTargetBoundsLoose = new(
+        "tree-target-bounds-loose",
+        Analyst,
+        "Coopetitive trees scale the target by its bounds, and have ended without any split or with coarsely rounded leaf weights.",
+        "Set the target's `minimum` and `maximum` in the schema close to its values."
+    );
+
+    public static readonly DiagnosticCode TreePredictionsBiased = new(
+        "tree-predictions-biased",
+        Analyst,
+        "The predictions of coopetitive trees are still too low or too high, because boosting starts midway between the target's "
+            + "bounds.",
+        "Set those bounds close to the target's values, or raise `rounds` or `lr`."
+    );
+
+    public static readonly DiagnosticCode TreeEventsRare = new(
+        "tree-events-rare",
+        Analyst,
+        "The events are too rare for exact Hessian sums over this many rows, so leaf values are imprecise.",
+        "Use a sample of the rows without an event."
+    );
+}
