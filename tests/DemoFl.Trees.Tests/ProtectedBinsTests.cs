@@ -1,4 +1,3 @@
-using DemoFl.Diagnostics;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 using static DemoFl.Trees.Tests.Columns;
@@ -192,13 +191,6 @@ public sealed class ProtectedBinsTests : FolderTests
             leaders: 3
         )!;
         var play = new RoundsFixture(Folder, task, run, source => new PrivateTreeParty(source)) { Method = method };
-        var owners = new DiagnosticSink(_ => { });
-        DiagnosticSink.Current = owners;
-        var state = await play.With(lines).RunAsync(run.Begin);
-        Assert.Empty(play.Warnings);
-
-        // The findings in the noisy histograms have the table as their subject; those in an owner's own values add the column.
-        var ofHistograms = owners.All.Where(warning => File.Exists(warning.Subject));
-        return (TreesFile.GrownIn(state.Content)!, string.Concat(ofHistograms));
+        return (TreesFile.GrownIn((await play.With(lines).RunAsync(run.Begin)).Content)!, play.Warnings);
     }
 }

@@ -145,8 +145,7 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode TreeBinsCrowded = new(
         "tree-bins-crowded",
         Analyst,
-        "Many of a column's values lie within one bin, so trees cannot separate them. "
-            + "Under an epsilon only the owners are told, and noise can hide the case.",
+        "Many of a column's values lie within one bin, so trees cannot separate them. Under an epsilon, noise can hide the case.",
         "Unless the values are equal, set the column's `minimum` and `maximum` in the schema close to them, or subtract a constant "
             + "at every site."
     );
@@ -161,8 +160,7 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode TreeFeaturesShifted = new(
         "tree-features-shifted",
         Analyst,
-        "XGBoost's float32 cannot hold the thresholds of a column, so the model subtracts a constant from it. "
-            + "Under an epsilon only the owners are told.",
+        "XGBoost's float32 cannot hold the thresholds of a column, so the model subtracts a constant from it.",
         "Predict with DemoFl or `demofl.trees.dmatrix`, or subtract the constant before you pass rows to XGBoost."
     );
 

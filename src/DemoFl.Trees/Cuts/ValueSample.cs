@@ -52,7 +52,7 @@ internal sealed class ValueSample(string path, TreeInputs inputs)
         }
     }
 
-    /// <summary>Warns of columns whose values differ within two cells of private trees, unless their histogram shows that.</summary>
+    /// <summary>Warns of columns whose values differ within two cells of private trees, unless the server has noticed that.</summary>
     public void WarnOfCrowdedCells(IEnumerable<KeyValuePair<int, NoisyHistogram>> histograms)
     {
         foreach (

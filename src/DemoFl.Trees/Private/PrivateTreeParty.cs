@@ -1,6 +1,5 @@
 using DemoFl.Learning;
 using DemoFl.Protocol;
-using DemoFl.Tables;
 
 namespace DemoFl.Trees;
 
@@ -64,25 +63,10 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
             );
     }
 
-    /// <summary>Tells the owner, because under an epsilon the analyst's diagnostics depend only on public settings.</summary>
-    private void WarnOfHistograms(PrivateProgress progress)
-    {
-        if (!progress.Method.Rules().WarnsOfData)
-        {
-            return;
-        }
-
-        foreach (var warning in TreeWarnings.OfPrivate(progress))
-        {
-            TableRead.Warn(source().Path, warning);
-        }
-    }
-
     private long[] LeafSums(PrivateProgress progress, PartyTable table, CancellationToken cancellation)
     {
         if (_margins is null)
         {
-            WarnOfHistograms(progress);
             table.Sample?.WarnOfCrowdedCells(progress.Histograms);
             table = table with { Values = table.Values.Minus(progress.Origins) };
             _table = table;

@@ -67,7 +67,11 @@ internal sealed class PrivateTreeRun : IRoundSubject
     {
         byte[] line = PrivateProgress.LineOf(sum.Integers());
         var after = Read(state).And(line);
-        return new SubjectStep(new State([.. state.Content.Span, .. line], after), new RoundTotals(0, 0, 0, 0, 0));
+        return new SubjectStep(new State([.. state.Content.Span, .. line], after), new RoundTotals(0, 0, 0, 0, 0))
+        {
+            Diagnostics =
+                after.Method.Rules().WarnsOfData && after is { IsGrowing: true, Grown.Count: 0 } ? TreeWarnings.OfPrivate(after) : [],
+        };
     }
 
     public TaskProgress? ProgressOf(SubjectState state) => new(Read(state).Grown.Count, _first.Settings.Rounds, "boosting round");
