@@ -36,10 +36,13 @@ internal static class CommandLine
                 return Fail($"{string.Join(Environment.NewLine, parsed.Errors.Select(e => e.Message))}{Environment.NewLine}See {Path(parsed.CommandResult)} --help.", ExitCode.Usage);
             }
 
-            HostWarnings.Write(parsed, HostWarnings.OfProxyLogin(args));
-            return parsed.Action is AsynchronousCommandLineAction && StandardStreams.OwnsProcess
-                ? await Termination.RunAsync(cancellation => parsed.InvokeAsync(Configuration, cancellation))
-                : await parsed.InvokeAsync(Configuration);
+            return await DiagnosticOptions.RunAsync(parsed, Console.Error, () =>
+            {
+                DiagnosticSink.Report(HostWarnings.OfProxyLogin(args));
+                return parsed.Action is AsynchronousCommandLineAction && StandardStreams.OwnsProcess
+                    ? Termination.RunAsync(cancellation => parsed.InvokeAsync(Configuration, cancellation))
+                    : parsed.InvokeAsync(Configuration);
+            });
         }
         catch (CliException e)
         {
@@ -76,6 +79,7 @@ internal static class CommandLine
             root.Add(command);
         }
 
+        Array.ForEach(DiagnosticOptions.All, root.Add);
         CommandHelp.ApplyTo(root);
         return root.Parse([.. args.Select(ExpandHome)]);
     }

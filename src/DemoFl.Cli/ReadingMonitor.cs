@@ -1,15 +1,12 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using DemoFl.Hosting.Processes;
-using DemoFl.Storage;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli;
 
 /// <summary>
 /// Reports the progress of slow table reads, and cancels them after SIGTERM or Ctrl-C. A read that takes less than a second is left
-/// alone, so that a node which is shutting down can still finish its round. Prints each warning about a table or scratch file once.
+/// alone, so that a node which is shutting down can still finish its round.
 /// </summary>
 internal sealed class ReadingMonitor : IDisposable
 {
@@ -20,35 +17,21 @@ internal sealed class ReadingMonitor : IDisposable
     private const int FirstReportRows = 10_000;
 
     private readonly PosixSignalRegistration[] _signals;
-    private readonly ConcurrentDictionary<(TextWriter Command, string Text), bool> _warnings = new();
     private volatile bool _isStopping;
 
     public ReadingMonitor()
     {
         _signals = [PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop), PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop)];
         TableRead.Started += Watch;
-        TableRead.Warned += Warn;
-        MappedMemory.Warned += Warn;
     }
 
     public void Dispose()
     {
         TableRead.Started -= Watch;
-        TableRead.Warned -= Warn;
-        MappedMemory.Warned -= Warn;
         Array.ForEach(_signals, signal => signal.Dispose());
     }
 
     private void Stop(PosixSignalContext context) => _isStopping = true;
-
-    private void Warn(string warning)
-    {
-        // The commands of a small run share this monitor, and each has an output of its own.
-        if (_warnings.TryAdd((StandardStreams.Output, warning), true))
-        {
-            Console.Error.WriteLine($"Warning: {TextTable.Printable(warning)}");
-        }
-    }
 
     private void Watch(TableRead read) => _ = WatchAsync(read);
 

@@ -26,9 +26,6 @@ internal sealed class DiagnosticSink(Action<Diagnostic> show)
         set => OfFlow.Value = value;
     }
 
-    /// <summary>Presents a diagnostic that is new and not ignored. A display that owns the terminal replaces it for a while.</summary>
-    public Action<Diagnostic> Show { get; set; } = show;
-
     /// <summary>Receives every new diagnostic, whoever shows it and even if it is ignored.</summary>
     public Action<Diagnostic>? Recorded { get; init; }
 
@@ -48,6 +45,9 @@ internal sealed class DiagnosticSink(Action<Diagnostic> show)
     }
 
     public Diagnostic[] All => [.. Entries.Select(entry => entry.Diagnostic)];
+
+    /// <summary>Those of the current job as their origins made them, for a record that does not depend on the ignored codes.</summary>
+    public Diagnostic[] OfJob => [.. Entries.Where(entry => entry.Job == _job).Select(entry => entry.Diagnostic with { IsIgnored = false })];
 
     /// <summary>Adds those that are not null to the current sink.</summary>
     public static void Report(params IEnumerable<Diagnostic?> diagnostics)
@@ -73,7 +73,7 @@ internal sealed class DiagnosticSink(Action<Diagnostic> show)
     {
         if (Record(diagnostic))
         {
-            Show(diagnostic);
+            show(diagnostic);
         }
     }
 
@@ -115,6 +115,15 @@ internal sealed class DiagnosticSink(Action<Diagnostic> show)
         lock (_gate)
         {
             _entries.Remove(diagnostic.Key);
+        }
+    }
+
+    /// <summary>Removes every diagnostic with this code.</summary>
+    public void Withdraw(DiagnosticCode code)
+    {
+        foreach (var diagnostic in All.Where(diagnostic => diagnostic.Is(code)))
+        {
+            Withdraw(diagnostic);
         }
     }
 

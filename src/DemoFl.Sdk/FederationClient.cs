@@ -18,6 +18,7 @@ public sealed class FederationClient
     {
         ArgumentNullException.ThrowIfNull(options);
         _options = options.Copy();
+        _options.IgnoreWarnings = [.. options.IgnoreWarnings];
     }
 
     /// <summary>Uploads and queues a job, and returns its number.</summary>
@@ -44,7 +45,8 @@ public sealed class FederationClient
             string[] ofLocalRuns = [ModelKeys.Partition.Key, CommonKeys.Processes.Key];
             foreach (string key in ofLocalRuns.Where(key => job[key] is not null))
             {
-                call.Warn($"{key} has no effect on a service, where each owner has its own node and data. Leave it out.");
+                string text = $"{key} has no effect on a service, where each owner has its own node and data. Leave it out.";
+                DiagnosticSink.Report(GeneralCodes.LocalKeyUnused.Of(key, text));
             }
 
             var queued = await client.SubmitAsync(values, name ?? Path.GetFileNameWithoutExtension(job.File) ?? values.Task.Name);
@@ -106,7 +108,7 @@ public sealed class FederationClient
         CancellationToken cancellation
     )
     {
-        var call = new LibraryCall(FederationClientOptions.Names, _options.LoggerFactory);
+        var call = new LibraryCall(FederationClientOptions.Names, _options.LoggerFactory) { IgnoredCodes = [.. _options.IgnoreWarnings], FailsOnWarning = _options.FailOnWarning };
         return call.RunAsync(() => work(call, Connect().Jobs(ErrorOutput.Current, call.Token)), progress, cancellation);
     }
 

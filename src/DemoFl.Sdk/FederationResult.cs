@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Data;
+using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Jobs;
 
@@ -14,6 +15,8 @@ public sealed class FederationResult
     private readonly Dictionary<string, DataTable> _tables = [];
     private readonly LibraryCall _call;
     private readonly string _reason;
+    private string? _answerText;
+    private Diagnostic[] _ofAnswer = [];
 
     internal FederationResult(LibraryCall call, bool succeeded, string reason)
     {
@@ -44,16 +47,19 @@ public sealed class FederationResult
     /// <summary>The texts of the result's files by name, such as <c>result.html</c>, or XGBoost's <c>model.json</c> for trees.</summary>
     public IReadOnlyDictionary<string, string> Files => _files;
 
-    /// <summary>The warnings about data, settings, trainers and dropped parties.</summary>
-    public IReadOnlyList<string> Warnings => _call.Warnings;
+    /// <summary>The texts of the warnings among the <see cref="Diagnostics"/> that are not ignored.</summary>
+    public IReadOnlyList<string> Warnings => [.. Diagnostics.WarningTexts()];
+
+    /// <summary>The warnings and notes about data, settings, trainers and dropped parties, including ignored ones.</summary>
+    public IReadOnlyList<Diagnostic> Diagnostics => _call.Diagnostics;
 
     /// <summary>A query's result as the command prints it, or else the history, the outcome and the warnings.</summary>
     public override string ToString()
     {
-        string outcome = _files.GetValueOrDefault(RunResults.Text, _reason).TrimEnd();
+        string outcome = (_answerText ?? _reason).TrimEnd();
         var rounds = History.Select(round => MetricHistory.LineOf(round.Key, round.Value));
-        var unshown = Warnings.Where(text => !outcome.Contains(text, StringComparison.Ordinal));
-        return string.Join(Environment.NewLine, [.. rounds, outcome, .. unshown.Select(text => $"Warning: {text}")]);
+        var unshown = Diagnostics.Warnings().ExceptBy(_ofAnswer.Select(shown => shown.Key), warning => warning.Key);
+        return string.Join(Environment.NewLine, [.. rounds, outcome, .. unshown.Select(warning => warning.ToString())]);
     }
 
     internal FederationResult WithModel(string? path)
@@ -80,12 +86,15 @@ public sealed class FederationResult
         }
 
         var report = RunReport.Read(Path.Combine(folder, RunReport.FileName)) ?? new RunReport();
-        var answer = StoredAnswer.Parse(_files.GetValueOrDefault(RunResults.Json), report);
+        var stored = JsonNode.Parse(_files.GetValueOrDefault(RunResults.Json, "{}"));
+        var answer = StoredAnswer.Of(stored, report);
         string best = Path.Combine(folder, BestFile);
         BestModel = File.Exists(best) ? ModelWeights.Load(best) : null;
         History = MetricHistory.Of(report, task);
         answer.Tables.ForEach(table => _tables[table.Name] = table.ToDataTable());
-        _call.Settle(report.Warnings.Concat(answer.Warnings));
+        _ofAnswer = DiagnosticJson.ListIn(stored);
+        DiagnosticSink.Report(report.Diagnostics.Concat(_ofAnswer));
+        _answerText = _files.TryGetValue(RunResults.Text, out string? text) ? ResultText.Of(text, _ofAnswer) : null;
         return this;
     }
 }

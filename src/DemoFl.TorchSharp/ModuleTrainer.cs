@@ -124,9 +124,9 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         string[] averaged = [.. job.Tensors.Select(shape => shape.Name)];
         if (job.FrozenFingerprint is "" && ModuleTensor.Absent(tensors, averaged).FirstOrDefault(FrozenFingerprint.Covers) is { } frozen)
         {
-            job.WarnOwner(
+            DiagnosticSink.Report(TrainerCodes.FrozenWeightsUnchecked.Of(
                 $"The job neither averages nor compares frozen weights such as '{frozen.Name}'. "
-                    + "Make its start model with TorchParty.WeightsOf, or set TorchParty.CheckFrozen to false."
+                    + "Make its start model with TorchParty.WeightsOf, or set TorchParty.CheckFrozen to false.")
             );
         }
 
@@ -144,7 +144,7 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         }
 
         // The weights may derive from the owner's data, so a refusal would tell the server about it.
-        job.WarnOwner($"In this job, {text}.");
+        DiagnosticSink.Report(TrainerCodes.FrozenWeightsDiffer.Of(name, $"In this job, {text}."));
         return null;
     }
 

@@ -26,11 +26,12 @@ internal static class OptimizerChecks
             && optimizer.ParamGroups.Any(group => group.LearningRate == plan.LearningRate)
         )
         {
-            plan.WarningIfDefaultRate = string.Create(
+            string text = string.Create(
                 CultureInfo.InvariantCulture,
                 $"{optimizer.GetType().Name} trains with the job's default lr of {plan.LearningRate}, which is meant for SGD. "
                     + $"Its usual rate is {usual}. Set JobOptions.LearningRate."
             );
+            plan.WarningIfDefaultRate = TrainerCodes.DefaultLearningRate.Of(optimizer.GetType().Name, text);
         }
     }
 

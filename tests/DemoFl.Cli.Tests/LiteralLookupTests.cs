@@ -6,7 +6,7 @@ namespace DemoFl.Cli.Tests;
 /// <summary>The compiler cannot check a name in quotes, so events, job keys and flags are used through their declarations.</summary>
 public sealed class LiteralLookupTests
 {
-    private static readonly string[] Launchers = ["LocalRun.cs", "LocalIdentities.cs", "/Demos/", "KitTemplates.cs"];
+    private static readonly string[] Launchers = ["LocalRun.cs", "LocalIdentities.cs", "LocalNode.cs", "/Demos/", "KitTemplates.cs"];
 
     [Fact]
     public void Source_Events_AreNeverBuiltOrReadByFieldName()
@@ -49,7 +49,7 @@ public sealed class LiteralLookupTests
     public void Flags_All_AreOptionsOfTheParser()
     {
         var commands = CommandLine.Parse([]).RootCommandResult.Command.Subcommands;
-        var declared = commands.SelectMany(command => command.Options).Select(option => option.Name);
+        var declared = commands.SelectMany(command => command.Options).Concat(DiagnosticOptions.All).Select(option => option.Name);
         Assert.Empty(typeof(Flags).GetFields().Select(flag => (string)flag.GetRawConstantValue()!).Except(declared));
     }
 

@@ -22,7 +22,6 @@ public sealed class MessageTextTests
         // The tags of line formats between our processes, and of HTTP.
         ("LocalTrainers.cs", "line.StartsWith(Ready"),
         ("LocalTrainers.cs", "line.StartsWith(Failed"),
-        ("FailureDetails.cs", "line.StartsWith(WarningPrefix"),
         ("PageAccess.cs", "\"Bearer \""),
         ("Authenticator.cs", "StartsWith(Scheme"),
         ("AdminToken.cs", "StartsWith(Scheme"),

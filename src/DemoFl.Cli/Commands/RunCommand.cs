@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using DemoFl.Cli.Output;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Ledgers;
@@ -74,7 +75,8 @@ internal static class RunCommand
               fraction: 0.1
               rounds: 20
 
-            Exit codes: 0 done, 1 the run failed, 2 wrong input, 3 refused, 4 server unreachable, 5 temporary failure, 130 interrupted.
+            Exit codes: 0 done, 1 the run failed, 2 wrong input, 3 refused, 4 server unreachable, 5 temporary failure,
+            6 done with warnings under --fail-on-warning, 130 interrupted.
             """)
         {
             JobPath, Set, Party, Trainer, Spares, WithText, ExitWithInput,
@@ -88,6 +90,7 @@ internal static class RunCommand
     public static async Task<RunResult> ExecuteAsync(JobValues job, RunOptions options, bool json, string? report, CancellationToken cancellation)
     {
         RunCheck.Require(job, options, report);
+        DiagnosticSink.Current?.BeginJob();
         return await ExecuteAsync(job, options, json, withText: false, isVerbose: true, report, cancellation);
     }
 
@@ -101,8 +104,12 @@ internal static class RunCommand
         bool isQuiet = !json && !isVerbose;
         if (isQuiet && !job.Task.HasModel)
         {
-            using var progress = new QueryProgress(Console.Out, live, TimeProvider.System);
+            using var progress = new QueryProgress(Console.Error, !Console.IsErrorRedirected, TimeProvider.System);
             result = await RunWithAsync(progress);
+        }
+        else if (!json && !job.Task.HasModel)
+        {
+            result = await RunWithAsync(new LineDisplay(Console.Error, json: false));
         }
         else if (live)
         {
@@ -150,20 +157,7 @@ internal static class RunCommand
             options = options with { InProcess = CommandLine.InvokeAsync };
         }
 
-        if (!job.Task.HasServer)
-        {
-            job = Release4Step.Resolve(job, folder);
-        }
-        else if (options.Resume)
-        {
-            job = StartDefaults.ApplyStored(job, folder);
-        }
-        else if (parties is not [{ IsScript: true }, ..])
-        {
-            // A script writes its start file only when the run begins.
-            job = StartDefaults.Apply(job);
-        }
-
+        job = job.Task.HasServer ? LocalPlan.WithDefaults(job, options) : Release4Step.Resolve(job, folder);
         bool json = parsed.GetValue(Json);
         string? report = parsed.GetValue(Report)?.FullName;
         if (parsed.GetValue(DryRun))
@@ -174,28 +168,29 @@ internal static class RunCommand
         }
 
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        if (job.Task.HasServer && !job.Delivery.HasLeaders && !json)
+        if (job.Task.HasServer && !job.Delivery.HasLeaders)
         {
-            Warn("PLAIN: no privacy. The server sees every update.");
+            Highlight(GeneralCodes.PlainAggregation.Of("PLAIN: no privacy. The server sees every update."), json);
         }
 
         RunCheck.Require(job, options, report);
         NameFolder();
         if (!job.Task.HasServer)
         {
-            if (job.Task.CostOf(job) is null && !json)
+            if (job.Task.CostOf(job) is null)
             {
-                Warn("NO NOISE: every party sees every gradient. Set epsilon to add noise.");
+                const string Text = "NO NOISE: every party sees every gradient. Set epsilon to add noise.";
+                Highlight(GeneralCodes.LocalLedgerWithoutNoise.Of(Text), json);
             }
 
-            LedgerCommand.Warn(job, parsed);
+            DiagnosticSink.Report(job.Task.Diagnostics(job));
             return await new LedgerRun(StoredJob.ForLedger(options.Folder, job), options, parsed.InvocationConfiguration.Output, json).ExecuteAsync(report, stop.Token);
         }
 
         var result = await ExecuteAsync(job, options, json, parsed.GetValue(WithText), parsed.GetValue(Verbose), report, stop.Token);
         if (!json)
         {
-            Summarise(job.Task, result);
+            Summarise(job.Task, result, new PartyLabels(parties));
         }
 
         return result.ExitCode;
@@ -225,8 +220,14 @@ internal static class RunCommand
         return ExitCode.Success;
     }
 
-    private static void Warn(string line)
+    private static void Highlight(Diagnostic diagnostic, bool json)
     {
+        if (!DiagnosticSink.Admit(diagnostic) || json)
+        {
+            return;
+        }
+
+        string line = diagnostic.ToString();
         if (AnsiConsole.Profile.Out.IsTerminal)
         {
             AnsiConsole.MarkupLineInterpolated($"[red]{line}[/]");
@@ -237,30 +238,48 @@ internal static class RunCommand
         }
     }
 
-    private static void Summarise(JobTask task, RunResult result)
+    private static void Summarise(JobTask task, RunResult result, PartyLabels labels)
     {
+        string reason = labels.In(result.Report.Reason);
         if (result.ExitCode == ExitCode.Failed)
         {
-            Console.Error.WriteLine($"The run failed: {result.Report.Reason}. What it committed is kept in {result.Folder}.");
+            Console.Error.WriteLine($"The run failed: {reason}. What it committed is kept in {result.Folder}.");
             return;
         }
 
         bool succeeded = result.ExitCode == ExitCode.Success;
         if (!task.HasModel && succeeded)
         {
-            Console.Write(File.ReadAllText(Path.Combine(result.Folder, RunResults.Text)));
+            Console.Write(AnswerIn(result.Folder, labels));
         }
 
-        Console.WriteLine($"{result.Report.Reason}. {task.Location(succeeded, result.Report.Checkpoint)}");
+        // A query's standard output is its result alone, and so does not depend on the run's folder.
+        var output = task.HasModel ? Console.Out : Console.Error;
+        output.WriteLine($"{reason}. {task.Location(succeeded, result.Report.Checkpoint)}");
         if (result.Report.Best is { } best)
         {
-            Console.WriteLine($"Best model, of round number {result.Report.BestRound}: {best}");
+            output.WriteLine($"Best model, of round number {result.Report.BestRound}: {best}");
         }
 
         if (result.ExitCode == ExitCode.Interrupted)
         {
-            Console.WriteLine($"Resume with: {ProgramName.Current} run ... --folder {result.Folder} --resume");
+            output.WriteLine($"Resume with: {ProgramName.Current} run ... --folder {result.Folder} --resume");
         }
+    }
+
+    /// <summary>A query's text. Only its sentences name parties: a cell that looks like a node's name is data.</summary>
+    private static string AnswerIn(string folder, PartyLabels labels)
+    {
+        var stored = JsonNode.Parse(File.ReadAllText(Path.Combine(folder, RunResults.Json)))!;
+        var diagnostics = DiagnosticJson.ListIn(stored);
+        string text = ResultText.Of(File.ReadAllText(Path.Combine(folder, RunResults.Text)), diagnostics);
+        var notes = stored[Reporting.TaskResult.NotesField]!.AsArray().GetValues<string>();
+        foreach (string sentence in notes.Concat(diagnostics.Select(diagnostic => diagnostic.Text)).Where(sentence => sentence.Length > 0))
+        {
+            text = text.Replace(sentence, labels.In(sentence), StringComparison.Ordinal);
+        }
+
+        return text;
     }
 
     private static int List(TextWriter output, ListFormat format)

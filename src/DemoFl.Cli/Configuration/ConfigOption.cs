@@ -13,7 +13,7 @@ internal sealed class ConfigOption : FileOfOptions
     }
 
     public static ConfigKey[] KeysOf(Command command) =>
-        ConfigKey.Of([.. command.Arguments, .. command.Options.Where(option => option is not FileOfOptions)]);
+        ConfigKey.Of([.. command.Arguments, .. command.Options.Where(option => option is not FileOfOptions), .. DiagnosticOptions.All]);
 
     public override ConfigFile? Open(ParseResult flags) =>
         Given(flags) is { } path ? new ConfigFile(path, flags.CommandResult.Command.Name, KeysOf(flags.CommandResult.Command)) : null;

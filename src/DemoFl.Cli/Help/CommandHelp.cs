@@ -36,6 +36,7 @@ internal sealed class CommandHelp : SynchronousCommandLineAction
         }
 
         WriteSection(output, "Options", [.. HelpText.Options(command)]);
+        WriteSection(output, "Options of every command", command.Action is null ? [] : [.. HelpText.CommonOptions()]);
         return ExitCode.Success;
     }
 

@@ -29,8 +29,13 @@ internal static class HelpText
     public static IEnumerable<(string Label, string Text)> Arguments(Command command) =>
         command.Arguments.Select(argument => (Label(argument), argument.Description ?? ""));
 
-    public static IEnumerable<(string Label, string Text)> Options(Command command) =>
-        command.Options.Where(option => !option.Hidden).Select(option => (Label(option), Explain(option)));
+    public static IEnumerable<(string Label, string Text)> Options(Command command) => Rows(command.Options);
+
+    /// <summary>The options that every command has.</summary>
+    public static IEnumerable<(string Label, string Text)> CommonOptions() => Rows(DiagnosticOptions.All);
+
+    private static IEnumerable<(string Label, string Text)> Rows(IEnumerable<Option> options) =>
+        options.Where(option => !option.Hidden).Select(option => (Label(option), Explain(option)));
 
     private static string Label(Argument argument)
     {

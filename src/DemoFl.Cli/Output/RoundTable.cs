@@ -44,10 +44,16 @@ internal sealed class RoundTable : IRunDisplay
 
         lock (_gate)
         {
+            if (RunLine.DiagnosticOf(happened) is not null)
+            {
+                // It stays above the table, whose old rows are removed.
+                AnsiConsole.WriteLine(text);
+                return;
+            }
+
             _status = text;
             if (happened is RunLine.LeadersSeated or RunLine.Aborted or RunLine.LeaderLost or RunLine.Resumed or RunLine.TenureOver
-                or RunLine.Refused or RunLine.StatisticsClipped or RunLine.Clipped or RunLine.LegacyNodes or RunLine.SgdFallback
-                or RunLine.PreparationLimited or RunLine.Warning or RunLine.Evaluated or RunLine.Dropped or RunLine.PartyFailed)
+                or RunLine.Refused or RunLine.Evaluated or RunLine.Dropped)
             {
                 _pending.Add(text);
             }

@@ -19,6 +19,54 @@ internal static class GeneralCodes
         "Write the full path, or run the command in the job file's folder."
     );
 
+    public static readonly DiagnosticCode InputChanged = new(
+        "job-input-changed",
+        Analyst,
+        "The job's schema or start model has changed since the run began, and the run resumes with its own copy.",
+        "Start a new run to use the changed file."
+    );
+
+    public static readonly DiagnosticCode SchemaReadAsBefore = new(
+        "schema-read-as-before",
+        Analyst,
+        "A run that an earlier release began resumes without the schema properties that were ignored then.",
+        "Start a new run to apply them."
+    );
+
+    public static readonly DiagnosticCode LocalKeyUnused = new(
+        "local-key-unused",
+        Analyst,
+        "A job for a service sets `partition` or `processes`, which only a local run uses.",
+        "Leave the key out."
+    );
+
+    public static readonly DiagnosticCode RunMayNotFit = new(
+        "run-may-not-fit",
+        Operator,
+        "A dry run estimates more memory or disk space than the machine has.",
+        "Use fewer processes, or name another `--folder`."
+    );
+
+    public static readonly DiagnosticCode PlainAggregation = new(
+        "plain-aggregation",
+        Operator,
+        "A local run has `layout: plain`, so the server sees every update.",
+        "Leave `layout` out for secure aggregation."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
+    public static readonly DiagnosticCode LocalLedgerWithoutNoise = new(
+        "local-ledger-without-noise",
+        Operator,
+        "A local ledger has no `epsilon`, so every party sees every gradient.",
+        "Set `epsilon` to add noise."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     /// <summary>A warning that arrives as a text alone. Nothing else tells it from another, so the text is its subject too.</summary>
     public static Diagnostic OfText(string text) => Uncoded.Of(text.TrimEnd('.'), text);
 }

@@ -264,7 +264,7 @@ internal static class TrainerCodes
 
     public static readonly DiagnosticCode ExecutorForks = new(
         "executor-forks",
-        Analyst,
+        Operator,
         "The executor forks its workers, which gRPC does not survive, so the run can hang or crash.",
         "Create it with the start method `spawn`."
     );

@@ -21,6 +21,9 @@ internal static class ExitCode
     /// <summary>Not now: a port is in use, a certificate out of its time, a clock off. The same command works once that has passed.</summary>
     public const int NotNow = 5;
 
+    /// <summary>Done, with a warning, under <c>--fail-on-warning</c>.</summary>
+    public const int Warned = 6;
+
     /// <summary>A person interrupted; the run can be resumed.</summary>
     public const int Interrupted = 130;
 }

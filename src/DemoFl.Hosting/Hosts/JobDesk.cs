@@ -71,10 +71,10 @@ internal sealed class JobDesk : IJobDesk
         }
     }
 
-    public IRunObserver Observe(TextWriter events) => new EventLines(events);
+    public IRunObserver Observe(TextWriter events) => new EventLines(events) { IsJobLog = true };
 
     public void Conclude(TextWriter events, JobOutcome outcome) =>
         new RunEnd(Release2Submission.TaskOf(outcome.Settings), outcome.Succeeded, outcome.Reason, outcome.Checkpoint).Conclude(
-            new EventLines(events)
+            new EventLines(events) { IsJobLog = true }
         );
 }

@@ -1,6 +1,6 @@
 namespace DemoFl.Hosting.Output;
 
-/// <summary>The writer of the hosts' warnings: standard error, unless a program that embeds them has set its own for one call.</summary>
+/// <summary>The writer of the hosts' refusals and news: standard error, unless an embedding program sets its own for a call.</summary>
 internal static class ErrorOutput
 {
     private static readonly AsyncLocal<TextWriter> OfCall = new();

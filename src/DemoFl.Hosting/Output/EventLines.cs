@@ -7,9 +7,18 @@ using DemoFl.Relay.Tls;
 namespace DemoFl.Hosting.Output;
 
 /// <summary>A run's events as JSON objects, one a line: what <c>--json</c> prints and what a parent process reads. Thread-safe.</summary>
-internal sealed class EventLines(TextWriter output) : IRunObserver
+/// <param name="receive">Takes the events, one at a time.</param>
+internal sealed class EventLines(Action<EventLine> receive) : IRunObserver
 {
     private readonly Lock _gate = new();
+
+    public EventLines(TextWriter output)
+        : this(line => Print(line, output))
+    {
+    }
+
+    /// <summary>Whether these are a queued job's events, whose diagnostics are for its analyst and not for this host's sink.</summary>
+    public bool IsJobLog { get; init; }
 
     public void On(CoordinatorEvent happened)
     {
@@ -36,11 +45,20 @@ internal sealed class EventLines(TextWriter output) : IRunObserver
 
     public void Write(EventLine line)
     {
-        string json = line.ToJson();
+        if (line is RunLine happened && !IsJobLog)
+        {
+            EventDiagnostics.Admit(happened);
+        }
+
         lock (_gate)
         {
-            output.WriteLine(json);
-            output.Flush();
+            receive(line);
         }
+    }
+
+    private static void Print(EventLine line, TextWriter output)
+    {
+        output.WriteLine(line.ToJson());
+        output.Flush();
     }
 }

@@ -17,13 +17,6 @@ internal sealed partial class LineFormatter(IOptions<LoggerFilterOptions> filter
     /// <summary>Whether a line on standard error is one of the log, and not the command's last word.</summary>
     public static bool IsLog(string line) => Log().IsMatch(line);
 
-    /// <summary>Whether a line is one of the log, with this level in its second field.</summary>
-    public static bool HasLevel(string line, LogLevel level) => IsLog(line) && line.Split(' ', 3)[1] == $"{Short(level)}:";
-
-    /// <summary>The event id and the text of a log line; null for any other line.</summary>
-    public static (int Id, string Text)? EntryOf(string line) =>
-        IsLog(line) && line.Split(['[', ']'], 3) is [_, var number, var text] && int.TryParse(number, out int id) ? (id, text.Trim()) : null;
-
     public override void Write<TState>(in LogEntry<TState> entry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
         string text = entry.Formatter(entry.State, entry.Exception);

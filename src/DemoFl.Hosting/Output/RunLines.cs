@@ -11,7 +11,7 @@ internal sealed class RunLines(TextWriter output, NodeNames names) : IRunObserve
 {
     public void On(CoordinatorEvent happened)
     {
-        if (EventWords.Of(happened, names.Show) is { Length: > 0 } line)
+        if (RunLine.Of(happened) is { } told && EventDiagnostics.Admit(told) && EventWords.Of(told, names.Show) is { Length: > 0 } line)
         {
             output.WriteLine(line);
         }

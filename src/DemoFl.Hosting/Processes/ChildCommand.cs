@@ -69,15 +69,15 @@ internal abstract class ChildCommand(string name) : IDisposable
 
     public abstract void Dispose();
 
-    /// <summary>Passes on the lines of both streams until they end.</summary>
+    /// <summary>Passes on the lines of the output, and the diagnostics among the errors, until both streams end.</summary>
     protected async Task ReadAsync(
         IAsyncEnumerable<string> output,
         IAsyncEnumerable<string> errors,
         Action<string> onLine,
-        Action<string>? onError
+        Action<Diagnostic>? onDiagnostic
     )
     {
-        var reading = ReadErrorsAsync(errors, onError);
+        var reading = ReadErrorsAsync(errors, onDiagnostic);
         await foreach (string line in output)
         {
             onLine(line);
@@ -86,11 +86,16 @@ internal abstract class ChildCommand(string name) : IDisposable
         await reading;
     }
 
-    private async Task ReadErrorsAsync(IAsyncEnumerable<string> errors, Action<string>? onError)
+    private async Task ReadErrorsAsync(IAsyncEnumerable<string> errors, Action<Diagnostic>? onDiagnostic)
     {
         await foreach (string line in errors)
         {
-            onError?.Invoke(line);
+            if (onDiagnostic is not null && DiagnosticLine.Parse(line) is { } diagnostic)
+            {
+                onDiagnostic(diagnostic);
+                continue;
+            }
+
             lock (_errors)
             {
                 _errors.Enqueue(line);

@@ -20,7 +20,7 @@ internal sealed class ChildProcess : ChildCommand
         ? [Environment.ProcessPath!, Path.Combine(AppContext.BaseDirectory, "demofl.dll")]
         : [Environment.ProcessPath!];
 
-    public static ChildProcess Start(string name, IEnumerable<string> arguments, Action<string> onLine, Action<string>? onError = null)
+    public static ChildProcess Start(string name, IEnumerable<string> arguments, Action<string> onLine, Action<Diagnostic>? onDiagnostic = null)
     {
         var start = new ProcessStartInfo(Program[0], Program[1..]);
         foreach (string argument in arguments)
@@ -28,16 +28,16 @@ internal sealed class ChildProcess : ChildCommand
             start.ArgumentList.Add(argument);
         }
 
-        return Start(name, start, onLine, onError);
+        return Start(name, start, onLine, onDiagnostic);
     }
 
     /// <summary>Starts another program, which must also stop when its standard input closes.</summary>
-    public static ChildProcess Start(string name, ProcessStartInfo start, Action<string> onLine, Action<string>? onError = null)
+    public static ChildProcess Start(string name, ProcessStartInfo start, Action<string> onLine, Action<Diagnostic>? onDiagnostic = null)
     {
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         start.StandardOutputEncoding = start.StandardErrorEncoding = Encoding.UTF8;
         var child = new ChildProcess(name, Process.Start(start) ?? throw new IOException($"Cannot start {start.FileName}."));
-        child.Completion = child.RunAsync(onLine, onError);
+        child.Completion = child.RunAsync(onLine, onDiagnostic);
         return child;
     }
 
@@ -45,9 +45,9 @@ internal sealed class ChildProcess : ChildCommand
 
     public override void Dispose() => _process.Dispose();
 
-    private async Task<int> RunAsync(Action<string> onLine, Action<string>? onError)
+    private async Task<int> RunAsync(Action<string> onLine, Action<Diagnostic>? onDiagnostic)
     {
-        await ReadAsync(LinesOf(_process.StandardOutput), LinesOf(_process.StandardError), onLine, onError);
+        await ReadAsync(LinesOf(_process.StandardOutput), LinesOf(_process.StandardError), onLine, onDiagnostic);
         await _process.WaitForExitAsync();
         return _process.ExitCode;
     }

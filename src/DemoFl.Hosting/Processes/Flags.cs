@@ -15,6 +15,7 @@ internal static class Flags
     public const string ExitWithInput = "--exit-with-input";
     public const string FederationKey = "--federation-key";
     public const string Folder = "--folder";
+    public const string ForwardDiagnostics = "--forward-diagnostics";
     public const string GivenKeys = "--given-keys";
     public const string HttpPort = "--http-port";
     public const string Index = "--index";

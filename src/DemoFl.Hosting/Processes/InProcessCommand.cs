@@ -18,12 +18,12 @@ internal sealed class InProcessCommand : ChildCommand
     private readonly LineWriter _output = new();
     private readonly LineWriter _error = new();
 
-    public InProcessCommand(string name, Func<Task<int>> command, Action<string> onLine, Action<string> onError)
+    public InProcessCommand(string name, Func<Task<int>> command, Action<string> onLine, Action<Diagnostic> onDiagnostic)
         : base(name)
     {
         var input = new Pipe();
         Input = new StreamWriter(input.Writer.AsStream());
-        Completion = CompleteAsync(onLine, onError);
+        Completion = CompleteAsync(onLine, onDiagnostic);
 
         // A command blocks while it starts, which must not hold up the thread pool.
         new Thread(() => _ = RunAsync(command, new StreamReader(input.Reader.AsStream()))) { IsBackground = true, Name = name }.Start();
@@ -63,9 +63,9 @@ internal sealed class InProcessCommand : ChildCommand
         _error.Complete();
     }
 
-    private async Task<int> CompleteAsync(Action<string> onLine, Action<string> onError)
+    private async Task<int> CompleteAsync(Action<string> onLine, Action<Diagnostic> onDiagnostic)
     {
-        await ReadAsync(_output.Lines, _error.Lines, onLine, onError);
+        await ReadAsync(_output.Lines, _error.Lines, onLine, onDiagnostic);
         return await _exit.Task;
     }
 

@@ -10,10 +10,7 @@ internal static class JobPaths
     {
         try
         {
-            foreach (string warning in Ambiguities(jobFile, overrides, Environment.CurrentDirectory))
-            {
-                ErrorOutput.Current.WriteLine(TextTable.Printable(warning));
-            }
+            DiagnosticSink.Report(Ambiguities(jobFile, overrides, Environment.CurrentDirectory));
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -21,7 +18,7 @@ internal static class JobPaths
         }
     }
 
-    internal static IEnumerable<string> Ambiguities(string? jobFile, IReadOnlyList<string> overrides, string workingDirectory)
+    internal static IEnumerable<Diagnostic> Ambiguities(string? jobFile, IReadOnlyList<string> overrides, string workingDirectory)
     {
         if (jobFile is null || LengthOf(jobFile) == 0)
         {
@@ -42,8 +39,8 @@ internal static class JobPaths
             var (used, beside) = (Path.Combine(workingDirectory, place), Path.Combine(folder, place));
             if (used != beside && Differ(used, beside))
             {
-                yield return $"Warning: {key} is {used}, and not the different {beside} beside the job file. "
-                    + $"To choose, write a full path, or give --set {key}=PATH.";
+                yield return GeneralCodes.JobPathAmbiguous.Of(key, $"{key} is {used}, and not the different {beside} beside the job file. "
+                    + $"To choose, write a full path, or give --set {key}=PATH.");
             }
         }
     }

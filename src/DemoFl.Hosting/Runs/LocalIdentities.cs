@@ -1,7 +1,6 @@
 using System.Globalization;
 using DemoFl.Identity;
 using DemoFl.Jobs;
-using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -12,10 +11,10 @@ namespace DemoFl.Hosting.Runs;
 internal sealed class LocalIdentities(JobValues job, string folder, params IReadOnlyList<string> servers)
 {
     /// <inheritdoc cref="RunOptions.Parties"/>
-    public IReadOnlyList<LocalParty> Parties { get; set; } = [];
+    public IReadOnlyList<LocalParty> Parties { get; init; } = [];
 
     /// <inheritdoc cref="LocalLeaders.Spares"/>
-    public IReadOnlyList<string> Spares { get; set; } = [];
+    public IReadOnlyList<string> Spares { get; init; } = [];
 
     public string KeyFolder => Path.Combine(folder, "keys");
 
@@ -68,33 +67,23 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
         return NodeNames.Of(roster);
     }
 
-    /// <summary>How the process with these parties is started.</summary>
-    /// <param name="process">From 0.</param>
-    /// <param name="address">The server's, or those of several with commas; null if it follows on standard input.</param>
-    /// <param name="level">Of its log.</param>
-    public IEnumerable<string> NodeArguments(int process, string? address, LogLevel level)
+    /// <summary>The settings of the process with this index, from 0.</summary>
+    public LocalNode NodeOf(int process)
     {
-        return
-        [
-            .. CommonArguments(NameOf(process), address, level),
-            .. DataArguments(process),
-            // Who starts the run has all tables.
-            .. job.Task.ConsentFor(job) is { } task ? [Flags.Allow, task, Flags.MinRows, job.Texts[TreeKeys.MinRows.Key]] : Array.Empty<string>(),
-            .. IsAudited ? [Flags.Policy, PolicyFile] : Array.Empty<string>(),
-            $"{Flags.Dither}={Learning.DitherSource.Seeded}",
-        ];
+        var (first, count) = PartiesOf(process);
+        var node = new LocalNode(NameOf(process), KeyFolder, RosterFile)
+        {
+            Parties = [.. Parties.Skip(first).Take(count)],
+            Split = Parties.Count > 0 ? [] : SplitArguments(first, count),
+            PolicyFile = IsAudited ? PolicyFile : null,
+
+            // Each process would take all cores for itself.
+            Threads = (int)Math.Ceiling((double)Environment.ProcessorCount / Math.Min(job.Processes, job.Parties)),
+        };
+        return job.Task.ConsentFor(job) is { } task
+            ? node with { Allowed = [task], MinRows = int.Parse(job.Texts[TreeKeys.MinRows.Key], CultureInfo.InvariantCulture) }
+            : node;
     }
-
-    /// <summary>The command line of a node without data.</summary>
-    public IEnumerable<string> SpareArguments(string name, string? address, LogLevel level) =>
-        [.. CommonArguments(name, address, level), Flags.NoData];
-
-    private string[] CommonArguments(string name, string? address, LogLevel level) =>
-    [
-        "node", .. address is null ? [Flags.ServerFromInput] : new[] { Flags.Server, address },
-        Flags.Name, name, Flags.Keys, KeyFolder, Flags.Roster, RosterFile, Flags.NoLog, Flags.NoBook,
-        Flags.Json, Flags.ExitWithInput, Flags.Log, level.ToString(),
-    ];
 
     /// <summary>The ids ascend in the order of the parties. Groups are drawn in the order of the ids, and are then alike in every run.</summary>
     private static void CreateKeys(string[] files)
@@ -109,20 +98,10 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
 
     private string NodeKeyFileOf(string name) => Path.Combine(KeyFolder, $"{name}.key");
 
-    private string[] DataArguments(int process)
+    private string[] SplitArguments(int first, int count)
     {
-        // Each process would take all cores for itself.
-        int threads = (int)Math.Ceiling((double)Environment.ProcessorCount / Math.Min(job.Processes, job.Parties));
-        var (first, count) = PartiesOf(process);
-        if (Parties.ElementAtOrDefault(first) is { } party)
-        {
-            return party.Trainer is { } address
-                ? [Flags.Trainer, address, .. Parties.Skip(first + 1).Take(count - 1).Select(other => $"{Flags.Beside}={other.Name}={other.Data}")]
-                : [Flags.Data, party.Data, Flags.Threads, $"{threads}"];
-        }
-
         string[] part = [Flags.Parts, $"{job.Parties}", Flags.Index, $"{first}", Flags.PartitionSeed, $"{job.Seed}"];
-        return [Flags.Count, $"{count}", Flags.Data, job.Data, Flags.Partition, job.Partition, .. part, Flags.Threads, $"{threads}"];
+        return [Flags.Count, $"{count}", Flags.Data, job.Data, Flags.Partition, job.Partition, .. part];
     }
 
     public IEnumerable<string> NamesOf(int process)

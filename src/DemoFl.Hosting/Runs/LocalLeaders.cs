@@ -19,7 +19,7 @@ internal sealed class LocalLeaders
         var identities = new LocalIdentities(job, options.Folder) { Parties = options.Parties };
         string[][] processes = [.. Enumerable.Range(0, job.Processes).Select(process => identities.NamesOf(process).ToArray())];
         string[] others = [.. job.Candidates.Except(processes.SelectMany(names => names))];
-        string[] taken = [LocalRun.ServerName, .. processes.SelectMany(names => names)];
+        string[] taken = [LocalPlan.ServerName, .. processes.SelectMany(names => names)];
         var numbered = Enumerable.Range(1, taken.Length + options.Spares).Select(number => $"spare-{number}");
         Spares = [.. others.Where(name => NodeName.IsValid(name)).Concat(numbered).Except(taken).Take(options.Spares)];
         _missing = [.. others.Except(Spares)];

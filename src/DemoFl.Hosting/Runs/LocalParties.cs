@@ -120,7 +120,7 @@ internal static class LocalParties
 
     private static string? Objection(JobValues job, LocalParty[] parties, Dictionary<string, string> given)
     {
-        if (Array.Find(parties, party => !NodeName.IsValid(party.Name) || party.Name == LocalRun.ServerName) is { } invalid)
+        if (Array.Find(parties, party => !NodeName.IsValid(party.Name) || party.Name == LocalPlan.ServerName) is { } invalid)
         {
             return $"'{invalid.Name}' is not a party's name. A name is not 'server', and has {NodeName.Rule}.";
         }

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Events;
-using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Processes;
 using DemoFl.Jobs;
 
@@ -16,70 +15,62 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     /// <summary>From so many nodes on, making their keys takes long enough to be mentioned.</summary>
     private const int Many = 200;
 
-    internal const string ServerName = "server";
+    /// <summary>A cause that fails one party often fails hundreds.</summary>
+    private const int FailuresShown = 5;
 
     private readonly TaskCompletionSource<string> _address = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly LocalIdentities _identities = new(job, options.Folder, ServerName);
-    private readonly LocalLeaders _leaders = new(job, options);
+    private readonly LocalOutcome _outcome = new(job, options);
     private readonly Lock _showing = new();
     private readonly List<ChildCommand> _nodes = [];
-    private readonly StallWatchdog _standstill = new(job.Parties, TimeProvider.System);
-    private NodeNames _names = NodeNames.None;
-    private string[] _repeatable = [];
     private Func<string[], Task<int>>? _inProcess;
-    private string? _lastRefusal;
-    private string _reason = "";
-    private string? _checkpoint;
-
-    private FailureDetails Failures => LazyInitializer.EnsureInitialized(ref field, () => new FailureDetails(Say));
+    private int _failures;
 
     public async Task<RunResult> ExecuteAsync(CancellationToken cancellation)
     {
-        string report = Path.Combine(options.Folder, RunReport.FileName);
-        if (options.Resume)
-        {
-            // The server would go on without it.
-            RunReport.Read(report);
-        }
-
         if (job.Parties >= Many)
         {
             Say(new RunLine.Preparing(job.Parties));
         }
 
-        await using var trainers = new LocalTrainers(options, Console.Error, Failures.Warn);
+        await using var trainers = new LocalTrainers(options, Console.Error, OnDiagnostic);
         string? start = !options.Resume && job.Start == LocalParties.StartIn(options.Folder) ? job.Start : null;
-        _identities.Parties = await trainers.StartAsync(options.Parties, start, cancellation);
+        var parties = await trainers.StartAsync(options.Parties, start, cancellation);
         _inProcess = SmallRun.FitsOneProcess(job, options) ? options.InProcess : null;
         if (_inProcess is not null)
         {
             TransportWarmUp.Begin();
         }
 
-        job = StartDefaults.Apply(job);
-        _repeatable = RepeatableRun.Decide(job, options) ? [Flags.Repeatable] : [];
-        _identities.Spares = _leaders.Spares;
-        _names = _identities.Prepare();
-        using var server = Start(ServerName, ServerArguments(), OnServerLine, Failures.OnServerLog);
+        var plan = new LocalPlan(job, options with { Parties = parties });
+        _outcome.Names = plan.Names;
+        using var server = Start(LocalPlan.ServerName, ServerArguments(plan), OnServerLine);
         int exitCode;
         try
         {
-            StartNodes();
-            exitCode = await SuperviseAsync(server, trainers.Failure, cancellation);
+            // The nodes start beside the server, and wait for its address.
+            foreach (var node in plan.Nodes)
+            {
+                _nodes.Add(Start(node.Name, node.Arguments(address: null, options.Log), OnNodeLine));
+            }
+
+            exitCode = await SuperviseAsync(server, plan.Leaders, trainers.Failure, cancellation);
         }
         finally
         {
             await server.StopAsync();
             await Task.WhenAll(_nodes.Select(n => n.StopAsync()));
             _nodes.ForEach(n => n.Dispose());
+            if (_outcome.End is { } end)
+            {
+                Say(end);
+            }
         }
 
-        // The server has written it. What ended the run, this process may know better.
-        var written = (RunReport.Read(report) ?? new RunReport { Job = job.Texts }).WithNotices(Failures.Warnings);
-        return new RunResult(exitCode, written with { Succeeded = exitCode == ExitCode.Success, Reason = _reason, Checkpoint = _checkpoint }, options.Folder);
+        return _outcome.Conclude(exitCode);
     }
 
-    private async Task<int> SuperviseAsync(ChildCommand server, Task<CliException> trainerFailed, CancellationToken cancellation)
+    private async Task<int> SuperviseAsync(
+        ChildCommand server, LocalLeaders leaders, Task<CliException> trainerFailed, CancellationToken cancellation)
     {
         var interrupted = new TaskCompletionSource();
         await using var registration = cancellation.Register(() => interrupted.TrySetResult());
@@ -88,8 +79,8 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             string address = await _address.Task;
             _nodes.ForEach(node => node.Send(address));
             using var over = new CancellationTokenSource();
-            var failed = FirstFailureAsync(over.Token);
-            var standingStill = _standstill.WatchAsync(Say, LastComplaint, over.Token);
+            var failed = FirstFailureAsync(leaders, over.Token);
+            var standingStill = _outcome.Watchdog.WatchAsync(Say, LastComplaint, over.Token);
             var first = await Task.WhenAny(server.Completion, failed, interrupted.Task, standingStill, trainerFailed);
             await over.CancelAsync();
             if (first == standingStill)
@@ -111,14 +102,14 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                     return await OutcomeAsync(server);
                 }
 
-                throw new CliException($"The process of {node.Name} ended early: {node.Errors}", CodeOf(await node.Completion));
+                string message = _outcome.Labels.In($"The process of {node.Name} ended early: {node.Errors}");
+                throw new CliException(message, CodeOf(await node.Completion));
             }
         }
 
         if (interrupted.Task.IsCompleted)
         {
             await server.StopAsync();
-            _reason = "interrupted";
             return ExitCode.Interrupted;
         }
 
@@ -128,14 +119,9 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     private async Task<int> OutcomeAsync(ChildCommand server)
     {
         int exitCode = await server.Completion;
-        if (exitCode != ExitCode.Success && _reason.Length == 0)
+        if (exitCode != ExitCode.Success && _outcome.End is null)
         {
             throw new CliException(server.Errors.Length > 0 ? server.Errors : $"The server process ended early, with exit code {exitCode}.", CodeOf(exitCode));
-        }
-
-        if (exitCode == ExitCode.Failed && _lastRefusal is not null)
-        {
-            _reason = $"{_reason}; the last to sit out was {_lastRefusal}";
         }
 
         return exitCode;
@@ -149,7 +135,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     /// The first node process whose end is the end of the run: one that says why it cannot take part, or the first that dies and leaves too few.
     /// Any other that dies is what the protocol is made for.
     /// </summary>
-    private async Task<ChildCommand> FirstFailureAsync(CancellationToken over)
+    private async Task<ChildCommand> FirstFailureAsync(LocalLeaders leaders, CancellationToken over)
     {
         var running = _nodes.ToDictionary(n => n.Completion, n => n);
         while (running.Count > 0)
@@ -163,7 +149,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 break;
             }
 
-            if (CodeOf(exitCode) == exitCode || !CanGoOn([.. running.Values.Select(process => process.Name)]))
+            if (CodeOf(exitCode) == exitCode || !CanGoOn(leaders, [.. running.Values.Select(process => process.Name)]))
             {
                 return node!;
             }
@@ -174,57 +160,31 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         return await new TaskCompletionSource<ChildCommand>().Task;
     }
 
-    private bool CanGoOn(string[] processes) =>
-        processes.Except(_leaders.Spares).Count() * (job.Parties / job.Processes) >= job.KMin
-        && processes.Count(process => _leaders.Candidates.Any(name => LocalIdentities.IsHosted(name, process)))
+    private bool CanGoOn(LocalLeaders leaders, string[] processes) =>
+        processes.Except(leaders.Spares).Count() * (job.Parties / job.Processes) >= job.KMin
+        && processes.Count(process => leaders.Candidates.Any(name => LocalIdentities.IsHosted(name, process)))
             >= Math.Max(1, job.Delivery.Leaders(job.Leaders));
 
-    private IEnumerable<string> ServerArguments()
+    private IEnumerable<string> ServerArguments(LocalPlan plan)
     {
         IEnumerable<string> arguments =
         [
-            "server", Flags.Port, "0", Flags.Folder, options.Folder, Flags.Key, _identities.KeyFileOf(ServerName),
-            Flags.Roster, _identities.RosterFile, Flags.Json, Flags.ExitWithInput, Flags.Log, options.Log.ToString(),
+            "server", Flags.Port, "0", Flags.Folder, options.Folder, Flags.Key, plan.Identities.KeyFileOf(LocalPlan.ServerName),
+            Flags.Roster, plan.Identities.RosterFile, Flags.Json, Flags.ExitWithInput, Flags.Log, options.Log.ToString(),
             Flags.KeepCheckpoints, $"{new KeptCheckpoints(options.OlderCheckpoints)}",
-            .. job.Texts.SelectMany(t => new[] { Flags.Set, $"{t.Key}={t.Value}" }),
-            Flags.GivenKeys, string.Join(',', job.Given.Keys), Flags.LocalRun, .. _repeatable,
-            .. FixedDeadlines.Apply(options.Folder, job) ? [Flags.Set, $"{DeadlineKeys.Cap.Key}=0s"] : (string[])[],
-            .. _leaders.ElectionWindow is { } window ? [Flags.Set, $"{DeadlineKeys.Election.Key}={window}"] : (string[])[],
+            .. plan.Served.Texts.SelectMany(t => new[] { Flags.Set, $"{t.Key}={t.Value}" }),
+            Flags.GivenKeys, string.Join(',', plan.Job.Given.Keys), Flags.LocalRun, $"{Flags.Repeatable}={plan.IsRepeatable}",
         ];
         arguments = options.Resume ? arguments.Concat([Flags.Resume, Flags.WaitForAll]) : arguments;
         return options.HttpPort is { } port ? arguments.Concat([Flags.HttpPort, $"{port}"]) : arguments;
     }
 
-    private ChildCommand Start(string name, IEnumerable<string> arguments, Action<string> onLine, Action<string> onError)
+    private ChildCommand Start(string name, IEnumerable<string> arguments, Action<string> onLine)
     {
-        string[] line = [.. arguments];
+        string[] line = [.. arguments, Flags.ForwardDiagnostics];
         return _inProcess is { } invoke
-            ? new InProcessCommand(name, () => invoke(line), onLine, onError)
-            : ChildProcess.Start(name, line, onLine, onError);
-    }
-
-    /// <summary>The nodes start beside the server, and wait for its address.</summary>
-    private void StartNodes()
-    {
-        string[] floors = [Flags.MinLeaders, $"{options.MinLeaders}", Flags.MinK, $"{options.MinKMin}"];
-        foreach (string spare in _leaders.Spares)
-        {
-            var arguments = _identities.SpareArguments(spare, address: null, options.Log).Concat(floors);
-            _nodes.Add(Start(spare, arguments, OnNodeLine, line => Failures.OnLog(line, $"{spare}: ")));
-        }
-
-        for (int process = 0; process < job.Processes; process++)
-        {
-            if (_identities.PartiesOf(process).Count == 0)
-            {
-                continue;
-            }
-
-            var arguments = _identities.NodeArguments(process, address: null, options.Log).Concat([.. floors, .. _repeatable]);
-            string name = _identities.NameOf(process), owner = options.Parties.Count > 0 ? $"{name}: " : "";
-            _nodes.Add(Start(
-                name, options.AllowPlain ? arguments.Append(Flags.AllowPlain) : arguments, OnNodeLine, line => Failures.OnLog(line, owner)));
-        }
+            ? new InProcessCommand(name, () => invoke(line), onLine, OnDiagnostic)
+            : ChildProcess.Start(name, line, onLine, OnDiagnostic);
     }
 
     /// <summary>The server's output and the ends of nodes come from several threads, and a display is called one call at a time.</summary>
@@ -232,20 +192,64 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     {
         lock (_showing)
         {
-            display.Event(happened, EventWords.Of(happened, _names.Show), line);
+            if (happened is RunLine.RoundCommitted committed)
+            {
+                display.Round(committed.Row, line);
+                return;
+            }
+
+            bool isShown = true;
+            foreach (var diagnostic in EventDiagnostics.Of(happened))
+            {
+                isShown &= DiagnosticSink.Admit(_outcome.Labels.In(diagnostic));
+            }
+
+            string text = isShown ? _outcome.Labels.In(EventWords.Of(happened, _outcome.Names.Show)) : "";
+            display.Event(happened, TextTable.Printable(text), line);
+        }
+    }
+
+    /// <summary>Shows a diagnostic of the server, a node or a trainer among the run's events.</summary>
+    private void OnDiagnostic(Diagnostic diagnostic)
+    {
+        if (!_outcome.Take(diagnostic))
+        {
+            return;
+        }
+
+        lock (_showing)
+        {
+            bool isFailure = diagnostic.Is(NodeCodes.AnswerFailed) || diagnostic.Is(NodeCodes.UpdateNotFinite);
+            _failures += isFailure ? 1 : 0;
+            if (isFailure && _failures > FailuresShown)
+            {
+                DiagnosticSink.Admit(_outcome.Labels.In(diagnostic));
+                return;
+            }
+
+            Say(RunLine.Of(diagnostic));
+            if (isFailure)
+            {
+                var failed = new RunLine.PartyFailed(diagnostic.Subject.Split(':')[0], diagnostic.Text);
+                display.Event(failed, "", failed.ToJson());
+            }
         }
     }
 
     /// <summary>Says something that this process has seen, and not the server.</summary>
     private void Say(RunLine happened) => Show(happened, happened.ToJson());
 
-    private string LastComplaint() => _nodes.Where(n => n.Errors.Length > 0).Select(n => $"{n.Name}: {n.Errors.Split(Environment.NewLine)[^1]}").LastOrDefault("");
+    private string LastComplaint()
+    {
+        var complaints = _nodes.Where(n => n.Errors.Length > 0).Select(n => $"{n.Name}: {n.Errors.Split(Environment.NewLine)[^1]}");
+        return _outcome.Labels.In(complaints.LastOrDefault(_outcome.LastFailure));
+    }
 
     private void OnNodeLine(string line) => options.Kill?.OnNode(NodeLine.Parse(line));
 
     /// <summary>The process that hosts a node of this run, and how it is killed for a demonstration.</summary>
     private (string Name, Action Kill)? ProcessOf(string id) =>
-        _names.Of(id) is { } name && _nodes.Find(n => LocalIdentities.IsHosted(name, n.Name)) is { } process ? (process.Name, () => Kill(process)) : null;
+        _outcome.Names.Of(id) is { } name && _nodes.Find(n => LocalIdentities.IsHosted(name, n.Name)) is { } process ? (process.Name, () => Kill(process)) : null;
 
     private void Kill(ChildCommand process)
     {
@@ -256,35 +260,16 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     private void OnServerLine(string line)
     {
         var happened = RunLine.Parse(line) ?? throw new InvalidOperationException("The server process printed a line that is no event.");
-        _standstill.On(happened);
         options.Kill?.OnServer(happened, ProcessOf);
-        switch (happened)
+        if (happened is RunLine.Listening listening)
         {
-            case RunLine.Listening m:
-                _address.TrySetResult(m.Address);
-                break;
-            case RunLine.WaitingForCandidates { Reason: not null }:
-                // This run starts the candidates itself. The watchdog reports a wait that lasts.
-                return;
-            case RunLine.Refused m:
-                _lastRefusal = m.Final ? null : $"{_names.Show(m.Node)}: {m.Reason}";
-                break;
-            case RunLine.Dropped m:
-                _lastRefusal = m.Declined ? _lastRefusal : $"{m.Name}: {m.Reason}";
-                Failures.OnDropped(m);
-                break;
-            case RunLine.Finished m:
-                (_reason, _checkpoint) = (m.Reason, m.Checkpoint);
-                break;
-            case RunLine.RoundCommitted m:
-                lock (_showing)
-                {
-                    display.Round(m.Row, line);
-                }
-
-                return;
+            _address.TrySetResult(listening.Address);
         }
 
-        Show(happened, line);
+        // The end is shown last, after the diagnostics that are still on their way from the nodes.
+        if (_outcome.Take(happened) && happened is not RunLine.Finished)
+        {
+            Show(happened, line);
+        }
     }
 }

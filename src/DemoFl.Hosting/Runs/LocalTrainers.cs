@@ -7,7 +7,7 @@ using DemoFl.Hosting.Processes;
 namespace DemoFl.Hosting.Runs;
 
 /// <summary>The Python processes of a local run's trainers, one per party. Their side is <c>demofl/_party.py</c>.</summary>
-internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Action<string> warn) : IAsyncDisposable
+internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Action<Diagnostic> report) : IAsyncDisposable
 {
     private const string Ready = "demofl trainer at ";
     private const string Failed = "demofl trainer failed ";
@@ -55,6 +55,12 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
                 .Select(folder => Path.Combine(folder, name))
                 .FirstOrDefault(File.Exists, name);
     }
+
+    /// <summary>A Python package of an earlier release prints the event <c>warning</c>.</summary>
+    private static Diagnostic? DiagnosticIn(string line) =>
+        line.StartsWith('{') && RunLine.Parse(line) is RunLine.Warning { Reason: { } text }
+            ? GeneralCodes.OfText(text)
+            : DiagnosticLine.Parse(line);
 
     private static CliException NoPython(string interpreter) =>
         new($"--trainer needs the Python package demofl, and {interpreter} is missing or lacks it. Install it, or set DEMOFL_PYTHON.");
@@ -106,9 +112,9 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
                     _reporter = party.Name;
                 }
             }
-            else if (line.StartsWith('{') && RunLine.Parse(line) is RunLine.Warning { Reason: { } warning })
+            else if (DiagnosticIn(line) is { } diagnostic)
             {
-                warn(warning);
+                report(diagnostic.ForOwner());
             }
             else if (line.Length > 0)
             {

@@ -11,7 +11,8 @@ namespace DemoFl.Hosting.Runs;
 internal sealed class RunCheck
 {
     private readonly List<string> _problems = [];
-    private readonly List<string> _warnings = [];
+    private readonly List<Diagnostic> _warnings = [];
+    private Diagnostic[] _shown = [];
 
     private bool _onlyRefused = true;
     private JobGuarantee? _guarantee;
@@ -31,8 +32,9 @@ internal sealed class RunCheck
         check.CheckWithoutData(job, options, report);
         var leaders = new LocalLeaders(job, options);
         check._guarantee = check._problems.Count == 0 ? leaders.Guarantee() : null;
-        check._warnings.AddRange(CareText.Warnings(job, leaders.Candidates.Length));
+        check._warnings.AddRange(CareText.Diagnostics(job, leaders.Candidates.Length));
         check.CheckRoom();
+        check._shown = [.. check._warnings.Where(DiagnosticSink.Admit)];
         return check;
     }
 
@@ -64,7 +66,7 @@ internal sealed class RunCheck
     {
         var facts = Plan?.ToJson() ?? [];
         facts["guarantee"] = JsonSerializer.SerializeToNode(_guarantee);
-        facts["warnings"] = JsonOutput.ArrayOf(_warnings);
+        DiagnosticJson.AddTo(facts, DiagnosticSink.Current?.OfJob ?? _shown);
         facts["problems"] = JsonOutput.ArrayOf(_problems);
         return facts;
     }
@@ -78,9 +80,9 @@ internal sealed class RunCheck
             output.WriteLine($"recovery  {_guarantee.Recovery}");
         }
 
-        foreach (string warning in _warnings)
+        foreach (var diagnostic in _shown)
         {
-            output.WriteLine($"warning   {warning}");
+            output.WriteLine(TextTable.Printable(diagnostic.ToString()));
         }
 
         if (_problems.Count == 0)
@@ -141,6 +143,7 @@ internal sealed class RunCheck
 
             bool awaitsStart = job.Start == LocalParties.StartIn(options.Folder) && options.Parties[0].IsScript;
             int values = awaitsStart ? 0 : StoredJob.Match(options.Folder, job, JobFactory.Make).Job.Definition.LongestAnswer;
+            _warnings.AddRange(job.Task.Diagnostics(options.Resume ? job.WithInputsIn(options.Folder) : job));
             return new PartiesPlan(job, options.Parties, values, options.Folder);
         }
         catch (Exception e) when (Refusals.IsExpected(e) && !InternalError.Is(e))
@@ -163,9 +166,9 @@ internal sealed class RunCheck
                 : !options.Resume ? job
                 : job.HasSchema ? StoredJob.Match(options.Folder, job.WithInputsIn(options.Folder), JobFactory.Make).Values
                 : job.WithInputsIn(options.Folder);
-            _warnings.AddRange(job.Task.Warnings(job));
+            _warnings.AddRange(job.Task.Diagnostics(job));
             var plan = job.Task.Plan(job, options.Folder, options.OlderCheckpoints);
-            _warnings.AddRange(plan.Warnings);
+            _warnings.AddRange(plan.Diagnostics);
             return plan;
         }
         catch (Exception e) when (Refusals.IsExpected(e) && !InternalError.Is(e))
@@ -214,13 +217,18 @@ internal sealed class RunCheck
         long memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         if (Plan.Memory > memory)
         {
-            _warnings.Add($"The run may need {Bytes.Show(Plan.Memory)} of memory and the machine has {Bytes.Show(memory)}. Use fewer processes.");
+            _warnings.Add(GeneralCodes.RunMayNotFit.Of(
+                "memory",
+                $"The run may need {Bytes.Show(Plan.Memory)} of memory and the machine has {Bytes.Show(memory)}. Use fewer processes."));
         }
 
         long free = RunPlace.FreeBytes(Plan.Folder);
         if (Plan.FolderBytes > free)
         {
-            _warnings.Add($"The run may need {Bytes.Show(Plan.FolderBytes)} in {Plan.Folder}, where {Bytes.Show(free)} are free. Name another --folder.");
+            _warnings.Add(GeneralCodes.RunMayNotFit.Of(
+                "disk",
+                $"The run may need {Bytes.Show(Plan.FolderBytes)} in {Plan.Folder}, where {Bytes.Show(free)} are free. "
+                    + "Name another --folder."));
         }
     }
 }

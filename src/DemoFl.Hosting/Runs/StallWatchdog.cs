@@ -26,6 +26,12 @@ internal sealed class StallWatchdog(int parties, TimeProvider clock)
     /// <summary>Records a server event. Nodes that leave and rejoin do not count as progress.</summary>
     public void On(RunLine line)
     {
+        if (RunLine.DiagnosticOf(line) is not null)
+        {
+            // A warning at the start does not end the wait for the nodes.
+            return;
+        }
+
         int? count = line switch
         {
             RunLine.WaitingForNodes m => m.Present,

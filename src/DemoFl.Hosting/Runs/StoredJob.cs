@@ -22,9 +22,8 @@ internal static partial class StoredJob
             }
             else if (OrNull(() => JobFolder.Describe("", original)) is { } now && now.Sha256 != JobFolder.Describe("", copy).Sha256)
             {
-                ErrorOutput.Current.WriteLine(
-                    $"Warning: {original} has changed since the run began. It resumes with its own copy, {copy}."
-                );
+                string text = $"{original} has changed since the run began. It resumes with its own copy, {copy}.";
+                DiagnosticSink.Report(GeneralCodes.InputChanged.Of(input.Key, text));
             }
         }
 

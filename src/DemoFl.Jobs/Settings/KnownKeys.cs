@@ -11,14 +11,13 @@ internal sealed class KnownKeys(IEnumerable<string> keys)
     public bool Has(string key) => Array.IndexOf(_keys, key) >= 0;
 
     /// <summary>A complaint about a key that is none of them.</summary>
-    public SettingError Unknown(SettingPlace place, string key) => new(place, $"unknown key '{key}'{Nearest(key)}");
+    public SettingError Unknown(SettingPlace place, string key) => new(place, $"unknown key '{key}'{Hint(key)}");
 
-    private string Nearest(string key)
-    {
-        string? near = Array.Find(_keys, k => (key.Length > 0 && k.StartsWith(key, StringComparison.OrdinalIgnoreCase))
+    /// <summary>The key that was probably meant, or null.</summary>
+    public string? Nearest(string key) => Array.Find(_keys, k => (key.Length > 0 && k.StartsWith(key, StringComparison.OrdinalIgnoreCase))
             || key.StartsWith(k, StringComparison.OrdinalIgnoreCase) || Edits(k.Replace("-", "", StringComparison.Ordinal), Plain(key)) <= Typos);
-        return near is null ? $"; known: {string.Join(", ", _keys)}." : $"; did you mean '{near}'?";
-    }
+
+    private string Hint(string key) => Nearest(key) is { } near ? $"; did you mean '{near}'?" : $"; known: {string.Join(", ", _keys)}.";
 
     private static string Plain(string key) =>
         key.Replace("_", "", StringComparison.Ordinal).Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();

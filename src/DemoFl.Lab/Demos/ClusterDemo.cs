@@ -99,7 +99,7 @@ internal sealed class ClusterDemo(string folder, int servers, JobValues job, Log
         foreach (int process in Enumerable.Range(0, job.Processes).Where(p => _identities.PartiesOf(p).Count > 0))
         {
             _nodes.Add(
-                _scene.Add(LocalIdentities.ProcessName(process), _identities.NodeArguments(process, _proxies.ForNodes, level), OnNode)
+                _scene.Add(LocalIdentities.ProcessName(process), _identities.NodeOf(process).Arguments(_proxies.ForNodes, level), OnNode)
             );
         }
     }

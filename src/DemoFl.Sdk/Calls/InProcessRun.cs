@@ -1,6 +1,5 @@
 using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Jobs;
@@ -9,7 +8,7 @@ using DemoFl.Relay;
 
 namespace DemoFl.Sdk;
 
-/// <summary>The counterpart of <see cref="LocalRun"/> whose hosts are tasks of this process. Their run folders are alike.</summary>
+/// <summary>The counterpart of <see cref="LocalRun"/> whose hosts are tasks of this process. Both follow a <see cref="LocalPlan"/>.</summary>
 internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOptions options)
 {
     private readonly Trainers _trainers = new(call, parties)
@@ -18,10 +17,6 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         TakeTurns = !options.Parallel,
         IsLocalRun = true,
     };
-    private readonly StallWatchdog _watchdog = new(parties.Length, TimeProvider.System);
-    private readonly FailureDetails _details = new(_ => { });
-    private RunLine.Finished? _end;
-    private string? _lastRefusal;
     private string? _sealedModel;
 
     public async Task<FederationResult> RunAsync(JobOptions given)
@@ -36,8 +31,9 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         try
         {
             var (job, run) = Read(given, folder.Path);
-            await HostAsync(job, run);
-            return Conclude(job, folder.Path);
+            var outcome = new LocalOutcome(job, run);
+            int exitCode = await HostAsync(job, run, outcome);
+            return ResultOf(job.Task, outcome.Conclude(exitCode), outcome.LastFailure);
         }
         catch when (isNew && Directory.Exists(folder.Path) && !RunPlace.HoldsRun(folder.Path))
         {
@@ -70,19 +66,13 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             Parties = local,
             Spares = OptionValues.InRange("--spares", options.Spares, 0, LocalLeaders.MaxSpares),
         };
-        job = options.Resume ? StartDefaults.ApplyStored(job, folder) : StartDefaults.Apply(job);
+        job = LocalPlan.WithDefaults(job, run);
         if (job.Task.NeedsTrainers(job) && Array.Find(parties, party => party.Trainer is null) is { } table)
         {
             throw new CliException($"The job trains your own model, and {table.Name} has only a table. Give it a training function.");
         }
 
         RunCheck.Require(job, run, report: null);
-        if (options.Resume)
-        {
-            // The server would continue without a damaged report.
-            RunReport.Read(Path.Combine(folder, RunReport.FileName));
-        }
-
         return (job, run);
     }
 
@@ -103,47 +93,49 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
 
         if (first.Trainer!.HoldsResult())
         {
-            _trainers.Warn(
+            DiagnosticSink.Report(TrainerCodes.StartAlreadyTrained.Of(
                 "This run starts from the model that an earlier run left in the first party's module. To compare settings, make a new "
-                    + "module for each run. To continue training without this warning, set JobOptions.Start."
+                    + "module for each run. To continue training without this warning, set JobOptions.Start.")
             );
         }
 
         return first.Trainer.Start() ?? throw new CliException("The job has no initial model. Set JobOptions.Start.");
     }
 
-    private async Task HostAsync(JobValues job, RunOptions run)
+    private async Task<int> HostAsync(JobValues job, RunOptions run, LocalOutcome outcome)
     {
         using var key = ReadyServer.OpenFolder(run.Folder, keyFile: null);
-        var leaders = new LocalLeaders(job, run);
-        var identities = new LocalIdentities(job, run.Folder, LocalRun.ServerName) { Parties = run.Parties, Spares = leaders.Spares };
-        var names = identities.Prepare();
-        var events = new RunEvents(call, job.Task, names);
-        bool isRepeatable = RepeatableRun.Decide(job, run);
+        var plan = new LocalPlan(job, run);
+        outcome.Names = plan.Names;
+        var events = new RunEvents(call, job.Task, plan.Names);
         var settings = new ServerSettings
         {
             Key = key,
-            Trust = new RosterTrust(Roster.Load(identities.RosterFile)),
+            Trust = new RosterTrust(Roster.Load(plan.Identities.RosterFile)),
             Folder = run.Folder,
             Resume = run.Resume,
             HttpPort = run.HttpPort,
             IsLocalRun = true,
         };
 
+        // The hosts share a sink, from which the outcome gets what child processes would forward.
+        DiagnosticSink.Current = new DiagnosticSink(diagnostic =>
+        {
+            outcome.Take(diagnostic);
+            call.Sink.Add(diagnostic);
+        });
         using var over = new CancellationTokenSource();
-        var running = new List<Task> { WatchAsync(events, over.Token) };
-        var lines = new EventLines(new LineWriter(line => OnServer(RunLine.Parse(line)!, events, names)));
+        var running = new List<Task> { WatchAsync(outcome, events, over.Token) };
+        var lines = new EventLines(line => OnServer((RunLine)line, outcome, events));
         var ready = new ReadyServer(settings, TokenFile: null, lines, LogLevel.None, ExitWithInput: false)
         {
             Logging = call.Loggers.Configure,
             Stop = call.Token,
-            Started = server =>
-                running.AddRange(GroupsOf(job, identities).Select(group => Task.Run(() => HostNodesAsync(group, server.Address)))),
+            Started = server => running.AddRange(plan.Nodes.Select(node => Task.Run(() => HostNodeAsync(node, server.Address, over.Token)))),
         };
         try
         {
-            var served = leaders.ElectionWindow is { } window ? job.With(DeadlineKeys.Election, window)! : job;
-            await RunHost.RunAsync(ready, served, isRepeatable, waitsForAll: run.Resume, [.. job.Given.Keys]);
+            return await RunHost.RunAsync(ready, plan.Served, plan.IsRepeatable, waitsForAll: run.Resume, [.. plan.Job.Given.Keys]);
         }
         finally
         {
@@ -151,116 +143,60 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await _trainers.IdleAsync();
         }
+    }
 
-        async Task HostNodesAsync(NodeGroup group, Uri server)
+    private async Task HostNodeAsync(LocalNode node, Uri server, CancellationToken over)
+    {
+        // As under the command, a node's refusals reach the user through the server's events.
+        ErrorOutput.Current = TextWriter.Null;
+        try
         {
-            ErrorOutput.Current = new LineWriter(line => _details.OnLog(line, $"{group.Name}: "));
-            try
+            using var owner = node.OpenOwner();
+            var host = node.HostOf(server, owner) with
             {
-                string? policy = identities.IsAudited && !group.Data.IsEmpty ? identities.PolicyFile : null;
-                using var owner = new OwnerSettings(identities.KeyFolder)
-                {
-                    PolicyFile = policy,
-                    KeepsLog = false,
-                    KeepsBook = false,
-                }.Read(group.Name, group.Data);
-                var trust = new RosterTrust(Roster.Load(identities.RosterFile));
-                var host = new NodeHost([server], group.Name, owner, group.Data, trust, new NodeLines(TextWriter.Null))
-                {
-                    Count = 1 + group.Beside.Length,
-                    Beside = group.Beside,
-                    IsRepeatable = isRepeatable,
-                };
-                await ForJob(host, job).RunAsync(call.Loggers, over.Token);
-            }
-            catch (Exception e) when (!over.IsCancellationRequested)
-            {
-                call.Fail(e);
-            }
+                OwnTrainers = _trainers.ByParty,
+                ExportsTelemetry = false,
+                ModelSaved = (_, path) => _sealedModel = path,
+            };
+            await host.RunAsync(call.Loggers, over);
+        }
+        catch (Exception e) when (!over.IsCancellationRequested)
+        {
+            call.Fail(e);
         }
     }
 
-    /// <summary>The nodes that share a process under the command share a host here.</summary>
-    private static IEnumerable<NodeGroup> GroupsOf(JobValues job, LocalIdentities identities)
+    private async Task WatchAsync(LocalOutcome outcome, RunEvents events, CancellationToken over) =>
+        call.Fail(await outcome.Watchdog.WatchAsync(events.Report, () => outcome.LastFailure, over));
+
+    private void OnServer(RunLine happened, LocalOutcome outcome, RunEvents events)
     {
-        int threads = (int)Math.Ceiling((double)Environment.ProcessorCount / job.Processes);
-        for (int process = 0; process < job.Processes; process++)
+        if (happened is RunLine.Dropped { Cause: DroppedRow.NotFinite } dropped && !options.AcceptFailures)
         {
-            var (first, count) = identities.PartiesOf(process);
-            var party = identities.Parties[first];
-            yield return new NodeGroup(
-                party.Name,
-                OptionValues.Data(DataSettings.Unnamed, party.Data, threads),
-                [.. identities.Parties.Skip(first + 1).Take(count - 1)]
-            );
+            call.Fail(new CliException($"{dropped.Name} failed in round {dropped.Round}: {dropped.Reason}."));
         }
 
-        foreach (string spare in identities.Spares)
+        // Nodes in this process arrive at once.
+        if (outcome.Take(happened) && happened is not (RunLine.WaitingForNodes or RunLine.WaitingForCandidates))
         {
-            yield return new NodeGroup(spare, DataSettings.Empty, []);
+            events.Report(happened);
         }
     }
 
-    /// <summary>The caller holds all tables, so the nodes allow the job and keep no disclosure log.</summary>
-    private NodeHost ForJob(NodeHost host, JobValues job)
+    private FederationResult ResultOf(JobTask task, RunResult ended, string lastFailure)
     {
-        string? task = job.Task.ConsentFor(job);
-        return host with
-        {
-            Floors = new NodePolicy(options.MinLeaders, options.MinK, options.AllowPlain),
-            Allowed = task is null ? [] : [task],
-            MinRows = task is null ? host.MinRows : int.Parse(job.Texts[TreeKeys.MinRows.Key]),
-            KeepsBook = false,
-            Dither = Learning.DitherSource.Seeded,
-            OwnTrainers = _trainers.ByParty,
-            ExportsTelemetry = false,
-            ModelSaved = (_, path) => _sealedModel = path,
-        };
-    }
-
-    private async Task WatchAsync(RunEvents events, CancellationToken over) =>
-        call.Fail(await _watchdog.WatchAsync(events.Report, () => call.Loggers.LastFailure, over));
-
-    private void OnServer(RunLine happened, RunEvents events, NodeNames names)
-    {
-        _watchdog.On(happened);
-        switch (happened)
-        {
-            case RunLine.WaitingForCandidates or RunLine.WaitingForNodes:
-                // This run starts the nodes itself. The watchdog reports a wait that lasts.
-                return;
-            case RunLine.Refused refused:
-                _lastRefusal = refused.Final ? null : $"{names.Show(refused.Node)}: {refused.Reason}";
-                break;
-            case RunLine.Dropped { Cause: DroppedRow.NotFinite } dropped when !options.AcceptFailures:
-                call.Fail(new CliException($"{dropped.Name} failed in round {dropped.Round}: {dropped.Reason}."));
-                break;
-            case RunLine.Finished finished:
-                _end = finished;
-                break;
-        }
-
-        events.Report(happened);
-    }
-
-    private FederationResult Conclude(JobValues job, string folder)
-    {
-        string report = Path.Combine(folder, RunReport.FileName);
-        RunReport.Read(report)?.WithNotices([.. _details.Warnings, .. _trainers.Warnings]).Write(report);
+        var report = ended.Report;
+        report.Write(Path.Combine(ended.Folder, RunReport.FileName));
         call.Token.ThrowIfCancellationRequested();
-        if (!_end!.Succeeded)
+        if (!report.Succeeded)
         {
-            call.Settle(_details.Warnings);
-            string detail = call.Loggers.LastFailure is { Length: > 0 } logged ? logged : _lastRefusal ?? "";
-            throw new CliException($"The run failed: {_end.Reason.TrimEnd('.')}. {detail}".TrimEnd(), inner: call.TrainerFailure);
+            throw new CliException($"The run failed: {report.Reason.TrimEnd('.')}. {lastFailure}".TrimEnd(), inner: call.TrainerFailure);
         }
 
-        var result = new FederationResult(call, succeeded: true, _end.Reason)
-            .WithFolder(folder, job.Task)
-            .WithModel(job.Task.HasModel ? _sealedModel ?? _end.Checkpoint : null);
+        var result = new FederationResult(call, succeeded: true, report.Reason)
+            .WithFolder(ended.Folder, task)
+            .WithModel(task.HasModel ? _sealedModel ?? report.Checkpoint : null);
         _trainers.Load(result.Model);
         return result;
     }
-
-    private sealed record NodeGroup(string Name, DataSettings Data, LocalParty[] Beside);
 }

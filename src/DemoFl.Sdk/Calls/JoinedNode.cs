@@ -63,7 +63,7 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
         return new NodeHost(OptionValues.Servers(options.Server), party.Name, owner, data, trust, new NodeLines(new LineWriter(Report)))
         {
             Proxy = OptionValues.Proxy(options.Proxy),
-            TlsAuthority = OptionValues.FullPath(options.TlsCaFile) is { } authority ? ServerTrust.Follow(authority, call.Warn) : null,
+            TlsAuthority = OptionValues.FullPath(options.TlsCaFile) is { } authority ? ServerTrust.Follow(authority, FileWarnings.For(authority)) : null,
             Insecure = options.Insecure,
             Token = options.Token ?? "",
             Floors = new NodePolicy(options.MinLeaders, options.MinK, options.AllowPlain),
@@ -100,10 +100,7 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
             RequiresApproval = options.RequireApproval,
             ApprovesRoster = options.ApproveRoster,
         };
-        if (unused.WarningFor(OptionValues.FullPath(options.RosterFile)) is { } warning)
-        {
-            call.Warn(warning);
-        }
+        DiagnosticSink.Report(unused.WarningFor(OptionValues.FullPath(options.RosterFile)));
     }
 
     private void Report(string line) => call.Report(new(call.Names.In(line)));

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using System.Threading.Channels;
 using DemoFl.Node;
 using DemoFl.Storage;
@@ -11,12 +10,10 @@ namespace DemoFl.Sdk;
 /// The boundary between a program and the hosts, for one call. The hosts run as in the command, with the invariant culture and no
 /// synchronisation context. Their output and failures come back as progress, log entries and exceptions that name options. Thread-safe.
 /// </summary>
-internal sealed partial class LibraryCall
+internal sealed class LibraryCall
 {
     private readonly Channel<FederationProgress> _events = Channel.CreateUnbounded<FederationProgress>();
     private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly HashSet<string> _announced = new(StringComparer.OrdinalIgnoreCase);
-    private readonly List<string> _warnings = [];
 
     public LibraryCall(OptionNames names, ILoggerFactory? loggers)
     {
@@ -33,7 +30,7 @@ internal sealed partial class LibraryCall
     /// <summary>The caller's culture, in which its trainers run.</summary>
     public CultureInfo Culture { get; } = CultureInfo.CurrentCulture;
 
-    /// <summary>Whether the call lasts as long as its host. It then logs every warning, and collects none.</summary>
+    /// <summary>Whether the call lasts as long as its host.</summary>
     public bool IsService { get; init; }
 
     /// <summary>Cancelled by the caller, and at the first failure.</summary>
@@ -42,16 +39,15 @@ internal sealed partial class LibraryCall
     /// <summary>The last exception of a trainer, even if the job went on.</summary>
     public Exception? TrainerFailure { get; set; }
 
-    public string[] Warnings
-    {
-        get
-        {
-            lock (_warnings)
-            {
-                return [.. _warnings];
-            }
-        }
-    }
+    public IReadOnlyList<string> IgnoredCodes { get; init; } = [];
+
+    public bool FailsOnWarning { get; init; }
+
+    /// <summary>The call's sink, which is empty until its work begins.</summary>
+    public DiagnosticSink Sink { get; private set; } = new(_ => { });
+
+    /// <summary>The diagnostics so far, worded with the names of the C# options.</summary>
+    public Diagnostic[] Diagnostics => [.. Sink.All.Select(Reworded)];
 
     /// <summary>Reports progress beside the work, so that a slow handler holds up no round. Its exception ends the call.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> work, IProgress<FederationProgress>? progress, CancellationToken cancellation)
@@ -62,9 +58,7 @@ internal sealed partial class LibraryCall
         {
             await foreach (var happened in _events.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false))
             {
-                Logger.Log(happened.IsWarning ? LogLevel.Warning : LogLevel.Information, default, happened, null, (state, _) =>
-                    state.Message
-                );
+                Logger.Log(happened.Level, new EventId(0, happened.Diagnostic?.Code), happened, null, (state, _) => state.Message);
                 progress?.Report(happened);
             }
         }
@@ -83,41 +77,10 @@ internal sealed partial class LibraryCall
 
     public void Report(FederationProgress happened) => _events.Writer.TryWrite(happened);
 
-    /// <summary>Reports a warning once, and returns its wording.</summary>
-    public string Announce(string text)
-    {
-        text = Names.In(Label().Replace(text, ""));
-        lock (_warnings)
-        {
-            if (IsService || _announced.Add(text.TrimEnd('.')))
-            {
-                Report(new(text) { IsWarning = true });
-            }
-        }
-
-        return text;
-    }
-
-    /// <summary>Reports a warning once, and keeps it for the result.</summary>
-    public void Warn(string text)
-    {
-        text = Announce(text);
-        lock (_warnings)
-        {
-            if (!IsService && !_warnings.Contains(text))
-            {
-                _warnings.Add(text);
-            }
-        }
-    }
-
-    /// <summary>Takes a server's warnings as they stand at the job's end. It may have withdrawn some that it announced.</summary>
-    public void Settle(IEnumerable<string> stored) => stored.ToList().ForEach(Warn);
-
     private async Task<T> WorkAsync<T>(Func<Task<T>> work, CancellationToken cancellation)
     {
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
-        ErrorOutput.Current = new LineWriter(Warn);
+        ErrorOutput.Current = new LineWriter(line => Report(new(Names.In(line)) { Level = LogLevel.Warning }));
         Hosting.Processes.ManagedHeap.LeaveAlone();
         using var stop = new CancellationTokenSource();
         await using var cancelling = cancellation.Register(() => Fail(new OperationCanceledException(cancellation)));
@@ -125,10 +88,14 @@ internal sealed partial class LibraryCall
         using var reads = new TableReads(Token);
         try
         {
+            Sink = new DiagnosticSink(diagnostic => Report(new(Reworded(diagnostic)))) { Ignored = WarningPolicy.IgnoredCodes(IgnoredCodes) };
+            DiagnosticSink.Current = Sink;
             var working = Task.Run(work, CancellationToken.None);
             if (await Task.WhenAny(_failure.Task, working) == working)
             {
-                return await working;
+                var result = await working;
+                RequireNoWarnings(result);
+                return result;
             }
 
             await stop.CancelAsync();
@@ -153,9 +120,22 @@ internal sealed partial class LibraryCall
         }
     }
 
-    private FederationException Failure(string message, int exitCode, Exception? cause) =>
-        new(Names.In(message), cause) { IsTransient = exitCode is ExitCode.Unreachable or ExitCode.NotNow };
+    private void RequireNoWarnings(object? result)
+    {
+        if (FailsOnWarning && WarningPolicy.FailureOf(Sink) is { } failure)
+        {
+            throw new FederationException(Names.In(failure))
+            {
+                IsDueToWarnings = true,
+                Diagnostics = Diagnostics,
+                Result = result as FederationResult,
+                SubmittedJob = result as int?,
+            };
+        }
+    }
 
-    [GeneratedRegex("^W(arning|ARNING): ")]
-    private static partial Regex Label();
+    private Diagnostic Reworded(Diagnostic diagnostic) => diagnostic with { Text = Names.In(diagnostic.Text) };
+
+    private FederationException Failure(string message, int exitCode, Exception? cause) =>
+        new(Names.In(message), cause) { IsTransient = exitCode is ExitCode.Unreachable or ExitCode.NotNow, Diagnostics = Diagnostics };
 }

@@ -7,10 +7,10 @@ namespace DemoFl.Sdk;
 internal sealed class RunEvents(LibraryCall call, JobTask task, NodeNames names)
 {
     private readonly MetricHistory _history = new(task);
-    private bool _hasWarnedOfClipping;
 
     public void Report(RunLine happened)
     {
+        EventDiagnostics.WithdrawOutdated(happened);
         switch (happened)
         {
             case RunLine.RoundCommitted or RunLine.Evaluated:
@@ -20,21 +20,8 @@ internal sealed class RunEvents(LibraryCall call, JobTask task, NodeNames names)
                 }
 
                 break;
-            case RunLine.Warning warning:
-                call.Announce($"{warning.Reason}.");
-                break;
-            case RunLine.SgdFallback fallback:
-                call.Announce($"{fallback.Reason}.");
-                break;
-            case RunLine.PreparationLimited limited:
-                call.Announce($"{limited.Reason}.");
-                break;
-            case RunLine.LegacyNodes or RunLine.StatisticsClipped:
-                call.Warn(EventWords.Of(happened, names.Show));
-                break;
-            case RunLine.Clipped { Harmless: false } when !_hasWarnedOfClipping:
-                _hasWarnedOfClipping = true;
-                call.Warn(EventWords.Of(happened));
+            case var _ when EventDiagnostics.Of(happened) is [_, ..] diagnostics:
+                Array.ForEach(diagnostics, call.Sink.Add);
                 break;
             case var _ when EventWords.Of(happened, names.Show) is { Length: > 0 } text:
                 call.Report(new(call.Names.In(text)));

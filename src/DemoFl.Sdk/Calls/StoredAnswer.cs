@@ -8,14 +8,14 @@ using DemoFl.Learning;
 
 namespace DemoFl.Sdk;
 
-/// <summary>The tables and warnings of <c>result.json</c>.</summary>
-internal sealed partial record StoredAnswer(List<StoredAnswer.Table> Tables, string[] Warnings)
+/// <summary>The tables of <c>result.json</c>.</summary>
+internal sealed partial record StoredAnswer(List<StoredAnswer.Table> Tables)
 {
     /// <summary>Training has no such file, and its final evaluation is in the report.</summary>
-    public static StoredAnswer Parse(string? json, RunReport report)
+    public static StoredAnswer Of(JsonNode? json, RunReport report)
     {
-        var stored = JsonSerializer.Deserialize(json ?? "{}", AnswerJson.Default.StoredAnswer);
-        var answer = new StoredAnswer(stored?.Tables ?? [], stored?.Warnings ?? []);
+        var stored = json.Deserialize(AnswerJson.Default.StoredAnswer);
+        var answer = new StoredAnswer(stored?.Tables ?? []);
         if (report.Rounds.LastOrDefault(row => row is { Subject: TableRun.Evaluation, Plot: not null })?.Plot is { } plot)
         {
             JsonNode?[][] rows = [.. plot.Bars.Select(bar => new JsonNode?[] { bar.Label, bar.Value })];

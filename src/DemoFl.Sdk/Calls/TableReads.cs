@@ -1,15 +1,12 @@
-using System.Collections.Concurrent;
-using DemoFl.Storage;
 using DemoFl.Tables;
 
 namespace DemoFl.Sdk;
 
-/// <summary>Cancels one call's table reads with it, and passes on each table or scratch warning once. Events are process-wide.</summary>
+/// <summary>Cancels one call's table reads with it. The event of a read is process-wide.</summary>
 internal sealed class TableReads : IDisposable
 {
     private static readonly AsyncLocal<TableReads> OfCall = new();
 
-    private readonly ConcurrentDictionary<string, bool> _warnings = [];
     private readonly CancellationToken _cancellation;
 
     public TableReads(CancellationToken cancellation)
@@ -17,24 +14,9 @@ internal sealed class TableReads : IDisposable
         _cancellation = cancellation;
         OfCall.Value = this;
         TableRead.Started += Watch;
-        TableRead.Warned += Warn;
-        MappedMemory.Warned += Warn;
     }
 
-    public void Dispose()
-    {
-        TableRead.Started -= Watch;
-        TableRead.Warned -= Warn;
-        MappedMemory.Warned -= Warn;
-    }
-
-    private void Warn(string warning)
-    {
-        if (OfCall.Value == this && _warnings.TryAdd(warning, true))
-        {
-            ErrorOutput.Current.WriteLine($"Warning: {warning}");
-        }
-    }
+    public void Dispose() => TableRead.Started -= Watch;
 
     private void Watch(TableRead read)
     {

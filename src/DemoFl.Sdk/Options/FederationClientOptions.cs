@@ -29,9 +29,17 @@ public sealed class FederationClientOptions
     /// <summary>Receives the log; null for none.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
+    /// <summary>The codes of the warnings and notes that are only recorded. An unknown code is an error.</summary>
+    public IList<string> IgnoreWarnings { get; set; } = [];
+
+    /// <summary>Makes a call with a warning finish its work, and then throw a <see cref="FederationException"/> with the result.</summary>
+    public bool FailOnWarning { get; set; }
+
     internal static OptionNames Names =>
         new()
         {
+            [WarningPolicy.IgnoreFlag] = NameOf(nameof(IgnoreWarnings)),
+            [WarningPolicy.FailFlag] = NameOf(nameof(FailOnWarning)),
             ["--server"] = NameOf(nameof(Server)),
             ["--tls-ca"] = NameOf(nameof(TlsCaFile)),
             ["--proxy"] = NameOf(nameof(Proxy)),

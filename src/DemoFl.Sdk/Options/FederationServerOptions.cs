@@ -59,9 +59,13 @@ public sealed class FederationServerOptions
     /// <summary>The number of finished jobs to keep; null for all.</summary>
     public int? KeepJobs { get; set; }
 
+    /// <summary>The codes of the warnings and notes that are only recorded. An unknown code is an error.</summary>
+    public IList<string> IgnoreWarnings { get; set; } = [];
+
     internal static OptionNames Names =>
         new()
         {
+            [WarningPolicy.IgnoreFlag] = NameOf(nameof(IgnoreWarnings)),
             ["--folder"] = NameOf(nameof(Folder)),
             ["--listen"] = NameOf(nameof(Listen)),
             ["--port"] = NameOf(nameof(Port)),

@@ -35,9 +35,17 @@ public sealed class LocalRunOptions
     /// <summary>Receives the log; null for none.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
+    /// <summary>The codes of the warnings and notes that are only recorded. An unknown code is an error.</summary>
+    public IList<string> IgnoreWarnings { get; set; } = [];
+
+    /// <summary>Makes a call with a warning finish its work, and then throw a <see cref="FederationException"/> with the result.</summary>
+    public bool FailOnWarning { get; set; }
+
     internal static OptionNames Names =>
         new()
         {
+            [WarningPolicy.IgnoreFlag] = NameOf(nameof(IgnoreWarnings)),
+            [WarningPolicy.FailFlag] = NameOf(nameof(FailOnWarning)),
             ["--folder"] = NameOf(nameof(Folder)),
             ["--resume"] = NameOf(nameof(Resume)),
             ["--spares"] = NameOf(nameof(Spares)),

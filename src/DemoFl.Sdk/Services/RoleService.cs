@@ -50,7 +50,12 @@ internal sealed class NodeService(string name, Party party, JoinOptions options,
             throw new FederationException($"The node {name} has a party named {party.Name}. Give both the same name.");
         }
 
-        var call = new LibraryCall(JoinOptions.Names, options.LoggerFactory ?? loggers) { IsService = true };
+        if (options.FailOnWarning)
+        {
+            throw new FederationException("A hosted node has no result that could fail on a warning. Leave JoinOptions.FailOnWarning unset.");
+        }
+
+        var call = new LibraryCall(JoinOptions.Names, options.LoggerFactory ?? loggers) { IsService = true, IgnoredCodes = [.. options.IgnoreWarnings] };
         var node = new JoinedNode(call, party, options.Copy()) { Started = Started, Probe = probe => Obstacle = probe };
         return call.RunAsync(node.RunAsync, progress: null, stop);
     }

@@ -7,7 +7,7 @@ namespace DemoFl.Sdk;
 /// <summary>A server with a job queue, as <c>demofl server --service</c> runs it.</summary>
 internal sealed class ServerService(FederationServerOptions options, ILoggerFactory loggers) : RoleService
 {
-    private readonly LibraryCall _call = new(FederationServerOptions.Names, loggers) { IsService = true };
+    private readonly LibraryCall _call = new(FederationServerOptions.Names, loggers) { IsService = true, IgnoredCodes = [.. options.IgnoreWarnings] };
 
     protected override Task RunAsync(CancellationToken stop) => _call.RunAsync(HostAsync, progress: null, stop);
 
@@ -19,7 +19,7 @@ internal sealed class ServerService(FederationServerOptions options, ILoggerFact
         var settings = SettingsOf(key, folder, token);
         ReadyServer.Require(settings);
         WarnOfExposure(settings);
-        var ready = new ReadyServer(settings, token, new EventLines(TextWriter.Null), LogLevel.None, ExitWithInput: false)
+        var ready = new ReadyServer(settings, token, new EventLines(_ => { }), LogLevel.None, ExitWithInput: false)
         {
             Logging = _call.Loggers.Configure,
             Stop = _call.Token,
@@ -50,13 +50,8 @@ internal sealed class ServerService(FederationServerOptions options, ILoggerFact
             options.AdminTokenFile,
         ];
         var folders = files.Select(file => Path.GetDirectoryName(OptionValues.FullPath(file))).OfType<string>().Append(settings.Folder);
-        string?[] warnings =
-        [
-            .. options.HttpTrusted ? [] : ServerExposure.OfConsole(settings),
-            ServerExposure.OfSigningKeys(settings.Address, folders),
-            ServerExposure.OfFolder(settings.Folder),
-        ];
-        _call.Settle(warnings.OfType<string>());
+        DiagnosticSink.Report(options.HttpTrusted ? [] : ServerExposure.OfConsole(settings));
+        DiagnosticSink.Report(ServerExposure.OfSigningKeys(settings.Address, folders), ServerExposure.OfFolder(settings.Folder));
     }
 
     private ServerSettings SettingsOf(IdentityKey key, string folder, string token)
@@ -80,7 +75,7 @@ internal sealed class ServerService(FederationServerOptions options, ILoggerFact
             Chain = certificate?.LoadChain(),
             CertificateFiles = certificate,
             ClientAuthority = OptionValues.FullPath(options.TlsClientCaFile) is { } clients
-                ? FederationTrust.Follow(clients, _call.Warn)
+                ? FederationTrust.Follow(clients, FileWarnings.For(clients))
                 : null,
             Insecure = options.Insecure,
             Key = key,

@@ -6,8 +6,7 @@ namespace DemoFl.Sdk;
 /// <param name="Tensors">The tensors that it averages.</param>
 /// <param name="FrozenFingerprint">The start file's fingerprint of the weights that it leaves out, or empty.</param>
 /// <param name="HasEpsilon">Whether the server must not learn of anything that may derive from the owner's data.</param>
-/// <param name="WarnOwner">Takes a warning that stays out of the run's report.</param>
-internal sealed record OfferedJob(TensorShape[] Tensors, string FrozenFingerprint, bool HasEpsilon, Action<string> WarnOwner);
+internal sealed record OfferedJob(TensorShape[] Tensors, string FrozenFingerprint, bool HasEpsilon);
 
 /// <summary>The user's side of a party that trains.</summary>
 internal abstract class PartyTrainer

@@ -80,7 +80,7 @@ public sealed class RoundPlan
     internal bool HasReadLearningRate => _read.ContainsKey(nameof(LearningRate));
 
     /// <summary>A trainer's warning, which is issued only if the job leaves <c>lr</c> at its default.</summary>
-    internal string? WarningIfDefaultRate { get; set; }
+    internal Diagnostic? WarningIfDefaultRate { get; set; }
 
     internal static RoundPlan Of(TrainHeader header, bool isEvaluation, CancellationToken cancellation)
     {

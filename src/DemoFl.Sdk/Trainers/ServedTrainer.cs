@@ -22,7 +22,7 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
             return new TrainerDescription { Objection = "a C# trainer cannot clip each example's gradient; set unit to owner in the job" };
         }
 
-        var job = new OfferedJob(ShapesOf(request.Tensors), request.FrozenFingerprint, HasEpsilon(request), host.Call.Warn);
+        var job = new OfferedJob(ShapesOf(request.Tensors), request.FrozenFingerprint, HasEpsilon(request));
         try
         {
             string? objection = await host.InTurnAsync(name, () => trainer.Objection(job), cancellation);
@@ -105,9 +105,9 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         bool canList = !HasEpsilon(job) && !job.AveragingKeys.Contains(RuleKey.Setting.Key);
         if (host.IsLocalRun && canList && summary.Metrics.Count > 0 && !job.GivenKeys.Contains(EvaluationKeys.Metrics.Key))
         {
-            WarnOnce(
+            DiagnosticSink.Report(TrainerCodes.MetricsUnlisted.Of(
                 "The trainers have metrics that the job does not list, so they are missing from the history. "
-                    + $"Set the key metrics to {string.Join(',', summary.Metrics.Keys.Order(StringComparer.Ordinal))}, or to none."
+                    + $"Set the key metrics to {string.Join(',', summary.Metrics.Keys.Order(StringComparer.Ordinal))}, or to none.")
             );
         }
     }
@@ -121,13 +121,14 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
 
         if (plan.WarningIfDefaultRate is { } warning && job.KnowsGivenKeys && !job.GivenKeys.Contains(LocalTrainingKeys.LearningRate.Key))
         {
-            WarnOnce(warning);
+            DiagnosticSink.Report(warning);
         }
 
         // A trainer may keep the settings that it read in the first round.
         foreach (var (key, property) in plan.Round == 1 ? plan.Unread().Where(unread => job.GivenKeys.Contains(unread.Key)) : [])
         {
-            WarnOnce($"The job sets {key}, which the trainer ignores. Use RoundPlan.{property} there, or leave {key} out of the job.");
+            string text = $"The job sets {key}, which the trainer ignores. Use RoundPlan.{property} there, or leave {key} out of the job.";
+            DiagnosticSink.Report(TrainerCodes.TrainerIgnoresKey.Of(key, text));
         }
 
         // A warm-up may leave the first of several rounds without a step.
@@ -135,9 +136,9 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         _checks.FirstRound ??= plan.Round;
         if (!_checks.HasChanged && (plan.Rounds == 1 || plan.Round != _checks.FirstRound))
         {
-            WarnOnce(
+            DiagnosticSink.Report(TrainerCodes.WeightsUnchanged.Of(name,
                 $"The trainer of {name} returns the weights that it received, so its data does not reach the model. "
-                    + "Train those weights, and not a copy of them."
+                    + "Train those weights, and not a copy of them.")
             );
         }
     }
@@ -157,17 +158,8 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         return layout.Buffers.Names.Count == trained.Names.Count;
     }
 
-    private void WarnOnce(string text)
-    {
-        if (_checks.Issued.Add(text))
-        {
-            host.Warn(text);
-        }
-    }
-
     private sealed record JobChecks(string Run)
     {
-        public HashSet<string> Issued { get; } = [];
         public bool HasChanged { get; set; }
         public int? FirstRound { get; set; }
     }

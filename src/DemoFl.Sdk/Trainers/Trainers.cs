@@ -1,17 +1,15 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using DemoFl.Node.Trainers;
 
 namespace DemoFl.Sdk;
 
-/// <summary>The trainers of one call: their turns, warnings and failures. Thread-safe.</summary>
+/// <summary>The trainers of one call: their turns and failures. Thread-safe.</summary>
 internal sealed class Trainers
 {
     /// <summary>The wait, at the end of a call, for a trainer that does not check its cancellation token.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private readonly Party[] _parties;
-    private readonly ConcurrentQueue<string> _warnings = [];
 
     /// <summary>The last call in each queue of turns. It ends after those before it.</summary>
     private readonly Dictionary<string, Task> _last = [];
@@ -31,9 +29,6 @@ internal sealed class Trainers
     public bool AcceptsFailures { get; init; }
     public bool TakeTurns { get; init; }
     public bool IsLocalRun { get; init; }
-
-    /// <summary>The warnings for a local run's report.</summary>
-    public IEnumerable<string> Warnings => _warnings;
 
     /// <summary>Runs the user's code in its turn, on a thread of its own. Cancellation ends the wait, even if the code goes on.</summary>
     public Task<T> InTurnAsync<T>(string party, Func<T> work, CancellationToken cancellation)
@@ -57,15 +52,6 @@ internal sealed class Trainers
         }
     }
 
-    public void Warn(string text)
-    {
-        Call.Warn(text);
-        if (IsLocalRun)
-        {
-            _warnings.Enqueue(text);
-        }
-    }
-
     /// <summary>Ends the call, unless a failure only costs its party the round.</summary>
     public void Fail(string message, Exception? cause)
     {
@@ -86,7 +72,8 @@ internal sealed class Trainers
         await idle.WaitAsync(Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!idle.IsCompleted)
         {
-            Call.Warn("A trainer is still running, and its model is not final. Let it check RoundPlan.CancellationToken.");
+            const string Text = "A trainer is still running, and its model is not final. Let it check RoundPlan.CancellationToken.";
+            DiagnosticSink.Report(TrainerCodes.TrainerStillBusy.Of(Text));
         }
     }
 

@@ -15,7 +15,7 @@ public sealed class ErrorRunTests : FolderTests
             exitCode, error);
         Assert.Matches(@"round \d+: node-00[123] \([0-9a-f]{8}\) sits out: its update or a figure is not finite", output);
         Assert.Matches(@"node-00[123]: making the update of round \d+ failed: training diverged in epoch \d+", output);
-        Assert.Matches(@"WARNING: node-00[123] was dropped from round", output);
+        Assert.Matches(@"Warning: node-00[123] was dropped from round", output);
     }
 
     [LinuxFact]

@@ -43,7 +43,7 @@ internal static partial class CSharpPage
         ("Run, join or host", "Federation JobOptions LocalRunOptions JoinOptions FederationServerOptions"),
         ("Parties and trainers", "Party TorchParty ModelWeights RoundPlan RoundSummary"),
         ("Use a service", "FederationClient FederationClientOptions"),
-        ("Results", "FederationResult FederationProgress FederationException"),
+        ("Results", "FederationResult FederationProgress FederationException Diagnostic DiagnosticSeverity DiagnosticAudience"),
         ("Read a job", "JobFile JobFactory JobReference SettingsException"),
         ("Embed a server", "Server ServerSettings IRunObserver RoundReport"),
         ("Embed a node", "Node NodeOptions NodePolicy ServerConnection INodeObserver"),

@@ -12,7 +12,7 @@ internal static partial class CliPage
 
         - `--help` prints a command's section of this page, and `demofl --version` the version.
         - `DATA` is the path of a table or [another dataset](../guides/jobs.md#datasets). A path may begin with `~/`.
-        - `--json` prints one object, or one per line for lists and events. Warnings and errors go to standard error.
+        - `--json` prints one object, or one per line for lists and events. [Warnings](diagnostics.md) and errors go to standard error.
         - [Exit codes](../operate/troubleshooting.md#exit-codes) tell wrong input from failed runs and unreachable servers.
 
         """;
@@ -22,7 +22,12 @@ internal static partial class CliPage
         var groups = CommandGroups.Of(CommandLine.Parse([]).RootCommandResult.Command).ToArray();
         var index = groups.Select(group => new[] { group.Title, string.Join(", ", group.Commands.Select(Link)) });
         var sections = groups.SelectMany(group => group.Commands).Select(command => Section(command, "##"));
-        return Introduction + GeneratedPage.Table(["Purpose", "Commands"], index) + string.Concat(sections) + GeneratedPage.Footer;
+        var common = HelpText.CommonOptions().Select(row => new[] { $"`{row.Label}`", row.Text });
+        return Introduction
+            + GeneratedPage.Table(["Purpose", "Commands"], index)
+            + GeneratedPage.Table(["Option of every command", "Meaning"], common)
+            + string.Concat(sections)
+            + GeneratedPage.Footer;
     }
 
     private static string Section(Command command, string heading)

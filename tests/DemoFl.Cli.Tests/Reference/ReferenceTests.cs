@@ -30,6 +30,12 @@ public sealed class ReferenceTests
     public void Page_Cli_IsUpToDate() => GeneratedPage.Verify("reference/cli.md", CliPage.Write());
 
     [Fact]
+    public void Page_Diagnostics_IsUpToDate() => GeneratedPage.Verify("reference/diagnostics.md", DiagnosticsPage.Write());
+
+    [Fact]
+    public void PythonCodes_IsUpToDate() => GeneratedPage.Verify("../src/python/demofl/_codes.py", DiagnosticsPage.WritePython());
+
+    [Fact]
     public void Page_CSharpApi_IsUpToDate() => GeneratedPage.Verify("reference/csharp-api.md", CSharpPage.Write());
 
     [Fact]

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Jobs;
 using DemoFl.Trees;
 
 namespace DemoFl.Cli.Commands.Job;
@@ -49,20 +51,26 @@ internal static class JobDownload
                 }),
             ]),
         };
-        TablePredictions.Warn(parsed, parsed.GetValue(Json) ? [] : WarningsIn(folder));
+        var diagnostics = DiagnosticsIn(folder);
+        DiagnosticSink.Report(diagnostics);
+        DiagnosticJson.AddTo(facts, diagnostics);
         Facts.Write(parsed, Json, facts, output => output.WriteLine($"Job {number} is downloaded to {folder}."));
         return ExitCode.Success;
     }
 
-    private static IEnumerable<string> WarningsIn(string folder)
+    private static Diagnostic[] DiagnosticsIn(string folder)
     {
         try
         {
-            return RunReport.Read(Path.Combine(folder, RunReport.FileName))?.Warnings ?? [];
+            string result = Path.Combine(folder, RunResults.Json);
+            var ofResult = File.Exists(result) ? DiagnosticJson.ListIn(JsonNode.Parse(File.ReadAllText(result))) : [];
+            var ofReport = RunReport.Read(Path.Combine(folder, RunReport.FileName))?.Diagnostics ?? [];
+            return [.. ofReport.Concat(ofResult).WithoutRepeats()];
         }
-        catch (InvalidDataException)
+        catch (Exception e) when (e is InvalidDataException or JsonException)
         {
-            return [$"The job's {RunReport.FileName} is damaged, so its warnings are unknown. See `demofl job logs`."];
+            string file = e is JsonException ? RunResults.Json : RunReport.FileName;
+            return [TrainingCodes.ReportDamaged.Of($"The job's {file} is damaged, so its warnings are unknown. See `demofl job logs`.")];
         }
     }
 }

@@ -39,20 +39,16 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
             return await LogAsync(job.Number, endsAtRefusal: true);
         }
 
-        var warnings = new JsonArray();
         job = await client.FollowAsync(job.Number, endsAtRefusal: true, (happened, _) =>
         {
-            if (happened is RunLine.Waiting or RunLine.Warning)
+            EventDiagnostics.WithdrawOutdated(happened);
+            DiagnosticSink.Report(RunLine.DiagnosticOf(happened));
+            if (happened is RunLine.Waiting)
             {
                 Error.WriteLine($"  {TextTable.Printable(EventWords.Of(happened))}");
             }
-
-            if (happened is RunLine.Warning warning)
-            {
-                warnings.Add((JsonNode)$"{warning.Reason}.");
-            }
         });
-        await (json ? WriteJsonAsync(job, $", \"warnings\": {warnings.ToJsonString()}") : WriteResultAsync(job));
+        await (json ? WriteJsonAsync(job, listsDiagnostics: true) : WriteResultAsync(job));
         if (job.State != JobState.Succeeded)
         {
             await Error.WriteLineAsync($"Job {job.Number} {JobText.StateOf(job)}: {TextTable.Printable(job.Reason).TrimEnd('.')}.");
@@ -75,7 +71,8 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
             }
             else
             {
-                display.Event(happened, TextTable.Printable(EventWords.Of(happened)), line);
+                string text = EventDiagnostics.Admit(happened) ? EventWords.Of(happened) : "";
+                display.Event(happened, TextTable.Printable(text), line);
             }
         });
         if (!json)
@@ -106,17 +103,36 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
 
     private static string VerbOf(JobEntry queued) => queued.ResumedUnixMs > 0 ? "resumed" : "submitted";
 
-    private async Task WriteJsonAsync(JobEntry job, string moreFields = "")
+    private async Task WriteJsonAsync(JobEntry job, bool listsDiagnostics = false)
     {
+        var fields = new JsonObject { ["result"] = await ReadResultAsync(job) };
+        if (listsDiagnostics)
+        {
+            DiagnosticJson.AddTo(fields, DiagnosticSink.Current?.OfJob ?? []);
+        }
+
         // The record keeps the released spacing of its JSON, which scripts may match.
-        string result = await client.ReadAsync(job, RunResults.Json) is { } text ? JsonNode.Parse(text)!.ToJsonString() : "null";
-        await Output.WriteLineAsync($"{JobText.JsonOf(job)[..^1].TrimEnd()}, \"result\": {result}{moreFields} }}");
+        string more = string.Concat(fields.Select(field => $", \"{field.Key}\": {field.Value?.ToJsonString() ?? "null"}"));
+        await Output.WriteLineAsync($"{JobText.JsonOf(job)[..^1].TrimEnd()}{more} }}");
+    }
+
+    /// <summary>A query's result, whose diagnostics the sink then has; null for another job.</summary>
+    private async Task<JsonNode?> ReadResultAsync(JobEntry job)
+    {
+        var result = await client.ReadAsync(job, RunResults.Json) is { } text ? JsonNode.Parse(text) : null;
+        foreach (var diagnostic in DiagnosticJson.ListIn(result))
+        {
+            DiagnosticSink.Admit(diagnostic);
+        }
+
+        return result;
     }
 
     private async Task WriteResultAsync(JobEntry job, string before = "")
     {
-        if (await client.ReadAsync(job, RunResults.Text) is { } text)
+        if (await client.ReadAsync(job, RunResults.Text) is { } stored)
         {
+            string text = ResultText.Of(stored, DiagnosticJson.ListIn(await ReadResultAsync(job)));
             var lines = text.ReplaceLineEndings("\n").Split('\n').Select(TextTable.Printable);
             await Output.WriteAsync(before + string.Join(Environment.NewLine, lines));
         }

@@ -39,15 +39,15 @@ internal static class JobSubmit
         var job = await client.SubmitAsync(values, name);
 
         // A command that waits gets these warnings from the server.
-        TablePredictions.Warn(parsed, parsed.GetValue(Wait) ? [] : FlawsOf(values));
+        DiagnosticSink.Report(parsed.GetValue(Wait) ? [] : FlawsOf(values));
         return await new JobOutput(parsed, client, parsed.GetValue(Json)).SubmittedAsync(job, parsed.GetValue(Wait));
     }
 
-    private static string[] FlawsOf(JobValues values)
+    private static Diagnostic[] FlawsOf(JobValues values)
     {
         try
         {
-            return values.Task.PlanOf(values) is { } plan ? PlanCheck.FlawsOf(plan) : [];
+            return values.Task.PlanOf(values) is { } plan ? PlanCheck.FlawsOf(plan) : [.. values.Task.Diagnostics(values)];
         }
         catch (Exception e) when (e is SettingsException || Refusals.IsExpected(e))
         {

@@ -1,0 +1,79 @@
+using System.CommandLine;
+
+namespace DemoFl.Cli;
+
+/// <summary>The options about warnings that every command has, and the sink that they set up.</summary>
+internal static class DiagnosticOptions
+{
+    private static readonly Option<bool> Fail = new(WarningPolicy.FailFlag)
+    {
+        Description = "Finish the work and keep its result, but exit with code 6 if there was a warning.",
+        Recursive = true,
+    };
+
+    private static readonly Option<string[]> Ignore = new(WarningPolicy.IgnoreFlag)
+    {
+        HelpName = "CODE",
+        Description = "Neither print nor fail on the warnings or notes with this code (repeatable). Files and JSON still have them.",
+        Recursive = true,
+    };
+
+    private static readonly Option<DiagnosticFormat> Format = new("--diagnostics")
+    {
+        HelpName = "FORMAT",
+        Description = "With json, standard error has one object for each warning or note, ignored ones included.",
+        DefaultValueFactory = _ => DiagnosticFormat.Text,
+        Recursive = true,
+    };
+
+    private static readonly Option<bool> Forward = new(Flags.ForwardDiagnostics)
+    {
+        Description = "Write the diagnostics that are not among the events as JSON. For use by a parent process.",
+        Hidden = true,
+        Recursive = true,
+    };
+
+    private enum DiagnosticFormat
+    {
+        Text,
+        Json,
+    }
+
+    public static Option[] All => [Fail, Ignore, Format, Forward];
+
+    /// <summary>Runs a command with a sink of its own, and returns its exit code.</summary>
+    /// <exception cref="CliException">A code is unknown, or the command has succeeded and is to fail on its warnings.</exception>
+    public static async Task<int> RunAsync(ParseResult parsed, TextWriter error, Func<Task<int>> command)
+    {
+        var sink = SinkOf(parsed, error);
+        DiagnosticSink.Current = sink;
+        int exitCode = await command();
+        if (exitCode == ExitCode.Success && parsed.GetValue(Fail) && WarningPolicy.FailureOf(sink) is { } failure)
+        {
+            throw new CliException(failure, ExitCode.Warned);
+        }
+
+        return exitCode;
+    }
+
+    private static DiagnosticSink SinkOf(ParseResult parsed, TextWriter error)
+    {
+        // With --help, the options may lack their values.
+        if (parsed.Action is { ClearsParseErrors: true })
+        {
+            return new DiagnosticSink(WriteText);
+        }
+
+        string[] ignored = WarningPolicy.IgnoredCodes(parsed.GetValue(Ignore) ?? []);
+        if (parsed.GetValue(Format) == DiagnosticFormat.Json)
+        {
+            return new DiagnosticSink(_ => { }) { Ignored = ignored, Recorded = WriteJson };
+        }
+
+        return new DiagnosticSink(parsed.GetValue(Forward) ? WriteJson : WriteText) { Ignored = ignored };
+
+        void WriteText(Diagnostic diagnostic) => error.WriteLine(TextTable.Printable(diagnostic.ToString()));
+
+        void WriteJson(Diagnostic diagnostic) => error.WriteLine(new DiagnosticLine(diagnostic).ToJson());
+    }
+}

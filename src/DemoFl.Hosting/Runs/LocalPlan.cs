@@ -1,0 +1,66 @@
+using DemoFl.Coordinator.Reports;
+using DemoFl.Jobs;
+using DemoFl.Protocol;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>The server and the nodes of a local run, whether a launcher starts them as commands or hosts them in its process.</summary>
+internal sealed class LocalPlan
+{
+    public const string ServerName = "server";
+
+    /// <summary>Writes the run's keys and roster into its folder. The parties' trainers must be listening.</summary>
+    /// <exception cref="InvalidDataException">The run is to resume, and its report is damaged.</exception>
+    public LocalPlan(JobValues job, RunOptions options)
+    {
+        if (options.Resume)
+        {
+            // The server would continue without a damaged report.
+            RunReport.Read(Path.Combine(options.Folder, RunReport.FileName));
+        }
+
+        Job = WithDefaults(job, options);
+        Leaders = new LocalLeaders(Job, options);
+        IsRepeatable = RepeatableRun.Decide(Job, options);
+        Identities = new LocalIdentities(Job, options.Folder, ServerName) { Parties = options.Parties, Spares = Leaders.Spares };
+        Names = Identities.Prepare();
+
+        var floors = new NodePolicy(options.MinLeaders, options.MinKMin, options.AllowPlain);
+        var processes = Enumerable.Range(0, Job.Processes).Where(process => Identities.PartiesOf(process).Count > 0);
+        Nodes =
+        [
+            .. Leaders.Spares.Select(name => new LocalNode(name, Identities.KeyFolder, Identities.RosterFile) { Floors = floors }),
+            .. processes.Select(process => Identities.NodeOf(process) with { Floors = floors, IsRepeatable = IsRepeatable }),
+        ];
+
+        Served = FixedDeadlines.Apply(options.Folder, Job) ? Job.With(DeadlineKeys.Cap, "0s")! : Job;
+        if (Leaders.ElectionWindow is { } window)
+        {
+            Served = Served.With(DeadlineKeys.Election, window)!;
+        }
+    }
+
+    /// <summary>The job with its defaults. Trainers are told which keys this one sets.</summary>
+    public JobValues Job { get; }
+
+    /// <summary>The job with the deadlines that its server uses.</summary>
+    public JobValues Served { get; }
+
+    public LocalLeaders Leaders { get; }
+    public LocalIdentities Identities { get; }
+    public NodeNames Names { get; }
+    public IReadOnlyList<LocalNode> Nodes { get; }
+    public bool IsRepeatable { get; }
+
+    /// <summary>The job with the hyperparameters of its start file, as far as that file is known.</summary>
+    public static JobValues WithDefaults(JobValues job, RunOptions options)
+    {
+        if (options.Resume)
+        {
+            return StartDefaults.ApplyStored(job, options.Folder);
+        }
+
+        // A script writes its start file only when the run begins.
+        return options.Parties is [{ IsScript: true }, ..] ? job : StartDefaults.Apply(job);
+    }
+}
