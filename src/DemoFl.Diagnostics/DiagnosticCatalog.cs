@@ -24,8 +24,10 @@ internal static class DiagnosticCatalog
 
     public static DiagnosticCode? Find(string name) => All.FirstOrDefault(code => code.Name == name);
 
-    private static Topic TopicOf(string title, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicFields)] Type declarations) =>
-        new(title, [.. declarations.GetFields().Select(field => field.GetValue(null)).OfType<DiagnosticCode>()]);
+    private static Topic TopicOf(
+        string title,
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicFields)] Type declarations
+    ) => new(title, [.. declarations.GetFields().Select(field => field.GetValue(null)).OfType<DiagnosticCode>()]);
 
     public sealed record Topic(string Title, IReadOnlyList<DiagnosticCode> Codes);
 }

@@ -85,7 +85,7 @@ internal sealed class DiagnosticJson : JsonConverter<Diagnostic>
         if (JsonElement.ParseValue(ref reader) is { ValueKind: JsonValueKind.Object } element)
         {
             // Unlike JsonNode.Parse, this tolerates a repeated name in a damaged file.
-            foreach (var field in element.EnumerateObject().Where(field => field.Value.ValueKind is JsonValueKind.String or JsonValueKind.True))
+            foreach (var field in element.EnumerateObject().Where(f => f.Value.ValueKind is JsonValueKind.String or JsonValueKind.True))
             {
                 fields[field.Name] = JsonValue.Create(field.Value);
             }

@@ -47,7 +47,8 @@ internal sealed class DiagnosticSink(Action<Diagnostic> show)
     public Diagnostic[] All => [.. Entries.Select(entry => entry.Diagnostic)];
 
     /// <summary>Those of the current job as their origins made them, for a record that does not depend on the ignored codes.</summary>
-    public Diagnostic[] OfJob => [.. Entries.Where(entry => entry.Job == _job).Select(entry => entry.Diagnostic with { IsIgnored = false })];
+    public Diagnostic[] OfJob =>
+        [.. Entries.Where(entry => entry.Job == _job).Select(entry => entry.Diagnostic with { IsIgnored = false })];
 
     /// <summary>Adds those that are not null to the current sink.</summary>
     public static void Report(params IEnumerable<Diagnostic?> diagnostics)
@@ -69,12 +70,18 @@ internal sealed class DiagnosticSink(Action<Diagnostic> show)
     public static bool Admit(Diagnostic diagnostic) => Current?.Record(diagnostic) ?? true;
 
     /// <summary>Records a diagnostic, and shows it unless it is a repeat or ignored.</summary>
-    public void Add(Diagnostic diagnostic)
+    public void Add(Diagnostic diagnostic) => TryAdd(diagnostic);
+
+    /// <summary>Like <see cref="Add"/>, and returns whether the diagnostic was shown.</summary>
+    public bool TryAdd(Diagnostic diagnostic)
     {
-        if (Record(diagnostic))
+        if (!Record(diagnostic))
         {
-            show(diagnostic);
+            return false;
         }
+
+        show(diagnostic);
+        return true;
     }
 
     /// <summary>Records a diagnostic without showing it. Returns false if it is a repeat or ignored.</summary>
