@@ -36,7 +36,7 @@ internal static class CommandLine
                 return Fail($"{string.Join(Environment.NewLine, parsed.Errors.Select(e => e.Message))}{Environment.NewLine}See {Path(parsed.CommandResult)} --help.", ExitCode.Usage);
             }
 
-            return await DiagnosticOptions.RunAsync(parsed, Console.Error, () =>
+            return await DiagnosticOptions.RunAsync(parsed, StandardStreams.Error, () =>
             {
                 DiagnosticSink.Report(HostWarnings.OfProxyLogin(args));
                 return parsed.Action is AsynchronousCommandLineAction && StandardStreams.OwnsProcess

@@ -41,6 +41,9 @@ internal static class DiagnosticOptions
 
     public static Option[] All => [Fail, Ignore, Format, Forward];
 
+    /// <summary>Whether the running command writes each diagnostic to standard error as JSON, in place of its text.</summary>
+    public static bool WritesJson => DiagnosticSink.Current?.Recorded is not null;
+
     /// <summary>Runs a command with a sink of its own, and returns its exit code.</summary>
     /// <exception cref="CliException">A code is unknown, or the command has succeeded and is to fail on its warnings.</exception>
     public static async Task<int> RunAsync(ParseResult parsed, TextWriter error, Func<Task<int>> command)
@@ -72,8 +75,20 @@ internal static class DiagnosticOptions
 
         return new DiagnosticSink(parsed.GetValue(Forward) ? WriteJson : WriteText) { Ignored = ignored };
 
-        void WriteText(Diagnostic diagnostic) => error.WriteLine(TextTable.Printable(diagnostic.ToString()));
+        void WriteText(Diagnostic diagnostic) => Write(error, TextTable.Printable(diagnostic.ToString()));
 
-        void WriteJson(Diagnostic diagnostic) => error.WriteLine(new DiagnosticLine(diagnostic).ToJson());
+        void WriteJson(Diagnostic diagnostic) => Write(error, new DiagnosticLine(diagnostic).ToJson());
+    }
+
+    private static void Write(TextWriter error, string line)
+    {
+        try
+        {
+            error.WriteLine(line);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
+        {
+            // Standard error is full or closed. Timers report too, and an exception there would end the process.
+        }
     }
 }

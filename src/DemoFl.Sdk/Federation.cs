@@ -31,7 +31,11 @@ public static class Federation
 
         job = job?.Copy() ?? new JobOptions();
         options = options?.Copy() ?? new LocalRunOptions();
-        var call = new LibraryCall(LocalRunOptions.Names, options.LoggerFactory) { IgnoredCodes = [.. options.IgnoreWarnings], FailsOnWarning = options.FailOnWarning };
+        var call = new LibraryCall(LocalRunOptions.Names, options.LoggerFactory)
+        {
+            IgnoredCodes = [.. options.IgnoreWarnings],
+            FailsOnWarning = options.FailOnWarning,
+        };
         return call.RunAsync(() => new InProcessRun(call, all, options).RunAsync(job), progress, cancellationToken);
     }
 
@@ -50,7 +54,11 @@ public static class Federation
     {
         ArgumentNullException.ThrowIfNull(party);
         ArgumentNullException.ThrowIfNull(options);
-        var call = new LibraryCall(JoinOptions.Names, options.LoggerFactory) { IgnoredCodes = [.. options.IgnoreWarnings], FailsOnWarning = options.FailOnWarning };
+        var call = new LibraryCall(JoinOptions.Names, options.LoggerFactory)
+        {
+            IgnoredCodes = [.. options.IgnoreWarnings],
+            FailsOnWarning = options.FailOnWarning,
+        };
         return call.RunAsync(new JoinedNode(call, party, options.Copy()).RunAsync, progress, cancellationToken);
     }
 

@@ -108,7 +108,11 @@ public sealed class FederationClient
         CancellationToken cancellation
     )
     {
-        var call = new LibraryCall(FederationClientOptions.Names, _options.LoggerFactory) { IgnoredCodes = [.. _options.IgnoreWarnings], FailsOnWarning = _options.FailOnWarning };
+        var call = new LibraryCall(FederationClientOptions.Names, _options.LoggerFactory)
+        {
+            IgnoredCodes = [.. _options.IgnoreWarnings],
+            FailsOnWarning = _options.FailOnWarning,
+        };
         return call.RunAsync(() => work(call, Connect().Jobs(ErrorOutput.Current, call.Token)), progress, cancellation);
     }
 

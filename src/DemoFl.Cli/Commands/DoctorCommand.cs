@@ -62,7 +62,7 @@ internal static class DoctorCommand
                 }
                 else if (warnedChecks.Contains(finding.Name))
                 {
-                    output.WriteLine($"{finding} {Diagnostic.TagOf(SetupCodes.DoctorFinding.Name)}");
+                    output.WriteLine($"{finding} {Diagnostic.TagOf(CodeOf(finding).Name)}");
                 }
             }
         });
@@ -73,8 +73,10 @@ internal static class DoctorCommand
     private static IEnumerable<Diagnostic> WarningsOf(IEnumerable<Finding> findings) =>
         from finding in findings
         where finding.Verdict == Verdict.Warn
-        group $"{finding.Detail.TrimEnd('.')}. Fix: {finding.Fix}" by finding.Name into check
-        select SetupCodes.DoctorFinding.Of(string.Join(' ', check)).Within(check.Key);
+        group $"{finding.Detail.TrimEnd('.')}. Fix: {finding.Fix}" by (finding.Name, Code: CodeOf(finding)) into check
+        select check.Key.Code.Of(string.Join(' ', check)).Within(check.Key.Name);
+
+    private static DiagnosticCode CodeOf(Finding finding) => finding.IsOptional ? SetupCodes.OptionalToolMissing : SetupCodes.DoctorFinding;
 
     private static async Task<Finding[]> CheckMachineAsync(string folder, CancellationToken cancellation)
     {

@@ -104,12 +104,13 @@ internal static class RunCommand
         bool isQuiet = !json && !isVerbose;
         if (isQuiet && !job.Task.HasModel)
         {
-            using var progress = new QueryProgress(Console.Error, !Console.IsErrorRedirected, TimeProvider.System);
-            result = await RunWithAsync(progress);
+            bool overwrites = !Console.IsErrorRedirected && !DiagnosticOptions.WritesJson;
+            using var progress = new QueryProgress(Console.Error, overwrites, TimeProvider.System);
+            result = await RunWithAsync(new StandardErrorDisplay(progress));
         }
         else if (!json && !job.Task.HasModel)
         {
-            result = await RunWithAsync(new LineDisplay(Console.Error, json: false));
+            result = await RunWithAsync(new StandardErrorDisplay(new LineDisplay(Console.Error, json: false)));
         }
         else if (live)
         {
@@ -121,6 +122,8 @@ internal static class RunCommand
             result = await RunWithAsync(new LineDisplay(Console.Out, json, withText));
         }
 
+        // Some were no events, such as those from before a resumption. They follow the display, which would overwrite them.
+        DiagnosticSink.Report(result.Report.Diagnostics.Select(new PartyLabels(options.Parties).In));
         result.Report.Write(reportFile);
         return result;
 

@@ -12,6 +12,16 @@ internal static class SetupCodes
         "Follow the fix in the text."
     );
 
+    public static readonly DiagnosticCode OptionalToolMissing = new(
+        "optional-tool-missing",
+        Operator,
+        "`demofl doctor` does not find a program that is needed only to build or test DemoFl.",
+        "Install it if you work on DemoFl's source."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode ProxyLoginVisible = new(
         "proxy-login-visible",
         Operator,

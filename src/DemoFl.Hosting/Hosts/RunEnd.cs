@@ -20,12 +20,9 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
     public int Conclude(EventLines? events)
     {
         var (file, answer) = RunResults.Write(Task, Checkpoint, Succeeded, LastCommit);
-
-        // The sink takes the result's diagnostics in both modes.
-        string? text = answer is null ? null : ResultText.Of(answer.ToText(), answer.Diagnostics);
         if (events is null)
         {
-            Console.Write(text);
+            Console.Write(answer is null ? "" : ResultText.Of(answer.ToText(), answer.Diagnostics));
             (Succeeded || IsInterrupted ? Console.Out : Console.Error).WriteLine($"{Reason}. {Task.Location(Succeeded, file)}");
             if (Best is { } model)
             {

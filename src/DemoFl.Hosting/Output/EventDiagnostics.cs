@@ -16,7 +16,7 @@ internal static class EventDiagnostics
         return RunLine.DiagnosticOf(happened) is { } diagnostic ? [diagnostic] : [];
     }
 
-    /// <summary>Records an event's diagnostics. Returns false if its text is not to be shown, as that of a repeat or an ignored code.</summary>
+    /// <summary>Records an event's diagnostics. Returns false if its text is hidden, as that of a repeat or an ignored code.</summary>
     public static bool Admit(RunLine happened)
     {
         WithdrawOutdated(happened);

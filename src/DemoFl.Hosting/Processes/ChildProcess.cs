@@ -20,7 +20,8 @@ internal sealed class ChildProcess : ChildCommand
         ? [Environment.ProcessPath!, Path.Combine(AppContext.BaseDirectory, "demofl.dll")]
         : [Environment.ProcessPath!];
 
-    public static ChildProcess Start(string name, IEnumerable<string> arguments, Action<string> onLine, Action<Diagnostic>? onDiagnostic = null)
+    public static ChildProcess Start(
+        string name, IEnumerable<string> arguments, Action<string> onLine, Action<Diagnostic>? onDiagnostic = null)
     {
         var start = new ProcessStartInfo(Program[0], Program[1..]);
         foreach (string argument in arguments)

@@ -16,6 +16,9 @@ internal static class StandardStreams
 
     public static TextWriter Output => Redirected.Value?.Output ?? Console.Out;
 
+    /// <summary>Unlike <see cref="Console.Error"/>, this writer stays the command's when a web server's handler uses it.</summary>
+    public static TextWriter Error => Redirected.Value?.Error ?? Console.Error;
+
     /// <summary>Sets the streams of the caller and of the work that it starts, including their <see cref="Console.Error"/>.</summary>
     public static void Redirect(TextReader input, TextWriter output, TextWriter error)
     {
@@ -28,7 +31,7 @@ internal static class StandardStreams
             }
         }
 
-        Redirected.Value = new Streams(input, output, error);
+        Redirected.Value = new Streams(input, output, TextWriter.Synchronized(error));
     }
 
     private sealed record Streams(TextReader Input, TextWriter Output, TextWriter Error);

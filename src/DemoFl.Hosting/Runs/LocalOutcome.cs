@@ -21,7 +21,7 @@ internal sealed class LocalOutcome(JobValues job, RunOptions options)
     /// <summary>The server's last event; null until it comes.</summary>
     public RunLine.Finished? End => _end;
 
-    /// <summary>The details of a party's latest failure, of which the server got only a category; empty if none has failed.</summary>
+    /// <summary>The details of the latest party's failure, of which the server got only a category; empty if none has failed.</summary>
     public string LastFailure
     {
         get
@@ -71,15 +71,11 @@ internal sealed class LocalOutcome(JobValues job, RunOptions options)
         }
     }
 
-    /// <summary>
-    /// Completes the server's report. A report gets passed on, so it takes only the analyst's diagnostics. The sink gets those that this
-    /// run has not repeated, such as the ones from before a resumption.
-    /// </summary>
+    /// <summary>Completes the server's report. A report gets passed on, so it takes only the analyst's diagnostics.</summary>
     /// <param name="exitCode">The server's, or that of an interruption.</param>
     public RunResult Conclude(int exitCode)
     {
         var report = RunReport.Read(Path.Combine(options.Folder, RunReport.FileName)) ?? new RunReport { Job = job.Texts };
-        DiagnosticSink.Report(report.Diagnostics.Select(Labels.In));
         lock (_ofHosts)
         {
             report = report.WithDiagnostics(_ofHosts.Where(diagnostic => diagnostic.Audience == DiagnosticAudience.Analyst));

@@ -249,7 +249,9 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
 
     /// <summary>The process that hosts a node of this run, and how it is killed for a demonstration.</summary>
     private (string Name, Action Kill)? ProcessOf(string id) =>
-        _outcome.Names.Of(id) is { } name && _nodes.Find(n => LocalIdentities.IsHosted(name, n.Name)) is { } process ? (process.Name, () => Kill(process)) : null;
+        _outcome.Names.Of(id) is { } name && _nodes.Find(n => LocalIdentities.IsHosted(name, n.Name)) is { } process
+            ? (process.Name, () => Kill(process))
+            : null;
 
     private void Kill(ChildCommand process)
     {

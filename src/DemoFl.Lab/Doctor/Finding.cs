@@ -9,6 +9,9 @@ namespace DemoFl.Lab.Doctor;
 /// <param name="Fix">What to do about it; null exactly when it is as it should be.</param>
 internal sealed record Finding(string Name, Verdict Verdict, string Detail, string? Fix)
 {
+    /// <summary>Whether it is about a tool that running DemoFl does not need.</summary>
+    public bool IsOptional { get; init; }
+
     public static Finding Ok(string name, string detail) => new(name, Verdict.Ok, detail, null);
 
     public static Finding Warn(string name, string detail, string fix) => new(name, Verdict.Warn, detail, fix);

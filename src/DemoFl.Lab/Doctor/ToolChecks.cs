@@ -12,7 +12,7 @@ internal static class ToolChecks
 
     public static IEnumerable<Finding> All(string path) => Tools.Select(t => Find(t.Name, path) is { } place
         ? Finding.Ok(t.Name, $"{place}, {t.Purpose}")
-        : Finding.Warn(t.Name, $"not on the PATH; optional, {t.Purpose}", t.Fix));
+        : Missing(t.Name, $"not on the PATH; optional, {t.Purpose}", t.Fix));
 
     /// <summary>The newest SDK beside the dotnet of the PATH.</summary>
     public static Finding Sdk(string path)
@@ -20,7 +20,7 @@ internal static class ToolChecks
         const string Fix = "install the .NET 10 SDK, and put its dotnet on the PATH.";
         if (Find("dotnet", path) is not { } dotnet)
         {
-            return Finding.Warn("sdk", "no dotnet on the PATH; optional, to build DemoFl", Fix);
+            return Missing("sdk", "no dotnet on the PATH; optional, to build DemoFl", Fix);
         }
 
         string home = Path.GetDirectoryName(File.ResolveLinkTarget(dotnet, returnFinalTarget: true)?.FullName ?? dotnet)!;
@@ -30,8 +30,10 @@ internal static class ToolChecks
             : null;
         return newest?.Major >= Environment.Version.Major
             ? Finding.Ok("sdk", $"{newest} in {home}")
-            : Finding.Warn("sdk", $"{newest?.ToString() ?? "none"} in {home}; optional, to build DemoFl", Fix);
+            : Missing("sdk", $"{newest?.ToString() ?? "none"} in {home}; optional, to build DemoFl", Fix);
     }
+
+    private static Finding Missing(string name, string detail, string fix) => Finding.Warn(name, detail, fix) with { IsOptional = true };
 
     private static string? Find(string name, string path)
     {

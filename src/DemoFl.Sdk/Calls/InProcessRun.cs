@@ -8,14 +8,13 @@ using DemoFl.Relay;
 
 namespace DemoFl.Sdk;
 
-/// <summary>The counterpart of <see cref="LocalRun"/> whose hosts are tasks of this process. Both follow a <see cref="LocalPlan"/>.</summary>
+/// <summary>The counterpart of <see cref="LocalRun"/> whose hosts are tasks of this process. Both follow the same plan.</summary>
 internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOptions options)
 {
     private readonly Trainers _trainers = new(call, parties)
     {
         AcceptsFailures = options.AcceptFailures,
         TakeTurns = !options.Parallel,
-        IsLocalRun = true,
     };
     private string? _sealedModel;
 
@@ -131,7 +130,8 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         {
             Logging = call.Loggers.Configure,
             Stop = call.Token,
-            Started = server => running.AddRange(plan.Nodes.Select(node => Task.Run(() => HostNodeAsync(node, server.Address, over.Token)))),
+            Started = server =>
+                running.AddRange(plan.Nodes.Select(node => Task.Run(() => HostNodeAsync(node, server.Address, over.Token)))),
         };
         try
         {
@@ -186,6 +186,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
     private FederationResult ResultOf(JobTask task, RunResult ended, string lastFailure)
     {
         var report = ended.Report;
+        DiagnosticSink.Report(report.Diagnostics);
         report.Write(Path.Combine(ended.Folder, RunReport.FileName));
         call.Token.ThrowIfCancellationRequested();
         if (!report.Succeeded)

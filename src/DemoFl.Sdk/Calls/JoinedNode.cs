@@ -63,7 +63,9 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
         return new NodeHost(OptionValues.Servers(options.Server), party.Name, owner, data, trust, new NodeLines(new LineWriter(Report)))
         {
             Proxy = OptionValues.Proxy(options.Proxy),
-            TlsAuthority = OptionValues.FullPath(options.TlsCaFile) is { } authority ? ServerTrust.Follow(authority, FileWarnings.For(authority)) : null,
+            TlsAuthority = OptionValues.FullPath(options.TlsCaFile) is { } authority
+                ? ServerTrust.Follow(authority, FileWarnings.For(authority))
+                : null,
             Insecure = options.Insecure,
             Token = options.Token ?? "",
             Floors = new NodePolicy(options.MinLeaders, options.MinK, options.AllowPlain),

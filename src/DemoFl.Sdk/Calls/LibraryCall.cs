@@ -88,7 +88,10 @@ internal sealed class LibraryCall
         using var reads = new TableReads(Token);
         try
         {
-            Sink = new DiagnosticSink(diagnostic => Report(new(Reworded(diagnostic)))) { Ignored = WarningPolicy.IgnoredCodes(IgnoredCodes) };
+            Sink = new DiagnosticSink(diagnostic => Report(new(Reworded(diagnostic))))
+            {
+                Ignored = WarningPolicy.IgnoredCodes(IgnoredCodes),
+            };
             DiagnosticSink.Current = Sink;
             var working = Task.Run(work, CancellationToken.None);
             if (await Task.WhenAny(_failure.Task, working) == working)

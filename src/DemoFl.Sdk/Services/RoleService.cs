@@ -52,10 +52,16 @@ internal sealed class NodeService(string name, Party party, JoinOptions options,
 
         if (options.FailOnWarning)
         {
-            throw new FederationException("A hosted node has no result that could fail on a warning. Leave JoinOptions.FailOnWarning unset.");
+            throw new FederationException(
+                "A hosted node has no result that could fail on a warning. Leave JoinOptions.FailOnWarning unset."
+            );
         }
 
-        var call = new LibraryCall(JoinOptions.Names, options.LoggerFactory ?? loggers) { IsService = true, IgnoredCodes = [.. options.IgnoreWarnings] };
+        var call = new LibraryCall(JoinOptions.Names, options.LoggerFactory ?? loggers)
+        {
+            IsService = true,
+            IgnoredCodes = [.. options.IgnoreWarnings],
+        };
         var node = new JoinedNode(call, party, options.Copy()) { Started = Started, Probe = probe => Obstacle = probe };
         return call.RunAsync(node.RunAsync, progress: null, stop);
     }

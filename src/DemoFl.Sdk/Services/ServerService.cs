@@ -7,7 +7,11 @@ namespace DemoFl.Sdk;
 /// <summary>A server with a job queue, as <c>demofl server --service</c> runs it.</summary>
 internal sealed class ServerService(FederationServerOptions options, ILoggerFactory loggers) : RoleService
 {
-    private readonly LibraryCall _call = new(FederationServerOptions.Names, loggers) { IsService = true, IgnoredCodes = [.. options.IgnoreWarnings] };
+    private readonly LibraryCall _call = new(FederationServerOptions.Names, loggers)
+    {
+        IsService = true,
+        IgnoredCodes = [.. options.IgnoreWarnings],
+    };
 
     protected override Task RunAsync(CancellationToken stop) => _call.RunAsync(HostAsync, progress: null, stop);
 

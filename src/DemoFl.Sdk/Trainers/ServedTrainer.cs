@@ -80,7 +80,6 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
             }
 
             _checks = _checks.Run == plan.Run ? _checks : new JobChecks(plan.Run);
-            WarnOfMetrics(header.Job, summary);
             if (!isEvaluation)
             {
                 WarnOfTraining(header.Job, plan, summary.Examples, weights, model.Span);
@@ -97,18 +96,6 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         {
             host.Fail($"The trainer of {name} failed in round {plan.Round}: {e.Message}", e);
             throw new RpcException(new Status(StatusCode.Internal, e.Message));
-        }
-    }
-
-    private void WarnOfMetrics(DescribeRequest job, RoundSummary summary)
-    {
-        bool canList = !HasEpsilon(job) && !job.AveragingKeys.Contains(RuleKey.Setting.Key);
-        if (host.IsLocalRun && canList && summary.Metrics.Count > 0 && !job.GivenKeys.Contains(EvaluationKeys.Metrics.Key))
-        {
-            DiagnosticSink.Report(TrainerCodes.MetricsUnlisted.Of(
-                "The trainers have metrics that the job does not list, so they are missing from the history. "
-                    + $"Set the key metrics to {string.Join(',', summary.Metrics.Keys.Order(StringComparer.Ordinal))}, or to none.")
-            );
         }
     }
 

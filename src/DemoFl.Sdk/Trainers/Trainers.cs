@@ -28,7 +28,6 @@ internal sealed class Trainers
     public IReadOnlyDictionary<string, IInProcessTrainer> ByParty { get; }
     public bool AcceptsFailures { get; init; }
     public bool TakeTurns { get; init; }
-    public bool IsLocalRun { get; init; }
 
     /// <summary>Runs the user's code in its turn, on a thread of its own. Cancellation ends the wait, even if the code goes on.</summary>
     public Task<T> InTurnAsync<T>(string party, Func<T> work, CancellationToken cancellation)
