@@ -78,6 +78,7 @@ nav:
       - reference/cli.md
       - reference/job-keys.md
       - reference/policy-keys.md
+      - reference/diagnostics.md
       - reference/metrics.md
       - reference/python-api.md
       - reference/csharp-api.md

@@ -14,6 +14,7 @@ public sealed partial class DocumentTests
         "benchmark-tables.md",
         "cli.md",
         "csharp-api.md",
+        "diagnostics.md",
         "job-keys.md",
         "metrics.md",
         "policy-keys.md",

@@ -59,7 +59,7 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode TargetRounded = new(
         "target-rounded",
         Analyst,
-        "The target varies too little for float32, or not at all.",
+        "The target varies too little for float32, or not at all. For trees, the limit is about a hundred-thousandth of its size.",
         "Subtract a constant from it at every site, with `offset` in the mappings."
     );
 
@@ -153,7 +153,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode TreeBinsRounded = new(
         "tree-bins-rounded",
         Analyst,
-        "A column's values lie too close together for the number format of split thresholds, so it gets too few bins.",
+        "A column's values lie too close together for the number format of split thresholds, so it gets too few bins. "
+            + "They need more than 14 digits, or float32 merges them in a column below 256, of which only the owner is told.",
         "Subtract a constant from the column at every site."
     );
 
