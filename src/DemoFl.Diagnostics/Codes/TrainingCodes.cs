@@ -68,7 +68,7 @@ internal static partial class TrainingCodes
         "gradient-exposed",
         Analyst,
         "A party left or joined during a pooled fit, so the difference of two sums can reveal its gradient.",
-        "Set `k-min` to the number of parties."
+        "Name the job's `sites`, and set `k-min` to their number."
     );
 
     public static readonly DiagnosticCode SgdImplied = new(
