@@ -26,7 +26,7 @@ public sealed class RoundWork(
     private Aggregate? _closing = progress.ClosingSum;
     private Release? _release;
     private readonly RoundCosts _costs = new(traffic);
-    private readonly RoundDiagnostics _diagnostics = new();
+    private readonly DiagnosticEvents _diagnostics = new();
     private Clipping? _clipping;
     private Participation? _participation;
 
@@ -216,7 +216,8 @@ public sealed class RoundWork(
         }
         catch (UnusableSumException e) when (e.Told is { } told)
         {
-            Warn(TrainingCodes.StrategyFailed.Of(e.Message));
+            // The user's error is the subject, so that another one is no repeat.
+            Warn(TrainingCodes.StrategyFailed.Of(subject: e.Message, e.Message));
             answer = new CoordinatorInput.CommitFailed(round, told);
         }
         catch (Exception e) when (e is UnusableSumException or InvalidDataException)

@@ -68,5 +68,5 @@ internal static class GeneralCodes
     };
 
     /// <summary>A warning that arrives as a text alone. Nothing else tells it from another, so the text is its subject too.</summary>
-    public static Diagnostic OfText(string text) => Uncoded.Of(text.TrimEnd('.'), text);
+    public static Diagnostic OfText(string text) => EarlierWarnings.Recognise(text) ?? Uncoded.Of(text.TrimEnd('.'), text);
 }

@@ -46,7 +46,10 @@ internal static class ModelCodes
         Analyst,
         "The intercepts of a stratified model stay at the sites, so it gives only the linear predictor without them.",
         "Fit the model without strata to predict the outcome itself."
-    );
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
 
     public static readonly DiagnosticCode TestSplitAssumed = new(
         "test-split-assumed",

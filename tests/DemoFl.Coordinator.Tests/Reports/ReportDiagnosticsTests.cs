@@ -36,6 +36,14 @@ public sealed class ReportDiagnosticsTests : FolderTests
     }
 
     [Fact]
+    public void Parse_EarlierReportOfAnInterruptedFit_HasTheCodeThatSuccessWithdraws()
+    {
+        var stored = """{"notices":["the fit was interrupted, so its last model may be a poor trial step of L-BFGS. Use best."]}"""u8;
+
+        Assert.Equal("fit-interrupted", Assert.Single(RunReport.Parse(stored).Diagnostics).Code);
+    }
+
+    [Fact]
     public void WithDiagnostics_OfAnOwner_StoresNothing() =>
         Assert.Equal(new RunReport().ToJson(), new RunReport().WithDiagnostics([Constant.ForOwner()]).ToJson());
 
@@ -73,7 +81,7 @@ public sealed class ReportDiagnosticsTests : FolderTests
     [Fact]
     public void NewEvents_SeveralFindings_GivesEachOnceInItsReleasedKind()
     {
-        var rounds = new RoundDiagnostics();
+        var rounds = new DiagnosticEvents();
         Diagnostic[] found = [TrainingCodes.ScalesNoisy.Of("noise"), Constant];
 
         var lines = Array.ConvertAll(rounds.NewEvents(found), happened => RunLine.Parse(RunLine.Of(happened)!.ToJson())!);

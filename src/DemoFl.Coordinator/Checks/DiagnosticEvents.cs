@@ -1,7 +1,7 @@
 namespace DemoFl.Coordinator.Checks;
 
 /// <summary>Turns the findings of a task and of its checks into events, once for each code and subject. Thread-safe.</summary>
-internal sealed class RoundDiagnostics
+internal sealed class DiagnosticEvents
 {
     /// <summary>These have a released kind of event of their own.</summary>
     private static readonly DiagnosticCode[] PreparationLimits =
