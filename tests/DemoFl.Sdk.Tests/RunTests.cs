@@ -146,7 +146,7 @@ public sealed class RunTests : FolderTests
         var result = await Federation.RunAsync(sites, job, null, null, InTime);
 
         Assert.Equal([9.5, 1], result.Tables["coefficients"].AsEnumerable().Select(row => Math.Round(row.Field<double>(1), 6)));
-        Assert.Single(result.Warnings, warning => warning.StartsWith("bob: ", StringComparison.Ordinal));
+        Assert.Single(result.Warnings, warning => warning.StartsWith($"{Folder["bob.csv"]}: ", StringComparison.Ordinal));
         Assert.Null(result.Model);
     }
 

@@ -40,7 +40,7 @@ public sealed class ServiceTests : FolderTests
         await FailureAsync(service.Client.DownloadAsync(next, Folder["job"]), "the argument folder");
         Assert.Equal((HealthStatus.Unhealthy, 3), await HealthAsync(nodes));
         Assert.Contains(log.Lines.All, line =>
-            line.Level == LogLevel.Warning && line.Text.Contains("No JoinOptions.RosterFile", StringComparison.Ordinal)
+            line.Level == LogLevel.Information && line.Text.Contains("No JoinOptions.RosterFile", StringComparison.Ordinal)
         );
     }
 

@@ -169,7 +169,7 @@ public sealed class JobQueueTests : IDisposable
 
         string warning = (string)JsonNode.Parse(output)!["warnings"]![0]!;
         Assert.Matches("^[abc] was dropped from round.* is not finite", warning);
-        Assert.Contains($"WARNING: {warning}", error, StringComparison.Ordinal);
+        Assert.Contains($"Warning: {warning} [party-dropped]", error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public sealed class SmallRunTests : FolderTests
     }
 
     [Fact]
-    public async Task Run_ServerAndNodesReadOneDoubtfulTable_ReportsTheWarningOfEachNode()
+    public async Task Run_ServerAndNodesReadOneDoubtfulTable_ReportsItsWarningOnce()
     {
         var rows = Enumerable.Range(0, 200).Select(i => $"here,{20 + (i % 61)},{1 + (i % 89)},a,{(i % 2 == 0 ? "true" : "false")}\n");
         string table = Folder.Write("all.csv", $"site,age,days,arm,died\n{string.Concat(rows)}Total,50,50,a,true\n");
@@ -39,8 +39,8 @@ public sealed class SmallRunTests : FolderTests
         await run.EndAsync().SucceededAsync();
 
         var warnings = run.Events("warning").Select(line => line.Text("reason"));
-        var owners = warnings.Where(text => text.Contains("Line 202", StringComparison.Ordinal)).Select(text => text.Split(':')[0]);
-        Assert.Equal(Names.Order(StringComparer.Ordinal), owners.Order(StringComparer.Ordinal));
+        string warning = Assert.Single(warnings, text => text.Contains("Line 202", StringComparison.Ordinal));
+        Assert.StartsWith($"{table}: ", warning, StringComparison.Ordinal);
     }
 
     [Fact]
