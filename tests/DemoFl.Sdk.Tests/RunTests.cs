@@ -79,7 +79,7 @@ public sealed class RunTests : FolderTests
     {
         var result = await Federation.RunAsync(With((_, _) => new(1, 1) { Metrics = { ["f1"] = (1, 1) } }), JobOf(2), null, null, InTime);
 
-        string[] parts = ["RoundPlan.LearningRate", "cyd returns the weights that it received", "metrics to f1"];
+        string[] parts = ["RoundPlan.LearningRate", "cyd returns the weights that it received", "metrics f1 stay"];
         Assert.All(parts, part => Assert.Single(result.Warnings, warning => warning.Contains(part, StringComparison.Ordinal)));
     }
 

@@ -99,7 +99,7 @@ public sealed class RunTests : FolderTests
         var (exitCode, output, error) = await Demofl.RunAsync("run", ["--folder", Folder["run"], .. Small.Job("layout=plain")]);
         Assert.Equal(ExitCode.Refused, exitCode);
         Assert.Contains("--allow-plain", error, StringComparison.Ordinal);
-        Assert.StartsWith("PLAIN: no privacy.", output, StringComparison.Ordinal);
+        Assert.StartsWith("Note: PLAIN: no privacy.", output, StringComparison.Ordinal);
         Assert.DoesNotContain('\e', output + error);
     }
 
