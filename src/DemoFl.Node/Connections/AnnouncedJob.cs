@@ -36,6 +36,32 @@ internal static class AnnouncedJob
         : order.Training.Table != (job.Table is { IsAgreed: true } table ? table.Hash : null) ? "the round's columns differ from those of the job that this node joined"
         : null;
 
+    /// <summary>The reason why a round's aggregation lacks the guarantee of the job, or null.</summary>
+    /// <param name="job">The job that the node joined.</param>
+    /// <param name="order">The round request. Its k may exceed the job's, as with a fixed set of parties.</param>
+    /// <param name="leaders">The number of seated leaders.</param>
+    public static string? AggregationObjection(JobTerms job, RoundOrder order, int leaders)
+    {
+        const string Joined = "but the job that this node joined has";
+        if (order.Layout != job.Layout)
+        {
+            return $"the round has layout {order.Delivery.Name}, {Joined} {job.Delivery.Name}";
+        }
+
+        // Without leaders the server sees every update, whatever k is.
+        if (!order.Delivery.HasLeaders)
+        {
+            return null;
+        }
+
+        if (leaders < job.Leaders)
+        {
+            return $"the round has {leaders} leaders, {Joined} {job.Leaders}";
+        }
+
+        return order.KMin < job.KMin ? $"the round has k-min {order.KMin}, {Joined} {job.KMin}" : null;
+    }
+
     /// <exception cref="WireFormatException">A field is out of its bounds, or the tensors do not make a vector of the job's dimension.</exception>
     public static JobTerms FromWire(V1.Job job)
     {

@@ -118,6 +118,20 @@ public sealed class AnnouncedJobTests
         Assert.Contains("job.table", Refusal(announced), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(Layout.Masked, 3, 3, null)]
+    [InlineData(Layout.Masked, 3, 5, null)]
+    [InlineData(Layout.Masked, 3, 2, "the round has k-min 2, but the job that this node joined has 3")]
+    [InlineData(Layout.Masked, 2, 3, "the round has 2 leaders, but the job that this node joined has 3")]
+    [InlineData(Layout.Rotating, 3, 3, "the round has layout rotating, but the job that this node joined has masked")]
+    [InlineData(Layout.Plain, 0, 3, "the round has layout plain, but the job that this node joined has masked")]
+    public void AggregationObjection_Round_IsHeldToTheJob(Layout layout, int leaders, int kMin, string? expected)
+    {
+        var order = Some.Spec(layout: layout, parties: 5) with { KMin = kMin };
+
+        Assert.Equal(expected, AnnouncedJob.AggregationObjection(AnnouncedJob.FromWire(Announced()), order, leaders));
+    }
+
     private static string Refusal(V1.Job job) => Assert.Throws<WireFormatException>(() => AnnouncedJob.FromWire(job)).Message;
 
     private static V1.Job Announced() => new()

@@ -58,6 +58,19 @@ public sealed class SubjectTests
         Assert.Equal(3, Assert.Single(federation.Reports.All).Intersection);
     }
 
+    [Fact]
+    public async Task Node_AskedForASumBelowTheJobsKMin_Declines()
+    {
+        IdentityKey[] three = [IdentityKey.Create(), IdentityKey.Create(), IdentityKey.Create()];
+        var rules = Rules.Of(nodes: 4, rounds: 1) with { KMin = 4 };
+        await using var federation = await Federation.StartAsync(JobOf(rules, three));
+        JoinAll(federation, three);
+
+        var declined = await federation.Members[0].Events.WhenAsync<NodeEvent.Declined>();
+
+        Assert.Contains("the round has k-min 3", declined.Reason, StringComparison.Ordinal);
+    }
+
     private static Job JobOf(CoordinatorRules rules, params IdentityKey[] parties) =>
         Job.Of("chain", new Chain(rules.Rounds, parties), new Link(0, 1).ToState(), longestAnswer: 3, rules);
 
