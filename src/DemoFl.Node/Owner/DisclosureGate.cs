@@ -91,6 +91,12 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     /// <summary>Why the node neither answers nor leads a round, or null.</summary>
     public string? Objection(RoundOrder order)
     {
+        if (SpareAmongParties(order) is { } spare)
+        {
+            return $"'{spare.Name}' is a party of the round, but this node's roster lists it as a spare; "
+                + "if it has become a site, update the roster";
+        }
+
         var declared = Declarations.Of(order);
         if (declared.Protection == Protection.Dp)
         {
@@ -198,6 +204,12 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             );
         }
     }
+
+    /// <summary>A spare would count towards k_min and hide nobody. Only a roster fixes that role.</summary>
+    private RosterEntry? SpareAmongParties(RoundOrder order) =>
+        (Trust as RosterTrust)?.Roster.Entries.FirstOrDefault(entry =>
+            entry.IsSpare && order.Participants.Contains(new NodeId(Hash256.Of(entry.PublicKey.Span)))
+        );
 
     private JobFacts FactsOf(JobTerms job) => JobFacts.Of(job) with { Dataset = Dataset };
 

@@ -115,6 +115,21 @@ public sealed class DisclosureGateTests : FolderTests
     }
 
     [Fact]
+    public void Objection_SpareAmongTheParties_IsRefused()
+    {
+        using var other = IdentityKey.Create();
+        var roster = Roster.Empty.With(new RosterEntry("alice", Key.PublicKey));
+        roster = roster.With(new RosterEntry("uni", other.PublicKey) { IsSpare = true });
+        var gate = DisclosureGate.Of(_options with { Trust = new RosterTrust(roster) });
+        var site = new NodeId(new Hash256(Key.Id.Span));
+        var spare = new NodeId(new Hash256(other.Id.Span));
+
+        Assert.Null(gate.Objection(OrderOf("histogram") with { Participants = [site, Some.Node(1)] }));
+        string? objection = gate.Objection(OrderOf("histogram") with { Participants = [site, spare] });
+        Assert.StartsWith("'uni' is a party of the round", objection, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Charge_BlankRound_CostsNothingAndFindsAnExhaustedBudget()
     {
         var gate = new DisclosureGate(null, null, new SpendingRule(Folder["t.book"], Budget));
