@@ -293,11 +293,13 @@ public sealed class CoordinatorLoop(
     private Learning.JobGuarantee GuaranteeOf(RoundOrder round)
     {
         bool partiesLead = machine.Leaders?.Seats.Any(seat => round.Participants.Contains(seat.Holder)) == true;
+        int parties = Math.Max(job.Rules.MinimumNodes, round.Participants.Length);
+        bool admitsMore = !job.Description.HasFixedMembers && (job.Rules.Sites.Count == 0 || job.Rules.Sites.Count > parties);
         return new Learning.GuaranteeTerms(job.Definition.Declaration, job.Rules.Delivery, job.Rules.EffectiveLeaders, job.Rules.KMin)
         {
             IsAuthenticated = job.Rules.AuthenticatesNodes,
             Reseals = job.Rules.Care.OnLoss == LossPolicy.Reseal,
-            PartiesMayVary = job.Rules.Groups == 0 && Math.Max(job.Rules.MinimumNodes, round.Participants.Length) > job.Rules.KMin,
+            PartiesMayVary = job.Rules.Groups == 0 && (admitsMore || parties > job.Rules.KMin),
             HasStandby = machine.HasStandby,
             NeededPartiesLead = partiesLead && round.KMin >= round.Participants.Length,
         }.ToGuarantee();

@@ -43,6 +43,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
         _job = job with
         {
             Start = default,
+            Description = job.Description with { HasFixedMembers = true },
 
             // Only the one that coordinates would learn what came of it.
             IsJudgedByOwners = false,

@@ -74,7 +74,7 @@ internal sealed class ExposureCheck(Job job)
             warnings.Add(
                 TrainingCodes.GradientExposed.Of(
                     "a party left or joined during the fit, so the difference of two sums can reveal its gradient. "
-                        + "Set k-min to the number of parties to prevent that"
+                        + "To prevent that, name the job's sites, and set k-min to their number"
                 )
             );
         }

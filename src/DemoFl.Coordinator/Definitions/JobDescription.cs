@@ -12,6 +12,9 @@ internal sealed record JobDescription
     /// <summary>The names of the nodes that may join; empty for any.</summary>
     public IReadOnlyList<string> Sites { get; init; } = [];
 
+    /// <summary>Whether the host knows every party beforehand, as in a local run and among institutions. Set by the host.</summary>
+    public bool HasFixedMembers { get; init; }
+
     /// <summary>Whether the job begins only once every member of the federation has joined.</summary>
     public bool NeedsAllMembers { get; init; }
 

@@ -34,7 +34,7 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
     /// <summary>Whether a leader can be a party without which the round has no sum.</summary>
     public bool NeededPartiesLead { get; init; }
 
-    /// <summary>Whether the job has more parties than a sum needs, and no fixed groups.</summary>
+    /// <summary>Whether the job has or admits more parties than a sum needs, and has no fixed groups.</summary>
     public bool PartiesMayVary { get; init; }
 
     private bool HasLeaders => Delivery.HasLeaders && Declared.OwnLayout is null;
@@ -47,7 +47,8 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
         if (PartiesMayVary && HasLeaders && Declared is { TrainsWeights: true, Protection: not Protection.Dp })
         {
             privacy +=
-                " If a party drops out, the server alone could compare two sums; an epsilon, or k-min equal to parties, prevents that.";
+                " If a party drops out or joins, the server alone could compare two sums. "
+                + "Set an epsilon, or name the job's sites and set k-min to their number.";
         }
 
         string? obstacle = ObstacleToRecovery();

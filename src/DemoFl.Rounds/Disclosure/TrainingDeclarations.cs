@@ -23,7 +23,7 @@ internal static class TrainingDeclarations
         Result = "the coefficients, also of rare categories",
         Caveat =
             "The gradient of a rare category reveals its rows' outcomes. If a party drops out near convergence, the change in the sum "
-            + "is close to that party's gradient; a k-min of all parties prevents that.",
+            + "is close to that party's gradient, and likewise if one joins. Name the job's sites, and set k-min to their number.",
     };
 
     public static readonly Declaration Groups = new("roll-call", Declarations.Training, Protection.Training)

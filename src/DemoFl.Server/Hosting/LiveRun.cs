@@ -60,6 +60,8 @@ internal sealed class LiveRun : IDisposable
         var backoff = settings.IsLocalRun ? RunBackoff.Local : RunBackoff.SingleRun;
         job = job with { Rules = job.Rules with { Sites = job.Description.Sites, AuthenticatesNodes = settings.Trust.VouchesForKeys } };
         job = job with { Rules = job.Rules with { RosterCandidates = new(settings.Rosters?.Current.Content.Candidates ?? []) } };
+        bool hasFixedMembers = settings.IsLocalRun || job.Description.HasFixedMembers;
+        job = job with { Description = job.Description with { HasFixedMembers = hasFixedMembers } };
         _run = new CoordinatedRun(
             job with
             {

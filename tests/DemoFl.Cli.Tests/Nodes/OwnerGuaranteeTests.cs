@@ -24,11 +24,13 @@ public sealed class OwnerGuaranteeTests : FolderTests
     [InlineData("sites=all", "lead: true", "One lost leader can be replaced")]
     [InlineData("sites=none", "lead: false", "no other node can take its slot")]
     [InlineData("k-min=3", "lead: true", "the server alone could compare two sums")]
+    [InlineData("k-min=4", "lead: true", "name the job's sites and set k-min to their number")]
+    [InlineData("k-min=4 sites=a,b,c,d,e", "lead: true", "drops out or joins")]
     public void OfJob_JobAndPolicy_DecideTheSentences(string key, string policy, string expected) =>
         Assert.Contains(expected, TextOf(key, policy, guarantee => guarantee.OfJob()), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("k-min=4")]
+    [InlineData("k-min=4 sites=a,b,c,d")]
     [InlineData("epsilon=3")]
     public void OfJob_EveryPartyOrNoise_HasNoSumsToCompare(string key) =>
         Assert.DoesNotContain("alone", TextOf(key, "lead: true", guarantee => guarantee.OfJob()), StringComparison.Ordinal);
@@ -45,7 +47,8 @@ public sealed class OwnerGuaranteeTests : FolderTests
 
     private static JobOffer OfferOf(string key)
     {
-        var job = JobFactory.Make(JobFile.Read(null, ["model=softmax", "data=generated:train=40,test=10,size=8", "parties=4", key]));
+        string[] settings = ["model=softmax", "data=generated:train=40,test=10,size=8", "parties=4", .. key.Split(' ')];
+        var job = JobFactory.Make(JobFile.Read(null, settings));
         var accepted = new V1.JoinAccepted { Job = JobAnnouncement.Of(job, withBrief: true, withSettings: true) };
         return JobOffer.Of(default, AnnouncedJob.FromWire(accepted.Job), accepted);
     }
