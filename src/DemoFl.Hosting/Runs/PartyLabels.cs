@@ -14,7 +14,7 @@ internal sealed partial class PartyLabels
     public PartyLabels(IReadOnlyList<LocalParty> parties)
     {
         LocalParty[] unnamed = [.. parties.Where((party, index) => party.Name == LocalIdentities.ProcessName(index))];
-        var stems = unnamed.Where(party => party.Trainer is null).ToLookup(StemOf);
+        var stems = unnamed.Where(party => party.Trainer is null && StemOf(party) != party.Name).ToLookup(StemOf);
         foreach (var alike in stems.Where(group => group.Key.Length > 0))
         {
             bool isUnique = alike.Count() == 1 && parties.All(party => party.Name != alike.Key);

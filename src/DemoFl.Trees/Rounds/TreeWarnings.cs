@@ -1,5 +1,6 @@
 using System.Globalization;
 using DemoFl.Learning;
+using DemoFl.Protocol;
 using DemoFl.Reporting;
 
 namespace DemoFl.Trees;
