@@ -19,15 +19,16 @@ from .partitions import partition
 from .results import Result
 from .remote import RemoteJob, Service, connect
 from .node import Node, join
-from .errors import Error, RunWarning
+from .diagnostics import Diagnostic
+from .errors import Error, FailedOnWarning, RunWarning
 from .serving import AddressError, Server, serve, start
 from .strategy import Round, Strategy
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 __all__ = [
-    "AddressError", "Error", "Evaluation", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob", "Result", "Round",
-    "RunWarning", "Server", "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe", "join", "partition",
-    "run", "scaling", "serve", "start", "trees",
+    "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob",
+    "Result", "Round", "RunWarning", "Server", "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe",
+    "join", "partition", "run", "scaling", "serve", "start", "trees",
 ]
 
 

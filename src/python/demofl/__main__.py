@@ -7,8 +7,12 @@ import contextlib
 import importlib
 import logging
 import sys
+from typing import Iterable
 
+from ._hooks import Enters, is_factory, supports
 from ._user_files import import_file
+from ._warnings import JobWarnings, sent_to
+from .errors import Error
 from .serving import AddressError, serve
 
 
@@ -28,17 +32,27 @@ def main() -> int:
     parser.add_argument("trainer", help="FILE.py:NAME or MODULE:NAME of a trainer or strategy, or of a class or function that makes one; NAME is 'trainer' without")
     parser.add_argument("--listen", required=True, metavar="ADDRESS", help="unix:PATH or http://127.0.0.1:PORT")
     parser.add_argument("--trust-users", action="store_true", help="do not warn that other users of this machine can reach ADDRESS")
+    parser.add_argument(
+        "--ignore-warning", action="append", default=[], metavar="CODE", help="hide a warning that you expect; repeatable, or with commas")
     arguments = parser.parse_args()
+    try:
+        issued = JobWarnings(ignore_warnings=[code.strip() for codes in arguments.ignore_warning for code in codes.split(",")])
+    except Error as error:
+        parser.error(str(error))
+    with sent_to(issued.add):
+        return _serve(parser, arguments, issued.ignored)
+
+
+def _serve(parser: argparse.ArgumentParser, arguments: argparse.Namespace, ignored: Iterable[str]) -> int:
     logging.basicConfig(level=logging.WARNING, format="%(levelname)s %(name)s: %(message)s")
     try:
         trainer = _load(arguments.trainer)
     except (OSError, ImportError, AttributeError) as error:
         parser.error(f"{arguments.trainer}: {error}")
     try:
-        is_made = not isinstance(trainer, type) and (hasattr(trainer, "train") or hasattr(trainer, "step"))
-        trainer = trainer if is_made else trainer()
-        with trainer if hasattr(trainer, "__enter__") else contextlib.nullcontext():
-            serve(trainer, arguments.listen, trust_users=arguments.trust_users)
+        trainer = trainer() if is_factory(trainer) else trainer
+        with trainer if supports(trainer, Enters) else contextlib.nullcontext():
+            serve(trainer, arguments.listen, trust_users=arguments.trust_users, ignore_warnings=ignored)
     except AddressError as error:
         parser.error(str(error))
     return 0

@@ -4,10 +4,12 @@ import datetime
 import math
 import re
 import unicodedata
-import warnings
 from typing import Any, Dict, List, Optional, Tuple
 
 import numpy as np
+
+from ._records import diagnostic_of
+from ._warnings import Notice, without_job
 
 _Field = Dict[str, Any]
 _Cell = Tuple[Any, Optional[str]]
@@ -45,7 +47,8 @@ def read_column(table: Any, field: _Field) -> List[Any]:
             violations.setdefault(violation, []).append(cell)
     for violation, found in violations.items():
         rows = "1 row" if len(found) == 1 else f"{len(found)} rows"
-        warnings.warn(f"{name!r} does not fit the schema in {rows}: the first has {found[0]!r}, {violation}", stacklevel=3)
+        text = f"{name!r} does not fit the schema in {rows}: the first has {found[0]!r}, {violation}"
+        without_job(Notice(diagnostic_of("cells-outside-schema", name, text), UserWarning))
     return [known[cell][0] for cell in cells]
 
 

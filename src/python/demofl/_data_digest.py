@@ -8,10 +8,12 @@ from typing import Any, Mapping
 
 import numpy as np
 
+from ._hooks import HasExamples, supports
+
 
 def digest_of(trainer: Any) -> int:
     """A checksum of the training and validation data; 0 for a trainer whose data is unknown."""
-    return _of(trainer._examples()) if hasattr(trainer, "_examples") else 0
+    return _of(trainer._examples()) if supports(trainer, HasExamples) else 0
 
 
 def _of(data: Any) -> int:

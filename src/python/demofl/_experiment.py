@@ -68,6 +68,7 @@ class Experiment(Progress):
             keys = [key.replace("-", "_") for key in ("patience", "stop-accuracy", "stop-loss") if float(job.get(key, 0))]
         if keys:
             warn(
+                "selection-ignores-evaluate", keys[0],
                 f"{keys[0]} and result.best follow the parties' own figures, and not those of the function evaluate=. If you mean that, "
                 "name the parties' metric in best_by, and give the function's metrics other names. Otherwise pick a round from "
                 "result.history, with options={'keep_checkpoints': 'all'}.")

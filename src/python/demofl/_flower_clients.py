@@ -5,17 +5,15 @@ from __future__ import annotations
 import copy
 import importlib
 import inspect
-import logging
 import re
 import secrets
 from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Union
 
 import numpy as np
 
-from ._warnings import warn
+from ._warnings import warn, warn_without_raising
 from .trainer import Parameters
 
-_log = logging.getLogger("demofl")
 _WEIGHT = "num-examples"
 _TESTED = "1.26, 1.28 and 1.30"
 _NEWEST_TESTED = (1, 30)
@@ -65,8 +63,9 @@ def warn_if_untested() -> None:
     version = _version()
     if tuple(map(int, re.findall(r"\d+", version)[:2])) > _NEWEST_TESTED:
         warn(
+            "flower-version-untested", "",
             f"Flower {version} is newer than the versions that DemoFl is tested with, {_TESTED}. Install one of those, or compare a short "
-            "run with Flower's own result and then ignore this warning with warnings.filterwarnings.")
+            "run with Flower's own result and then ignore this warning with ignore_warnings=['flower-version-untested'].")
 
 
 def caller_of(client: Any, node_config: Mapping[str, Any], run_config: Mapping[str, Any]) -> Union[NumPyCaller, AppCaller]:
@@ -148,9 +147,10 @@ class AppCaller:
             self._context.state = copy.deepcopy(self._state_before)
             raise
         if is_late and len(self._context.state):
-            _log.warning(
-                "the Flower client first trains in round %d, so its context.state started empty; if it has trained before, that state "
-                "was lost, because it is kept in memory only", index)
+            warn_without_raising(
+                "local-state-missing", "context.state",
+                f"the Flower client first trains in round {index}, so its context.state started empty; if it has trained before, that "
+                "state was lost, because it is kept in memory only", usual_with="fraction")
         return reply
 
     def evaluate(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:

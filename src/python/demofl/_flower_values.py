@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-import logging
 import math
 import numbers
 import re
-from typing import Any, Dict, List, Mapping, Set, Union
+from typing import Any, Dict, List, Mapping, Union
 
 import numpy as np
 
 from ._summary import _MAX_METRICS, _METRIC_NAME
+from ._warnings import warn_without_raising
 from .trainer import Parameters, Shape
 
 _PREFIXES = {"training": ("", "train_", "training_"), "evaluation": ("", "eval_", "val_", "validation_", "test_")}
-_log = logging.getLogger("demofl")
 
 
 def named_arrays(model: Any) -> Parameters:
@@ -58,37 +57,32 @@ def from_client(trained: Union[Parameters, List[np.ndarray]], sent: Parameters) 
     return {name: _real(name, array) for name, array in arrays.items() if array.size}
 
 
-class MetricNames:
+def translate_metrics(metrics: Mapping[str, Any], stage: str) -> Dict[str, Any]:
     """Finds the loss and accuracy under their customary names, and omits metrics that cannot be summed, with one warning each."""
-
-    def __init__(self) -> None:
-        self._warned: Set[str] = set()
-
-    def translate(self, metrics: Mapping[str, Any], stage: str) -> Dict[str, Any]:
-        scalars = {name: float(value) for name, value in metrics.items() if isinstance(value, numbers.Real)}
-        omitted = set(metrics) - set(scalars)
-        spelled = {re.sub(r"\W", "_", name.lower()): name for name in scalars}
-        losses, accuracies = (
-            [spelled[prefix + word] for prefix in _PREFIXES[stage] for word in words if prefix + word in spelled]
-            for words in (["loss"], ["accuracy", "acc"]))
-        standard = {"loss": scalars.pop(losses[0])} if losses else {}
-        if losses and accuracies and 0 <= scalars[accuracies[0]] <= 100:
-            standard["accuracy"] = scalars[accuracies[0]]
-            if 0 < standard["accuracy"] <= 1:  # what may be a percentage keeps its own name too, which jobs list
-                del scalars[accuracies[0]]
-        others: Dict[str, Any] = {}
-        for name, value in scalars.items():
-            valid = f"client_{name}" if name.lower() in ("loss", "accuracy") else re.sub(r"[^A-Za-z0-9_.-]", "_", name)
-            if _METRIC_NAME.fullmatch(valid) and valid not in others and len(others) < _MAX_METRICS:
-                others[valid] = value if math.isfinite(value) else (0, 0)
-            else:
-                omitted.add(name)
-        for name in sorted(omitted - self._warned):
-            _log.warning(
-                "the Flower client's metric %r is omitted: at most %d numbers are aggregated, with names of up to 32 characters "
-                "that start with a letter", name, _MAX_METRICS)
-        self._warned |= omitted
-        return {**standard, **others}
+    scalars = {name: float(value) for name, value in metrics.items() if isinstance(value, numbers.Real)}
+    omitted = set(metrics) - set(scalars)
+    spelled = {re.sub(r"\W", "_", name.lower()): name for name in scalars}
+    losses, accuracies = (
+        [spelled[prefix + word] for prefix in _PREFIXES[stage] for word in words if prefix + word in spelled]
+        for words in (["loss"], ["accuracy", "acc"]))
+    standard = {"loss": scalars.pop(losses[0])} if losses else {}
+    if losses and accuracies and 0 <= scalars[accuracies[0]] <= 100:
+        standard["accuracy"] = scalars[accuracies[0]]
+        if 0 < standard["accuracy"] <= 1:  # what may be a percentage keeps its own name too, which jobs list
+            del scalars[accuracies[0]]
+    others: Dict[str, Any] = {}
+    for name, value in scalars.items():
+        valid = f"client_{name}" if name.lower() in ("loss", "accuracy") else re.sub(r"[^A-Za-z0-9_.-]", "_", name)
+        if _METRIC_NAME.fullmatch(valid) and valid not in others and len(others) < _MAX_METRICS:
+            others[valid] = value if math.isfinite(value) else (0, 0)
+        else:
+            omitted.add(name)
+    for name in sorted(omitted):
+        warn_without_raising(
+            "flower-metric-omitted", str(name),
+            f"the Flower client's metric {name!r} is omitted: at most {_MAX_METRICS} numbers are aggregated, with names of up to 32 "
+            "characters that start with a letter")
+    return {**standard, **others}
 
 
 def _real(name: object, array: np.ndarray) -> np.ndarray:

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any, Callable, Dict, NamedTuple, Optional, Sequence
 
 from . import safetensors
+from ._hooks import HasChecksums, LoadsCommitted, LoadsResult, model_of, supports
 from ._vectors import sha256_of
 from ._warnings import warn
 from .errors import Error
@@ -40,7 +41,7 @@ class HeldModel:
     def recognise(self, trainer: Any, start: Path, is_meant: bool) -> None:
         """Notes whether the start file that this trainer wrote is an earlier run's result. Rounding or unfreezing may change its hash."""
         with contextlib.suppress(TypeError, KeyError):
-            held = _held[getattr(trainer, "model", trainer)]
+            held = _held[model_of(trainer, trainer)]
             written = sha256_of(safetensors.load(str(start)))
             if written == held.sha256 or (held.checksums and held.checksums == _checksums(trainer, held.names)):
                 self._start = written
@@ -53,6 +54,7 @@ class HeldModel:
             return start
         if not self._is_meant:
             warn(
+                "start-already-trained", "",
                 "This run starts from the model that an earlier run left in the first trainer. To compare settings, make a new model for "
                 "each run. To continue training without this warning, pass that trainer as start=.")
         return self._continued
@@ -66,10 +68,10 @@ class HeldModel:
         if model is None:
             return ""
         digest = sha256_of(model)
-        holders = {id(getattr(trainer, "model", trainer)): trainer for trainer in trainers if hasattr(trainer, "load_result")}
+        holders = {id(model_of(trainer, trainer)): trainer for trainer in trainers if supports(trainer, LoadsResult)}
         for trainer in holders.values():
             with contextlib.suppress(TypeError):  # it cannot be a weak key
-                _held[getattr(trainer, "model", trainer)] = _Held(digest, list(model), _checksums(trainer, list(model)))
+                _held[model_of(trainer, trainer)] = _Held(digest, list(model), _checksums(trainer, list(model)))
         return digest
 
     def _load_committed(self, trainers: Sequence[Any], received: Parameters) -> Optional[Parameters]:
@@ -82,11 +84,11 @@ class HeldModel:
                 rounds = max(kept, default=0)
                 checkpoint = safetensors.load(str(kept[rounds])) if rounds else None
         for trainer in trainers:
-            if hasattr(trainer, "_load_committed"):
+            if supports(trainer, LoadsCommitted):
                 with contextlib.suppress(ValueError, KeyError):  # a model that does not fit this trainer has never reached it
                     trainer._load_committed(checkpoint or received, rounds)
         return checkpoint
 
 
 def _checksums(trainer: Any, names: Sequence[str]) -> Any:
-    return trainer._checksums(names) if hasattr(trainer, "_checksums") else None
+    return trainer._checksums(names) if supports(trainer, HasChecksums) else None

@@ -47,7 +47,6 @@ class Watcher:
         self._progress, self._on_event = progress, on_event
         self._callbacks: Sequence[Any] = [callbacks] if callable(callbacks) else list(callbacks)
         self._history = History()
-        self._warning_kinds = {"warning", "preparationLimited", "sgdFallback", "statisticsClipped", "legacyNodes", "clipped"}
 
     @contextlib.contextmanager
     def entered(self) -> Iterator[None]:
@@ -61,11 +60,9 @@ class Watcher:
     def event(self, event: Event) -> None:
         kind = event.get("event")
         text = f"block {event['block']} by {event['writer']}" if kind == "block" else event.get("text")
-        if text and kind in self._warning_kinds:
-            if kind == "clipped":  # It can recur in every round, so the later ones are progress.
-                self._warning_kinds.remove(kind)
-            self._warn(event, text)
-        elif self._progress and text and kind != "waitingForNodes":
+        # The program also passes each diagnostic to the sink, which shows it.
+        is_diagnostic = kind == "warning" or bool(event.get("diagnostic"))
+        if self._progress and text and kind != "waitingForNodes" and not is_diagnostic:
             self._show(event, text)
         if self._on_event is not None:
             with GENERATORS:
@@ -74,11 +71,8 @@ class Watcher:
 
     @staticmethod
     def message(line: str) -> None:
-        """Warnings are shown even without progress."""
+        """The program's log lines are shown even without progress."""
         print(line, file=sys.stderr, flush=True)
-
-    def _warn(self, event: Event, text: str) -> None:
-        self.message(text)
 
     def _show(self, event: Event, text: str) -> None:
         print(text, flush=True)

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import itertools
-import logging
 import os
 import sys
 import tempfile
@@ -12,7 +12,7 @@ import threading
 import time
 from concurrent.futures import Executor
 from pathlib import Path
-from typing import Any, Callable, Iterable, Iterator, List, Mapping, Optional, Set, Tuple
+from typing import Any, Callable, Dict, Iterable, Iterator, List, Mapping, Optional, Tuple
 
 import grpc
 
@@ -20,6 +20,7 @@ from . import _frames
 from ._failures import reason_of, require_finite
 from ._flower_clients import is_a
 from ._held_models import HeldModel
+from ._hooks import Enters, LoadsCommitted, LoadsResult, is_trainer, resolve_again, supports
 from ._job_states import JobStates
 from ._module_turns import turn_with
 from ._originals import OriginalModels
@@ -33,7 +34,7 @@ from ._simulated import Maker, Shipped
 from ._stale_copies import in_use, remove_stale
 from ._strategy_service import StrategyService
 from ._summary import warn_of_unlisted
-from ._warnings import JobWarnings, warn
+from ._warnings import JobWarnings, Notice, warn
 from .errors import Error
 from .flower import FlowerTrainer
 from .serving import _listen
@@ -56,7 +57,8 @@ def as_trainer(party: Any, index: int, count: int) -> Any:
         return FlowerTrainer(party, node_config={"partition-id": index, "num-partitions": count})
     if is_a(party, "NumPyClient", "Client"):
         return FlowerTrainer(party)
-    if isinstance(party, type) or not all(callable(getattr(party, method, None)) for method in ("describe", "train")):
+    resolve_again(party)
+    if not is_trainer(party):
         raise TypeError(
             f"party {index + 1} of {count} is a {type(party).__name__}; give a table's path, a DataFrame, "
             "or a trainer such as demofl.pytorch.PyTorchTrainer(model, dataset, loss)")
@@ -68,10 +70,11 @@ class Host(contextlib.ExitStack):
 
     def __init__(
         self, *, parallel: bool = True, accept_failures: bool = True, executor: Optional[Executor] = None,
-        warnings: Optional[JobWarnings] = None,
+        warnings: Optional[JobWarnings] = None, is_local_run: bool = False,
     ) -> None:
         super().__init__()
-        self._warnings = warnings
+        self.warnings = warnings or JobWarnings()
+        self._is_local_run = is_local_run or not accept_failures
         self.trainers: List[Any] = []
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-")))
         self.enter_context(in_use(self.folder))
@@ -81,6 +84,7 @@ class Host(contextlib.ExitStack):
         self.failures: List[Tuple[str, str, Exception]] = []  # party, step and exception
         self._strategy_failures: List[Exception] = []
         self._numbers = itertools.count(1)
+        self._frame_names: Dict[str, str] = {}  # by the path of the copy
         self._deadline = 0.0
         self._first_made: Any = None
         self.held = HeldModel()
@@ -98,8 +102,9 @@ class Host(contextlib.ExitStack):
 
     def adopt(self, trainer: Any) -> Any:
         """Enters a trainer that is a context manager, and lists it in ``trainers``."""
-        if hasattr(trainer, "__enter__") and not any(trainer is other for other in self.trainers):
+        if supports(trainer, Enters) and not any(trainer is other for other in self.trainers):
             self.enter_context(trainer)
+            resolve_again(trainer)
         JobStates.of(trainer).offer(trainer)
         self.trainers.append(trainer)
         return trainer
@@ -112,16 +117,7 @@ class Host(contextlib.ExitStack):
         return trainer if self._turn is None else Seeded(trainer)  # concurrent trainers would draw from each other's seeds
 
     def maker(self, make: Callable[[int], Any], folder: Path) -> Maker:
-        """Adopts the first party's trainer. The others' would repeat its warnings in every round."""
-        seen: Set[str] = set()
-
-        def is_new(record: logging.LogRecord) -> bool:
-            is_repeat = record.levelno == logging.WARNING and record.getMessage() in seen
-            seen.add(record.getMessage())
-            return not is_repeat
-
-        logging.getLogger("demofl").addFilter(is_new)
-        self.callback(logging.getLogger("demofl").removeFilter, is_new)
+        """Adopts the first party's trainer."""
         self._first_made = self.adopt(make(0))
         return Maker(make, self._first_made, folder, self._executor, seeds=self._turn is not None)
 
@@ -137,7 +133,7 @@ class Host(contextlib.ExitStack):
         """Gives the final model to the trainers that take one."""
         self.held.result = parameters
         for trainer in self.trainers:
-            if hasattr(trainer, "load_result"):
+            if supports(trainer, LoadsResult):
                 trainer.load_result(parameters)
 
     def offer_strategy(self, strategy: Any, resumes: bool = False) -> str:
@@ -145,7 +141,7 @@ class Host(contextlib.ExitStack):
         if isinstance(strategy, type) or not callable(getattr(strategy, "step", None)):
             raise TypeError(f"strategy= takes an object with step(model, mean, round), or an address, not a {type(strategy).__name__}")
         if resumes:
-            strategy = ResumedStrategy(strategy, self._warnings or JobWarnings())
+            strategy = ResumedStrategy(strategy, self.warnings)
         return self.enter_context(_listen(_HostedStrategy(strategy, self._strategy_failures.append), self._address())).address
 
     @contextlib.contextmanager
@@ -159,14 +155,22 @@ class Host(contextlib.ExitStack):
             stack.enter_context(turn_with(self._first_made))
             yield
 
-    def table(self, data: Any) -> str:
+    def table(self, data: Any, name: str = "the DataFrame") -> str:
         if is_path(data):
             return os.fspath(data)
         if not is_table(data):
             raise TypeError(f"a table is a path or a DataFrame, not a {type(data).__name__}")
-        path = self.folder / f"dataframe-{next(self._numbers)}.parquet"
+        path = self.folder / f"dataframe-{len(self._frame_names) + 1}.parquet"
+        self._frame_names[str(path)] = name
         _frames.save(data, path)
         return f"{path},decimal=point"
+
+    def receive(self, notice: Notice) -> None:
+        """Takes a diagnostic of the program, which knows a DataFrame only by the path of its temporary copy."""
+        found = notice.diagnostic
+        for path, name in self._frame_names.items() if found.audience == "owner" else ():  # the others must match the stored ones
+            found = dataclasses.replace(found, subject=found.subject.replace(path, name), text=found.text.replace(path, name))
+        self.warnings.add(notice._replace(diagnostic=found))
 
     def check(self) -> None:
         """Raises if a trainer has failed, unless failures are accepted."""
@@ -184,7 +188,8 @@ class Host(contextlib.ExitStack):
             self.failures.append((name, what, error))
 
         turn = self._turn if self._turn is not None and self._executor is None else threading.RLock()
-        return _HostedService(served, turn, None if self._accept_failures else record, self._warnings, held, self._turn or turn)
+        return _HostedService(
+            served, turn, None if self._accept_failures else record, self.warnings, held, self._turn or turn, self._is_local_run)
 
     def _serve(self, service: TrainerService, threads: Optional[int] = None) -> str:
         return f"trainer:{self.enter_context(_listen(service, self._address(), threads)).address}"
@@ -192,12 +197,14 @@ class Host(contextlib.ExitStack):
     def _release(self, services: Iterable[_HostedService], trainers: List[Any], held: HeldModel) -> None:
         """Hands the trainers back once their server has stopped."""
         # A cancelled call keeps changing the model until its next plan.check(), which DemoFl's own trainers are sure to reach.
-        are_ours = all(hasattr(trainer, "_load_committed") for trainer in trainers)
+        are_ours = all(supports(trainer, LoadsCommitted) for trainer in trainers)
         self._deadline = self._deadline or time.monotonic() + (_BATCH_SECONDS if are_ours else _CANCEL_SECONDS)
         for turn in {service._turn for service in services}:
             if not turn.acquire(timeout=max(0, self._deadline - time.monotonic())):
                 if held.received is not None:
-                    warn("A trainer is still busy, so its model may hold one party's local training. Load a checkpoint before you use it.")
+                    warn(
+                        "trainer-still-busy", "",
+                        "A trainer is still busy, so its model may hold one party's local training. Load a checkpoint before you use it.")
                 return
             turn.release()
         result = held.settle(trainers)
@@ -228,13 +235,13 @@ class _HostedService(TrainerService):
     """Takes turns with the other holders of a reentrant lock, and can hand failures, such as a NaN, to the caller instead of the node."""
 
     def __init__(
-        self, trainer: Any, turn: Any, record: Optional[Callable[[str, Exception], None]], warnings: Optional[JobWarnings],
-        held: HeldModel, module_turn: Any,
+        self, trainer: Any, turn: Any, record: Optional[Callable[[str, Exception], None]], warnings: JobWarnings,
+        held: HeldModel, module_turn: Any, is_local_run: bool,
     ) -> None:
         super().__init__(trainer, warnings)
         self._turn, self._record = turn, record
         self._held, self._module_turn = held, module_turn
-        self._is_local_run = record is not None or warnings is not None
+        self._is_local_run = is_local_run
         self._overlooks_metrics = False
 
     def _describe(self, job: Any, request: Any) -> Any:
@@ -249,7 +256,7 @@ class _HostedService(TrainerService):
 
     def _prepare(self, parameters: Any, header: Any, plan: Any) -> None:
         super()._prepare(parameters, header, plan)
-        if hasattr(self._trainer, "_load_committed"):
+        if supports(self._trainer, LoadsCommitted):
             self._held.received = parameters
 
     def _trained(self, parameters: Any, shapes: Any, header: Any, context: Any) -> Any:

@@ -58,4 +58,6 @@ def read_by(reader: str, plan: Plan, keys: Iterable[str] = tuple(FIELDS)) -> Ite
     for key in keys:
         field = FIELDS[key]
         if field not in tracked.fields_read and getattr(plan, field) != 0:
-            warn_if_set(key, f"The job sets {key}, which {reader} ignores. Use plan.{field} there, or leave {key} out of the job.")
+            warn_if_set(
+                "trainer-ignores-key", key,
+                f"The job sets {key}, which {reader} ignores. Use plan.{field} there, or leave {key} out of the job.")

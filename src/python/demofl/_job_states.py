@@ -7,11 +7,11 @@ from its result. The state is the trainer's ``party_state()``, unless the traine
 from __future__ import annotations
 
 import contextlib
-import enum
 import weakref
 from dataclasses import dataclass, field
 from typing import Any, ContextManager, Dict, Optional, Set
 
+from ._hooks import HasJobState, HasLocalTensors, HasPartyState, Lifetime, LoadsPartyState, client_object, state_lifetime, supports
 from ._snapshots import Attributes, copy_of, same
 from ._vectors import sha256_of
 from ._warnings import warn
@@ -19,15 +19,6 @@ from .trainer import Parameters, Plan
 
 KEPT_RUNS = 4
 """The number of finished or interrupted runs whose state stays in memory."""
-
-
-class Lifetime(enum.Enum):
-    """How long a trainer's state lasts, as its attribute ``_state_lifetime`` says."""
-
-    RUN = enum.auto()
-    MODEL = enum.auto()  # also in a job that starts from the run's result; the default
-    PROCESS = enum.auto()  # like MODEL, but only while the trainer is being served
-    FILE = enum.auto()  # in every job, because the owner has named a file
 
 
 @dataclass
@@ -63,7 +54,7 @@ class JobStates:
         if states is None:
             states = JobStates()
             with contextlib.suppress(TypeError):  # no weak reference to it is possible
-                if _lifetime(trainer) is not Lifetime.PROCESS:
+                if state_lifetime(trainer) is not Lifetime.PROCESS:
                     weakref.finalize(trainer, _by_trainer.__delitem__, id(trainer))
                     _by_trainer[id(trainer)] = states
         return states
@@ -90,7 +81,8 @@ class JobStates:
         if not self._has_offered:
             self._offered = _state_of(trainer, self._offered)
             self._has_offered = True
-            self._has_local_tensors = self._offered is not None and bool(getattr(trainer, "local_tensors", dict)())
+            self._has_local_tensors = (
+                self._offered is not None and supports(trainer, HasLocalTensors) and bool(trainer.local_tensors()))
 
     def expect_file(self, trainer: Any) -> None:
         """The trainer is about to read a resumed run's state from its folder, which then stands."""
@@ -125,7 +117,7 @@ class JobStates:
 
     def release(self, trainer: Any, result: str) -> None:
         """Hands the trainer back to its owner. ``result`` is the hash of the run's last committed model, or empty if unknown."""
-        if self._current is None or not self._has_offered or _lifetime(trainer) is Lifetime.PROCESS:
+        if self._current is None or not self._has_offered or state_lifetime(trainer) is Lifetime.PROCESS:
             return
         run = self._current
         run.result = result or run.result
@@ -148,6 +140,7 @@ class JobStates:
         run = list(self._runs.values())[-1]
         if run.result and sha256_of(parameters) in run.models - {run.start, run.result}:
             warn(
+                "local-tensors-mismatch", "",
                 "The local tensors belong to the run's final model, and this is an earlier one. Load the final model, "
                 "or train again with fewer rounds.")
 
@@ -161,7 +154,7 @@ class JobStates:
     def _state_for(self, trainer: Any, name: str, start: str) -> Any:
         if name in self._runs and self._runs[name].state is not None:
             return self._runs[name].state
-        if _lifetime(trainer) is Lifetime.RUN:
+        if state_lifetime(trainer) is Lifetime.RUN:
             return self._offered
         # A run that has committed nothing has its start as its result.
         others = [run for run in self._runs.values() if run.start != start]
@@ -173,6 +166,7 @@ class JobStates:
         is_unknown = not start or any(not run.result for run in others[-1:])
         if self._has_local_tensors and self._runs and (may_continue or is_unknown):
             warn(
+                "local-tensors-reset", "",
                 "The local tensors start from their initial values, because the trainer has none that are known to belong to the job's "
                 "start model. Start from the last job's final model, or name a file in local_path= to continue them in every job.")
         return self._offered
@@ -182,21 +176,18 @@ def _trains(plan: Plan) -> bool:
     return plan.stage in ("training", "gradients")
 
 
-def _lifetime(trainer: Any) -> Lifetime:
-    return getattr(trainer, "_state_lifetime", Lifetime.MODEL)
-
-
 def _holder_of(trainer: Any) -> Any:
     """Flower makes new clients for each run, so a client object's attributes are its trainer's state."""
-    client = getattr(trainer, "_client_object", None)
+    client = client_object(trainer)
     return trainer if client is None else client
 
 
 def _state_of(trainer: Any, offered: Any) -> Any:
     """A copy, or None if there is nothing to put back."""
-    if hasattr(trainer, "_job_state"):
+    if supports(trainer, HasJobState):
         return trainer._job_state()
-    if _lifetime(trainer) is Lifetime.FILE or not (hasattr(trainer, "party_state") and hasattr(trainer, "load_party_state")):
+    has_state = supports(trainer, HasPartyState) and supports(trainer, LoadsPartyState)
+    if state_lifetime(trainer) is Lifetime.FILE or not has_state:
         return None
     state = trainer.party_state()
     if state is None and (_holder_of(trainer) is not trainer or not trainer.party_state.__module__.startswith("demofl.")):
@@ -208,7 +199,7 @@ def _state_of(trainer: Any, offered: Any) -> Any:
 def _load(trainer: Any, state: Any) -> None:
     if state is None:
         return
-    if hasattr(trainer, "_load_job_state"):
+    if supports(trainer, HasJobState):
         trainer._load_job_state(state)
     elif isinstance(state, Attributes):
         state.restore(_holder_of(trainer))

@@ -46,7 +46,7 @@ def service_keys(job: Any, keys: Mapping[str, Any]) -> Dict[str, Any]:
         if key in _OF_WAITING:
             raise Error(f"submit() only queues the job. Give {name}= to the job's wait(), or use service.run().", 2)
         if key in _WITHOUT_EFFECT:
-            warn(f"{name}= has no effect on a service, where {_WITHOUT_EFFECT[key]}. Leave it out.")
+            warn("argument-local-only", name, f"{name}= has no effect on a service, where {_WITHOUT_EFFECT[key]}. Leave it out.")
     return {key: value for key, value in keys.items() if key not in _REASONS}
 
 
@@ -57,7 +57,7 @@ def check_callbacks(callbacks: Sequence[Callback]) -> None:
     for callback in filter(takes_model, listed):
         if inspect.signature(callback).parameters["model"].default is not None:
             raise Error(text, 2)
-        warn(text)
+        warn("argument-local-only", "callbacks", text)
 
 
 def _are_parties(job: Any, keys: Mapping[str, Any]) -> bool:

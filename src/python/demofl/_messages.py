@@ -19,8 +19,9 @@ _TRAINER = {
     ],
     "TrainerDescription": [
         (1, "objection", "string"), (2, "tensors", ".Tensor", True), (3, "statistics", "bool"), (4, "evaluates", "bool"),
-        (5, "per_example", "bool"),
+        (5, "per_example", "bool"), (30, "diagnostics", ".TrainerDiagnostic", True),
     ],
+    "TrainerDiagnostic": [(1, "code", "string"), (2, "subject", "string"), (3, "text", "string"), (4, "is_note", "bool")],
     "LocalPlan": [
         (1, "epochs", "uint32"), (2, "batch_size", "uint32"), (3, "learning_rate", "double"), (4, "momentum", "double"),
         (5, "weight_decay", "double"), (6, "proximal", "double"), (7, "seed", "fixed64"),
@@ -39,6 +40,7 @@ _TRAINER = {
         (1, "sample_count", "int64"), (2, "loss_sum", "double"), (3, "correct", "int64"), (4, "evaluated", "int64"),
         (5, "has_accuracy", "bool"), (6, "held_out", "bool"), (7, "metrics", ".Metric", True), (8, "in_training", "bool"),
         (9, "per_example", "bool"), (10, "accuracy_remainder", "double"), (11, "as_received", "bool"),
+        (30, "diagnostics", ".TrainerDiagnostic", True),
     ],
     "Metric": [(1, "name", "string"), (2, "sum", "double"), (3, "count", "double")],
     "TrainReply": [

@@ -8,6 +8,8 @@ import threading
 import weakref
 from typing import Any, Callable, Iterator
 
+from ._hooks import model_of
+
 
 class _Turn:
     def __init__(self) -> None:
@@ -21,7 +23,7 @@ _clock = itertools.count(1)
 @contextlib.contextmanager
 def turn_with(trainer: Any) -> Iterator[int]:
     """Holds the trainer's module, if it has one, and restores its layers' modes afterwards. Gives the time when its last turn ended."""
-    module: Any = getattr(trainer, "model", None)
+    module = model_of(trainer)
     if not (hasattr(module, "state_dict") and hasattr(module, "named_modules")):
         yield 0
         return

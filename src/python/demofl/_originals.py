@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 from typing import Any, Dict, Tuple
 
+from ._hooks import trains_a_clone
 from ._warnings import warn
 
 Place = Tuple[str, ...]
@@ -27,8 +28,9 @@ class OriginalModels:
                 continue
             if _is_module(original):
                 original.load_state_dict(copy.state_dict())
-            elif not getattr(self._trainer, "_trains_a_clone", False):
+            elif not trains_a_clone(self._trainer):
                 warn(
+                    "executor-trained-copy", type(original).__name__,
                     f"The executor has trained copies, so the {type(original).__name__} that you gave the trainer is unchanged. "
                     "Take the model from result.model, or give the trainer's class party_state() and load_party_state().")
 

@@ -20,9 +20,11 @@ from typing import Any
 
 from .__main__ import _load
 from ._failures import is_ours
+from ._hooks import KeepsState, SavesStart, supports
 from ._hosting import Host, as_trainer
 from ._program import POLL_SECONDS
-from ._warnings import JobWarnings
+from ._records import to_json
+from .diagnostics import Diagnostic
 from .errors import Error
 
 _EXIT_SECONDS = 8
@@ -58,13 +60,14 @@ def _watch_input(lifeline: int, loaded: threading.Event, closed: threading.Event
     os._exit(0)
 
 
-def _forward(issued: JobWarnings) -> None:
-    """Leaves the job's warnings to the run, which shows each once for all parties, and puts it into the report."""
+def _forward_warnings() -> None:
+    """Leaves DemoFl's warnings to the run, which shows each once for all parties. Those of loading or of a failing call reach no node."""
     show = warnings.showwarning
 
     def forward(message: Any, *details: Any, **named: Any) -> None:
-        if str(message) in issued.texts:
-            event = json.dumps({"event": "warning", "reason": str(message)})
+        diagnostic = getattr(message, "diagnostic", None)
+        if isinstance(diagnostic, Diagnostic):
+            event = json.dumps({"event": "diagnostic", **to_json(diagnostic)})
             os.write(1, f"\n{event}\n".encode())
         else:
             show(message, *details, **named)
@@ -81,15 +84,15 @@ def main(spec: str, start: str) -> None:
     # The run shows standard output at once, and standard error only after a failure.
     sys.stderr = sys.stdout
     logging.basicConfig(level=logging.WARNING, format="%(levelname)s %(name)s: %(message)s")
+    _forward_warnings()
     trainer = trainer_of(spec, index, count)
-    if start and not hasattr(trainer, "save_start"):
+    if start and not supports(trainer, SavesStart):
         raise Error(f"a {type(trainer).__name__} has no save_start(). Set start to a safetensors file.")
     loaded.set()
-    issued = JobWarnings()
-    _forward(issued)
-    with Host(parallel=False, accept_failures=False, warnings=issued) as host:
+    with Host(parallel=False, accept_failures=False) as host:
+        host.warnings.prints_notes = False  # the run has them from the node
         address = host.offer(trainer, spec, index, count).removeprefix("trainer:")
-        if (state := os.environ.get("DEMOFL_PARTY_STATE")) and hasattr(trainer, "keep_state"):
+        if (state := os.environ.get("DEMOFL_PARTY_STATE")) and supports(trainer, KeepsState):
             trainer.keep_state(state, os.environ.get("DEMOFL_PARTY_RESUMES") == "1")
         if start:
             Path(start).parent.mkdir(parents=True, exist_ok=True)

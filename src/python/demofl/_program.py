@@ -20,6 +20,8 @@ from pathlib import Path
 from typing import Any, Callable, Deque, Dict, Iterator, List, Optional, Sequence
 
 from ._compatibility import rejects_any, was_stopped
+from ._records import from_json
+from ._warnings import Notice, deliver
 from .errors import Error
 
 Event = Dict[str, Any]
@@ -28,6 +30,7 @@ FOLLOW = ("--with-text", "--exit-with-input")
 """For long commands: events carry a line for people, and the command ends with this process, even if that is killed."""
 
 POLL_SECONDS = 0.1
+_DIAGNOSTICS = "--diagnostics=json"
 _STOP_SECONDS = 30
 _HOLD_SECONDS = 1
 _NAME = "demofl.exe" if sys.platform == "win32" else "demofl"
@@ -70,7 +73,8 @@ class Process:
         try:
             # In its own group, it does not get the Ctrl-C of a terminal or notebook: this process decides what stops.
             self._child = subprocess.Popen(
-                [*self._program, *arguments, "--json"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                [*self._program, *arguments, "--json", _DIAGNOSTICS],
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                 encoding="utf-8", errors="replace", env={"DEMOFL_PYTHON": sys.executable, **os.environ}, start_new_session=True,
                 creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0))
         except OSError as error:
@@ -84,8 +88,11 @@ class Process:
         for stream in (self._child.stdout, self._child.stderr):
             threading.Thread(target=self._read, args=(stream,), daemon=True, name="demofl output").start()
 
-    def events(self, check: Callable[[], None] = lambda: None) -> Iterator[Event]:
-        """Yields the events until the command ends. ``check`` is called ten times a second or more, and raises to stop waiting."""
+    def events(self, check: Callable[[], None] = lambda: None, receiver: Callable[[Notice], None] = deliver) -> Iterator[Event]:
+        """Yields the events until the command ends, and passes its diagnostics to ``receiver``.
+
+        ``check`` is called ten times a second or more, and raises to stop waiting.
+        """
         streams, due = 2, 0.0
         while streams:
             check()
@@ -98,6 +105,9 @@ class Process:
             if line is None:
                 streams -= 1
             elif (event := _parse(line)) is not None:
+                if event.get("event") == "diagnostic":
+                    receiver(Notice(from_json(event), is_from_program=True))
+                    continue
                 if event.get("event") == "finished":
                     self._reason = event["reason"]
                 yield event
@@ -119,7 +129,7 @@ class Process:
         if self._reason and not (lines and self._arguments[0] == "run" and was_stopped(self._reason)):
             lines.append(f"The run failed: {reason or self._reason}.")
         message = "\n".join(lines) or f"The program demofl ended with exit code {code}."
-        if rejects_any(FOLLOW, message):
+        if rejects_any([*FOLLOW, _DIAGNOSTICS], message):
             message = f"The program {self._program[-1]} is older than this package. {_HOW_TO_GET}"
         for argument in self._arguments:
             # The caller wrote a keyword argument, not --set.

@@ -8,7 +8,6 @@ from typing import Dict, Mapping, Optional, Sequence
 
 from ._history import Callback, Listener, Watcher
 from ._program import Event
-from ._warnings import warn
 
 _BAR = 20
 _ROUTINE = frozenset((
@@ -24,14 +23,10 @@ class Progress(Watcher):
         self._verbose, self._began = verbose, time.monotonic()
         self._done, self._total, self._unit, self._printed = 0, 0, "round", 0
 
-    def _warn(self, event: Event, text: str) -> None:
-        """Uses the report's wording, so that the result does not warn again."""
-        warn(f"{event['reason']}." if "reason" in event else text.removeprefix("WARNING: "))
-
     def _show(self, event: Event, text: str) -> None:
         if self._verbose or not (event.get("event") in _ROUTINE or event.get("overflow")):
             # Calibrations, evaluations and repeats also take one of these numbers.
-            super()._show(event, re.sub(r"^(WARNING: )?round +(?=\d)", r"\1protocol round ", text))
+            super()._show(event, re.sub(r"^round +(?=\d)", "protocol round ", text))
 
     def _report(self, event: Event, added: Dict[int, Dict[str, float]]) -> None:
         self._draw(event, added, self._advance(event))

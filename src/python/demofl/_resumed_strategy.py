@@ -29,6 +29,7 @@ class ResumedStrategy:
         if lost := sorted(_filled_attributes(self._strategy) - before):
             with sent_to(self._warnings.add):
                 warn(
+                    "strategy-state-lost", ", ".join(lost),
                     f"The run has resumed without the strategy's earlier values of {', '.join(map(repr, lost))}. "
                     "Keep such state in round.memory, or restore it before you resume.")
         return result

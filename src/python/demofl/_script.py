@@ -12,10 +12,10 @@ import socket
 import subprocess
 import sys
 import threading
-from typing import Any, Callable, List, Mapping, Optional, Sequence, Union
+from typing import Any, Callable, FrozenSet, Mapping, Optional, Sequence, Union
 
-from ._job_states import Lifetime
-from ._warnings import Notice, deliver
+from ._hooks import Lifetime
+from ._warnings import Notices, deliver
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
 CANCEL, FINISH, RESTART = "cancel", "finish", "restart"
@@ -34,7 +34,7 @@ class Channel:
     def __init__(self, end: socket.socket) -> None:
         end.setblocking(True)  # regardless of socket.setdefaulttimeout()
         self._socket, self._reader = end, end.makefile("rb", buffering=1)  # no read-ahead, which poll() would miss
-        self.notices: List[Notice] = []
+        self.notices = Notices()
         """The script's warnings, which travel with its next reply."""
 
     @staticmethod
@@ -107,6 +107,7 @@ class Script:
         self._turn = threading.Lock()
         self._running = self._failed = False
         self.evaluates = False
+        self._ignored: FrozenSet[str] = frozenset()
         self._job: Optional[Job] = None
         self._next_state: Optional[bytes] = None  # for the process of the next job, until its first round starts that
         self._has_worked = False
@@ -116,7 +117,7 @@ class Script:
             raise ValueError(f"{self._name} is already running; make one Script for each party")
         self._start()
         try:
-            self.evaluates = self._reply("before it reached demofl.client.rounds()")
+            self.evaluates, self._ignored = self._reply("before it reached demofl.client.rounds()")
         except BaseException:
             self._stop(patiently=False)
             raise
@@ -153,6 +154,9 @@ class Script:
         """Loads the final model into the script's, unless the script has failed in a round."""
         if not self._failed:
             self._call("load_result", parameters)
+
+    def _ignored_warnings(self) -> FrozenSet[str]:
+        return self._ignored
 
     def _job_state(self) -> Optional[bytes]:
         """Pickled, because this process may lack PyTorch."""
@@ -244,7 +248,7 @@ class Script:
             raise ScriptError(f"{self._name} {ending} {when}; see its output")
         reply, notices = message
         for notice in notices:
-            deliver(notice)
+            deliver(notice.ignoring(self._ignored))
         if isinstance(reply, Exception):
             raise reply
         return reply

@@ -16,12 +16,13 @@ import grpc
 from . import _messages as wire
 from . import _transport, _vectors
 from ._failures import NoExamples, NotFinite, is_ours, reason_of
+from ._hooks import ClipsGradients, Evaluates, IgnoresWarnings, resolve_again, says_it_evaluates, standardizes, supports
 from ._ignored_keys import read_by
 from ._job_states import JobStates
 from ._seeding import Seeded
 from ._summary import summary_of
 from ._unchanged import ChangeCheck
-from ._warnings import JobWarnings, sent_to
+from ._warnings import JobWarnings, sent_to, warn_without_raising
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 TRAINER = "demofl.v1.Trainer"
@@ -46,19 +47,22 @@ class TrainerService:
 
     @property
     def _measures(self) -> bool:
-        return bool(getattr(self._trainer, "standardizes", False))
+        return standardizes(self._trainer)
 
     @property
     def _evaluates(self) -> bool:
-        method = getattr(self._trainer, "evaluate", None)
-        if not callable(method):
+        if not supports(self._trainer, Evaluates):
             return False
-        if hasattr(self._trainer, "evaluates"):
-            return bool(self._trainer.evaluates)
+        declared = says_it_evaluates(self._trainer)
+        if declared is not None:
+            return declared
         # A trainer may have an unrelated method of this name, such as evaluate(x, y).
-        if list(inspect.signature(method).parameters)[1:2] in (["plan"], ["_plan"], ["_"]):
+        if list(inspect.signature(self._trainer.evaluate).parameters)[1:2] in (["plan"], ["_plan"], ["_"]):
             return True
-        _log.warning("the trainer's evaluate() is not evaluate(parameters, plan) and is not called; set its attribute evaluates to decide")
+        with sent_to(self._add_notice):
+            warn_without_raising(
+                "trainer-method-unused", "evaluate",
+                "the trainer's evaluate() is not evaluate(parameters, plan) and is not called; set its attribute evaluates to decide")
         return False
 
     def handlers(self) -> tuple:
@@ -85,16 +89,17 @@ class TrainerService:
         with self._turn_of(context):
             try:
                 shapes = self._describe(job, request)
+                evaluates = self._evaluates
             except JobRefused as refusal:
-                return wire.TrainerDescription(objection=str(refusal) or "it gave no reason")
+                return self._with_diagnostics(wire.TrainerDescription(objection=str(refusal) or "it gave no reason"))
             except Exception as error:  # the user's code may raise anything
                 self._fail(context, job.party, "describing the trainer", error)
         # Arrays go by their names: an order of its own is no difference.
         names = [name for name in job.tensors if name in (shapes or {})]
         names += [name for name in shapes or {} if name not in job.tensors]
-        return wire.TrainerDescription(
+        return self._with_diagnostics(wire.TrainerDescription(
             tensors=[wire.Tensor(name=name, dimensions=shapes[name]) for name in names], statistics=self._measures,
-            evaluates=self._evaluates, per_example=callable(getattr(self._trainer, "clipped_gradients", None)))
+            evaluates=evaluates, per_example=supports(self._trainer, ClipsGradients)))
 
     def train(self, requests, context) -> Iterator:
         """One round: the header and W_t in, W_i and the summary out."""
@@ -113,13 +118,22 @@ class TrainerService:
         shapes = _vectors.shapes_of(header.tensors)
         parameters = yield from transport.receive(shapes)
         if header.plan.stage == "evaluation":
-            yield wire.TrainReply(summary=self._evaluated(parameters, header, context))
+            yield wire.TrainReply(summary=self._with_diagnostics(self._evaluated(parameters, header, context)))
             return
         if header.plan.stage not in ("", "gradients") and not self._measures:
             context.abort(grpc.StatusCode.FAILED_PRECONDITION, f"this trainer does not measure columns (stage '{header.plan.stage}')")
         summary, buffers = self._trained(parameters, shapes, header, context)
         yield from transport.send(buffers)
-        yield wire.TrainReply(summary=summary)
+        yield wire.TrainReply(summary=self._with_diagnostics(summary))
+
+    def _with_diagnostics(self, reply):
+        for found in self._warnings.for_node():
+            reply.diagnostics.add(code=found.code, subject=found.subject, text=found.text, is_note=found.severity == "note")
+        return reply
+
+    def _add_notice(self, notice):
+        ignored = self._trainer._ignored_warnings() if supports(self._trainer, IgnoresWarnings) else ()
+        self._warnings.add(notice.ignoring(ignored))
 
     def _describe(self, job, request):
         self._warnings.begin(job)
@@ -128,6 +142,8 @@ class TrainerService:
         self._states.note_commit(request.last_run, request.last_model_sha256)
         self._states.begin(self._stateful, request.run, self._origin_of(request.start_sha256))
         shapes = self._trainer.describe(job)
+        resolve_again(self._trainer)
+        resolve_again(self._stateful)
         self._states.remember_offered(self._stateful)
         self._accepted = request
         return shapes
@@ -206,7 +222,7 @@ class TrainerService:
             if not context.is_active():
                 context.abort(grpc.StatusCode.CANCELLED, "the trainer was still busy with an earlier round")
         try:
-            with sent_to(self._warnings.add):
+            with sent_to(self._add_notice):
                 yield
         finally:
             self._turn.release()

@@ -12,6 +12,7 @@ from typing import Any, Dict, Iterable, List, Mapping, Union
 import numpy as np
 
 from . import safetensors
+from ._hooks import HasJobDefaults, HasStartMetadata, SavesStart, resolve_again, supports
 from ._nested import BRANCHES, flatten
 
 PathLike = Union[str, "os.PathLike[str]"]
@@ -45,7 +46,7 @@ def keys_of(job: JobLike, settings: Mapping[str, Any]) -> Dict[str, Any]:
 
 def with_defaults(trainer: Any, job: JobLike, keys: Mapping[str, Any]) -> Dict[str, Any]:
     """Adds the trainer's ``job_defaults()``. They would override a job file, which gets them from the start file instead."""
-    defaults = trainer.job_defaults() if hasattr(trainer, "job_defaults") and not is_path(job) else {}
+    defaults = trainer.job_defaults() if supports(trainer, HasJobDefaults) and not is_path(job) else {}
     return {**keys_of(None, defaults), **keys}
 
 
@@ -69,11 +70,12 @@ def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path, trainer: 
 
 def save_start(start: Any, folder: Path, trainer: Any = None) -> None:
     """Arrays get the fingerprint of the frozen weights of ``trainer``, so that the parties still compare theirs."""
+    resolve_again(start)
     if isinstance(start, BRANCHES):
         arrays = flatten(start)
-        metadata = trainer._start_metadata(arrays) if hasattr(trainer, "_start_metadata") else {}
+        metadata = trainer._start_metadata(arrays) if supports(trainer, HasStartMetadata) else {}
         safetensors.save(str(folder / START), arrays, metadata=metadata)
-    elif hasattr(start, "save_start"):
+    elif supports(start, SavesStart):
         start.save_start(str(folder / START))
     else:
         raise TypeError(f"start= takes a safetensors file, a dict of arrays, or a trainer with save_start(), not a {type(start).__name__}")

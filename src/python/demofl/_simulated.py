@@ -11,13 +11,14 @@ import pickle
 import threading
 from concurrent import futures
 from pathlib import Path
-from typing import Any, Callable, Dict, List, NamedTuple, Optional, Tuple
+from typing import Any, Callable, Dict, NamedTuple, Optional, Tuple
 
 from ._data_digest import digest_of
+from ._hooks import DefersSaving, Enters, Evaluates, HasPartyState, client_object, resolve_again, says_it_evaluates, supports
 from ._module_turns import made_alone
 from ._program import POLL_SECONDS
 from ._seeding import Seeded, seeded
-from ._warnings import Notice, deliver, sent_to, warn
+from ._warnings import Notices, deliver, sent_to, warn
 from .trainer import Evaluation, Job, Parameters, Plan
 
 
@@ -57,7 +58,8 @@ class Shipped(Seeded):
                 vars(self._trainer).update(state)
             elif state is not None:
                 self._trainer.load_party_state(state)
-            getattr(self._trainer, "_save_state", bool)()
+            if supports(self._trainer, DefersSaving):
+                self._trainer._save_state()
         return answer
 
 
@@ -81,6 +83,7 @@ class Maker:
         with self._describing:
             if job != self._job:
                 self._shapes, self._job = self._first.describe(job), job
+                resolve_again(self._first)
             return self._shapes
 
     def call(self, index: int, method: str, parameters: Parameters, plan: Plan) -> Any:
@@ -89,6 +92,7 @@ class Maker:
         answer, state, digest = _on_new(*arguments) if self._executor is None else _submit(self._executor, _on_new, *arguments)
         if self._digests.setdefault(index, digest) != digest:
             warn(
+                "trainer-data-changes", "",
                 "The function trainer= gave a party other examples than in its earlier call, so training and validation data can mix. "
                 "It is called for every round: split the data outside it, or with a generator that is seeded by the index.")
         if state is not None:
@@ -127,14 +131,15 @@ def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Option
             return (pickle.loads(make) if isinstance(make, bytes) else make)(index)
 
     with made_alone(new) as trainer, contextlib.ExitStack() as stack:
-        if hasattr(trainer, "__enter__"):
+        if supports(trainer, Enters):
             stack.enter_context(trainer)
         digest = digest_of(trainer)
-        if call.method == "evaluate" and not getattr(trainer, "evaluates", hasattr(trainer, "evaluate")):
+        if call.method == "evaluate" and not _has_validation(trainer):
             return Evaluation(0.0, 0, 0), None, digest
         if job is not None:
             trainer.describe(job)
-        if not hasattr(trainer, "party_state"):
+        has_state = supports(trainer, HasPartyState)
+        if not has_state:
             return call.on(trainer), None, digest
         if (initial := trainer.party_state()) is not None:
             # The function may give the same module to every party, and a party's first round must not start from another's state.
@@ -146,10 +151,16 @@ def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Option
     return answer, state, digest
 
 
+def _has_validation(trainer: Any) -> bool:
+    declared = says_it_evaluates(trainer)
+    return supports(trainer, Evaluates) if declared is None else declared
+
+
 def _on_copy(call: Call, pickled: bytes) -> Tuple[Any, Any]:
     """The answer of a trainer's copy, and its state afterwards."""
     trainer = pickle.loads(pickled)
-    with getattr(trainer, "_unsaved", contextlib.nullcontext)():  # its files may be on another machine
+    # Its files may be on another machine.
+    with trainer._unsaved() if supports(trainer, DefersSaving) else contextlib.nullcontext():
         answer = call.on(trainer)
     return answer, trainer.party_state() if _names_state(trainer) else vars(trainer)
 
@@ -157,9 +168,9 @@ def _on_copy(call: Call, pickled: bytes) -> Tuple[Any, Any]:
 def _names_state(trainer: Any) -> bool:
     """An inherited ``party_state`` does not know the attributes of a user's subclass or of a Flower client, so all of them return."""
     kind = type(trainer)
-    if getattr(trainer, "_has_client_object", False):
+    if client_object(trainer) is not None:
         return False
-    return hasattr(kind, "party_state") and ("party_state" in vars(kind) or kind.__module__.startswith("demofl."))
+    return supports(kind, HasPartyState) and ("party_state" in vars(kind) or kind.__module__.startswith("demofl."))
 
 
 def _submit(executor: futures.Executor, function: Callable[..., Any], call: Call, *arguments: Any) -> Any:
@@ -172,14 +183,13 @@ def _submit(executor: futures.Executor, function: Callable[..., Any], call: Call
     finally:
         future.cancel()
     result, notices = pickle.loads(future.result())
-    for notice in notices:
-        deliver(notice)
+    deliver(*notices)
     return result
 
 
 def _work(function: Callable[..., Any], arguments: bytes) -> bytes:
-    notices: List[Notice] = []
-    with sent_to(notices.append):
+    notices = Notices()
+    with sent_to(notices.add):
         result = function(*pickle.loads(arguments))
     return _dumps((result, notices))
 
@@ -200,6 +210,7 @@ def warn_if_forking(executor: Optional[futures.Executor]) -> None:
     context = getattr(executor, "_mp_context", None)
     if context is not None and context.get_start_method() == "fork" and not getattr(executor, "_processes", None):
         warn(
+            "executor-forks", "",
             "The executor forks its workers, which gRPC does not survive, so the run can hang or crash. "
             'Create it with mp_context=multiprocessing.get_context("spawn").')
 

@@ -55,6 +55,7 @@ class Attributes:
             saved = self._saved.get(name, _ABSENT)
             if _BUDGET_NAME.fullmatch(name) and not same(saved, _save_attribute(holder, name)):
                 warn(
+                    "budget-attribute-reset", f"{type(holder).__name__}.{name}",
                     f"Each job resets the attribute '{name}' of {type(holder).__name__}. If it counts a spent privacy budget, "
                     "keep it in an object of your own class, whose numbers are not reset.")
             if saved is _ABSENT:

@@ -7,8 +7,8 @@ from typing import Any, Dict, Mapping
 
 import numpy as np
 
+from ._records import diagnostic_of
 from ._warnings import Notice, Observation, deliver
-from .errors import RunWarning
 from .trainer import Parameters, Plan, Update
 
 # A forward pass changes these, even if the optimiser has the parameters of another module.
@@ -37,7 +37,7 @@ class ChangeCheck:
                 "that DemoFl loads and not a copy of it, and give that model's parameters to the optimiser.")
             # A warm-up may leave the first of several rounds without a step.
             repeat = None if plan.rounds == 1 else Observation(plan.party, plan.index, None)
-            deliver(Notice(text, RunWarning, "unchanged weights", repeat))
+            deliver(Notice(diagnostic_of("weights-unchanged", "", text), condition=repeat))
 
 
 def _checksums(arrays: Mapping[str, Any]) -> Dict[str, int]:

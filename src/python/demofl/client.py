@@ -11,11 +11,12 @@ from __future__ import annotations
 
 import contextlib
 import sys
-from typing import Any, Callable, Iterator, Mapping, MutableMapping, Optional, Sequence, Tuple, Union
+from typing import Any, Callable, FrozenSet, Iterable, Iterator, Mapping, MutableMapping, Optional, Sequence, Tuple, Union
 
 from ._exchange import ArrayExchange, Exchange
 from ._figures import count_of, figures_of, update_of
 from ._ignored_keys import read_by
+from ._records import known_codes
 from ._script import CANCEL, FINISH, RESTART, Channel
 from ._script import Script as Script  # noqa: F401
 from ._script import ScriptError as ScriptError
@@ -60,6 +61,7 @@ class LocalRound:
 def rounds(
     model: Any, *, evaluate: Optional[Callable[[], Mapping[str, Any]]] = None, local: Union[str, type, Sequence[Union[str, type]]] = (),
     local_path: Optional[str] = None, shared: Union[str, type, Sequence[Union[str, type]]] = (), check_frozen: bool = True,
+    ignore_warnings: Iterable[str] = (),
 ) -> Iterator[LocalRound]:
     """Yields once for each training round, with the global model loaded into ``model``. Ends when the job does.
 
@@ -70,24 +72,29 @@ def rounds(
         ``examples`` and ``loss``.
     local, local_path, shared, check_frozen
         For a PyTorch module, as in :class:`~demofl.pytorch.PyTorchTrainer`.
+    ignore_warnings
+        The codes of warnings that you expect about this script.
 
     With a dict, read its arrays at the start of each round, and store the trained ones in it. ``evaluate`` finds a module in ``eval()``.
     When the loop ends, ``model`` holds the final model; under ``demofl.join`` only with ``keep_model=True``, and if the job has ended.
     A streamed dataset restarts in each round, so shuffle it with a new seed, as in ``dataset.shuffle(seed=arguments.seed)``.
     """
+    ignored = known_codes(ignore_warnings)
     if isinstance(model, MutableMapping):
         if local or local_path or shared:
             raise ValueError("local=, local_path= and shared= need a PyTorch module; leave local arrays out of the dict")
-        return _serve(ArrayExchange(model), evaluate, Channel.inherited())
+        return _serve(ArrayExchange(model), evaluate, Channel.inherited(), ignored)
     if "torch" in sys.modules and isinstance(model, sys.modules["torch"].nn.Module):
         from ._torch.exchange import ModuleExchange
-        return _serve(ModuleExchange(model, local, local_path, shared, check_frozen), evaluate, Channel.inherited())
+        return _serve(ModuleExchange(model, local, local_path, shared, check_frozen), evaluate, Channel.inherited(), ignored)
     raise TypeError(f"rounds() takes a PyTorch module or a dict of NumPy arrays, not a {type(model).__name__}")
 
 
-def _serve(model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]], channel: Channel) -> Iterator[LocalRound]:
-    with contextlib.closing(channel), sent_to(channel.notices.append):
-        channel.reply(evaluate is not None)
+def _serve(
+    model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]], channel: Channel, ignored: FrozenSet[str],
+) -> Iterator[LocalRound]:
+    with contextlib.closing(channel), sent_to(channel.notices.add):
+        channel.reply((evaluate is not None, ignored))
         while request := channel.receive():
             method, arguments = request
             if method == FINISH:

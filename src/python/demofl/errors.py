@@ -1,16 +1,18 @@
-"""The error and the warning of a run, a job or a node."""
+"""The errors and the warning of a run, a job or a node."""
 
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Optional
+from typing import Any, List, Optional, Sequence
+
+from .diagnostics import Diagnostic
 
 
 class Error(RuntimeError):
     """The program is missing, rejected its input, or failed. If a trainer's exception ended a run, it is the ``__cause__``."""
 
     exit_code: int
-    """1: failed. 2: wrong input. 3: refused. 4: the server is unreachable."""
+    """1: failed. 2: wrong input. 3: refused. 4: the server is unreachable. 6: :class:`FailedOnWarning`."""
 
     folder: Optional[Path] = None
     """The folder of a local run that had begun. It keeps the committed rounds."""
@@ -20,5 +22,26 @@ class Error(RuntimeError):
         self.exit_code = exit_code
 
 
+class FailedOnWarning(Error):
+    """A call with ``fail_on_warning=True`` has completed its work, with a warning that is not ignored."""
+
+    result: Any
+    """The value that the call would have returned, such as a :class:`Result`, a :class:`RemoteJob` or a :class:`Node`."""
+
+    diagnostics: List[Diagnostic]
+    """The warnings that are not ignored."""
+
+    def __init__(self, message: str, result: Any = None, diagnostics: Sequence[Diagnostic] = ()) -> None:
+        super().__init__(message, 6)
+        self.result = result
+        self.diagnostics = list(diagnostics)
+
+
 class RunWarning(UserWarning):
     """A job's result may not be what you meant. Each text of :attr:`Result.warnings` is issued once, and Python's filters apply."""
+
+    diagnostic: Optional[Diagnostic] = None
+    """The record, in every warning that this package issues."""
+
+    code: str = "uncoded"
+    """The record's code, as ``ignore_warnings`` takes it."""

@@ -15,8 +15,8 @@ from . import safetensors
 from ._figures import count_of, figures_of, update_of
 from ._flower_buffers import buffers_of, unrecognised
 from ._flower_clients import AppCaller, Reply, caller_of, is_a, warn_if_untested
-from ._flower_values import MetricNames, for_client, from_client, named_arrays, shapes_of
-from ._job_states import Lifetime
+from ._flower_values import for_client, from_client, named_arrays, shapes_of, translate_metrics
+from ._hooks import Lifetime
 from ._vectors import sha256_of
 from ._warnings import warn
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
@@ -62,13 +62,12 @@ class FlowerTrainer:
         run_config: Optional[Mapping[str, Any]] = None, train_config: Config = None, evaluate_config: Config = None,
     ) -> None:
         self._client = caller_of(client, node_config or {}, dict(_flat(run_config or {})))
-        self._has_client_object = is_a(client, "NumPyClient", "Client")
-        self._client_object = getattr(client, "numpy_client", client) if self._has_client_object else None
+        has_client_object = is_a(client, "NumPyClient", "Client")
+        self._client_object = getattr(client, "numpy_client", client) if has_client_object else None
         self._initial = named_arrays(self._client.initial() if initial is None else initial)
-        self._own_start = sha256_of(self._initial) if initial is None and self._has_client_object else ""
+        self._own_start = sha256_of(self._initial) if initial is None and has_client_object else ""
         self._buffers: Dict[str, Any] = buffers_of(initial, self._initial)
         self._train_config, self._evaluate_config = train_config, evaluate_config
-        self._metrics = MetricNames()
         self.evaluates = self._client.evaluates
 
     def describe(self, job: Job) -> Optional[Mapping[str, Shape]]:
@@ -78,10 +77,12 @@ class FlowerTrainer:
         ignored = [key for key in _IGNORED_KEYS if key in (job.keys or ())]
         if ignored:
             warn(
+                "trainer-ignores-key", ", ".join(ignored),
                 f"The job sets {', '.join(ignored)}, which a Flower client ignores. Move each value to the job's config or the trainer's "
                 "run_config=, under the name that the client reads.")
         if (doubtful := unrecognised(self._initial, self._buffers.get("buffers", ()))) and "server-optimizer" in job.averaging_keys:
             warn(
+                "flower-buffers-unnamed", "",
                 f"Array {doubtful[0]} may be a batch norm's variance, which the server optimiser must not step. Pass initial= as a dict "
                 "with the arrays' names, such as moving_mean and moving_variance.")
         return shapes_of(self._initial) or None
@@ -97,13 +98,13 @@ class FlowerTrainer:
         arrays = for_client(parameters, self._initial)
         reply = _call(self._client.train, arrays, plan, self._train_config)
         trained, examples = from_client(reply.arrays, arrays), count_of(reply.examples, least=0)
-        return update_of(trained, examples, figures_of(examples, self._metrics.translate(reply.metrics, "training")))
+        return update_of(trained, examples, figures_of(examples, translate_metrics(reply.metrics, "training")))
 
     def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:
         """Calls ``evaluate``, or the app's evaluate function."""
         arrays = for_client(parameters, self._initial)
         reply = _call(self._client.evaluate, arrays, dataclasses.replace(plan, proximal=0), self._evaluate_config)
-        return figures_of(count_of(reply.examples, least=0), self._metrics.translate(reply.metrics, "evaluation"))
+        return figures_of(count_of(reply.examples, least=0), translate_metrics(reply.metrics, "evaluation"))
 
     def party_state(self) -> Any:
         """An app's ``context.state``, also as it was before the last round. A client object has none."""
@@ -119,6 +120,7 @@ class FlowerTrainer:
             raise ValueError("the Flower client provides no initial model; pass your ServerApp's, as FlowerTrainer(app, initial=Net())")
         if self._own_start and any(client is self._client_object and start != self._own_start for client, start in _trained_from.items()):
             warn(
+                "start-already-trained", "",
                 "The start model is the one that an earlier run left in the Flower client. To compare settings, make new clients for "
                 "each run. To continue training, pass the earlier result's model as start=.")
         safetensors.save(path, {name: self._initial[name] for name in shapes_of(self._initial)}, **self._buffers)

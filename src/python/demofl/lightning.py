@@ -78,7 +78,9 @@ class LightningTrainer(PyTorchTrainer):
         shapes = super().describe(job)
         self._lightning.begin(job)
         if self._holdout is None and self._has_validation_loader:
-            warn("The module's val_dataloader is not called, so this party validates nothing. Pass its result as holdout=.")
+            warn(
+                "trainer-method-unused", "val_dataloader",
+                "The module's val_dataloader is not called, so this party validates nothing. Pass its result as holdout=.")
         return shapes
 
     def party_state(self) -> Any:

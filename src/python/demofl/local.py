@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import dataclasses
 import functools
 import json
 import numbers
 import shutil
 import sys
 import time
-import warnings
 from concurrent.futures import Executor
 from pathlib import Path
 from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional, Sequence, Union
@@ -18,13 +18,15 @@ from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional, Seque
 from . import _settings
 from ._experiment import Evaluator, Experiment
 from ._history import Callback, Listener, Watcher
+from ._hooks import HasLocalTensors, HasPartyState, KeepsState, LoadsResult, SavesStart, TakesKeys, model_of, supports
 from ._hosting import Host, as_trainer, is_table
 from ._job_states import JobStates
 from ._program import FOLLOW, Process, ask
+from ._records import diagnostic_of
 from ._settings import JobLike, PathLike
 from ._simulated import Maker, warn_if_forking
-from ._warnings import JobWarnings, sent_to
-from .errors import Error
+from ._warnings import JobWarnings, Notice, sent_to
+from .errors import Error, FailedOnWarning
 from .results import Result
 from .strategy import Strategy
 
@@ -36,7 +38,8 @@ def run(
     resume: bool = False, progress: bool = True, callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None,
     parallel: bool = False, accept_failures: bool = False, options: Optional[Mapping[str, Any]] = None, verbose: bool = False,
     evaluate: Union[Evaluator, bool, None] = None, strategy: Union[Strategy, str, None] = None,
-    trainer: Optional[Callable[[int], Any]] = None, executor: Optional[Executor] = None, spares: int = 0, **settings: Any,
+    trainer: Optional[Callable[[int], Any]] = None, executor: Optional[Executor] = None, spares: int = 0,
+    fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (), **settings: Any,
 ) -> Result:
     """Runs a job with a server and a node for each party, and the same protocol as across machines. Raises :class:`Error`.
 
@@ -79,6 +82,10 @@ def run(
         a pickled trainer, or the function ``trainer``, with every call, and see the party's data and unmasked update.
     spares
         The number of nodes without data, which only lead. They take the names of the job's ``candidates`` that are not parties.
+    fail_on_warning
+        Raise :class:`FailedOnWarning` at the end if the run has warned. It has the result, and the trainers hold the final model.
+    ignore_warnings
+        The codes of warnings that you expect. They are not issued and fail nothing, but stay in :attr:`Result.diagnostics`.
     settings
         Job keys, with ``_`` for ``-``, and ``lambda_``. They override ``job``. ``schema`` may be a dict, ``data`` a DataFrame,
         ``start`` a dict of arrays, also a nested one, and ``fitted`` a :class:`Result`. By default, the first trainer's
@@ -103,6 +110,8 @@ def run(
     A second run continues from there, and warns unless you pass that trainer as ``start=``.
     With trainers, the job defaults to ``model: external``, ``evaluate: false`` and ``upload-deadline: 24h``.
     """
+    issued = JobWarnings(fail_on_warning, ignore_warnings)
+    issued.prints_notes = progress or verbose
     if resume and folder is None:
         raise ValueError("resume=True needs the folder= of the run to continue")
     keys = _settings.keys_of(job, {**settings, "evaluate": evaluate, "strategy": strategy})
@@ -116,9 +125,8 @@ def run(
     place = _settings.new_folder(time.strftime("%Y%m%d-%H%M%S")) if folder is None else _settings.path_of(folder)
     is_own = folder is None or not place.exists()
     place.mkdir(parents=True, exist_ok=True)
-    issued = JobWarnings()
     try:
-        host = Host(parallel=parallel, accept_failures=accept_failures, executor=executor, warnings=issued)
+        host = Host(parallel=parallel, accept_failures=accept_failures, executor=executor, warnings=issued, is_local_run=True)
         with sent_to(issued.add), contextlib.ExitStack() as afterwards, host:
             warn_if_forking(executor)
             watcher = Experiment(progress, verbose, callbacks, on_event, evaluator, place, host.turn)
@@ -129,7 +137,7 @@ def run(
             if bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
                 _keep_states([name for name in named if not is_table(named[name])], host.trainers, place, resume, afterwards)
             for own in host.trainers if maker is None else ():
-                if hasattr(own, "_take_keys"):
+                if supports(own, TakesKeys):
                     own._take_keys(keys)
                     afterwards.callback(own._take_keys, ())
             if host.trainers:
@@ -152,10 +160,13 @@ def run(
             watcher.warn_of_selection(result.report.get("job", {}), "best-by" in keys)
             if maker is not None:
                 maker.finish(_name_of(0))
-            if any(hasattr(own, "load_result") or hasattr(own, "party_state") for own in host.trainers) and result.model is not None:
+            if any(map(_needs_result, host.trainers)) and result.model is not None:
                 host.load_result(result.model)
+        result._take(issued, is_local=True)
+        issued.check(result, f"The run has finished in {place}")
     except BaseException as error:
-        if not _has_begun(place):
+        is_complete = isinstance(error, FailedOnWarning)
+        if not (is_complete or _has_begun(place)):
             if is_own:
                 shutil.rmtree(place, ignore_errors=True)
         elif isinstance(error, Error):
@@ -163,28 +174,40 @@ def run(
         elif isinstance(error, KeyboardInterrupt):
             print(f"Interrupted. To continue, add folder={str(place)!r}, resume=True.", file=sys.stderr)
         raise
-    return result._with_warnings(issued)
+    return result
 
 
-def describe(tables: Any, target: Optional[str] = None, person: Optional[str] = None) -> Dict[str, Any]:
+def describe(
+    tables: Any, target: Optional[str] = None, person: Optional[str] = None, *, fail_on_warning: bool = False,
+    ignore_warnings: Iterable[str] = (),
+) -> Dict[str, Any]:
     """Drafts a ``schema`` for a table, or a list or dict of tables, as ``demofl data describe`` does.
 
     ``target`` is the column to predict; by default the last. Values count as written. An ambiguous column gets a ``question``, and
     gives a warning here and in every result until you answer and remove it. ``person`` is the column that identifies a person, or
-    ``"none"``. It is recorded for a table that is a file.
+    ``"none"``. It is recorded for a table that is a file. ``fail_on_warning`` and ``ignore_warnings`` are as for :func:`run`.
     """
-    with Host() as host:
+    issued = JobWarnings(fail_on_warning, ignore_warnings)
+    with Host(warnings=issued) as host:
         out = host.folder / "schema.json"
         for name, table in _named([tables] if is_table(tables) else tables).items():
             options: Dict[str, Any] = {"with": out} if out.exists() else {"target": target}
             options["person"] = person
-            for note in ask("data", "describe", host.table(table), f"--out={out}", *_settings.flags(options))[-1]["notes"]:
-                warnings.warn(f"{name}: {note}", stacklevel=2)
+            with sent_to(lambda notice: host.receive(_of_table(name, notice))):
+                ask("data", "describe", host.table(table), f"--out={out}", *_settings.flags(options))
         schema = json.loads(out.read_text(encoding="utf-8"))
     for field in schema["fields"]:
         if "question" in field:
-            warnings.warn(f"Column {field['name']!r} has an open question in the schema: {field['question']}", stacklevel=2)
+            text = f"Column {field['name']!r} has an open question in the schema: {field['question']}"
+            issued.add(Notice(diagnostic_of("schema-question-open", field["name"], text), UserWarning))
+    issued.check(schema, "The schema is drafted")
     return schema
+
+
+def _of_table(name: str, notice: Notice) -> Notice:
+    found = notice.diagnostic
+    subject = f"{name}: {found.subject}" if found.subject else name
+    return notice._replace(diagnostic=dataclasses.replace(found, subject=subject, text=f"{name}: {found.text}"))
 
 
 def _named(parties: Any) -> Dict[str, Any]:
@@ -222,7 +245,7 @@ def _make(function: Callable[[int], Any], count: int, keys: List[str], index: in
     if is_table(party := function(index)):
         raise TypeError("the function of trainer= must return a trainer; give tables as a list of parties")
     trainer = as_trainer(party, index, count)
-    if hasattr(trainer, "_take_keys"):
+    if supports(trainer, TakesKeys):
         trainer._take_keys(keys)
     return trainer
 
@@ -233,7 +256,7 @@ def _offer(host: Host, named: Mapping[str, Any]) -> List[str]:
         name: host.stand_in(host.adopt(as_trainer(party, index, len(named))))
         for index, (name, party) in enumerate(named.items()) if not is_table(party)}
     address = host.offer_all(trainers) if trainers else None
-    return [f"--party={name}={address if name in trainers else host.table(party)}" for name, party in named.items()]
+    return [f"--party={name}={address if name in trainers else host.table(party, name)}" for name, party in named.items()]
 
 
 def _offer_made(host: Host, maker: Maker, count: int) -> List[str]:
@@ -241,19 +264,23 @@ def _offer_made(host: Host, maker: Maker, count: int) -> List[str]:
     return [f"--trainer={address.removeprefix('trainer:')}"]
 
 
+def _needs_result(trainer: Any) -> bool:
+    return supports(trainer, LoadsResult) or supports(trainer, HasPartyState)
+
+
 def _require_separate(trainers: List[Any], parallel: bool) -> None:
-    models = [id(trainer.model if hasattr(getattr(trainer, "model", None), "state_dict") else trainer) for trainer in trainers]
+    models = [id(trainer.model if hasattr(model_of(trainer), "state_dict") else trainer) for trainer in trainers]
     if parallel and len(set(models)) < len(models):
         raise ValueError("with parallel=True, parties cannot share a model; give each a copy.deepcopy(model)")
     uses = collections.Counter(map(id, trainers))
     for trainer in trainers:
-        if uses[id(trainer)] > 1 and getattr(trainer, "local_tensors", dict)():
+        if uses[id(trainer)] > 1 and supports(trainer, HasLocalTensors) and trainer.local_tensors():
             raise ValueError("with local tensors, parties cannot share a trainer; make one for each party")
 
 
 def _keep_states(names: List[str], trainers: List[Any], folder: Path, resume: bool, afterwards: contextlib.ExitStack) -> None:
     for name, trainer in zip(names, trainers):
-        if hasattr(trainer, "keep_state"):
+        if supports(trainer, KeepsState):
             afterwards.callback(trainer.keep_state, None, False)
             if resume:
                 JobStates.of(trainer).expect_file(trainer)
@@ -271,7 +298,7 @@ def _with_defaults(trainer: Any, job: JobLike, keys: Dict[str, Any], folder: Pat
 
 def _save_default_start(trainer: Any, job: JobLike, folder: Path) -> None:
     """The program takes this file unless the job names a start or a built-in model."""
-    if hasattr(trainer, "save_start"):
+    if supports(trainer, SavesStart):
         _settings.save_start(trainer, folder)
     elif not _settings.is_path(job):
         raise ValueError(f"a {type(trainer).__name__} has no save_start(); pass the initial model as start={{name: array}}")
@@ -281,7 +308,7 @@ def _watch_model(host: Host, start: Any, folder: Path) -> None:
     """Tells the host where the run's committed models are, and which trainer has written its start."""
     host.held.checkpoints = lambda: Result(folder)._checkpoints()
     writer = host.trainers[0] if start is None and host.trainers else start
-    if hasattr(writer, "save_start") and (folder / _settings.START).exists() and not _has_begun(folder):
+    if supports(writer, SavesStart) and (folder / _settings.START).exists() and not _has_begun(folder):
         host.held.recognise(writer, folder / _settings.START, is_meant=start is not None)
 
 
@@ -292,7 +319,7 @@ def _has_begun(folder: Path) -> bool:
 def _follow(arguments: List[str], host: Host, watcher: Watcher, folder: Path, accept_failures: bool) -> None:
     with Process(arguments, watcher.message) as process:
         has_finished = False
-        for event in process.events(host.check):
+        for event in process.events(host.check, host.receive):
             watcher.event(event)
             if event.get("event") == "dropped" and event.get("cause") == "notFinite" and not accept_failures:
                 raise Error(f"{event['name']} failed in round {event['round']}: {event['reason']}.")

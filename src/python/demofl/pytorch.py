@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import logging
-import warnings
 from typing import Any, Callable, Collection, ContextManager, Dict, Iterable, Mapping, Optional, Sequence, Tuple, Union
 
 import torch
 from torch.utils.data import DataLoader, Dataset
 
 from . import scaling
-from ._job_states import JobStates, Lifetime
+from ._hooks import Lifetime
+from ._job_states import JobStates
+from ._records import diagnostic_of
 from ._torch import originals
 from ._torch.data import Collate, Source
 from ._torch.forward import DefaultForward, Forward
@@ -25,13 +25,13 @@ from ._torch.private import ClippedGradients, poisson_sample, require_separable
 from ._torch.selection import Patterns, Selection
 from ._torch.state import ModuleState, array_of, checksum, is_continuous, spelling
 from ._torch.steps import Scheduler, Steps
+from ._warnings import Notice, Notices, deliver, sent_to, warn_without_raising
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Parameters, Plan, Shape, Update
 
 Loss = Callable[[Any, Any], torch.Tensor]
 Data = Union[Dataset, DataLoader, Sequence]
 
 _TELLING_SAMPLE = 8  # fewer examples may all be broken ones by chance
-_log = logging.getLogger("demofl")
 
 
 class _DefaultDevice(str):
@@ -124,9 +124,12 @@ class PyTorchTrainer:
         reduction: Optional[str] = None, sample_count: Optional[int] = None, steps: Optional[int] = None,
         max_grad_norm: Optional[float] = None, scheduler: Optional[Scheduler] = None, check_frozen: bool = True,
     ) -> None:
+        self._notices = Notices()  # found once, and true of every job
         if hasattr(model, "training_step") and not self._calls_training_step:
-            warnings.warn(
-                "PyTorchTrainer ignores the module's training_step and optimisers; use demofl.lightning.LightningTrainer", stacklevel=2)
+            text = "PyTorchTrainer ignores the module's training_step and optimisers; use demofl.lightning.LightningTrainer"
+            unused = diagnostic_of("trainer-method-unused", "training_step", text)
+            deliver(Notice(unused, UserWarning))
+            self._notices.add(Notice(unused, category=None))
         self._steps = Steps(steps, max_grad_norm, schedule, scheduler)
         if collate_fn is not None and all(data is None or isinstance(data, DataLoader) for data in (dataset, holdout)):
             raise ValueError("collate_fn= does not apply to a DataLoader; give it to the DataLoader itself")
@@ -150,7 +153,8 @@ class PyTorchTrainer:
         self._modes = Modes(model)
         self._optimizer = sgd if optimizer is sgd else factory_of(optimizer, schedule is not None)
         self._sample_count = sample_count
-        self._is_uncoupled = self._has_lost_examples = False
+        self._is_uncoupled = False
+        self._loss_notices = Notices()
         self.standardizes = isinstance(getattr(model, "scaling", None), Scaling)
         self.evaluates = holdout is not None
 
@@ -166,10 +170,13 @@ class PyTorchTrainer:
                 if job.per_example:
                     self._require_per_example(selection, own)
                     if not self._is_uncoupled:  # once, because later the module holds weights that the server chose
-                        ClippedGradients(self._loop, selection, own).require_uncoupled(self._dataset)
+                        with sent_to(self._loss_notices.add):
+                            ClippedGradients(self._loop, selection, own).require_uncoupled(self._dataset)
                         self._is_uncoupled = True
+                    deliver(*self._loss_notices)
             except ValueError as error:
                 raise JobRefused(str(error)) from error
+            deliver(*self._notices)
             self._local.begin(job.run)
             return shapes
 
@@ -207,11 +214,11 @@ class PyTorchTrainer:
             count = self._require_per_example(selection, own)
             gradients, rows = ClippedGradients(self._loop, selection, own), poisson_sample(count, plan.sample_rate)
             sums, lost = gradients.sum(self._dataset, rows, plan), gradients.not_finite
-        if lost and not self._has_lost_examples:
-            self._has_lost_examples = True
-            _log.warning(
-                "%s has examples whose gradient is not finite in '%s' (round %d). They count as zero; look for missing or extreme values "
-                "in its data", plan.party, lost[0], plan.round)
+        if lost:
+            warn_without_raising(
+                "example-gradient-not-finite", plan.party,
+                f"{plan.party} has examples whose gradient is not finite in '{lost[0]}' (round {plan.round}). They count as zero; look for "
+                "missing or extreme values in its data")
         is_void = len(lost) == len(rows) >= min(count, _TELLING_SAMPLE)
         return GradientSum(dict(zip(parameters, sums.values())), count, dict(zip(own, parameters))[lost[0]] if is_void else None)
 

@@ -3,21 +3,25 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import datetime
 import math
 import os
 import time
-from typing import Any, Dict, Generator, Iterator, List, Optional, Sequence, Union
+from typing import Any, Dict, Generator, Iterable, Iterator, List, Optional, Sequence, Union
 
 from . import _settings
 from ._history import Callback, Listener, Watcher
+from ._hooks import KeepsPenalty, NamesMetrics, NamesUnusedKeys, resolve_again, supports
 from ._hosting import Host
 from ._local_only import check_callbacks, service_keys
 from ._program import FOLLOW, Event, Process, ask
 from ._progress import Progress
+from ._records import FIT_INTERRUPTED, known_codes
 from ._settings import JobLike, PathLike
 from ._summary import warn_of_unlisted
-from ._warnings import JobWarnings, sent_to, warn
+from ._warnings import JobWarnings, Notice, sent_to, warn
+from .diagnostics import Diagnostic
 from .errors import Error
 from .results import Result, Table, _table
 
@@ -32,13 +36,15 @@ class _Default(str):
 def connect(
     server: Union[str, Sequence[str]] = _Default("http://127.0.0.1:7070"), *, token: Optional[str] = None,
     token_file: Optional[PathLike] = None, tls_ca: Optional[PathLike] = None, tls_cert: Optional[PathLike] = None,
-    tls_key: Optional[PathLike] = None, proxy: Optional[str] = None, profile: Optional[str] = None,
+    tls_key: Optional[PathLike] = None, proxy: Optional[str] = None, profile: Optional[str] = None, ignore_warnings: Iterable[str] = (),
 ) -> Service:
     """Connects to a service, or to all servers of a cluster. Raises :class:`Error` if it is unreachable or rejects the token.
 
     The arguments are the options of ``demofl job``. ``token`` is the token itself; it never appears on a command line.
     Without ``server``, ``profile`` or credentials, it uses ``DEMOFL_PROFILE`` or the default profile, if there is one.
+    The codes in ``ignore_warnings`` are ignored in every call of this service.
     """
+    issued = JobWarnings(ignore_warnings=ignore_warnings)
     if token is not None and token_file is not None:
         raise ValueError("give token= or token_file=, not both")
     files = {"token_file": token_file, "tls_ca": tls_ca, "tls_cert": tls_cert, "tls_key": tls_key}
@@ -48,7 +54,8 @@ def connect(
         profile = os.environ.get("DEMOFL_PROFILE") or next((p["name"] for p in ask("profile", "list")[0]["profiles"] if p["default"]), None)
     named = None if isinstance(server, _Default) and profile is not None else server
     service = Service(_Client({"server": named, "profile": profile, "proxy": proxy, **paths}, token))
-    service._client.ask("job", "list")
+    service._warnings = issued
+    service._ask("job", "list")
     return service
 
 
@@ -76,42 +83,66 @@ class Service:
 
     def __init__(self, client: _Client) -> None:
         self._client = client
+        self._warnings = JobWarnings()
 
-    def status(self) -> Dict[str, Any]:
-        """The fields of ``demofl status --json``."""
-        return self._client.ask("status")[0]
+    def status(self, *, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = ()) -> Dict[str, Any]:
+        """The fields of ``demofl status --json``. Its warnings are issued as in :func:`run`."""
+        issued = self._new_warnings(fail_on_warning, ignore_warnings)
+        with sent_to(issued.add):
+            status = self._client.ask("status")[0]
+        issued.check(status, "The service has given its status")
+        return status
 
     def nodes(self) -> Table:
         """Each node's ``name``, whether it is ``online`` and ``in_run``, its listed ``datasets``, and why it keeps jobs ``waiting``."""
         return _table(["name", "online", "in_run", "datasets", "waiting"], (
             [node["name"], node["inRun"] or not node["left"], node["inRun"], node["datasets"],
-             "; ".join(f"job {hold['job']}: {hold['reason']}" for hold in node["holds"])] for node in self.status()["nodes"]))
+             "; ".join(f"job {hold['job']}: {hold['reason']}" for hold in node["holds"])] for node in self._ask("status")[0]["nodes"]))
 
     def jobs(self) -> Table:
         """Each job's ``number``, ``name``, ``state``, ``author``, time ``submitted``, and the ``reason`` why it ended or waits."""
         return _table(["number", "name", "state", "author", "submitted", "reason"], (
             [job["number"], job["name"], _state_of(job), job["author"],
              datetime.datetime.fromtimestamp(int(job["submittedUnixMs"]) // 1000, datetime.timezone.utc), job["reason"] or job["waiting"]]
-            for job in self._client.ask("job", "list")))
+            for job in self._ask("job", "list")))
 
     def job(self, number: int) -> RemoteJob:
         """An earlier job."""
-        return RemoteJob(self._client, self._client.ask("job", "show", str(number))[0]["number"])
+        issued = self._new_warnings()
+        with sent_to(issued.add):
+            return RemoteJob(self._client, self._client.ask("job", "show", str(number))[0]["number"], issued)
 
-    def submit(self, job: JobLike = None, *, name: Optional[str] = None, **settings: Any) -> RemoteJob:
+    def submit(
+        self, job: JobLike = None, *, name: Optional[str] = None, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (),
+        **settings: Any,
+    ) -> RemoteJob:
         """Uploads and queues a job. ``job`` and ``settings`` are as for :func:`run`.
 
         ``start`` may be a dict of arrays, or a trainer, whose own settings apply as in :func:`run` and which is not changed. ``model``
         then defaults to ``external``. With a job file or a start file, it does so unless the job names ``data`` or a ``schema``.
 
         An argument that needs the trainers or the server in this process raises :class:`Error`, with the reason.
+
+        ``fail_on_warning`` and ``ignore_warnings`` also hold when you wait for the job. If submitting warns, the job is queued all the
+        same, and is the ``result`` of :class:`FailedOnWarning`.
         """
-        issued = JobWarnings()
+        issued = self._new_warnings(fail_on_warning, ignore_warnings)
         with sent_to(issued.add):
             keys = service_keys(job, _settings.keys_of(job, settings))
+            resolve_again(keys.get("start"))
             entry = self._submit(job, name, _settings.with_defaults(keys.get("start"), job, keys))
+        with sent_to(lambda notice: issued.add(_for_analyst(notice))):
             _warn_for(keys.get("start"), keys, entry["settings"])
-        return RemoteJob(self._client, entry["number"], issued)
+        submitted = RemoteJob(self._client, entry["number"], issued)
+        issued.check(submitted, f"Job {submitted.number} is queued")
+        return submitted
+
+    def _new_warnings(self, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = ()) -> JobWarnings:
+        return JobWarnings(fail_on_warning, self._warnings.ignored | known_codes(ignore_warnings))
+
+    def _ask(self, *arguments: str) -> List[Event]:
+        with sent_to(self._warnings.add):
+            return self._client.ask(*arguments)
 
     def _submit(self, job: JobLike, name: Optional[str], keys: Dict[str, Any]) -> Event:
         if not _settings.is_path(job):
@@ -129,14 +160,16 @@ class Service:
     def run(
         self, job: JobLike = None, *, name: Optional[str] = None, folder: Optional[PathLike] = None, progress: bool = True,
         callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None, timeout: Optional[float] = None, verbose: bool = False,
-        **settings: Any,
+        fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (), **settings: Any,
     ) -> Result:
-        """:meth:`submit`, then :meth:`RemoteJob.wait`."""
+        """:meth:`submit`, then :meth:`RemoteJob.wait`. With ``fail_on_warning``, it raises only once it has the result."""
         with sent_to(lambda _: None):  # wait() gives the warnings
             check_callbacks(callbacks)
         _require_empty(folder)
-        submitted = self.submit(job, name=name, **settings)
-        return submitted.wait(folder=folder, progress=progress, callbacks=callbacks, on_event=on_event, timeout=timeout, verbose=verbose)
+        submitted = self.submit(job, name=name, ignore_warnings=ignore_warnings, **settings)
+        return submitted.wait(
+            folder=folder, progress=progress, callbacks=callbacks, on_event=on_event, timeout=timeout, verbose=verbose,
+            fail_on_warning=fail_on_warning)
 
     def __repr__(self) -> str:
         return f"<demofl.Service {self._client.options['server'] or self._client.options['profile']}>"
@@ -158,6 +191,11 @@ class RemoteJob:
         """``waiting``, ``running``, ``succeeded``, ``failed`` or ``stopped``, as of now."""
         return _state_of(self.info())
 
+    @property
+    def diagnostics(self) -> List[Diagnostic]:
+        """The warnings and notes that submitting and following the job have given so far, also the ignored ones."""
+        return self._warnings.diagnostics
+
     def info(self) -> Dict[str, Any]:
         """The fields of ``demofl job show --json``."""
         return self._ask("show")
@@ -172,6 +210,14 @@ class RemoteJob:
     def _events(self, timeout: Optional[float], tells_waits: bool) -> Generator[Event, None, None]:
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
         waiting, tell_at = "", math.inf
+        interruptions: List[Notice] = []
+
+        def receive(notice: Notice) -> None:
+            # The events are replayed from the job's start, and only its end shows whether an interruption still matters.
+            if notice.diagnostic.code == FIT_INTERRUPTED:
+                interruptions.append(notice)
+            else:
+                self._warnings.add(notice)
 
         def check() -> None:
             nonlocal tell_at
@@ -183,7 +229,7 @@ class RemoteJob:
                 raise TimeoutError(f"job {self.number} has not ended within {timeout} s; it stays in the queue{last}")
 
         with self._client.flags() as flags, Process(["job", "logs", str(self.number), *flags, *FOLLOW], Watcher.message) as process:
-            for event in process.events(check):
+            for event in process.events(check, receive):
                 if event.get("event") == "waiting":
                     waiting, tell_at = event["reason"], time.monotonic() + _QUIET_SECONDS
                 elif event.get("event") in _PROGRESS:
@@ -192,6 +238,8 @@ class RemoteJob:
             try:
                 process.check()
             except Error as error:
+                for notice in interruptions:
+                    self._warnings.add(notice)
                 if error.exit_code == 1 and _state_of(job := self.info()) in ("failed", "stopped"):
                     raise Error(f"Job {self.number} {_state_of(job)}: {job['reason'].rstrip('.')}.") from None
                 raise
@@ -199,11 +247,15 @@ class RemoteJob:
     def wait(
         self, *, folder: Optional[PathLike] = None, progress: bool = True, callbacks: Sequence[Callback] = (),
         on_event: Optional[Listener] = None, timeout: Optional[float] = None, verbose: bool = False,
+        fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (),
     ) -> Result:
         """Follows :meth:`events` as :func:`run` does, then downloads the result. Neither Ctrl-C nor a timeout stops the job.
 
         If every site refuses the job, this raises :class:`Error` at once. The job stays queued, and a second call waits for the owners.
+        ``fail_on_warning`` and ``ignore_warnings`` are as for :func:`run`, and add to those of earlier calls about this job.
         """
+        self._warnings.choose(fail_on_warning, ignore_warnings)
+        self._warnings.prints_notes = progress or verbose
         watcher = Progress(progress, verbose, callbacks, on_event)
         events = self._events(timeout, tells_waits=not (progress or verbose))
         try:
@@ -217,14 +269,18 @@ class RemoteJob:
             raise
         return self.download(folder)
 
-    def download(self, folder: Optional[PathLike] = None) -> Result:
+    def download(self, folder: Optional[PathLike] = None, *, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = ()) -> Result:
         """Fetches a finished job into a new or empty folder; by default a new one under ``runs``."""
+        self._warnings.choose(fail_on_warning, ignore_warnings)
         place = _settings.new_folder(f"job-{self.number}") if folder is None else _settings.path_of(folder)
         try:
-            return Result(self._ask("download", f"--out={place}")["folder"])._with_warnings(self._warnings)
+            result = Result(self._ask("download", f"--out={place}")["folder"])
         finally:
             if folder is None and place.is_dir() and not any(place.iterdir()):
                 place.rmdir()
+        result._take(self._warnings)
+        self._warnings.check(result, f"The result of job {self.number} is in {result.folder}")
+        return result
 
     def stop(self) -> None:
         """Ends the job, and keeps its committed rounds."""
@@ -236,7 +292,9 @@ class RemoteJob:
 
     def retry(self) -> RemoteJob:
         """Runs a finished job again, under a new number."""
-        return RemoteJob(self._client, self._ask("retry")["number"])
+        issued = JobWarnings(self._warnings.fails, self._warnings.ignored)
+        with sent_to(issued.add):
+            return RemoteJob(self._client, self._client.ask("job", "retry", str(self.number))[0]["number"], issued)
 
     def delete(self) -> None:
         """Removes a finished job and its results from every server."""
@@ -256,19 +314,26 @@ class RemoteJob:
                 f"Wait for it again then, or end it with service.job({self.number}).stop().")
 
     def _ask(self, command: str, *arguments: str) -> Event:
-        return self._client.ask("job", command, str(self.number), *arguments)[0]
+        with sent_to(self._warnings.add):
+            return self._client.ask("job", command, str(self.number), *arguments)[0]
+
+
+def _for_analyst(notice: Notice) -> Notice:
+    return notice._replace(diagnostic=dataclasses.replace(notice.diagnostic, audience="analyst"))
 
 
 def _warn_for(trainer: Any, keys: Dict[str, Any], stored: Dict[str, str]) -> None:
     """The warnings of the sites' trainers stay with their owners, so the analyst gets those that the trainer of ``start`` can foresee."""
     can_list = stored.get("rule") == "mean" and stored.get("epsilon") == "0"
-    if can_list and stored.get("metrics") == "none" and "metrics" not in keys:
-        warn_of_unlisted(getattr(trainer, "_metric_names", tuple)())
-    if keys.get("weight-decay") == 0 and hasattr(trainer, "_warn_of_kept_penalty"):
+    if can_list and stored.get("metrics") == "none" and "metrics" not in keys and supports(trainer, NamesMetrics):
+        warn_of_unlisted(trainer._metric_names())
+    if keys.get("weight-decay") == 0 and supports(trainer, KeepsPenalty):
         trainer._warn_of_kept_penalty()
-    unused = [key for key in getattr(trainer, "_unused_keys", tuple)() if key in keys]
+    unused = [key for key in trainer._unused_keys() if key in keys] if supports(trainer, NamesUnusedKeys) else []
     if unused:
-        warn(f"The job sets {', '.join(unused)}, which this {type(trainer).__name__} does not use. Leave that out.")
+        warn(
+            "trainer-ignores-key", ", ".join(unused),
+            f"The job sets {', '.join(unused)}, which this {type(trainer).__name__} does not use. Leave that out.")
 
 
 def _require_empty(folder: Optional[PathLike]) -> None:

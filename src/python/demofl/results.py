@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import csv
+import dataclasses
 import functools
 import html
 import importlib.util
 import json
-import warnings
 from pathlib import Path, PureWindowsPath
 from typing import Any, Dict, Iterable, List, Optional, Sequence
 
@@ -15,9 +15,11 @@ from . import safetensors
 from ._history import TESTED, History, checkpoint_of, step_of
 from ._hosting import Host
 from ._program import ask
+from ._records import FIT_INTERRUPTED, is_warning, key_of, listed_in, to_json
 from ._settings import PathLike, path_of
 from ._vectors import uncompiled
-from ._warnings import JobWarnings, sent_to, topic_of, warn
+from ._warnings import JobWarnings, Notice, sent_to
+from .diagnostics import Diagnostic
 from .errors import Error
 from .trainer import Parameters
 
@@ -44,11 +46,15 @@ class Result:
     json: Dict[str, Any]
     """A query's ``result.json``; otherwise empty."""
 
+    diagnostics: List[Diagnostic]
+    """Every warning and note, also the ignored ones. The folder lacks those for owners, so only the result of :func:`run` has them."""
+
     def __init__(self, folder: PathLike) -> None:
         self.folder = path_of(folder)
         self.report, self.json = (json.loads(self._read(name) or "{}") for name in ("report.json", "result.json"))
         if not self.report and not self.json:
             raise Error(f"{self.folder} has no report.json. Name the folder of a run, or of a downloaded job that has run.", 2)
+        self.diagnostics = list({key_of(stored): stored for stored in [*listed_in(self.report), *listed_in(self.json)]}.values())
 
     @property
     def model_path(self) -> Optional[Path]:
@@ -131,8 +137,8 @@ class Result:
 
     @property
     def warnings(self) -> List[str]:
-        """The warnings about data, settings, a local run's trainers and dropped parties. Each was also issued as a Python warning."""
-        return [*self.report.get("warnings", []), *self.json.get("warnings", [])]
+        """The texts of :attr:`diagnostics`, without notes and ignored warnings. Each was also issued as a Python warning."""
+        return [diagnostic.text for diagnostic in self.diagnostics if is_warning(diagnostic)]
 
     @property
     def notes(self) -> List[str]:
@@ -159,21 +165,24 @@ class Result:
             raise Error(f"{self.folder} has no model{f' {question!r}' if question else ''}. {advice}", 2)
         return path
 
-    def predict(self, table: Any, question: Optional[str] = None) -> Table:
+    def predict(
+        self, table: Any, question: Optional[str] = None, *, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (),
+    ) -> Table:
         """Predicts the rows of a DataFrame or a file with a built-in model, trees, or a fitted formula such as a plan's ``question``.
 
         A number beyond the schema's bounds is used as it is, and an unknown category counts as missing. Both give a warning.
         A Cox model predicts no risk, but the hazard relative to a row of zeros and reference categories.
         """
+        issued = JobWarnings(fail_on_warning, ignore_warnings)
         model = self.fitted(question)
-        with Host() as host:
+        with Host(warnings=issued) as host, sent_to(host.receive):
             out = host.folder / "predictions.csv"
-            facts = ask("model", "predict", str(model), f"--data={host.table(table)}", "--all", f"--out={out}")[-1]
-            for warning in facts.get("warnings", []):
-                warnings.warn(warning, stacklevel=2)
+            ask("model", "predict", str(model), f"--data={host.table(table)}", "--all", f"--out={out}")
             with out.open(encoding="utf-8-sig", newline="") as file:
                 columns, *rows = csv.reader(file)
-        return _table(columns, ([_prediction(*cell) for cell in zip(columns, row)] for row in rows))
+        predictions = _table(columns, ([_prediction(*cell) for cell in zip(columns, row)] for row in rows))
+        issued.check(predictions, "The rows are predicted")
+        return predictions
 
     def _checkpoints(self) -> Dict[int, Path]:
         """An evaluation round saves its model again, and that file may be the one that is left."""
@@ -189,21 +198,29 @@ class Result:
     def _tested(self) -> List[Dict[str, Any]]:
         return [json.loads(line) for line in self._read(TESTED).splitlines()]
 
-    def _with_warnings(self, issued: JobWarnings) -> Result:
-        """Adds this process's warnings to the report, and issues the report's other ones."""
-        known = set(map(topic_of, self.warnings))
-        added = [text for text in issued.texts if topic_of(text) not in known]
-        stored = self.warnings
-        if added:
-            self.report["warnings"] = [*self.report.get("warnings", []), *added]
-            self.report.pop("checksum", None)  # the program refuses an edited file that has one
-            temporary = self.folder / "report.json.tmp"
-            temporary.write_text(json.dumps(self.report, indent=2) + "\n", encoding="utf-8")
-            temporary.replace(self.folder / "report.json")
-        with sent_to(issued.add):
-            for text in stored:
-                warn(text)
-        return self
+    def _take(self, issued: JobWarnings, is_local: bool = False) -> None:
+        """Merges the job's diagnostics with the stored ones. A stored text is the later one, but a local run's names the user's files."""
+        merged = {key_of(stored): stored for stored in self.diagnostics}
+        if not any(stored.code == FIT_INTERRUPTED for stored in self.diagnostics):
+            issued.withdraw(FIT_INTERRUPTED)
+        self._store([found for found in issued.found_here("analyst") if key_of(found) not in merged])
+        for stored in self.diagnostics:
+            issued.add(Notice(stored, is_from_program=True))
+        for found in issued.diagnostics:
+            worded = found if is_local else merged.get(key_of(found), found)
+            merged[key_of(found)] = dataclasses.replace(worded, ignored=found.ignored)
+        self.diagnostics = list(merged.values())
+
+    def _store(self, added: List[Diagnostic]) -> None:
+        if not added:
+            return
+        diagnostics = [*listed_in(self.report), *added]
+        self.report["diagnostics"] = list(map(to_json, diagnostics))
+        self.report["warnings"] = [diagnostic.text for diagnostic in diagnostics if diagnostic.severity != "note"]
+        self.report.pop("checksum", None)  # the program refuses an edited file that has one
+        temporary = self.folder / "report.json.tmp"
+        temporary.write_text(json.dumps(self.report, indent=2) + "\n", encoding="utf-8")
+        temporary.replace(self.folder / "report.json")
 
     def __getitem__(self, name: str) -> Table:
         if failure := self.json.get("questions", {}).get(name, {}).get("failure"):
@@ -219,7 +236,9 @@ class Result:
     def _repr_html_(self) -> str:
         page = self._read("result.html")
         # A query's page has that query's warnings, but not those of its run.
-        boxes = "".join(_WARNING.format(html.escape(text)) for text in (self.report.get("warnings", []) if page else self.warnings))
+        on_page = set(map(key_of, listed_in(self.json))) if page else set()
+        shown = [found for found in self.diagnostics if is_warning(found) and key_of(found) not in on_page]
+        boxes = "".join(_WARNING.format(html.escape(f"{found.text} [{found.code}]")) for found in shown)
         if page:
             # The frame keeps the page's styles to itself, and runs no script of a remote server's.
             return (

@@ -80,7 +80,9 @@ class SklearnTrainer:
         except ValueError as error:
             raise JobRefused(str(error)) from None
         if self._data.columns and columns_of(tensors) is None:
-            warn("the start file names no columns, so they match by position; write it with a trainer that has a DataFrame")
+            warn(
+                "start-columns-unnamed", "",
+                "the start file names no columns, so they match by position; write it with a trainer that has a DataFrame")
         shapes = {**{name: values.shape for name, values in self._start.items()}, **column_tensors(columns_of(tensors))}
         if self._is_convex and job.tensors and TOTALS not in job.tensors:
             remedy = "write the start file with save_start(), and begin a new run"
@@ -151,7 +153,7 @@ class SklearnTrainer:
             model, shortfall = self._pooled().result(parameters)
             self._load({**parameters, **model})
             if shortfall:
-                warn(shortfall, ConvergenceWarning)
+                warn("estimator-not-converged", "", shortfall, ConvergenceWarning)
         if self._data.has_feature_names:
             self.estimator.feature_names_in_ = np.array(self._data.columns, dtype=object)
 
@@ -162,6 +164,7 @@ class SklearnTrainer:
     def _warn_of_kept_penalty(self) -> None:
         if getattr(self._original, "alpha", 0) and getattr(self._original, "penalty", True):
             warn(
+                "weight-decay-kept", "weight-decay",
                 "A weight-decay of 0 stands for the default here, so the estimator keeps its alpha. Leave the key out, and to train "
                 "without a penalty, set alpha=0 in each party's estimator.")
 
@@ -181,7 +184,9 @@ class SklearnTrainer:
 
     def _warn_of_ignored(self, is_pooled: bool) -> None:
         if ignored := list(filter(self._sets, self._unused_keys(is_pooled))):
-            warn(f"The job sets {', '.join(ignored)}, which scikit-learn's {type(self.estimator).__name__} does not use. Leave that out.")
+            warn(
+                "trainer-ignores-key", ", ".join(ignored),
+                f"The job sets {', '.join(ignored)}, which scikit-learn's {type(self.estimator).__name__} does not use. Leave that out.")
 
     def _load_committed(self, parameters: Parameters, rounds: Optional[int]) -> None:
         """Replaces local training by the federation's model when a run ends without a result."""
@@ -205,7 +210,9 @@ class SklearnTrainer:
         inexact = [key for key in keys if key != "server-optimizer"]
         self._is_exact = not inexact
         if self._is_convex and "server-optimizer" in keys:
-            warn(f"server-optimizer has no effect on a {type(self.estimator).__name__}; remove it from the job")
+            warn(
+                "trainer-ignores-key", "server-optimizer",
+                f"server-optimizer has no effect on a {type(self.estimator).__name__}; remove it from the job")
         if inexact and self._is_convex:
             other = "SGDRegressor()" if self._classes is None else "SGDClassifier(loss='log_loss')"
             cause = f"the job's '{inexact[0]}' rules out the exact mean over all parties"
@@ -221,7 +228,9 @@ class SklearnTrainer:
             if getattr(self.estimator, "learning_rate", None) == "optimal":
                 self.estimator.set_params(learning_rate="constant", eta0=1.0)  # that schedule divides by alpha; the job's lr replaces it
         elif weight_decay:
-            warn(f"weight-decay has no effect on a {type(self.estimator).__name__}, which has no alpha; remove it from the job")
+            warn(
+                "trainer-ignores-key", "weight-decay",
+                f"weight-decay has no effect on a {type(self.estimator).__name__}, which has no alpha; remove it from the job")
 
     def _order(self, tensors: Iterable[str]) -> np.ndarray:
         """This party's index of each of the federation's columns."""

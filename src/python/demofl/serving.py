@@ -10,14 +10,15 @@ import sys
 import threading
 import time
 from concurrent import futures
-from typing import Optional, Union
+from typing import Iterable, Optional, Union
 from urllib.parse import urlsplit
 
 import grpc
 
+from ._hooks import is_strategy, resolve_again
 from ._service import TrainerService
 from ._strategy_service import StrategyService
-from ._warnings import warn
+from ._warnings import JobWarnings, sent_to, warn
 from .strategy import Strategy
 from .trainer import Trainer
 
@@ -54,19 +55,23 @@ class Server:
         self.stop()
 
 
-def start(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool = False) -> Server:
+def start(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool = False, ignore_warnings: Iterable[str] = ()) -> Server:
     """Serves in threads of its own and returns at once.
 
     ``address`` is ``unix:PATH``, a socket that only this user may open, or ``http://127.0.0.1:PORT``, where port 0 takes a free one. Raises
     :class:`AddressError` for any other: who can call a trainer can see what its data teach.
 
     A trainer on a port, or in a folder that everyone can write to, gives a warning unless you ``trust_users`` of this machine.
+    The trainer's warnings are issued here and passed to its node, apart from those whose codes are in ``ignore_warnings``.
     """
-    if _is_strategy(trainer):
+    issued = JobWarnings(ignore_warnings=ignore_warnings)
+    if is_strategy(trainer):
         return _listen(StrategyService(trainer), address)
     if not trust_users:
-        _warn_if_shared(_target(address))
-    return _listen(TrainerService(trainer), address)
+        with sent_to(issued.add):
+            _warn_if_shared(_target(address))
+    resolve_again(trainer)
+    return _listen(TrainerService(trainer, issued), address)
 
 
 def _warn_if_shared(target: str) -> None:
@@ -74,11 +79,15 @@ def _warn_if_shared(target: str) -> None:
         return
     remedy = "Listen on unix:PATH in a private folder. If you trust all users, pass trust_users=True or --trust-users."
     if not target.startswith("unix:"):
-        warn(f"Every user of this machine can call a trainer on a port, and gets its unmasked updates. {remedy}")
+        warn(
+            "trainer-address-shared", "",
+            f"Every user of this machine can call a trainer on a port, and gets its unmasked updates. {remedy}")
         return
     folder = os.path.dirname(os.path.abspath(target[len("unix:"):]))
     if os.path.isdir(folder) and os.stat(folder).st_mode & stat.S_IWOTH:
-        warn(f"Every user of this machine can write to {folder}, and so can take the trainer's place there. {remedy}")
+        warn(
+            "trainer-address-shared", folder,
+            f"Every user of this machine can write to {folder}, and so can take the trainer's place there. {remedy}")
 
 
 def _listen(service: Union[TrainerService, StrategyService], address: str, threads: Optional[int] = None) -> Server:
@@ -105,13 +114,13 @@ def _listen(service: Union[TrainerService, StrategyService], address: str, threa
     return Server(server, address if mask is not None else f"http://{target.rsplit(':', 1)[0]}:{port}")
 
 
-def serve(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool = False) -> None:
+def serve(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool = False, ignore_warnings: Iterable[str] = ()) -> None:
     """Serves until SIGINT or SIGTERM; prints the address when ready. For the main thread; elsewhere use :func:`start`."""
-    server = start(trainer, address, trust_users=trust_users)
+    server = start(trainer, address, trust_users=trust_users, ignore_warnings=ignore_warnings)
     ended = threading.Event()
     earlier = {number: signal.signal(number, lambda *_: ended.set()) for number in (signal.SIGINT, signal.SIGTERM)}
     try:
-        print(f"strategy ready: demofl server --set strategy={server.address}" if _is_strategy(trainer)
+        print(f"strategy ready: demofl server --set strategy={server.address}" if is_strategy(trainer)
               else f"trainer ready: demofl node --trainer {server.address}", flush=True)
         # An endless wait would miss a signal that arrives just before it, or in one of gRPC's threads.
         while not ended.is_set():
@@ -120,10 +129,6 @@ def serve(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool 
         for number, handler in earlier.items():
             signal.signal(number, handler)
         server.stop()
-
-
-def _is_strategy(served: object) -> bool:
-    return hasattr(served, "step") and not hasattr(served, "train")
 
 
 def _target(address: str) -> str:

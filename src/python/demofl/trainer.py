@@ -178,6 +178,8 @@ class Trainer(Protocol):
     One with state from round to round has ``party_state()``, which returns that state or None, and ``load_party_state(state)``. Each job
     then begins from the trainer's initial state, unless it starts from an earlier job's result. In a :func:`run` with ``trainer=`` or
     ``executor=``, the state is pickled.
+
+    ``demofl/_hooks.py`` declares these and all other optional methods as protocols. A trainer must have them once ``describe`` returns.
     """
 
     def describe(self, job: Job) -> Optional[Mapping[str, Shape]]:

@@ -9,6 +9,7 @@ import pytest
 import demofl
 from demofl import _messages as wire
 from demofl._service import HEALTH, TRAINER
+from demofl._warnings import JobWarnings, sent_to
 
 PIECE = 64 * 1024
 
@@ -66,12 +67,19 @@ def wire_header(shapes, round, length, plan):
 
 
 @pytest.fixture
+def warned(recwarn):
+    """Makes the test one job, and gives a function that returns the package's warnings so far, one on each line."""
+    with sent_to(JobWarnings().add):
+        yield lambda: "\n".join(str(caught.message) for caught in recwarn if caught.category is demofl.RunWarning)
+
+
+@pytest.fixture
 def serve():
     """Serves a trainer on a free port and gives a caller to it."""
     opened = []
 
-    def start(trainer, address="http://127.0.0.1:0"):
-        server = demofl.start(trainer, address, trust_users=True)
+    def start(trainer, address="http://127.0.0.1:0", **options):
+        server = demofl.start(trainer, address, trust_users=True, **options)
         caller = Caller(server.address)
         opened.extend([caller.channel.close, server.stop])
         return caller

@@ -81,7 +81,7 @@ def test_a_client_with_only_fit_gets_the_jobs_tensors_in_numeric_order(form, tmp
         trainer.save_start(tmp_path / "start")
 
 
-def test_metrics_that_cannot_be_summed_are_omitted_with_one_warning(caplog):
+def test_metrics_that_cannot_be_summed_are_omitted_with_one_warning(warned):
     metrics = {"Train Loss": 2, "accuracy": 95.0, "val/loss": 3, "auc": float("nan"), "site": "secret", "curve": [1, 2]}
     trainer = as_trainer(Fitting(lambda arrays: (arrays, 2, metrics)), 0, 3)
 
@@ -89,7 +89,7 @@ def test_metrics_that_cannot_be_summed_are_omitted_with_one_warning(caplog):
 
     assert (update.loss_sum, update.correct, update.has_accuracy) == (4, 190, True)
     assert update.metrics == {"client_accuracy": (190, 2), "val_loss": (6, 2), "auc": (0, 0)}
-    assert caplog.text.count("is omitted") == 2 and "secret" not in caplog.text
+    assert warned().count("is omitted") == 2 and "secret" not in warned()
     assert not np.shares_memory(update.parameters["w"], MODEL["w"])
 
 
@@ -191,7 +191,7 @@ def test_a_bare_app_is_a_party_with_its_partition():
 
 @needs_flower
 @pytest.mark.parametrize("first, warnings", [(1, 0), (3, 1)])
-def test_an_app_that_keeps_state_and_starts_late_warns_once(first, warnings, caplog):
+def test_an_app_that_keeps_state_and_starts_late_warns_once(first, warnings, warned):
     def train(content, context):
         context.state["own"] = MetricRecord({"steps": 1})
         return RecordDict({"arrays": content["arrays"], "metrics": MetricRecord({"num-examples": 1})})
@@ -200,7 +200,7 @@ def test_an_app_that_keeps_state_and_starts_late_warns_once(first, warnings, cap
     for index in (first, first + 1):
         trainer.train(MODEL, plan(index))
 
-    assert caplog.text.count("context.state started empty") == warnings
+    assert warned().count("context.state started empty") == warnings
 
 
 class Remembering(NumPyClient):
@@ -219,7 +219,7 @@ def test_a_client_object_keeps_its_attributes_on_an_executor():
 
 @needs_flower
 @pytest.mark.parametrize("is_remote", [False, True])
-def test_a_made_app_keeps_its_state_and_a_late_party_has_lost_none(is_remote, tmp_path, caplog):
+def test_a_made_app_keeps_its_state_and_a_late_party_has_lost_none(is_remote, tmp_path, warned):
     def train(content, context):
         state = context.state.setdefault("own", ConfigRecord({"calls": 0}))
         state["calls"] += 1
@@ -233,7 +233,7 @@ def test_a_made_app_keeps_its_state_and_a_late_party_has_lost_none(is_remote, tm
         updates = [maker.party(party).train(MODEL, plan(index, party=str(party))) for party, index in calls]
 
     assert [update.parameters["w"][0] for update in updates] == [2, 4, 4, 2, 6, 4]
-    assert "started empty" not in caplog.text
+    assert "started empty" not in warned()
 
 
 @needs_flower

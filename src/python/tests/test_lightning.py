@@ -44,7 +44,7 @@ def module(net, package=lightning, **methods):
 
 
 @pytest.mark.parametrize("package", [lightning, pytorch_lightning])
-def test_steps_with_the_modules_scheduler_equal_a_plain_loop(package, capfd, caplog):
+def test_steps_with_the_modules_scheduler_equal_a_plain_loop(package, capfd, caplog, warned):
     def configure_optimizers(self):
         optimizer = torch.optim.SGD(self.parameters(), 0.1)
         return [optimizer], [{"scheduler": StepLR(optimizer, 2, 0.5), "interval": "step"}]
@@ -58,7 +58,7 @@ def test_steps_with_the_modules_scheduler_equal_a_plain_loop(package, capfd, cap
         update = trainer.train(start, plan(batch_size=5, proximal=3, learning_rate=9))
         assert_matches(update.parameters, state)
         assert (update.sample_count, update.loss_sum, update.evaluated) == (12, pytest.approx(loss), examples)
-    assert capfd.readouterr() == ("", "") and caplog.text == ""
+    assert capfd.readouterr() == ("", "") and caplog.text == warned() == ""
 
 
 def test_epochs_drop_a_single_example_before_a_batch_norm_and_keep_local_tensors():
@@ -213,7 +213,7 @@ def warnings_of(configure_optimizers, keys=(), options={}, rows=PAIRS, **values)
         issued.begin(demofl.Job("a", "external", {}, keys=keys))
         for index in (1, 2, 3):
             trainer.train(start, plan(round=index, **values))
-    return [text.partition(",")[0] for text in issued.texts]
+    return [found.text.partition(",")[0] for found in issued.diagnostics]
 
 
 def test_job_keys_warn_unless_the_optimiser_follows_them():
@@ -281,4 +281,4 @@ def test_an_unused_validation_loader_warns(has_loader, holdout, warns):
     with sent_to(notices.append):
         start_of(LightningTrainer(module(nn.Linear(3, 2), **methods), PAIRS, holdout=holdout))
 
-    assert any("val_dataloader" in notice.text for notice in notices) == warns
+    assert any("val_dataloader" in notice.diagnostic.text for notice in notices) == warns

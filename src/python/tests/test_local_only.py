@@ -8,6 +8,7 @@ import demofl
 from demofl.arrays import FunctionTrainer
 
 TRAINER = FunctionTrainer(print)
+SHARED = {"progress", "on_event", "verbose", "fail_on_warning", "ignore_warnings", "settings"}
 REFUSED = {
     "parties": ([TRAINER], "demofl.join"), "job": ({"north": TRAINER}, "demofl.join"), "trainer": (print, "demofl.join"),
     "folder": (".", "not empty"), "resume": (True, r"\.resume\(\)"), "callbacks": ([lambda round, metrics, model: 0], "result.model"),
@@ -24,7 +25,7 @@ class Client:
         return [{"number": 1, "settings": {}}]
 
 
-@pytest.mark.parametrize("name", sorted(set(inspect.signature(demofl.run).parameters) - {"progress", "on_event", "verbose", "settings"}))
+@pytest.mark.parametrize("name", sorted(set(inspect.signature(demofl.run).parameters) - SHARED))
 def test_an_argument_of_a_local_run_is_refused_with_its_reason(name):
     client, (value, words) = Client(), REFUSED[name]
     with pytest.raises(demofl.Error, match=words):

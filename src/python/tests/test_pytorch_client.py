@@ -45,7 +45,7 @@ def warnings_of(model, indexes, body):
         for index in indexes:
             with exchange.training(pytorch.tensors_of(model), plan(index)):
                 body(index)
-    return issued.texts
+    return [found.text for found in issued.diagnostics]
 
 
 @pytest.mark.filterwarnings("ignore::demofl.RunWarning")

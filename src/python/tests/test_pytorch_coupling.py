@@ -70,11 +70,11 @@ def test_other_losses_are_accepted_without_drawing_from_the_owners_generators(lo
     assert trainer.describe(JOB) and torch.equal(torch.get_rng_state(), before)
 
 
-def test_mean_over_tokens_is_accepted(caplog):
+def test_mean_over_tokens_is_accepted(warned):
     tokens = torch.randint(5, (12, 6))
     targets = torch.where(torch.arange(6) <= torch.arange(12)[:, None] % 6, tokens.roll(1, 1), -100)
     trainer = trainer_of(nn.Embedding(5, 5), data.TensorDataset(tokens, targets), lambda o, t: F.cross_entropy(o.transpose(1, 2), t))
-    assert trainer.describe(JOB) and not caplog.text
+    assert trainer.describe(JOB) and not warned()
 
 
 def weighted(losses, weights):
@@ -86,21 +86,21 @@ def weighted(losses, weights):
          forward=lambda model, batch: (model(batch[0]), F.one_hot(batch[1], 2).float())),
     dict(loss=lambda o, t: weighted(F.cross_entropy(o, t[0], reduction="none"), t[1]),
          forward=lambda model, batch: (model(batch[0]), (batch[1], WEIGHTS[batch[1]])))])
-def test_weights_that_may_cancel_get_one_warning_however_often_the_node_joins(options, caplog):
+def test_weights_that_may_cancel_get_one_warning_however_often_the_node_joins(options, warned):
     trainer = trainer_of(network(), RARE, **options)
-    assert trainer.describe(JOB) == trainer.describe(JOB) and caplog.text.count("weights of whole examples cancel") == 1
+    assert trainer.describe(JOB) == trainer.describe(JOB) and warned().count("weights of whole examples cancel") == 1
 
 
 @pytest.mark.parametrize("scale, warns", [(1e-4, True), (0.1, False), (1, False), (100, True)])
-def test_class_weights_far_from_one_get_a_warning(scale, warns, caplog):
+def test_class_weights_far_from_one_get_a_warning(scale, warns, warned):
     trainer_of(network(), RARE, nn.CrossEntropyLoss(WEIGHTS * scale)).describe(JOB)
-    assert ("class weights are far from 1" in caplog.text) == warns
+    assert ("class weights are far from 1" in warned()) == warns
 
 
 @pytest.mark.parametrize("broken, named", [(1, None), (20, "weight")])
-def test_gradients_that_are_not_finite_are_named_to_the_owner(broken, named, caplog):
+def test_gradients_that_are_not_finite_are_named_to_the_owner(broken, named, warned):
     features = torch.cat([FEATURES[:broken] * np.nan, FEATURES[broken:20]])
     trainer = trainer_of(nn.Linear(3, 2), data.TensorDataset(features, torch.arange(20) % 2))
     for _ in range(2):
         summed = trainer.clipped_gradients(start_of(trainer), plan(stage="gradients", sample_rate=1, clip=1))
-    assert summed.not_finite == named and caplog.text.count("not finite in 'weight'") == 1
+    assert summed.not_finite == named and warned().count("not finite in 'weight'") == 1

@@ -135,7 +135,7 @@ def test_a_party_without_a_file_does_not_start_from_anothers_file(tmp_path):
 
 
 @pytest.mark.parametrize("step", [0, 1])
-def test_a_late_start_names_an_integer_buffer_only_if_training_changes_it(step, caplog):
+def test_a_late_start_names_an_integer_buffer_only_if_training_changes_it(step, warned):
     model = normed()
     model.register_buffer("step", torch.tensor(0))
     model.register_forward_hook(lambda module, *_: setattr(module, "step", module.step + step))
@@ -143,7 +143,7 @@ def test_a_late_start_names_an_integer_buffer_only_if_training_changes_it(step, 
 
     trainer.train(start_of(trainer), plan(round=2))
 
-    assert ("local tensors 'step' start from their initial values" in caplog.text) == bool(step)
+    assert ("local tensors 'step' start from their initial values" in warned()) == bool(step)
 
 
 def test_second_job_continues_from_the_local_tensors_whatever_its_index():
@@ -164,7 +164,7 @@ def test_diverged_round_leaves_the_local_tensors():
 
 
 @pytest.mark.parametrize("kept", [True, False])
-def test_resume_restores_local_tensors_or_says_that_they_are_lost(kept, tmp_path, caplog):
+def test_resume_restores_local_tensors_or_says_that_they_are_lost(kept, tmp_path, warned):
     path, first, second = str(tmp_path / "local" / "a.pt"), trainer_of(normed(), local="2"), trainer_of(normed(), local="2")
     first.keep_state(path if kept else None, False)
     start = start_of(first)
@@ -174,7 +174,7 @@ def test_resume_restores_local_tensors_or_says_that_they_are_lost(kept, tmp_path
     for trainer in (second, first):
         trainer.train(start, plan(round=2))
 
-    assert ("local tensors '2.weight', '2.bias' start from their initial values" in caplog.text) != kept
+    assert ("local tensors '2.weight', '2.bias' start from their initial values" in warned()) != kept
     assert np.array_equal(first.local_tensors()["2.bias"], second.local_tensors()["2.bias"]) == kept
 
 

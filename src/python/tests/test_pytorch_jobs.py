@@ -1,6 +1,7 @@
 """A module's local tensors and frozen weights, from job to job."""
 
 import json
+import warnings
 
 import grpc
 import pytest
@@ -13,7 +14,6 @@ import demofl
 from demofl._hosting import Host
 from demofl._torch import fingerprint, originals
 from demofl._torch.state import ModuleState
-from demofl._warnings import sent_to
 
 pytestmark = pytest.mark.filterwarnings("error::demofl.RunWarning")
 
@@ -142,19 +142,19 @@ def test_another_base_is_refused_also_by_a_trainer_that_missed_describe(stay, tm
 
 
 @pytest.mark.parametrize("options", [{"check_frozen": False}, {"local": "0"}])
-def test_an_owner_can_keep_a_base_out_of_the_comparison(options, tmp_path, caplog):
+def test_an_owner_can_keep_a_base_out_of_the_comparison(options, tmp_path, warned):
     job = demofl.Job("a", "external", {}, frozen_fingerprint=fingerprint_of(trainer_of(based()), tmp_path))
     trainer = trainer_of(based(2), **options)
     assert trainer.describe(job) == trainer_of(based()).describe(job)
-    assert fingerprint_of(trainer, tmp_path) == caplog.text == ""
+    assert fingerprint_of(trainer, tmp_path) == warned() == ""
 
 
 def test_under_an_epsilon_only_the_owner_hears_of_another_base(tmp_path):
     job = demofl.Job("a", "external", {}, averaging_keys=("epsilon",), frozen_fingerprint=fingerprint_of(trainer_of(based()), tmp_path))
-    reported = []
-    with sent_to(reported.append), pytest.warns(demofl.RunWarning, match="frozen weights '0.weight' differ"):
+    with pytest.warns(demofl.RunWarning, match="frozen weights '0.weight' differ") as caught:
+        warnings.simplefilter("error", demofl.RunWarning)  # even this must not make the trainer refuse
         assert trainer_of(based(2)).describe(job)
-    assert reported == []
+    assert caught.pop(demofl.RunWarning).message.diagnostic.audience == "owner"
 
 
 def test_buffers_and_short_tensors_have_no_fingerprint(tmp_path):

@@ -4,6 +4,7 @@ import copy
 import functools
 import os
 import threading
+import warnings
 from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
@@ -26,12 +27,13 @@ def make(shared, index):
 
 
 @pytest.mark.parametrize("is_made, is_remote", [(True, False), (False, True), (True, True)])
-def test_local_tensors_stay_with_their_party(is_made, is_remote, tmp_path, caplog):
+def test_local_tensors_stay_with_their_party(is_made, is_remote, tmp_path, recwarn):
     shared = normed()
     references = [trainer_of(copy.deepcopy(shared), **OPTIONS) for _ in range(3)]
     start = start_of(references[0])
     expected = [references[party].train(start, plan(round=index, seed=party)).parameters for party, index in CALLS]
-    caplog.clear()
+    recwarn.clear()
+    warnings.simplefilter("always")
 
     with ThreadPoolExecutor(1) as threads, Host(parallel=False, executor=threads if is_remote else None) as host:
         if is_made:
@@ -52,7 +54,7 @@ def test_local_tensors_stay_with_their_party(is_made, is_remote, tmp_path, caplo
         resumed = make(normed(), 0)
         resumed.keep_state(str(tmp_path / "0.pt"), True)
     assert_matches(resumed.local_tensors(), references[0].model.state_dict())
-    assert caplog.text == ""
+    assert [caught for caught in recwarn if caught.category is demofl.RunWarning] == []
 
 
 class Counting(PyTorchTrainer):
@@ -157,4 +159,4 @@ def test_a_loaders_generator_that_restarts_warns(is_made, repeatable, count, tmp
         party = host.maker(new, tmp_path).party(0) if is_made else new(0)
         for index in (1, 2):
             party.train(start_of(new(0)), plan(round=index, seed=index, repeatable=repeatable))
-    assert ["own generator restarts" in text for text in issued.texts] == [True] * count
+    assert ["own generator restarts" in found.text for found in issued.diagnostics] == [True] * count

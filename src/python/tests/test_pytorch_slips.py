@@ -34,7 +34,7 @@ def warnings_of(keys, dataset=PAIRS, decay=0.1, **options):
         for number in (1, 2, 3):
             trainer = pytorch.PyTorchTrainer(model, dataset, F.cross_entropy, **options)
             trainer.train(pytorch.tensors_of(model), plan(round=number, batch_size=3, learning_rate=0.05, weight_decay=decay))
-    return issued.texts
+    return [found.text for found in issued.diagnostics]
 
 
 @pytest.mark.parametrize("keys, options, words", [

@@ -83,7 +83,7 @@ def test_an_averaged_counter_is_rounded_and_advances_by_the_batches():
     assert (update.parameters["1.num_batches_tracked"], trainer.model[1].num_batches_tracked) == (6.75, 7)
 
 
-def test_tensors_in_extra_state_travel_and_other_values_are_named(caplog):
+def test_tensors_in_extra_state_travel_and_other_values_are_named(warned):
     class Extra(nn.Linear):
         total, calls = torch.zeros(1), 0
 
@@ -102,17 +102,17 @@ def test_tensors_in_extra_state_travel_and_other_values_are_named(caplog):
     start["_extra_state.total"] += 10
     for _ in range(2):
         assert trainer.train(start, plan()).parameters["_extra_state.total"] == 12 and trainer.model.calls == 2
-    assert "'_extra_state.calls'" in caplog.text
+    assert "'_extra_state.calls'" in warned()
 
 
 @pytest.mark.parametrize("all_in_eval", [False, True])
-def test_a_frozen_base_in_eval_stays_so_and_does_not_travel(all_in_eval, caplog):
+def test_a_frozen_base_in_eval_stays_so_and_does_not_travel(all_in_eval, warned):
     model = nn.Sequential(nn.Sequential(normed(), nn.Dropout()).requires_grad_(False).eval(), nn.BatchNorm1d(2))
     model[0].register_buffer("table", torch.ones(5))
     expected = plain_loop(model)
     trainer = trainer_of(model.eval() if all_in_eval else model, holdout=data.TensorDataset(X, Y))
     start = start_of(trainer)
-    assert list(start) == ["1.weight", "1.bias", "1.running_mean", "1.running_var"] and "'0.table'" in caplog.text
+    assert list(start) == ["1.weight", "1.bias", "1.running_mean", "1.running_var"] and "'0.table'" in warned()
     for number in (1, 2):
         assert_matches(trainer.train(start, plan(round=number)).parameters, expected)
         trainer.evaluate(start, plan(stage="evaluation", index=number))

@@ -61,7 +61,8 @@ def test_a_notebook_shows_the_warnings_of_the_run_first(tmp_path, page):
     (tmp_path / "report.json").write_text(json.dumps({"warnings": ["<b>bob</b> was dropped"]}))
     (tmp_path / "result.html").write_text(page)
 
-    assert demofl.Result(tmp_path)._repr_html_().split("</p>")[0].endswith("<strong>Warning:</strong> &lt;b&gt;bob&lt;/b&gt; was dropped")
+    first = demofl.Result(tmp_path)._repr_html_().split("</p>")[0]
+    assert first.endswith("<strong>Warning:</strong> &lt;b&gt;bob&lt;/b&gt; was dropped [uncoded]")
 
 
 def test_history_counts_training_rounds_not_protocol_rounds(tmp_path):

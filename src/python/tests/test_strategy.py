@@ -78,4 +78,4 @@ def test_resumed_strategy_warns_only_of_state_that_starts_anew(velocity, memory,
     strategy.velocity = velocity
     with Caller(ResumedStrategy(strategy, issued)) as server:
         server.step([0] * 5, [1] * 5, wire.StrategyMemory(own=memory))
-    assert ["values of 'velocity'" in text for text in issued.texts] == [True] * count
+    assert ["values of 'velocity'" in found.text for found in issued.diagnostics] == [True] * count

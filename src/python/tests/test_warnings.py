@@ -1,7 +1,6 @@
-"""A job's warnings: once in each job, for any kind of trainer, and in the result."""
+"""A job's warnings: once in each job and for any kind of trainer."""
 
 import dataclasses
-import json
 import multiprocessing
 import pickle
 import types
@@ -15,9 +14,8 @@ import pytest
 import demofl
 from demofl import _messages as wire
 from demofl._ignored_keys import TrackedPlan
-from demofl._progress import Progress
 from demofl._simulated import Shipped, warn_if_forking
-from demofl._warnings import JobWarnings, sent_to, warn
+from demofl._warnings import sent_to
 from demofl.arrays import FunctionTrainer
 
 MODEL = {"w": np.ones(3), "norm.running_mean": np.zeros(2)}
@@ -73,44 +71,6 @@ def test_tracked_plan_serves_as_the_plan():
     assert tracked.epochs == 1 and "epochs" in tracked.fields_read and "momentum" not in tracked.fields_read
     assert plan == tracked == pickle.loads(pickle.dumps(tracked)) and hash(plan) == hash(tracked)
     assert vars(dataclasses.replace(tracked, epochs=2)) == {**vars(plan), "epochs": 2}
-
-
-def test_result_issues_each_warning_once_and_keeps_those_of_python(tmp_path):
-    (tmp_path / "report.json").write_text(json.dumps({"warnings": ["Shown during the run.", "Only in the report."]}))
-    (tmp_path / "result.json").write_text(json.dumps({"warnings": ["Of the query."]}))
-    issued = JobWarnings()
-
-    with pytest.warns(demofl.RunWarning) as caught, sent_to(issued.add):
-        warn("shown during the run")
-        warn("Of a trainer.")
-        demofl.Result(tmp_path)._with_warnings(issued)
-
-    assert [warning.filename for warning in caught] == [__file__] * 4
-    assert demofl.Result(tmp_path).warnings == ["Shown during the run.", "Only in the report.", "Of a trainer.", "Of the query."]
-
-
-@pytest.mark.parametrize("kind, fields", [
-    ("preparationLimited", {"reason": "few rows"}), ("sgdFallback", {"reason": "few rows"}), ("statisticsClipped", {})])
-def test_an_event_that_warns_does_so_once(tmp_path, capsys, kind, fields):
-    (tmp_path / "report.json").write_text(json.dumps({"warnings": ["few rows."] if fields else []}))
-    issued = JobWarnings()
-
-    with pytest.warns(demofl.RunWarning) as caught, sent_to(issued.add):
-        Progress(True, False, (), None).event({"event": kind, "text": "WARNING: few rows. See docs/README.md.", **fields})
-        result = demofl.Result(tmp_path)._with_warnings(issued)
-
-    assert len(caught) == len(result.warnings) == 1 and capsys.readouterr().out == ""
-
-
-def test_clipping_warns_in_its_first_harmful_round_even_without_progress():
-    progress = Progress(False, False, (), None)
-
-    with pytest.warns(demofl.RunWarning) as caught:
-        progress.event({"event": "clipped", "harmless": True})
-        for number in (2, 3):
-            progress.event({"event": "clipped", "text": f"WARNING: round {number} is not exact."})
-
-    assert [str(warning.message) for warning in caught] == ["round 2 is not exact."]
 
 
 @pytest.mark.parametrize("method", multiprocessing.get_all_start_methods())

@@ -21,6 +21,7 @@ def check(estimator: Any, data: Examples, cause: str, remedy: str) -> None:
     if not data.shares.all():
         raise JobRefused(f"a LogisticRegression needs examples of every class when {cause}; {remedy}")
     warn(
+        "estimator-not-pooled", "",
         f"the result is not the pooled fit, because {cause}. It is the mean of local fits, in which the penalty counts once for each "
         f"party and balanced class weights use local counts; {remedy}")
 

@@ -30,6 +30,7 @@ def compare(estimator: Any, job: Job) -> None:
     for name, value in _settings_of(estimator).items():
         if expected.get(name, value) != value:
             warn(
+                "estimator-differs", name,
                 f"The start file was written with {name}={expected[name]!r}, but a party trains with its own estimator's {value!r}. "
                 "Give every party, and the trainer that writes the start file, the same estimator.")
 

@@ -108,7 +108,9 @@ def _warn_of_replaced(original: Any, settings: Dict[str, Any], keys: Optional[Co
     """Warns of settings that the job replaces without naming them, as when its start file lacks the estimator's."""
     usual = (next(base for base in type(original).__mro__ if base.__module__.startswith("sklearn.")))().get_params()
     if original.learning_rate not in ("constant", usual["learning_rate"]):
-        warn(f"The estimator has learning_rate={original.learning_rate!r}, but trains at a constant rate. Set it to 'constant'.")
+        warn(
+            "estimator-setting-replaced", "learning_rate",
+            f"The estimator has learning_rate={original.learning_rate!r}, but trains at a constant rate. Set it to 'constant'.")
     own = job_defaults(original)
     for name, (key, default) in _JOB_KEYS.items():
         if name not in settings or key not in own or settings[name] == own[key]:
@@ -119,5 +121,6 @@ def _warn_of_replaced(original: Any, settings: Dict[str, Any], keys: Optional[Co
             is_meant = key in keys
         if not is_meant:
             warn(
+                "estimator-setting-replaced", name,
                 f"The estimator has {name}={getattr(original, name)!r}, but trains with {settings[name]!r}. "
                 f"Set {key} in the job, or write its start file with this trainer's save_start().")

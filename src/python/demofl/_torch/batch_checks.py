@@ -36,10 +36,11 @@ class CheckedBatches:
         """Issues the warnings, after the round's last step."""
         plan, loader = self._plan, self._source.loader
         if self._steps is not None and plan.epochs != 1:
-            warn_if_set("epochs", "The job sets epochs, which the trainer's steps= replaces. Leave one of them out.")
+            warn_if_set("trainer-ignores-key", "epochs", "The job sets epochs, which the trainer's steps= replaces. Leave one of them out.")
         if loader is not None and getattr(loader.batch_sampler, "batch_size", None) != plan.batch_size:
             warn_if_set(
-                "batch", "The job sets batch, but a DataLoader keeps its own batch size. Give the trainer the Dataset, or leave batch out.")
+                "trainer-ignores-key", "batch",
+                "The job sets batch, but a DataLoader keeps its own batch size. Give the trainer the Dataset, or leave batch out.")
         if not self._may_skip_rows or self._has_read_all():
             self._check_shuffle()
             return
@@ -47,6 +48,7 @@ class CheckedBatches:
         is_sequential = loader is not None and _is_sequential(loader)
         if is_sequential or self._checksum != 0:
             warn_if_repeated(
+                "same-first-batches", "",
                 "With steps=, every round trains on the same first batches, and never on the rest of the data. Pass shuffle=True to "
                 "the DataLoader, or let the dataset shuffle itself with a new seed for each pass.",
                 plan, None if is_sequential else self._checksum)
@@ -54,6 +56,7 @@ class CheckedBatches:
     def _check_shuffle(self) -> None:
         if not self._plan.repeatable and self._read > self._plan.epochs and _shuffle_state(self._source.loader) != self._first_state:
             warn_if_repeated(
+                "seed-repeats", "DataLoader",
                 "The DataLoader's own generator restarts in every round, as it does with executor= or trainer=, so the order of the "
                 "batches repeats. Leave generator= out, or give the run a seed.", self._plan, self._first_state)
 

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import inspect
-import logging
-from typing import Any, Callable, Dict, List, Mapping, NamedTuple, Sequence, Set, Tuple
+from typing import Any, Callable, Dict, List, Mapping, NamedTuple, Sequence, Tuple
 
 import torch
 
+from .._warnings import warn_without_raising
 from .state import listed
 
 Forward = Callable[[Any, Any], Tuple[Any, Any]]
@@ -17,8 +17,6 @@ _TARGETS = ("labels", "label", "targets", "target", "y")
 _MASKS = ("seg", "mask")
 _INPUTS = ("image", "images", "img", "input", "inputs", "features", "x")
 _ADVICE = "give (input, target) pairs, or pass forward=lambda model, batch: (output, target)"
-
-_log = logging.getLogger("demofl")
 
 
 class _Call(NamedTuple):
@@ -38,7 +36,6 @@ class DefaultForward:
         self._any_name = any(a.kind == a.VAR_KEYWORD for a in arguments)
         self._any_count = any(a.kind == a.VAR_POSITIONAL for a in arguments)
         self._own_loss = own_loss
-        self._reported: Set[str] = set()
 
     def __call__(self, model: Any, batch: Any) -> Tuple[Any, Any]:
         if isinstance(batch, Mapping):
@@ -85,10 +82,11 @@ class DefaultForward:
                 raise ValueError(f"a dict batch with keys {listed(batch)} does not fit the module's {listed(self._names)}; {_ADVICE}")
             call = _Call([batch[inputs[0]]], {key: batch[key] for key in self._names[1:] if key in batch}, target)
             used = [*inputs, *call.named]
-        unused = [key for key in tensors if key not in used and key not in self._reported]
+        unused = [key for key in tensors if key not in used]
         if unused:
-            self._reported.update(unused)
-            _log.warning("the module does not take the batch's %s; pass forward= to use them", listed(unused))
+            warn_without_raising(
+                "batch-entries-unused", ", ".join(map(str, unused)),
+                f"the module does not take the batch's {listed(unused)}; pass forward= to use them")
         return call
 
     def _takes_by_name(self, batch: Mapping[str, Any]) -> bool:

@@ -36,7 +36,7 @@ class OptimizerSettings:
             values = [float(group[entry]) for group in self._groups for entry in entries if group.get(entry) is not None]
             if not any(math.isclose(value, getattr(self._plan, field), rel_tol=1e-6) for value in values or [0]):
                 warn_if_set(
-                    key,
+                    "trainer-ignores-key", key,
                     f"The job sets {key}, which the LightningModule's own optimiser ignores. Read self.trainer.plan.{field} in "
                     f"configure_optimizers, or leave {key} out of the job.")
 
@@ -44,6 +44,7 @@ class OptimizerSettings:
         """A schedule that depends on the round's number may well start two rounds at the same rate."""
         if self._rates and "index" not in fields_read:
             warn_if_repeated(
+                "scheduler-restarts", "LightningModule",
                 "The LightningModule's learning rate scheduler restarts in each round, so its warm-up or decay repeats. Derive the "
                 "schedule from self.trainer.plan.index in configure_optimizers, or pass restart_schedulers=True if you mean that.",
                 self._plan, self._rates)

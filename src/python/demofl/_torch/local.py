@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import os
 import pickle
 import tempfile
@@ -13,10 +12,10 @@ from typing import Any, Collection, Dict, Iterator, List, NamedTuple, Optional
 
 import torch
 
+from .._warnings import warn_without_raising
 from ..trainer import Plan
 from .state import ModuleState, is_continuous, listed, set_extra_state, spelling
 
-_log = logging.getLogger("demofl")
 _in_module: weakref.WeakSet[LocalState] = weakref.WeakSet()
 """The states whose only copy is in their module. A state leaves for good once another party uses one of its layers."""
 _loading = threading.Lock()
@@ -191,9 +190,10 @@ class LocalState:
         if not self._has_trained and plan.index > 1:
             lost = [name for name in self._telling if self._is_new and not torch.equal(after.tensors[name], self._before.tensors[name])]
             if lost := lost + ModuleState(self._model).objects:
-                _log.warning(
-                    "%s first trains in round %d, so its local tensors %s start from their initial values; if it has trained before, "
-                    "they were lost, which local_path= prevents for tensors", plan.party, plan.index, listed(lost))
+                warn_without_raising(
+                    "local-state-missing", plan.party,
+                    f"{plan.party} first trains in round {plan.index}, so its local tensors {listed(lost)} start from their initial "
+                    "values; if it has trained before, they were lost, which local_path= prevents for tensors", usual_with="fraction")
         self._has_trained = True
 
     def _restore(self, snapshot: _Snapshot) -> None:

@@ -36,6 +36,7 @@ class LoopChecks:
         has_drawn = after != _state_of(torch.Generator().manual_seed(torch.initial_seed()))
         if self._reseeds and has_drawn:
             warn_if_repeated(
+                "seed-repeats", "script",
                 "The script sets the same seed in every round, so PyTorch repeats its shuffles and dropout masks. "
                 "Give each round, and each new Trainer, a new seed.", plan, after)
 
@@ -49,6 +50,7 @@ class LoopChecks:
         yield
         if list(map(checksum, earlier)) != checksums:
             warn(
+                "optimizer-state-stale", "",
                 "A round was repeated, and the script's optimiser kept its state from the attempt that did not count. "
                 "Create the optimiser inside the loop.")
 

@@ -39,11 +39,13 @@ def _of_class(
     for key in _KEYS:
         wanted = getattr(plan, FIELDS[key])
         if given.get(key.replace("-", "_"), wanted) != wanted:
-            warn_if_set(key, f"The job sets {key}, but optimizer= has its own value, which takes precedence. Leave one of them out.")
+            warn_if_set(
+                "trainer-ignores-key", key,
+                f"The job sets {key}, but optimizer= has its own value, which takes precedence. Leave one of them out.")
     decay = getattr(inspect.signature(kind).parameters.get("weight_decay"), "default", 0)
     if decay and not plan.weight_decay and "weight_decay" not in given:
         warn_if_set(
-            "weight-decay",
+            "weight-decay-kept", "weight-decay",
             f"A weight-decay of 0 stands for the default, so {kind.__name__} keeps its own {decay}. Leave the key out, and to train "
             f"without decay, pass optimizer=functools.partial({kind.__name__}, weight_decay=0).")
     if "lr" not in given and not is_scheduled:
@@ -66,7 +68,7 @@ def _warn_of_default_rate(kind: type, plan: Plan) -> None:
         return
     if not usual / _UNUSUAL_FACTOR <= plan.learning_rate <= usual * _UNUSUAL_FACTOR:
         warn_if_default(
-            "lr",
+            "default-learning-rate", "lr",
             f"{kind.__name__} trains with the job's default lr of {plan.learning_rate:g}, which is meant for SGD. Its usual rate is "
             f"{usual:g}. Set lr in the job.")
 

@@ -21,6 +21,7 @@ def save_adapter(model: Any, parameters: Parameters, folder: str) -> None:
     omitted = _omitted(model, spelling(parameters, model))
     if omitted:
         warn(
+            "adapter-incomplete", "",
             f"The adapter lacks {len(omitted)} of the result's tensors, such as '{omitted[0]}', because they belong to the base model. "
             "Save the whole model, or train with their layers in the PEFT config's modules_to_save.")
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import os
 from contextlib import contextmanager
 from typing import Any, Collection, Dict, Iterator, List, Sequence
@@ -13,6 +12,7 @@ from torch.nn.modules.batchnorm import _BatchNorm
 from torch.utils._pytree import tree_flatten, tree_unflatten
 
 from .._seeding import restored
+from .._warnings import warn_without_raising
 from ..trainer import Parameters, Plan
 from .coupling import ClassWeights, Coupling, Probe, coupling_of, varied_examples
 from .data import Batch, Source, to_device
@@ -26,7 +26,6 @@ _func: Any = getattr(torch, "func", None)  # PyTorch 1.13 lacks it, and takes th
 _MAX_CHUNK = 64
 _MAX_CHUNK_VALUES = 1 << 24  # of per-example gradients held at once
 _USUAL_WEIGHT = 10
-_log = logging.getLogger("demofl")
 
 
 def poisson_sample(count: int, rate: float) -> List[int]:
@@ -93,11 +92,13 @@ class ClippedGradients:
                 "privacy per record; use a sum or mean of per-example losses, multiply by weights without dividing by their sum, "
                 "or set unit to owner in the job")
         if coupling is Coupling.WEIGHTS:
-            _log.warning(
+            warn_without_raising(
+                "example-weights-cancel", "",
                 "the loss divides by a sum over the batch. With differential privacy per record each example is a batch of its own, so "
                 "weights of whole examples cancel; if the loss has such weights, multiply by them without dividing by their sum")
         if any(not 1 / _USUAL_WEIGHT <= weight.max() or weight[weight > 0].min() > _USUAL_WEIGHT for weight in self._weights.seen[:1]):
-            _log.warning(
+            warn_without_raising(
+                "class-weights-unscaled", "",
                 "the class weights are far from 1. With differential privacy per record they scale each gradient, while gradient-clip and "
                 "the noise stay the same; scale them so that the average example has a weight of about 1")
 

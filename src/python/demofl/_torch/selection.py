@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import logging
-import warnings
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
 from typing import Collection, Dict, Iterator, List, Mapping, Sequence, Set, Union
@@ -12,7 +10,7 @@ import torch
 
 from .. import safetensors
 from .._vectors import uncompiled
-from ..errors import RunWarning
+from .._warnings import warn_without_raising
 from ..trainer import Job, Parameters, Shape
 from . import fingerprint, originals
 from .modes import frozen_modules
@@ -20,8 +18,6 @@ from .state import ModuleState, checksum, is_continuous, listed, paths_of, real_
 
 Patterns = Union[str, type, Sequence[Union[str, type]]]
 """Names of tensors or submodules, with shell wildcards, or module classes."""
-
-_log = logging.getLogger("demofl")
 
 
 class Selection:
@@ -82,7 +78,7 @@ class Selection:
         self._check(shapes, [name for name in self.absent(shapes) if name in needed], "strict=False allows missing tensors")
 
     def check_omissions(self, job: Job, names: Collection[str], checks_frozen: bool) -> None:
-        """Raises ValueError if the frozen weights are not those of the job's start file. Logs what else the job leaves out."""
+        """Raises ValueError if the frozen weights are not those of the job's start file. Warns of what else the job leaves out."""
         sketches = spelling(fingerprint.parse(job.frozen_fingerprint), self.state.model) if checks_frozen else {}
         different = self._different(sketches, names)
         if different:
@@ -93,22 +89,29 @@ class Selection:
             if "epsilon" not in job.averaging_keys:
                 raise ValueError(text)
             # The weights may derive from the owner's data, so neither a refusal nor the run's report may tell of them.
-            warnings.warn(f"In run {job.run}, {text}.", RunWarning)
+            warn_without_raising("frozen-weights-differ", different[0], f"In run {job.run}, {text}.")
         self.warn_of_omissions(names, of_frozen=checks_frozen and not sketches)
 
     def warn_of_omissions(self, names: Collection[str], of_frozen: bool) -> None:
-        """Logs what a job with these tensors leaves out."""
+        """Warns of what a job with these tensors leaves out."""
         state = self.state
         known = set(state.parameters.values())
         hidden = [name for name, parameter in state.model.named_parameters() if parameter.requires_grad and parameter not in known]
-        for message, omitted in {
-            "neither averaged nor compared, so every party must load the same values (shared= adds finite tensors to a start file): %s":
-                [name for name in self.absent(names) if of_frozen and not name.endswith("num_batches_tracked")],
-            "not tensors of state_dict(), so they stay local: %s": [name for name in state.objects + hidden if name not in self.local],
-            "local, but listed by the job, so this party reports no change in them: %s": [name for name in names if name in self.local],
-        }.items():
-            if omitted:
-                _log.warning(message, listed(omitted))
+        unchecked = [name for name in self.absent(names) if of_frozen and not name.endswith("num_batches_tracked")]
+        if unchecked:
+            warn_without_raising(
+                "frozen-weights-unchecked", unchecked[0],
+                "neither averaged nor compared, so every party must load the same values (shared= adds finite tensors to a start file): "
+                + listed(unchecked))
+        unshared = [name for name in state.objects + hidden if name not in self.local]
+        if unshared:
+            warn_without_raising(
+                "state-not-averaged", unshared[0], f"not tensors of state_dict(), so they stay local: {listed(unshared)}")
+        local = [name for name in names if name in self.local]
+        if local:
+            warn_without_raising(
+                "local-tensors-listed", local[0],
+                f"local, but listed by the job, so this party reports no change in them: {listed(local)}")
 
     @contextmanager
     def guard_absent(self, names: Collection[str]) -> Iterator[None]:

@@ -59,6 +59,7 @@ class Steps:
         _require_no_metric(type(scheduler))
         if not takes_plan and self.schedule is None:
             warn_if_repeated(
+                "scheduler-restarts", "scheduler",
                 "The learning rate scheduler restarts in each round, so its warm-up or decay repeats. Pass scheduler=lambda optimizer, "
                 "plan: ..., and continue from plan.index. In that form, a restart gives no warning.",
                 plan, [float(group["lr"]) for group in optimizer.param_groups])

@@ -23,7 +23,7 @@ def ask_sites(host, run, keys, data, members=0):
     options = [f"--policy={policy}", f"--min-rows={keys.get('min-rows', 10)}", "--no-log", "--no-book"]
     commands = host.federate(run, {**keys, "level": "audited"}, data, *options, members=members)
     if commands[0].code or not (run / "result.json").exists():
-        said = [line for command in commands for line in command.errors if not line.startswith("No --roster")]
+        said = [line for command in commands for line in command.errors if "[trust-on-first-use]" not in line]
         events = [json.loads(line) for command in commands for line in command.events]
         reasons = [event["reason"] for event in events if event["event"] == "finished" and event.get("reason")]
         raise Refusal(" ".join(dict.fromkeys(reasons or said)))

@@ -32,7 +32,8 @@ class LocalLedger(TableRun):
     def _train(self, keys, data):
         pooled = write_csv(self.table.rows, self.folder / "pooled.csv")
         split = data[0].rpartition(",")[2]
-        return _warnings(self.command("run", f"--folder={self.folder / 'run'}", *_settings({**keys, "data": f"csv:{pooled},{split}"})))
+        settings = _settings({**keys, "data": f"csv:{pooled},{split}"})
+        return _warnings(self.command("run", f"--folder={self.folder / 'run'}", *settings, "--diagnostics=json"))
 
 
 class InstitutionsLedger(LocalLedger):
@@ -48,7 +49,7 @@ class InstitutionsLedger(LocalLedger):
         self.command("keys", "peers", "--run=drawn", f"--out={folder / 'peers.yaml'}", *addresses)
         common = [
             *_settings(keys), f"--peers={folder / 'peers.yaml'}", "--listen=127.0.0.1", "--allow-ledger", "--no-log",
-            "--stay=2s", "--json", "--exit-with-input"]
+            "--stay=2s", "--json", "--diagnostics=json", "--exit-with-input"]
         if float(keys["epsilon"]):
             (folder / "policy.yaml").write_text("max-epsilon: 1000\n")
             common.append(f"--policy={folder / 'policy.yaml'}")
@@ -72,8 +73,8 @@ def _settings(keys):
 
 def _warnings(command):
     """The warning about drafted bounds concerns privacy, and excuses no model."""
-    events = [event["reason"] for event in map(json.loads, command.events) if event["event"] == "warning"]
-    return events + [line for line in command.errors if line.lower().startswith("warning") and '"drafted"' not in line]
+    diagnostics = [json.loads(line) for line in command.errors if line.startswith("{")]
+    return [found["text"] for found in diagnostics if found["severity"] == "warning" and found["code"] != "bounds-drafted"]
 
 
 def check(host, seed, folder, overrides):

@@ -102,7 +102,7 @@ class TableRun:
         allowed = ["--allow=trees", "--allow=joint-trees", "--no-log", *(["--no-book"] if "epsilon" in keys else [])]
         server, *nodes = commands = self.host.federate(self.folder / "run", keys, data, *allowed)
         events = [json.loads(line) for line in server.events]
-        said = _messages(events) + [line for command in commands for line in command.errors if not line.startswith("No --roster")]
+        said = _messages(events) + [line for command in commands for line in command.errors if "[trust-on-first-use]" not in line]
         if server.code or not any(event["event"] == "finished" and event.get("checkpoint") for event in events):
             raise Refusal(f"training ended with {server.code}: {' '.join(said[-3:])}")
         return said
@@ -111,10 +111,10 @@ class TableRun:
         events = []
         try:
             with using_program(self.host.program):
-                demofl.run(data, keys, folder=self.folder / "run", progress=False, on_event=events.append)
+                result = demofl.run(data, keys, folder=self.folder / "run", progress=False, on_event=events.append)
         except demofl.Error as error:
             raise Refusal(f"training ended: {error}") from error
-        return _messages(events)
+        return _messages(events) + [diagnostic.text for diagnostic in result.diagnostics]
 
 
 def _messages(events):

@@ -52,18 +52,21 @@ def test_accepted_failures_have_one_warning_for_each_party_and_reason(capsys, ca
     rounds = result.report["dropped"][0]["rounds"]
     assert {row["round"] for row in result.report["rounds"]} <= set(rounds)
     assert re.fullmatch(rf"empty was dropped from rounds {rounds[0]}\b.* {rounds[-1]}: it has no examples\.", result.warnings[0])
-    assert [str(warning.message) for warning in issued] == result.warnings and capsys.readouterr() == ("", "")
+    assert sorted(str(warning.message) for warning in issued) == sorted(result.warnings) and capsys.readouterr() == ("", "")
     errors = sorted(record.getMessage() for record in caplog.records if record.levelno == logging.ERROR)
     assert len(errors) == 2 and re.fullmatch(r"The trainer of raises failed \(training in round \d\): KeyError: 'patient 17'", errors[1])
     assert "patient" not in json.dumps(result.report)
+    assert [found.code for found in result.diagnostics if "patient 17" in found.text] == ["answer-failed"]
 
 
-def test_with_an_epsilon_only_the_owner_hears_of_an_update_that_is_not_finite(capsys):
+def test_with_an_epsilon_only_the_owner_hears_of_an_update_that_is_not_finite(capsys, recwarn):
     result = demofl.run([*map(Stepper, range(2)), Answering(np.nan)], rounds=2, epsilon=3, unit="owner", accept_failures=True)
 
-    (warning,) = result.warnings
+    (warning,) = demofl.Result(result.folder).warnings
     assert "unit owner and 3 parties" in warning
-    assert len(re.findall(r"node-003: the update of round \d is not finite in w", capsys.readouterr().out)) == 1
+    (own,) = [str(caught.message) for caught in recwarn if caught.message.code == "update-not-finite"]
+    assert re.match(r"node-003: the update of round \d is not finite in w", own) and result.warnings == [warning, own]
+    assert "not finite" not in "".join(capsys.readouterr())
 
 
 def test_command_names_party_round_and_tensor():
@@ -94,6 +97,7 @@ def test_warnings_about_the_tables_reach_the_result_without_progress(recwarn):
         [table[i::3] for i in range(3)], schema={"fields": fields, "target": "y"}, model="trees", rounds=1, max_depth=1, progress=False)
 
     issued = [str(warning.message) for warning in recwarn]
-    assert sorted(issued) == sorted(demofl.Result(result.folder).warnings)
+    assert sorted(issued) == sorted(result.warnings)
+    assert demofl.Result(result.folder).diagnostics == [found for found in result.diagnostics if found.audience == "analyst"]
     assert sum("float32 cannot hold the thresholds" in text for text in issued) == 1
     assert sorted(text.split(":")[0] for text in issued if "too few bins for 'fine'" in text) == ["node-001", "node-002", "node-003"]

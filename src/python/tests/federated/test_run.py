@@ -17,6 +17,7 @@ import pytest
 import demofl
 import parties
 from demofl import _program
+from demofl._warnings import sent_to
 from parties import STEP, Stepper, leaves_nothing, processes_in  # noqa: F401
 
 TEXT = """a "b": 'c' # ~ \\ é 😀 @d"""
@@ -168,7 +169,25 @@ def test_the_command_reports_its_trainers_warning_once():
         "trainer = demofl.arrays.FunctionTrainer(lambda model, plan: demofl.Update({'w': model['w'] + 1}, 1, 0, 0, 1))")
     demofl.safetensors.save("start.safetensors", {"w": np.zeros(2)})
 
-    _program.ask("run", "--trainer=party.py", "--folder=run", "--set=start=start.safetensors", "--set=rounds=1", "--set=lr=0.3")
+    said = []
+    with sent_to(said.append):
+        _program.ask("run", "--trainer=party.py", "--folder=run", "--set=start=start.safetensors", "--set=rounds=1", "--set=lr=0.3")
 
-    (warning,) = demofl.Result("run").warnings
-    assert warning.startswith("The job sets lr")
+    assert [(notice.diagnostic.code, notice.diagnostic.subject) for notice in said] == [("trainer-ignores-key", "lr")]
+    assert demofl.Result("run").diagnostics == []
+
+
+def test_a_run_fails_on_a_warning_after_its_work_and_stores_no_trainers_warning(capsys):
+    trainers = [*map(Stepper, range(3))]
+    for trainer in trainers:
+        trainer.evaluate = lambda features, labels: None
+
+    with pytest.warns(demofl.RunWarning) as caught, pytest.raises(demofl.FailedOnWarning) as failed:
+        demofl.run(trainers, rounds=2, lr=0.3, fail_on_warning=True, ignore_warnings=["trainer-method-unused"])
+
+    result = failed.value.result
+    assert [warning.message.diagnostic for warning in caught] == failed.value.diagnostics == result.diagnostics[1:]
+    assert [(found.code, found.ignored) for found in result.diagnostics] == [
+        ("trainer-method-unused", True), ("trainer-ignores-key", False)]
+    assert trainers[0].result == pytest.approx([2 * STEP] * 2, abs=1e-5) and failed.value.folder == result.folder
+    assert demofl.Result(result.folder).diagnostics == [] and "The job sets lr" not in "".join(capsys.readouterr())

@@ -49,11 +49,11 @@ def test_an_export_can_omit_the_solvers_sums():
     from demofl.scikit import SklearnTrainer
     SklearnTrainer(linear.Ridge(), np.eye(2), [0, 1]).save_start("start")
     safetensors.save("fit.safetensors", {**dict(reversed(safetensors.load("start").items())), "coef": [2, 3]})
-    for options, warnings in [([], 1), (["--solver=keep"], 0), (["--solver=omit"], 0)]:
+    for options, warnings in [([], ["solver-tensors-exported"]), (["--solver=keep"], []), (["--solver=omit"], [])]:
         said = []
-        with Process(["model", "export", "fit.safetensors", "--out=out.safetensors", *options], said.append) as process:
-            list(process.events())
-        assert len(said) == warnings
+        with Process(["model", "export", "fit.safetensors", "--out=out.safetensors", *options]) as process:
+            list(process.events(receiver=said.append))
+        assert [notice.diagnostic.code for notice in said] == warnings
     np.testing.assert_equal(safetensors.load("out.safetensors"), {"coef": [2, 3], "intercept": [0]})
 
 

@@ -31,12 +31,15 @@ def test_a_job_says_what_it_waits_for_and_that_every_site_refuses(server, capsys
         many.stop()
 
         service.submit(start=Stepper(0), parties=3, rounds=1)
-        last = service.submit(start=Stepper(0), parties=4, rounds=1)
+        last = service.submit(start=Stepper(0), parties=4, rounds=1, lr=0.3)
         assert await_reason(last, "job 3") == "queued behind job 3" == last.info()["waiting"]
         release.set()
         service.job(3).wait(timeout=60)
-        with pytest.warns(demofl.RunWarning, match="keep_model=True"):
-            demofl.join(server, Stepper(0), name="d")
+        with pytest.warns(demofl.RunWarning, match="keep_model=True") as caught, pytest.raises(demofl.FailedOnWarning) as failed:
+            demofl.join(server, Stepper(0), name="d", fail_on_warning=True)
+        assert [found.code for found in failed.value.diagnostics] == ["trainer-ignores-key", "final-model-not-loaded"]
+        assert sum("The job sets lr" in str(warning.message) for warning in caught) == 4  # once for each node
+        assert last.wait(timeout=60, fail_on_warning=True).diagnostics == []
         capsys.readouterr()
         monkeypatch.setattr(demofl.remote, "_QUIET_SECONDS", 0)
         with pytest.raises(demofl.Error, match="stopped"):
