@@ -30,5 +30,5 @@ public sealed class PartyLabelsTests
         Assert.Equal(("node-001", "north: it failed."), (labelled.Subject, labelled.Text));
     }
 
-    private static PartyLabels LabelsOf(string parties) => new([.. parties.Split(' ').Select(LocalParty.Parse)]);
+    private static PartyLabels LabelsOf(string parties) => new([.. parties.Split(' ').Select(Hosting.Runs.LocalParty.Parse)]);
 }

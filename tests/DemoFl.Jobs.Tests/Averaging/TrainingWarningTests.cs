@@ -174,7 +174,7 @@ public sealed class TrainingWarningTests
         var state = new TrainingState(new byte[8], 1, new Sharing.ClipState(0.5, 0), null, null);
         var round = new CheckedRound(spec, parties, state, new SubjectStep(state, new RoundTotals(1, 0, 0, 0, 0)), 1, IsLast: false);
 
-        AssertWarning(warning, [.. SettingChecks.Check(job, round)]);
+        AssertWarning(warning, [.. SettingChecks.Check(job, round).Select(found => found.Text)]);
     }
 
     private static void AssertWarning(string? start, string[] warnings)
