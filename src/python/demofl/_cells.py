@@ -9,7 +9,7 @@ from typing import Any, Dict, List, Optional, Tuple
 import numpy as np
 
 from ._records import diagnostic_of
-from ._warnings import Notice, without_job
+from ._warnings import Notice, deliver
 
 _Field = Dict[str, Any]
 _Cell = Tuple[Any, Optional[str]]
@@ -48,7 +48,7 @@ def read_column(table: Any, field: _Field) -> List[Any]:
     for violation, found in violations.items():
         rows = "1 row" if len(found) == 1 else f"{len(found)} rows"
         text = f"{name!r} does not fit the schema in {rows}: the first has {found[0]!r}, {violation}"
-        without_job(Notice(diagnostic_of("cells-outside-schema", name, text), UserWarning))
+        deliver(Notice(diagnostic_of("cells-outside-schema", name, text), UserWarning))
     return [known[cell][0] for cell in cells]
 
 

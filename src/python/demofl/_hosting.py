@@ -6,6 +6,7 @@ import contextlib
 import dataclasses
 import itertools
 import os
+import re
 import sys
 import tempfile
 import threading
@@ -160,7 +161,10 @@ class Host(contextlib.ExitStack):
             return os.fspath(data)
         if not is_table(data):
             raise TypeError(f"a table is a path or a DataFrame, not a {type(data).__name__}")
-        path = self.folder / f"dataframe-{len(self._frame_names) + 1}.parquet"
+        # The program calls an unnamed party by its file, and remove_stale() looks for the folder.
+        stem = name if re.fullmatch(r"node-\d+", name) else "dataframe"
+        path = self.folder / f"dataframe-{len(self._frame_names) + 1}" / f"{stem}.parquet"
+        path.parent.mkdir()
         self._frame_names[str(path)] = name
         _frames.save(data, path)
         return f"{path},decimal=point"

@@ -119,8 +119,8 @@ class Process:
         if self._child.wait() == 0:
             self._show_messages()
 
-    def check(self, reason: str = "") -> None:
-        """Raises unless the command has succeeded. ``reason`` replaces that of its last event."""
+    def check(self, reason: str = "", cause: str = "") -> None:
+        """Raises unless the command has succeeded. ``reason`` replaces that of its last event, and ``cause`` ends the message."""
         code = self._child.wait()
         if code == 0:
             return
@@ -134,7 +134,7 @@ class Process:
         for argument in self._arguments:
             # The caller wrote a keyword argument, not --set.
             message = message.replace(argument.replace("=", " ", 1) + ": ", "") if argument.startswith("--set=") else message
-        raise Error(message, code if code in (2, 3, 4) else 1)
+        raise Error(f"{message}\n{cause}" if cause else message, code if code in (2, 3, 4) else 1)
 
     def stop(self) -> None:
         """Lets the command stop in order. Kills it after 30 s, or at a second Ctrl-C."""

@@ -7,6 +7,7 @@ import difflib
 from typing import Any, Dict, FrozenSet, Iterable, List, Mapping, Tuple
 
 from ._codes import CODES
+from ._compatibility import is_interrupted_fit
 from .diagnostics import Diagnostic
 from .errors import Error
 
@@ -57,7 +58,11 @@ def to_json(diagnostic: Diagnostic) -> Dict[str, Any]:
 
 
 def listed_in(stored: Mapping[str, Any]) -> List[Diagnostic]:
-    """The diagnostics of a report or a result. An earlier release's has only texts, which get the general code."""
+    """The diagnostics of a report or a result. An earlier release's has only texts."""
     if "diagnostics" in stored:
         return list(map(from_json, stored["diagnostics"]))
-    return [diagnostic_of("uncoded", text.rstrip("."), text) for text in stored.get("warnings", [])]
+    return list(map(_of_text, stored.get("warnings", [])))
+
+
+def _of_text(text: str) -> Diagnostic:
+    return diagnostic_of("fit-interrupted", "", text) if is_interrupted_fit(text) else diagnostic_of("uncoded", text.rstrip("."), text)

@@ -21,6 +21,8 @@ from ._seeding import Seeded, seeded
 from ._warnings import Notices, deliver, sent_to, warn
 from .trainer import Evaluation, Job, Parameters, Plan
 
+_NOTICES = "_demofl_notices"  # the attribute in which a worker's exception carries them
+
 
 class Call(NamedTuple):
     """A call of a trainer's method. ``seeds`` says whether a repeatable plan may seed the global generators."""
@@ -182,6 +184,8 @@ def _submit(executor: futures.Executor, function: Callable[..., Any], call: Call
             call.plan.check()
     finally:
         future.cancel()
+    if (error := future.exception()) is not None:
+        deliver(*(notice._replace(may_raise=False) for notice in vars(error).pop(_NOTICES, ())))
     result, notices = pickle.loads(future.result())
     deliver(*notices)
     return result
@@ -189,8 +193,12 @@ def _submit(executor: futures.Executor, function: Callable[..., Any], call: Call
 
 def _work(function: Callable[..., Any], arguments: bytes) -> bytes:
     notices = Notices()
-    with sent_to(notices.add):
-        result = function(*pickle.loads(arguments))
+    try:
+        with sent_to(notices.add):
+            result = function(*pickle.loads(arguments))
+    except Exception as error:
+        vars(error)[_NOTICES] = notices
+        raise
     return _dumps((result, notices))
 
 

@@ -30,7 +30,7 @@ def warn_of_unlisted(names: Collection[str]) -> None:
     """For a job that does not set ``metrics``."""
     if names:
         warn(
-            "metrics-unlisted", ",".join(sorted(names)),
+            "metrics-unlisted", "",
             "The trainers have metrics that the job does not list, so they are missing from the history. "
             f"Set metrics={sorted(names)}, or metrics=[] to go without them.")
 

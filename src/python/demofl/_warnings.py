@@ -205,9 +205,9 @@ class JobWarnings:
         self._of_job.pop(key, None)
 
     def _is_repeat(self, notice: Notice) -> bool:
-        """A script that ignores a code does not silence another party."""
+        """A script that ignores a code silences its node's copy, but not another party."""
         known = self._of_job.get(key_of(notice.diagnostic))
-        return known is not None and (notice.diagnostic.ignored or not known.diagnostic.ignored)
+        return known is not None and (notice.is_from_program or notice.diagnostic.ignored or not known.diagnostic.ignored)
 
     def _is_due(self, notice: Notice) -> bool:
         now = notice.condition

@@ -8,6 +8,7 @@ import dataclasses
 import functools
 import json
 import numbers
+import os
 import shutil
 import sys
 import time
@@ -31,6 +32,8 @@ from .results import Result
 from .strategy import Strategy
 
 _DEFAULT_LR = "0.05"
+# Earlier releases only printed these findings, so no filter of warnings makes them end a run.
+_NEVER_RAISED = ("answer-failed", "update-not-finite", "metrics-missing", "metrics-unlisted", "job-path-ambiguous", "job-input-changed")
 
 
 def run(
@@ -190,11 +193,14 @@ def describe(
     issued = JobWarnings(fail_on_warning, ignore_warnings)
     with Host(warnings=issued) as host:
         out = host.folder / "schema.json"
-        for name, table in _named([tables] if is_table(tables) else tables).items():
+        for number, (name, table) in enumerate(_named([tables] if is_table(tables) else tables).items(), 1):
+            if not isinstance(tables, Mapping):
+                name = os.fspath(table) if _settings.is_path(table) else "the DataFrame" if table is tables else f"DataFrame {number}"
+            spec = host.table(table, name)
             options: Dict[str, Any] = {"with": out} if out.exists() else {"target": target}
             options["person"] = person
-            with sent_to(lambda notice: host.receive(_of_table(name, notice))):
-                ask("data", "describe", host.table(table), f"--out={out}", *_settings.flags(options))
+            with sent_to(lambda notice: host.receive(_of_table(name, spec, notice))):
+                ask("data", "describe", spec, f"--out={out}", *_settings.flags(options))
         schema = json.loads(out.read_text(encoding="utf-8"))
     for field in schema["fields"]:
         if "question" in field:
@@ -204,10 +210,11 @@ def describe(
     return schema
 
 
-def _of_table(name: str, notice: Notice) -> Notice:
-    found = notice.diagnostic
-    subject = f"{name}: {found.subject}" if found.subject else name
-    return notice._replace(diagnostic=dataclasses.replace(found, subject=subject, text=f"{name}: {found.text}"))
+def _of_table(name: str, spec: str, notice: Notice) -> Notice:
+    """Puts the table's name first, in place of the path with which the program begins some findings."""
+    found, path = notice.diagnostic, spec if os.path.exists(spec) else spec.partition(",")[0]
+    subject = name if found.subject in ("", path) else f"{name}: {found.subject.removeprefix(path + ': ')}"
+    return notice._replace(diagnostic=dataclasses.replace(found, subject=subject, text=f"{name}: {found.text.removeprefix(path + ': ')}"))
 
 
 def _named(parties: Any) -> Dict[str, Any]:
@@ -317,13 +324,19 @@ def _has_begun(folder: Path) -> bool:
 
 
 def _follow(arguments: List[str], host: Host, watcher: Watcher, folder: Path, accept_failures: bool) -> None:
+    def receive(notice: Notice) -> None:
+        host.receive(notice._replace(may_raise=notice.diagnostic.code not in _NEVER_RAISED))
+
     with Process(arguments, watcher.message) as process:
         has_finished = False
-        for event in process.events(host.check, host.receive):
+        for event in process.events(host.check, receive):
             watcher.event(event)
             if event.get("event") == "dropped" and event.get("cause") == "notFinite" and not accept_failures:
                 raise Error(f"{event['name']} failed in round {event['round']}: {event['reason']}.")
             has_finished |= event.get("event") == "finished"
         host.check()
         # The report adds the last refusal to the server's reason.
-        process.check(Result(folder).report["reason"] if has_finished and (folder / "report.json").exists() else "")
+        reason = Result(folder).report["reason"] if has_finished and (folder / "report.json").exists() else ""
+        # The server never learns why an owner's answer failed.
+        causes = [found.text for found in host.warnings.diagnostics if found.code == "answer-failed"]
+        process.check(reason, causes[-1] if causes else "")

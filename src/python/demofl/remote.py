@@ -20,7 +20,7 @@ from ._progress import Progress
 from ._records import FIT_INTERRUPTED, known_codes
 from ._settings import JobLike, PathLike
 from ._summary import warn_of_unlisted
-from ._warnings import JobWarnings, Notice, sent_to, warn
+from ._warnings import JobWarnings, Notice, Notices, deliver, sent_to, warn
 from .diagnostics import Diagnostic
 from .errors import Error
 from .results import Result, Table, _table
@@ -77,6 +77,20 @@ class _Client:
         with self.flags() as flags:
             return ask(*arguments, *flags)
 
+    def look_up(self, *arguments: str) -> Event:
+        """Issues no warning, because the caller cannot name any to ignore. ``wait()`` and ``status()`` issue them."""
+        with sent_to(lambda _: None):
+            return self.ask(*arguments)[0]
+
+    def queue(self, *arguments: str) -> Event:
+        """No filter makes the command's warnings raise, because the caller would lose the queued job's number."""
+        notices = Notices()
+        try:
+            with sent_to(notices.add):
+                return self.ask("job", *arguments)[0]
+        finally:
+            deliver(*(notice._replace(may_raise=False) for notice in notices))
+
 
 class Service:
     """A service, from :func:`connect`. Every call connects anew, so there is nothing to close."""
@@ -95,9 +109,10 @@ class Service:
 
     def nodes(self) -> Table:
         """Each node's ``name``, whether it is ``online`` and ``in_run``, its listed ``datasets``, and why it keeps jobs ``waiting``."""
+        nodes = self._client.look_up("status")["nodes"]
         return _table(["name", "online", "in_run", "datasets", "waiting"], (
             [node["name"], node["inRun"] or not node["left"], node["inRun"], node["datasets"],
-             "; ".join(f"job {hold['job']}: {hold['reason']}" for hold in node["holds"])] for node in self._ask("status")[0]["nodes"]))
+             "; ".join(f"job {hold['job']}: {hold['reason']}" for hold in node["holds"])] for node in nodes))
 
     def jobs(self) -> Table:
         """Each job's ``number``, ``name``, ``state``, ``author``, time ``submitted``, and the ``reason`` why it ended or waits."""
@@ -108,9 +123,7 @@ class Service:
 
     def job(self, number: int) -> RemoteJob:
         """An earlier job."""
-        issued = self._new_warnings()
-        with sent_to(issued.add):
-            return RemoteJob(self._client, self._client.ask("job", "show", str(number))[0]["number"], issued)
+        return RemoteJob(self._client, self._client.look_up("job", "show", str(number))["number"], self._new_warnings())
 
     def submit(
         self, job: JobLike = None, *, name: Optional[str] = None, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (),
@@ -155,7 +168,7 @@ class Service:
             raise TypeError("data= is a path on the server, and is never uploaded; choose the owners' data with dataset=")
         with Host() as host:
             flags = _settings.flags({"name": name, "for_trainers": "start" in keys and "model" not in keys})
-            return self._client.ask("job", "submit", *_settings.job_arguments(job, keys, host.folder), *flags)[0]
+            return self._client.queue("submit", *_settings.job_arguments(job, keys, host.folder), *flags)
 
     def run(
         self, job: JobLike = None, *, name: Optional[str] = None, folder: Optional[PathLike] = None, progress: bool = True,
@@ -198,7 +211,7 @@ class RemoteJob:
 
     def info(self) -> Dict[str, Any]:
         """The fields of ``demofl job show --json``."""
-        return self._ask("show")
+        return self._client.look_up("job", "show", str(self.number))
 
     def events(self, timeout: Optional[float] = None) -> Generator[Event, None, None]:
         """Yields the events from the job's start to its end, across failovers.
@@ -294,7 +307,7 @@ class RemoteJob:
         """Runs a finished job again, under a new number."""
         issued = JobWarnings(self._warnings.fails, self._warnings.ignored)
         with sent_to(issued.add):
-            return RemoteJob(self._client, self._client.ask("job", "retry", str(self.number))[0]["number"], issued)
+            return RemoteJob(self._client, self._client.queue("retry", str(self.number))["number"], issued)
 
     def delete(self) -> None:
         """Removes a finished job and its results from every server."""

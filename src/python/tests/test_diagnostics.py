@@ -16,7 +16,8 @@ from test_warnings import MODEL, fixed_rate, warnings_of
 import demofl
 from demofl import __main__
 from demofl._codes import CODES
-from demofl._records import FIT_INTERRUPTED, diagnostic_of, to_json
+from demofl._records import FIT_INTERRUPTED, diagnostic_of, listed_in, to_json
+from demofl._summary import warn_of_unlisted
 from demofl._warnings import JobWarnings, Notice, sent_to, warn
 from demofl.arrays import FunctionTrainer
 
@@ -31,7 +32,8 @@ for found in json.load(open("said.json")).get(sys.argv[2 if sys.argv[1] == "job"
     print(json.dumps({"event": "diagnostic", **found}), file=sys.stderr)
     if "--with-text" in sys.argv:
         print(json.dumps({"event": "clipped", "text": found["text"], "diagnostic": found}))
-print(json.dumps({"event": "started", "number": 1, "settings": {}, "folder": "."}))
+print(json.dumps({"event": "started", "number": 1, "settings": {}, "folder": ".", "nodes": [], "state": "JOB_STATE_FAILED"}))
+sys.exit("--fails" in sys.argv)
 """
 
 
@@ -141,11 +143,62 @@ def test_no_filter_makes_an_owners_warning_stop_the_node(program, recwarn):
     assert demofl.join(URL, "a.csv", name="a").diagnostics == [OWNERS] and issued_in(recwarn) == [OWNERS, OWNERS]
 
 
-@pytest.mark.parametrize("command, count", [("show", 1), ("logs", 0)])
+@pytest.mark.parametrize("command, count", [("resume", 1), ("logs", 0)])
 def test_an_interruption_no_longer_holds_once_the_job_has_succeeded(program, command, count, recwarn):
     program(**{command: [diagnostic_of(FIT_INTERRUPTED, "", "Interrupted.")]})
+    job = demofl.connect(URL).job(1)
+    job.resume()
 
-    assert demofl.connect(URL).job(1).wait(fail_on_warning=True).diagnostics == [] and len(issued_in(recwarn)) == count
+    assert job.wait(fail_on_warning=True).diagnostics == [] and len(issued_in(recwarn)) == count
+
+
+def test_an_earlier_releases_interruption_gets_its_code():
+    text = "the fit was interrupted, so its last model may be a poor trial step of L-BFGS. Resume it."
+
+    assert listed_in({"warnings": [text]}) == [diagnostic_of(FIT_INTERRUPTED, "", text)]
+
+
+def test_looking_at_a_job_or_the_nodes_issues_nothing(program, recwarn):
+    program(show=[AMBIGUOUS], status=[AMBIGUOUS])
+    service = demofl.connect(URL)
+
+    assert service.job(1).state == "failed" and len(service.nodes()["name"]) == 0 and issued_in(recwarn) == []
+
+
+def test_no_filter_loses_a_queued_job(program, recwarn):
+    program(submit=[AMBIGUOUS], retry=[AMBIGUOUS])
+    warnings.simplefilter("error", demofl.RunWarning)
+
+    assert demofl.connect(URL).submit().retry().number == 1 and issued_in(recwarn) == [AMBIGUOUS] * 2
+
+
+def test_a_filter_ends_a_run_for_a_table_but_not_for_a_partys_round(program, recwarn):
+    failures = [diagnostic_of(code, "ada", "Failed.") for code in ("answer-failed", "update-not-finite")]
+    program(run=[*failures, OWNERS])
+    warnings.simplefilter("error", demofl.RunWarning)
+
+    with pytest.raises(demofl.RunWarning, match=OWNERS.text):
+        demofl.run(3, folder=".")
+
+    assert issued_in(recwarn) == failures
+
+
+def test_a_failed_run_names_the_owners_latest_cause_even_if_it_is_ignored(program):
+    program(run=[diagnostic_of("answer-failed", name, f"{name}: no file") for name in ("ada", "bob")])
+
+    with pytest.raises(demofl.Error, match=r"exit code 1\.\nbob: no file$"):
+        demofl.run(3, folder=".", options={"fails": True}, ignore_warnings="answer-failed")
+
+
+@pytest.mark.parametrize("ignored", [[], ["metrics-unlisted"]])
+def test_the_nodes_own_finding_of_unlisted_metrics_is_a_repeat(ignored, recwarn):
+    issued = JobWarnings()
+    with sent_to(lambda notice: issued.add(notice.ignoring(ignored))):
+        warn_of_unlisted(["f1"])
+
+    issued.add(Notice(diagnostic_of("metrics-unlisted", "", "They stay on this node."), is_from_program=True))
+
+    assert [found.ignored for found in issued.diagnostics] == [bool(ignored)]
 
 
 def test_earlier_results_are_uncoded_and_gain_only_the_analysts_warnings(tmp_path, recwarn):

@@ -13,6 +13,7 @@ from own_loop import plan
 import demofl
 from demofl import _messages as wire
 from demofl._hosting import Host
+from demofl._warnings import warn
 from demofl.arrays import FunctionTrainer
 
 MODEL = {"w": np.zeros(1, np.float32)}
@@ -29,6 +30,19 @@ class Counter:
     def train(self, parameters, plan):
         self.count += 1
         return demofl.Update({"w": parameters["w"] + (np.random.rand() if plan.repeatable else self.count)}, 1, 0, 0, 0)
+
+
+class Failing(Counter):
+    def train(self, parameters, plan):
+        warn("seed-repeats", "", "Before the failure.")
+        raise KeyError("lost")
+
+
+def test_a_call_that_fails_on_an_executor_keeps_its_warnings(warned):
+    with ThreadPoolExecutor(1) as executor, Host(executor=executor) as host, pytest.raises(KeyError, match="lost"):
+        host.stand_in(Failing()).train(MODEL, plan())
+
+    assert warned() == "Before the failure."
 
 
 def test_a_call_reaches_the_party_that_it_names():

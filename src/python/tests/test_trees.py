@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 from demofl import trees
+from demofl._warnings import sent_to
 
 FIELDS = [
     {"name": "dose [mg]", "type": "number", "missingValues": ["-9.00"], "constraints": {"minimum": 0, "exclusiveMaximum": 20}},
@@ -68,6 +69,13 @@ def test_cells_beyond_the_schema_are_read_as_by_the_command_with_a_warning(colum
         matrix = trees.encode(BOOSTER, {**TABLE, column: cells})
     np.testing.assert_array_equal(matrix[:, [field["name"] for field in FIELDS].index(column)], codes)
     assert len(caught) == 1
+
+
+def test_cells_beyond_the_schema_reach_the_current_job():
+    notices = []
+    with sent_to(notices.append):
+        trees.encode(BOOSTER, {**TABLE, "group": ["AB", "A+"]})
+    assert [notice.diagnostic.code for notice in notices] == ["cells-outside-schema"]
 
 
 @pytest.mark.parametrize("table, message", [

@@ -32,7 +32,7 @@ def test_update_that_is_not_finite_ends_the_run_and_names_party_round_and_tensor
 
 def test_built_in_model_that_diverges_ends_the_run_too():
     table = pd.DataFrame(np.random.default_rng(0).normal(size=(900, 3)), columns=["a", "b", "y"])
-    with pytest.raises(demofl.Error, match=r"^node-00\d failed in round \d: its update or a figure is not finite"):
+    with pytest.raises(demofl.Error, match=r"^node-\d{3} failed in round \d: its update or a figure is not finite"):
         demofl.run(3, data=table, schema=demofl.describe(table), model="mlp:8", lr=100, epochs=5, progress=False)
 
 

@@ -76,6 +76,22 @@ def test_drafts_and_nodes_see_orders_durations_and_codes(library, tmp_path):
     assert result["numbers"]["mean"][0] == pytest.approx(226.5)
 
 
+def test_a_drafts_warnings_name_their_table_once(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    frame = pd.DataFrame({"ward": ["east", "west"] * 30 + ["Total"], "beds": [*range(60), 1770], "y": [1, 2] * 30 + [90]})
+    frame.to_csv("north.csv", index=False)
+    for tables, name in [("north.csv", "north.csv"), ({"ada": "north.csv"}, "ada")]:
+        with pytest.warns(demofl.RunWarning) as caught:
+            demofl.describe(tables)
+        for text in (str(warning.message) for warning in caught if warning.category is demofl.RunWarning):
+            assert text.startswith(f"{name}: ") and "north.csv" not in text.removeprefix(name)
+
+
+def test_a_copy_is_named_after_its_party():
+    with Host() as host:
+        assert Path(host.table(typed_frame(), "node-002").partition(",")[0]).match("dataframe-*/node-002.parquet")
+
+
 def test_copied_durations_keep_their_unit(tmp_path):
     frame = pd.DataFrame({"stay": pd.to_timedelta(["20 days", "-1 hour", None, "08:30:01.000000001"]), "row": range(4)})
     assert as_read(frame, tmp_path) == {"stay": ["20 days 00:00:00", "-1 days +23:00:00", "", "08:30:01.000000001"]}
