@@ -82,15 +82,6 @@ class _Client:
         with sent_to(lambda _: None):
             return self.ask(*arguments)[0]
 
-    def queue(self, *arguments: str) -> Event:
-        """No filter makes the command's warnings raise, because the caller would lose the queued job's number."""
-        notices = Notices()
-        try:
-            with sent_to(notices.add):
-                return self.ask("job", *arguments)[0]
-        finally:
-            deliver(*(notice._replace(may_raise=False) for notice in notices))
-
 
 class Service:
     """A service, from :func:`connect`. Every call connects anew, so there is nothing to close."""
@@ -168,7 +159,7 @@ class Service:
             raise TypeError("data= is a path on the server, and is never uploaded; choose the owners' data with dataset=")
         with Host() as host:
             flags = _settings.flags({"name": name, "for_trainers": "start" in keys and "model" not in keys})
-            return self._client.queue("submit", *_settings.job_arguments(job, keys, host.folder), *flags)
+            return _queue(self._client, "submit", *_settings.job_arguments(job, keys, host.folder), *flags)
 
     def run(
         self, job: JobLike = None, *, name: Optional[str] = None, folder: Optional[PathLike] = None, progress: bool = True,
@@ -307,7 +298,7 @@ class RemoteJob:
         """Runs a finished job again, under a new number."""
         issued = JobWarnings(self._warnings.fails, self._warnings.ignored)
         with sent_to(issued.add):
-            return RemoteJob(self._client, self._client.queue("retry", str(self.number))["number"], issued)
+            return RemoteJob(self._client, _queue(self._client, "retry", str(self.number))["number"], issued)
 
     def delete(self) -> None:
         """Removes a finished job and its results from every server."""
@@ -329,6 +320,16 @@ class RemoteJob:
     def _ask(self, command: str, *arguments: str) -> Event:
         with sent_to(self._warnings.add):
             return self._client.ask("job", command, str(self.number), *arguments)[0]
+
+
+def _queue(client: _Client, *arguments: str) -> Event:
+    """No filter makes the command's warnings raise, because the caller would lose the queued job's number."""
+    notices = Notices()
+    try:
+        with sent_to(notices.add):
+            return client.ask("job", *arguments)[0]
+    finally:
+        deliver(*(notice._replace(may_raise=False) for notice in notices))
 
 
 def _for_analyst(notice: Notice) -> Notice:
