@@ -9,7 +9,8 @@ public sealed class ProcessTests(ITestOutputHelper output)
     /// <summary>For a machine with much else to do: nothing here takes a tenth of it by itself.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    public static TheoryData<string> Quick => [.. Registry.Quick.Select(s => s.Name)];
+    /// <summary>RunTests, ClusterDemoTests and JobQueueTests already kill a leader and a coordinator, and empty a disk.</summary>
+    public static TheoryData<string> Quick => [.. Registry.Quick.Select(s => s.Name).Except(["kill-leader", "servers"])];
 
     [UnixTheory]
     [MemberData(nameof(Quick))]

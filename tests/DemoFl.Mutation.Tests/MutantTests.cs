@@ -3,8 +3,8 @@ namespace DemoFl.Mutation.Tests;
 /// <summary>The simulator can fail: whoever breaks the product in one of these ways is caught.</summary>
 public sealed class MutantTests(Hunts hunts) : IClassFixture<Hunts>
 {
-    /// <summary>Many more than the mutants need, all of them together.</summary>
-    private const int SoundSeeds = 2_000;
+    /// <summary>Each hunt also tries its own seed on the product as it is. <c>scripts/mutants</c> runs 2,000.</summary>
+    private const int SoundSeeds = 200;
 
     public static TheoryData<string> Names => [.. Collection.Names];
 

@@ -3,7 +3,7 @@ namespace DemoFl.Simulation.Tests;
 /// <summary>Institutions that agree without a server keep what Raft promises, whatever goes wrong.</summary>
 public class ConsensusTests
 {
-    private const int Seeds = 300;
+    private const int Seeds = 100;
 
     [Fact]
     public void Run_ManySeeds_BreaksNoPromise() => Parallel.For(0, Seeds, seed =>

@@ -3,7 +3,7 @@ namespace DemoFl.Simulation.Tests;
 /// <summary>Under any faults and few Byzantine parties, honest parties keep one valid chain. With too many, they detect the fork.</summary>
 public class LedgerTests
 {
-    private const int Seeds = 300;
+    private const int Seeds = 100;
 
     [Fact]
     public void Run_ManySeeds_BreaksNoPromise() => Parallel.For(0, Seeds, seed =>

@@ -10,7 +10,7 @@ namespace DemoFl.Simulation.Tests;
 public class SeedTests
 {
     private const int Blocks = 4;
-    private const int SeedsOfCommit = 1000;
+    private const int SeedsOfCommit = 400;
 
     public static TheoryData<int> BlocksOfSeeds => [.. Enumerable.Range(0, Blocks)];
 

@@ -37,6 +37,7 @@ internal static class Interpreter
             {
                 ["PYTHONPATH"] = $"{Package}:{System.IO.Path.Combine(Package, "examples")}",
                 ["PYTHONDONTWRITEBYTECODE"] = "1",
+                ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1",
                 ["OMP_NUM_THREADS"] = "1",
                 ["DEMOFL"] = $"dotnet {TestedProgram.Path}",
             }
