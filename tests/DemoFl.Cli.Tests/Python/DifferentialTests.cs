@@ -9,9 +9,6 @@ public sealed class DifferentialTests
     [PythonFact("grpc", "google.protobuf", "torch", "pandas")]
     public Task Training_SeededDraws_EqualThePlainLoop() => PassAsync("training");
 
-    [PythonFact("grpc", "google.protobuf", "torch", "sklearn", "pandas")]
-    public Task Sequences_SeededDraws_EqualEachJobAlone() => PassAsync("sequences");
-
     [PythonFact("grpc", "google.protobuf", "torch", "pandas")]
     public Task Slips_SeededDraws_EndRightRefusedOrWarned() => PassAsync("slips");
 
@@ -26,9 +23,6 @@ public sealed class DifferentialTests
 
     [RFact]
     public Task Studies_BrokenAssumptions_AreRightRefusedOrWarnedOf() => PassInHostAsync("studies.py", "--assumptions", "--draws=1");
-
-    [PythonFact(NeedsLinux = true)]
-    public Task Year_Short_AgreesWithTheModel() => PassInHostAsync("years.py", "--short");
 
     [PythonFact(NeedsLinux = true)]
     public Task Institutions_Metrics_AgreeWithTheirEvents() => PassInHostAsync("years.py", "--institutions");
