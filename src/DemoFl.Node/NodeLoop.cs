@@ -68,7 +68,8 @@ internal sealed class NodeLoop : IDisposable
         var settings = new NodeSettings(session.Run, self, options.Incarnation, options.Leads, options.Policy, earlier.Memory)
         {
             HasData = options.HasData,
-            Judge = order => AggregationObjection(order) ?? _subjects.Objection(order) ?? gate.Objection(order),
+            JobRule = (order, leaders) => AnnouncedJob.AggregationObjection(session.Job, order, leaders?.Seats.Length ?? 0),
+            Judge = order => _subjects.Objection(order) ?? gate.Objection(order),
             PartyRule = (order, leaders) => gate.AsParty(AtItsShortest(order), leaders) ?? _subjects.Refusal(order),
         };
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
@@ -135,9 +136,6 @@ internal sealed class NodeLoop : IDisposable
     }
 
     public void Dispose() => _channels.Dispose();
-
-    private string? AggregationObjection(RoundOrder order) =>
-        AnnouncedJob.AggregationObjection(_session.Job, order, _machine.Leaders?.Seats.Length ?? 0);
 
     /// <summary>An owner's <c>min-upload-deadline</c> is about the time that the party can count on, and not about the cap.</summary>
     private RoundOrder AtItsShortest(RoundOrder order) =>

@@ -13,11 +13,16 @@ public sealed record NodeSettings(
     /// <summary>What the host has against a round, by what it knows of its subject, or null. Asked once for every round.</summary>
     public Func<RoundOrder, string?>? Judge { get; init; }
 
+    /// <summary>Why a round with these leaders breaks the terms of the job that the node joined, or null.</summary>
+    public Func<RoundOrder, LeaderSet?, string?>? JobRule { get; init; }
+
     /// <summary>Why this node is no party of a round with these leaders, or null. It may still lead.</summary>
     public Func<RoundOrder, LeaderSet?, PartyRefusal?>? PartyRule { get; init; }
 
     internal string? Objection(RoundOrder order, LeaderSet? leaders) =>
-        Judge?.Invoke(order) ?? (order is RoundSpec training ? Policy.Objection(training, leaders) : Policy.Objection(order, leaders));
+        JobRule?.Invoke(order, leaders)
+        ?? Judge?.Invoke(order)
+        ?? (order is RoundSpec training ? Policy.Objection(training, leaders) : Policy.Objection(order, leaders));
 
     internal PartyRefusal? Refusal(RoundOrder order, LeaderSet? leaders) => !HasData ? NoData
         : (order is RoundSpec training ? Policy.PartyRule?.Invoke(training, leaders) : null) ?? PartyRule?.Invoke(order, leaders);
