@@ -14,7 +14,7 @@ internal static class DiagnosticOptions
     private static readonly Option<string[]> Ignore = new(WarningPolicy.IgnoreFlag)
     {
         HelpName = "CODE",
-        Description = "Neither print nor fail on the warnings or notes with this code (repeatable). Files and JSON still have them.",
+        Description = "Neither print nor fail on this code (repeatable, or with commas). Files and JSON still have them.",
         Recursive = true,
     };
 

@@ -16,5 +16,5 @@ public sealed class FederationException(string message, Exception? innerExceptio
     public int? SubmittedJob { get; internal init; }
 
     /// <summary>The call's warnings and notes before it failed.</summary>
-    public IReadOnlyList<Diagnostic> Diagnostics { get; internal init; } = [];
+    public IReadOnlyList<Diagnostic> Diagnostics { get; internal set; } = [];
 }

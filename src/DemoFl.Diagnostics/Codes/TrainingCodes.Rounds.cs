@@ -38,7 +38,10 @@ internal static partial class TrainingCodes
         Analyst,
         "Every process that can lead holds a slot, so a round that loses a leader is aborted.",
         "Raise `processes`, or name more `candidates`."
-    );
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
 
     public static readonly DiagnosticCode HeartbeatTooSlow = new(
         "heartbeat-too-slow",

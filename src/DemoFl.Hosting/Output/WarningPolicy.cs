@@ -18,7 +18,7 @@ internal static class WarningPolicy
             return codes;
         }
 
-        string? nearest = new KnownKeys(DiagnosticCatalog.All.Select(code => code.Name)).Nearest(unknown);
+        string? nearest = new KnownKeys(DiagnosticCatalog.All.Select(code => code.Name)).Nearest(unknown.Trim('[', ']'));
         string hint = nearest is null ? "." : $"; did you mean '{nearest}'?";
         throw new CliException(
             $"{IgnoreFlag}: '{TextTable.Printable(unknown)}' is not a code{hint} "

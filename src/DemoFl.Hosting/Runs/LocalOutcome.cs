@@ -82,7 +82,7 @@ internal sealed class LocalOutcome(JobValues job, RunOptions options)
         }
 
         report = report with { Succeeded = exitCode == ExitCode.Success, Reason = ReasonOf(exitCode), Checkpoint = _end?.Checkpoint };
-        return new RunResult(exitCode, report, options.Folder);
+        return new RunResult(exitCode, report, options.Folder) { LastFailure = LastFailure };
     }
 
     private string ReasonOf(int exitCode) =>

@@ -5,6 +5,9 @@ namespace DemoFl.Hosting.Runs;
 /// <summary>What a run came to.</summary>
 internal sealed record RunResult(int ExitCode, RunReport Report, string Folder)
 {
+    /// <inheritdoc cref="LocalOutcome.LastFailure"/>
+    public string LastFailure { get; init; } = "";
+
     public IReadOnlyList<ReportedRound> Rounds => Report.Rounds;
 
     public ReportedRound? Last => Rounds.Count == 0 ? null : Rounds[^1];

@@ -32,7 +32,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             var (job, run) = Read(given, folder.Path);
             var outcome = new LocalOutcome(job, run);
             int exitCode = await HostAsync(job, run, outcome);
-            return ResultOf(job.Task, outcome.Conclude(exitCode), outcome.LastFailure);
+            return ResultOf(job.Task, outcome.Conclude(exitCode));
         }
         catch when (isNew && Directory.Exists(folder.Path) && !RunPlace.HoldsRun(folder.Path))
         {
@@ -183,7 +183,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         }
     }
 
-    private FederationResult ResultOf(JobTask task, RunResult ended, string lastFailure)
+    private FederationResult ResultOf(JobTask task, RunResult ended)
     {
         var report = ended.Report;
         DiagnosticSink.Report(report.Diagnostics);
@@ -191,7 +191,8 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         call.Token.ThrowIfCancellationRequested();
         if (!report.Succeeded)
         {
-            throw new CliException($"The run failed: {report.Reason.TrimEnd('.')}. {lastFailure}".TrimEnd(), inner: call.TrainerFailure);
+            string message = $"The run failed: {report.Reason.TrimEnd('.')}. {ended.LastFailure}";
+            throw new CliException(message.TrimEnd(), inner: call.TrainerFailure);
         }
 
         var result = new FederationResult(call, succeeded: true, report.Reason)

@@ -105,6 +105,11 @@ internal sealed class LibraryCall
             await ((Task)working).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return await Task.FromException<T>(await _failure.Task);
         }
+        catch (FederationException e)
+        {
+            e.Diagnostics = Diagnostics;
+            throw;
+        }
         catch (CliException e)
         {
             throw Failure(e.Message, e.ExitCode, e.InnerException);
@@ -130,7 +135,6 @@ internal sealed class LibraryCall
             throw new FederationException(Names.In(failure))
             {
                 IsDueToWarnings = true,
-                Diagnostics = Diagnostics,
                 Result = result as FederationResult,
                 SubmittedJob = result as int?,
             };

@@ -89,7 +89,7 @@ public sealed partial class ResultFilesTests
             \bottomrule
             \end{tabular}}
             \par\smallskip\footnotesize\raggedright
-            \textbf{Warning:} \textless{}b\textgreater{}5\%\textless{}/b\textgreater{} are missing. [values-undefined]\par
+            \textbf{Warning:} \textless{}b\textgreater{}5\%\textless{}/b\textgreater{} are missing. {[}values-undefined]\par
             Three sites.\par
             \end{table}
 

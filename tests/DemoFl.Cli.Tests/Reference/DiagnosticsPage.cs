@@ -8,8 +8,8 @@ internal static class DiagnosticsPage
     private const string Introduction = """
         # Warnings and notes
 
-        Every warning ends with its code in brackets, and this page explains each code. A note has a code too, but describes correct use: it
-        is in no list of warnings and fails nothing. Codes are stable, and their wording is not.
+        The command prints each warning with its code in brackets, and Python's `RunWarning` has it as `code`. A note has a code too, but
+        describes correct use: it is in no list of warnings and fails nothing. Codes are stable, and their wording is not.
 
         ## Fail on warnings, or ignore one
 
@@ -21,10 +21,13 @@ internal static class DiagnosticsPage
 
         Failing keeps the result. The work is finished and its files are written; then the command exits with code 6, and Python and C# raise
         an exception that has the result. A command fails only on the warnings that it sees, so `job submit` needs `--wait` for those of the
-        job's rounds. An unknown code is an error before any work.
+        job's rounds, and a dry run cannot foresee them. An unknown code is an error before any work.
 
         An ignored code is not printed and fails nothing, but it is still recorded: in `report.json`, in a result's files, in the output of
         `--json` and on the owner's page. The options apply to the one command or call, so an analyst cannot silence an owner's warning.
+
+        A warning that belongs to a result or to a training's progress is printed with it on standard output, and the others go to standard
+        error. `--diagnostics json` puts all of them on standard error, among its plain messages, and leaves standard output as it is.
 
         ## Readers
 

@@ -70,15 +70,17 @@ public sealed class DryRunTests : FolderTests
     }
 
     [Theory]
-    [InlineData("rounds=3", "All 3 processes lead")]
-    [InlineData("leaders=1", "A single leader has no other leader")]
-    [InlineData("leaders=2 heartbeat=1m", "A leader that hangs is noticed after 180 s, and a round has 30 s to close")]
-    public async Task DryRun_LostLeaderWithoutAWayOn_IsAWarning(string settings, string warning)
+    [InlineData("rounds=3", "All 3 processes lead", "note")]
+    [InlineData("leaders=1", "A single leader has no other leader", "warning")]
+    [InlineData("leaders=2 heartbeat=1m", "A leader that hangs is noticed after 180 s, and a round has 30 s to close", "warning")]
+    public async Task DryRun_LostLeaderWithoutAWayOn_IsReported(string settings, string warning, string severity)
     {
         string[] line = ["--dry-run", "--min-leaders", "1", "--folder", Folder["run"], .. Small.Job(settings.Split(' '))];
         var plan = await RunCommand.Create().FactsAsync(line);
-        Assert.StartsWith(warning, Assert.Single(plan["warnings"]!.AsArray())!.GetValue<string>(), StringComparison.Ordinal);
-        Assert.Empty((await RunCommand.Create().FactsAsync([.. line, "--set", "on-leader-lost=abort"]))["warnings"]!.AsArray());
+        var found = Assert.Single(plan["diagnostics"]!.AsArray())!.AsObject();
+        Assert.Equal(severity, found.Text("severity"));
+        Assert.StartsWith(warning, found.Text("text"), StringComparison.Ordinal);
+        Assert.Empty((await RunCommand.Create().FactsAsync([.. line, "--set", "on-leader-lost=abort"]))["diagnostics"]!.AsArray());
     }
 
     [Fact]
