@@ -124,9 +124,11 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         string[] averaged = [.. job.Tensors.Select(shape => shape.Name)];
         if (job.FrozenFingerprint is "" && ModuleTensor.Absent(tensors, averaged).FirstOrDefault(FrozenFingerprint.Covers) is { } frozen)
         {
-            DiagnosticSink.Report(TrainerCodes.FrozenWeightsUnchecked.Of(
-                $"The job neither averages nor compares frozen weights such as '{frozen.Name}'. "
-                    + "Make its start model with TorchParty.WeightsOf, or set TorchParty.CheckFrozen to false.")
+            DiagnosticSink.Report(
+                TrainerCodes.FrozenWeightsUnchecked.Of(
+                    $"The job neither averages nor compares frozen weights such as '{frozen.Name}'. "
+                        + "Make its start model with TorchParty.WeightsOf, or set TorchParty.CheckFrozen to false."
+                )
             );
         }
 

@@ -30,9 +30,11 @@ internal static partial class StoredJob
     }
 
     private static void Warn(string folder) =>
-        DiagnosticSink.Report(GeneralCodes.SchemaReadAsBefore.Of(
-            $"the run in {folder} resumes with its schema as release 2 read it, without format, decimalChar, groupChar, "
-                + "exclude, exclusive bounds and further trueValues or falseValues. Start a new run to apply them.")
+        DiagnosticSink.Report(
+            GeneralCodes.SchemaReadAsBefore.Of(
+                $"the run in {folder} resumes with its schema as release 2 read it, without format, decimalChar, groupChar, "
+                    + "exclude, exclusive bounds and further trueValues or falseValues. Start a new run to apply them."
+            )
         );
 
     /// <summary>The ways in which a stored run may have read its settings, the current one first.</summary>

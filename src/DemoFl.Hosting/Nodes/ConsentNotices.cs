@@ -153,8 +153,7 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
             TellOnce(
                 NodeCodes.ExactTraining,
                 node,
-                "level strict does not cover training. Its sums are exact, and can show the count of a rare category by class. "
-                    + advice
+                "level strict does not cover training. Its sums are exact, and can show the count of a rare category by class. " + advice
             );
         }
     }

@@ -39,8 +39,11 @@ internal static class JobPaths
             var (used, beside) = (Path.Combine(workingDirectory, place), Path.Combine(folder, place));
             if (used != beside && Differ(used, beside))
             {
-                yield return GeneralCodes.JobPathAmbiguous.Of(key, $"{key} is {used}, and not the different {beside} beside the job file. "
-                    + $"To choose, write a full path, or give --set {key}=PATH.");
+                yield return GeneralCodes.JobPathAmbiguous.Of(
+                    key,
+                    $"{key} is {used}, and not the different {beside} beside the job file. "
+                        + $"To choose, write a full path, or give --set {key}=PATH."
+                );
             }
         }
     }

@@ -7,8 +7,7 @@ internal sealed class HostLoggers(ILoggerFactory target, LibraryCall call) : ILo
     public void Configure(ILoggingBuilder logging) =>
         ConsoleLog.WithoutFramework(logging.SetMinimumLevel(LogLevel.Trace)).AddProvider(this);
 
-    public ILogger CreateLogger(string categoryName) =>
-        new Logger(target.CreateLogger(categoryName), call);
+    public ILogger CreateLogger(string categoryName) => new Logger(target.CreateLogger(categoryName), call);
 
     public void AddProvider(ILoggerProvider provider) => target.AddProvider(provider);
 

@@ -11,11 +11,7 @@ namespace DemoFl.Sdk;
 /// <summary>The counterpart of <see cref="LocalRun"/> whose hosts are tasks of this process. Both follow the same plan.</summary>
 internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOptions options)
 {
-    private readonly Trainers _trainers = new(call, parties)
-    {
-        AcceptsFailures = options.AcceptFailures,
-        TakeTurns = !options.Parallel,
-    };
+    private readonly Trainers _trainers = new(call, parties) { AcceptsFailures = options.AcceptFailures, TakeTurns = !options.Parallel };
     private string? _sealedModel;
 
     public async Task<FederationResult> RunAsync(JobOptions given)
@@ -92,9 +88,11 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
 
         if (first.Trainer!.HoldsResult())
         {
-            DiagnosticSink.Report(TrainerCodes.StartAlreadyTrained.Of(
-                "This run starts from the model that an earlier run left in the first party's module. To compare settings, make a new "
-                    + "module for each run. To continue training without this warning, set JobOptions.Start.")
+            DiagnosticSink.Report(
+                TrainerCodes.StartAlreadyTrained.Of(
+                    "This run starts from the model that an earlier run left in the first party's module. To compare settings, make a new "
+                        + "module for each run. To continue training without this warning, set JobOptions.Start."
+                )
             );
         }
 

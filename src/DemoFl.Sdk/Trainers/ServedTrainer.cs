@@ -123,9 +123,12 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         _checks.FirstRound ??= plan.Round;
         if (!_checks.HasChanged && (plan.Rounds == 1 || plan.Round != _checks.FirstRound))
         {
-            DiagnosticSink.Report(TrainerCodes.WeightsUnchanged.Of(name,
-                $"The trainer of {name} returns the weights that it received, so its data does not reach the model. "
-                    + "Train those weights, and not a copy of them.")
+            DiagnosticSink.Report(
+                TrainerCodes.WeightsUnchanged.Of(
+                    name,
+                    $"The trainer of {name} returns the weights that it received, so its data does not reach the model. "
+                        + "Train those weights, and not a copy of them."
+                )
             );
         }
     }

@@ -84,8 +84,7 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
         {
             yield return TableCodes.MissingCodeSuspected.Of(
                 $"{column.Name}: {code}",
-                $"'{column.Name}' has {code}, which is read as a date. "
-                    + "If it is a placeholder, put it into the mapping as \"missing\"."
+                $"'{column.Name}' has {code}, which is read as a date. " + "If it is a placeholder, put it into the mapping as \"missing\"."
             );
         }
 

@@ -73,8 +73,7 @@ internal class TrainingTask : JobTask
         }
     }
 
-    public override IEnumerable<Diagnostic> Diagnostics(JobValues values) =>
-        base.Diagnostics(values).Concat(PrivateJob.Warnings(values));
+    public override IEnumerable<Diagnostic> Diagnostics(JobValues values) => base.Diagnostics(values).Concat(PrivateJob.Warnings(values));
 
     public override Job Create(JobValues values) => Groups.Aggregate(TrainingJob.Of(values), (job, group) => group.Apply(job, values));
 

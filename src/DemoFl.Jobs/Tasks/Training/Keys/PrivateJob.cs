@@ -193,10 +193,7 @@ internal static class PrivateJob
         return job with
         {
             Text = $"{job.Text} noise-rounds={values.Rounds}",
-            Description = job.Description with
-            {
-                Diagnostics = [.. noise.Plan is null ? [] : BufferWarnings(job.Parameters, values.Unit)],
-            },
+            Description = job.Description with { Diagnostics = [.. noise.Plan is null ? [] : BufferWarnings(job.Parameters, values.Unit)] },
             Start =
                 first is null ? job.Start
                 : isNewOfTables ? Prepared(job.Table!, job.Model!, first)
