@@ -25,6 +25,9 @@ public sealed class DifferentialTests
     public Task Studies_BrokenAssumptions_AreRightRefusedOrWarnedOf() => PassInHostAsync("studies.py", "--assumptions", "--draws=1");
 
     [PythonFact(NeedsLinux = true)]
+    public Task Year_Short_AgreesWithTheModel() => PassInHostAsync("years.py", "--short");
+
+    [PythonFact(NeedsLinux = true)]
     public Task Institutions_Metrics_AgreeWithTheirEvents() => PassInHostAsync("years.py", "--institutions");
 
     private static async Task PassInHostAsync(string name, params string[] options)
