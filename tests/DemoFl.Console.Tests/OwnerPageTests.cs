@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using DemoFl.Diagnostics;
 using Microsoft.Playwright;
 using static DemoFl.Tests.WatchedPage;
 
