@@ -29,13 +29,20 @@ internal static class JsonChecksum
         int key = text.LastIndexOf(Key, StringComparison.Ordinal);
         if (key < 0 || key < text.TrimEnd().Length - Tail)
         {
-            return text;
+            return HasDamagedKey(text) ? null : text;
         }
 
         string covered = text[..(key + Key.Length)];
         string rest = text[covered.Length..];
         bool matches = rest.StartsWith($"{Of(covered)}\"", StringComparison.Ordinal) && rest[(Digits + 1)..].Trim(' ', '\r', '\n') == "}";
         return matches ? text[..key].TrimEnd().TrimEnd(',') + "}" : null;
+    }
+
+    /// <summary>Whether the last field's name differs from the checksum's in one character.</summary>
+    private static bool HasDamagedKey(string text)
+    {
+        int start = text.LastIndexOf('"') - Digits - Key.Length;
+        return start >= 0 && Key.Where((character, index) => text[start + index] != character).Count() == 1;
     }
 
     private static string Of(string text) => $"{Checksum.Crc32C(Encoding.UTF8.GetBytes(text.Replace("\r", ""))):x8}";

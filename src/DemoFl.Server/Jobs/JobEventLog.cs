@@ -72,16 +72,23 @@ internal sealed class JobEventLog : IDisposable
         }
     }
 
-    /// <summary>Adds the rounds that other coordinators ran, from the report, which is replicated.</summary>
+    /// <summary>Adds other coordinators' rounds and diagnostics from the report, which is replicated.</summary>
     public void AddMissedRounds()
     {
         try
         {
             var events = Read(Path.Combine(_folder, JobFolder.Events), 0).Select(read => RunLine.Parse(read.Line));
             ulong logged = events.OfType<RunLine.RoundCommitted>().LastOrDefault()?.Row.Round ?? 0;
-            foreach (var round in RunReport.Read(Path.Combine(_folder, RunReport.FileName))?.Rounds.Where(r => r.Round > logged) ?? [])
+            var report = RunReport.Read(Path.Combine(_folder, RunReport.FileName)) ?? new RunReport();
+            foreach (var round in report.Rounds.Where(r => r.Round > logged))
             {
                 Write(new RunLine.RoundCommitted(round));
+            }
+
+            var told = events.Select(RunLine.DiagnosticOf).OfType<Diagnostic>().Select(diagnostic => diagnostic.Key).ToHashSet();
+            foreach (var diagnostic in report.Findings.Where(diagnostic => !told.Contains(diagnostic.Key)))
+            {
+                Write(RunLine.Of(diagnostic));
             }
         }
         catch (Exception e) when (e is JsonException or InvalidDataException)
