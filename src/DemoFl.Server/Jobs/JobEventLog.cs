@@ -85,8 +85,8 @@ internal sealed class JobEventLog : IDisposable
                 Write(new RunLine.RoundCommitted(round));
             }
 
-            var told = events.Select(RunLine.DiagnosticOf).OfType<Diagnostic>().Select(diagnostic => diagnostic.Key).ToHashSet();
-            foreach (var diagnostic in report.Findings.Where(diagnostic => !told.Contains(diagnostic.Key)))
+            var known = events.Select(RunLine.DiagnosticOf).OfType<Diagnostic>().Select(diagnostic => diagnostic.Key).ToHashSet();
+            foreach (var diagnostic in report.Findings.Where(diagnostic => !known.Contains(diagnostic.Key)))
             {
                 Write(RunLine.Of(diagnostic));
             }

@@ -154,7 +154,7 @@ CODES = {
     "missing-marker-ambiguous": ("warning", "owner"),
     "model-unchanged": ("warning", "analyst"),
     "no-disclosure-log": ("warning", "owner"),
-    "no-spare-leader": ("warning", "analyst"),
+    "no-spare-leader": ("note", "analyst"),
     "noise-exceeds-updates": ("warning", "analyst"),
     "on-request-failed": ("warning", "owner"),
     "open-trees-allowed": ("warning", "owner"),

@@ -64,6 +64,11 @@ internal static class JsonShape
             return "[string]";
         }
 
+        if (field == "diagnostics" && value is JsonArray { Count: 0 })
+        {
+            return "[{code: string, severity: string, audience: string, subject: string, text: string}]";
+        }
+
         return value is JsonObject && KeyMaps.Contains(field) ? "{...}" : Of(value);
     }
 }

@@ -23,8 +23,10 @@ public sealed class ModelSitesTests
         await federation.CompleteAsync();
 
         var report = JsonNode.Parse(await File.ReadAllTextAsync(federation.RunFile(RunReport.FileName)))!;
-        string warning = Assert.Single(report["warnings"]!.AsArray().GetValues<string>());
-        Assert.StartsWith("no round included harbour (offline);", warning, StringComparison.Ordinal);
+
+        // These rules cap the parties' weights, which has a warning of its own.
+        var warning = Assert.Single(report["diagnostics"]!.AsArray(), found => (string?)found!["code"] != "averaging-inexact")!;
+        Assert.StartsWith("no round included harbour (offline);", (string?)warning["text"], StringComparison.Ordinal);
         Assert.Equal(["offline", "not sampled"], report["sites"]!["absent"]!.AsArray().Select(member => (string?)member!["reason"]));
         Assert.Equal(3, ModelAttendance.ReportIn(federation.RunFile(""))!.Sites!.TookPart.Length);
     }
