@@ -246,7 +246,7 @@ internal static class RunCommand
         string reason = labels.In(result.Report.Reason);
         if (result.ExitCode == ExitCode.Failed)
         {
-            string detail = result.LastFailure.Length > 0 ? $" Cause: {TextTable.Printable(labels.In(result.LastFailure))}" : "";
+            string detail = result.LastFailure.Length > 0 ? $" A node reported: {TextTable.Printable(labels.In(result.LastFailure))}" : "";
             Console.Error.WriteLine($"The run failed: {reason}. What it committed is kept in {result.Folder}.{detail}");
             return;
         }

@@ -9,6 +9,7 @@ import functools
 import json
 import numbers
 import os
+import re
 import shutil
 import sys
 import time
@@ -158,7 +159,7 @@ def run(
             arguments += _settings.flags({**watcher.options(options), "folder": place, "resume": bool(resume)})
             arguments = [*_settings.job_arguments(job, keys, place, host.trainers[0] if host.trainers else None), *arguments]
             _watch_model(host, keys.get("start"), place)
-            _follow(["run", *arguments, *FOLLOW], host, watcher, place, accept_failures)
+            _follow(["run", *arguments, *FOLLOW], host, watcher, place, accept_failures, _files_of(named))
             result = Result(place)
             watcher.warn_of_selection(result.report.get("job", {}), "best-by" in keys)
             if maker is not None:
@@ -323,7 +324,13 @@ def _has_begun(folder: Path) -> bool:
     return (folder / "journal").exists() or (folder / "ledger").exists()
 
 
-def _follow(arguments: List[str], host: Host, watcher: Watcher, folder: Path, accept_failures: bool) -> None:
+def _files_of(named: Mapping[str, Any]) -> Dict[str, str]:
+    """The files of the unnamed parties, by which an error calls them."""
+    unnamed = {name: party for index, (name, party) in enumerate(named.items()) if name == _name_of(index)}
+    return {name: str(party) for name, party in unnamed.items() if _settings.is_path(party) and os.path.isfile(party)}
+
+
+def _follow(arguments: List[str], host: Host, watcher: Watcher, folder: Path, accept_failures: bool, files: Dict[str, str]) -> None:
     def receive(notice: Notice) -> None:
         host.receive(notice._replace(may_raise=notice.diagnostic.code not in _NEVER_RAISED))
 
@@ -337,6 +344,7 @@ def _follow(arguments: List[str], host: Host, watcher: Watcher, folder: Path, ac
         host.check()
         # The report adds the last refusal to the server's reason.
         reason = Result(folder).report["reason"] if has_finished and (folder / "report.json").exists() else ""
+        reason = re.sub(r"(?<!\S)node-\d+(?![\w/.-])", lambda name: files.get(name[0], name[0]), reason)
         # The server never learns why an owner's answer failed.
         causes = [found.text for found in host.warnings.diagnostics if found.code == "answer-failed"]
         process.check(reason, causes[-1] if causes else "")

@@ -46,7 +46,7 @@ public sealed class LocalWarningTests : FolderTests
 
         Assert.Equal(ExitCode.Failed, exitCode);
         Assert.Matches(@"(?s)north\.csv.*\b122\b.*1,304.*decimal.*\[answer-failed\]", error);
-        Assert.Matches(@"The run failed: north .* Cause: .*north\.csv:122.*1,304", error);
+        Assert.Matches(@"The run failed: north .* A node reported: .*north\.csv:122.*1,304", error);
         Assert.DoesNotMatch("node-00", error);
         Assert.DoesNotMatch("1,304|answer-failed", File.ReadAllText(Folder["run", "report.json"]));
     }

@@ -101,3 +101,14 @@ def test_warnings_about_the_tables_reach_the_result_without_progress(recwarn):
     assert demofl.Result(result.folder).diagnostics == [found for found in result.diagnostics if found.audience == "analyst"]
     assert sum("float32 cannot hold the thresholds" in text for text in issued) == 1
     assert sorted(text.split(":")[0] for text in issued if "too few bins for 'fine'" in text) == ["node-001", "node-002", "node-003"]
+
+
+def test_a_malformed_table_is_named_by_its_file(tmp_path):
+    files = [tmp_path / f"{name}.csv" for name in ("north", "east", "south")]
+    for file, last in zip(files, ['"1,304"', "7", "8"]):
+        file.write_text("days,age\n" + "".join(f"{row},{row % 7}\n" for row in range(40)) + f"{last},3\n")
+    schema = {"fields": [{"name": "days", "type": "number"}, {"name": "age", "type": "number"}]}
+    with pytest.raises(demofl.Error, match=r"(?s)The run failed: \S*north\.csv refused.*north\.csv:42.*1,304"):
+        demofl.run(
+            files, task="regression", formula="days ~ age", schema=schema, folder=tmp_path / "run", progress=False,
+            ignore_warnings=["answer-failed", "party-dropped"])
