@@ -26,7 +26,7 @@ internal sealed class DiagnosticSink(Action<Diagnostic> show)
         set => OfFlow.Value = value;
     }
 
-    /// <summary>Receives every new diagnostic, whoever shows it and even if it is ignored.</summary>
+    /// <summary>Receives every new diagnostic, including ignored ones and those that the caller prints itself.</summary>
     public Action<Diagnostic>? Recorded { get; init; }
 
     /// <summary>The codes that are recorded, but neither shown nor counted as warnings.</summary>

@@ -11,8 +11,8 @@ public sealed class ErrorRunTests : FolderTests
             "run", ["--folder", Folder["run"], .. Small.Job("lr=100", "model=mlp:16,16,16", "epochs=20")]);
         ErrorTable.AssertSays(
             "The run failed: {n} rounds in a row were aborted, the last because {reason}; the last to sit out was {node}: its update or a figure is not "
-            + "finite (NaN or infinite); lower lr, scale the features, or look for missing values in its data. What it committed is kept in {folder}."
-            + " A node reported: {detail}",
+            + "finite (NaN or infinite); lower lr, scale the features, or look for missing values in its data. "
+            + "What it committed is kept in {folder}. A node reported: {detail}",
             exitCode, error);
         Assert.Matches(@"round \d+: node-00[123] \([0-9a-f]{8}\) sits out: its update or a figure is not finite", output);
         Assert.Matches(@"node-00[123]: making the update of round \d+ failed: training diverged in epoch \d+", output);

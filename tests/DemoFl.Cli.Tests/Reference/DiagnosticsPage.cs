@@ -19,9 +19,9 @@ internal static class DiagnosticsPage
         | Ignore a code | `--ignore-warning CODE` | `ignore_warnings=["CODE"]` | `IgnoreWarnings` |
         | Read the records | `--diagnostics json` | `result.diagnostics` | `FederationResult.Diagnostics` |
 
-        Failing keeps the result. The work is finished and its files are written; then the command exits with code 6, and Python and C# raise
-        an exception that has the result. A command fails only on the warnings that it sees, so `job submit` needs `--wait` for those of the
-        job's rounds, and a dry run cannot foresee them. An unknown code is an error before any work.
+        Failing keeps the result. The work is finished and its files are written; then the command exits with code 6, and Python and C#
+        raise an exception that has the result. A command fails only on the warnings that it sees, so `job submit` needs `--wait` for
+        those of the job's rounds, and a dry run cannot foresee them. An unknown code is an error before any work.
 
         An ignored code is not printed and fails nothing, but it is still recorded: in `report.json`, in a result's files, in the output of
         `--json` and on the owner's page. The options apply to the one command or call, so an analyst cannot silence an owner's warning.
