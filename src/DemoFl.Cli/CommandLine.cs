@@ -20,6 +20,9 @@ internal static class CommandLine
     /// <summary>The nodes of a small run parse at the same time, and their commands share option objects.</summary>
     private static readonly Lock Parsing = new();
 
+    /// <summary>Made once, because a shared option keeps every command that it was added to.</summary>
+    private static RootCommand FullRoot => field ??= RootOf(AllCommands());
+
     /// <summary>Signals are left to <see cref="Termination"/>.</summary>
     internal static InvocationConfiguration Configuration => new()
     {
@@ -73,15 +76,20 @@ internal static class CommandLine
     public static ParseResult Parse(string[] args)
     {
         using var turn = Parsing.EnterScope();
+        return RootFor(args).Parse([.. args.Select(ExpandHome)]);
+    }
+
+    private static RootCommand RootOf(params Command[] commands)
+    {
         var root = new RootCommand("Federated learning and analytics with secure aggregation: the server sees sums, not individual updates.");
-        foreach (var command in CommandsFor(args))
+        foreach (var command in commands)
         {
             root.Add(command);
         }
 
         Array.ForEach(DiagnosticOptions.All, root.Add);
         CommandHelp.ApplyTo(root);
-        return root.Parse([.. args.Select(ExpandHome)]);
+        return root;
     }
 
     /// <summary>Shells leave a tilde unexpanded in quotes and in <c>--out=~/file</c>; service managers never expand it.</summary>
@@ -92,13 +100,13 @@ internal static class CommandLine
         result.Parent is CommandResult parent ? $"{Path(parent)} {result.Command.Name}" : "demofl";
 
     /// <summary>Making a command loads much of what it works with. Those that run a federation make their own alone.</summary>
-    private static Command[] CommandsFor(string[] args) => args switch
+    private static RootCommand RootFor(string[] args) => args switch
     {
-        ["server", ..] => [ServerCommand.Create()],
-        ["run", ..] => [RunCommand.Create()],
-        ["node", ..] => [NodeCommand.Create()],
-        ["institution", ..] => [InstitutionCommand.Create()],
-        _ => AllCommands(),
+        ["server", ..] => RootOf(ServerCommand.Create()),
+        ["run", ..] => RootOf(RunCommand.Create()),
+        ["node", ..] => RootOf(NodeCommand.Create()),
+        ["institution", ..] => RootOf(InstitutionCommand.Create()),
+        _ => FullRoot,
     };
 
     private static Command[] AllCommands() =>

@@ -102,7 +102,7 @@ internal static class InstitutionCommand
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
         var job = StoredJob.Make(folder, values, JobFactory.Make);
-        Datasets.ReturnMemory();
+        Hosting.Processes.ManagedHeap.Compact();
         string keys = parsed.GetValue(Keys)!.FullName;
         using var key = IdentityKey.Load(Path.Combine(keys, $"{name}.key"));
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));

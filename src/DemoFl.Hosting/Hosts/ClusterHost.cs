@@ -43,7 +43,7 @@ internal static class ClusterHost
         RunHost.RequireSameJob(ready.Settings with { Resume = RunPlace.HoldsRun(folder) }, values);
         bool isNew = !StoredJob.HasRun(folder);
         var job = StoredJob.Make(folder, values, JobFactory.Make);
-        Datasets.ReturnMemory();
+        Processes.ManagedHeap.Compact();
         var server = await ClusterServer.StartAsync(cluster, job, observer, ConsoleLog.At(ready.Level));
         if (isNew)
         {

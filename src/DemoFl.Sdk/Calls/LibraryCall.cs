@@ -81,7 +81,6 @@ internal sealed class LibraryCall
     {
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         ErrorOutput.Current = new LineWriter(line => Report(new(Names.In(line)) { Level = LogLevel.Warning }));
-        Hosting.Processes.ManagedHeap.LeaveAlone();
         using var stop = new CancellationTokenSource();
         await using var cancelling = cancellation.Register(() => Fail(new OperationCanceledException(cancellation)));
         Token = stop.Token;
