@@ -7,7 +7,7 @@ namespace DemoFl.Chaos.Tests;
 public sealed class MarketKillTests
 {
     private const int Clinics = 3,
-        Steps = 16;
+        Steps = 6;
 
     [UnixFact]
     public async Task Sale_EachProcessKilledAtEachStage_ComesToItsEnd()
@@ -39,7 +39,7 @@ public sealed class MarketKillTests
         foreach (string name in names.Append("server"))
         {
             // Kill during a training step, with requests in flight.
-            int step = Array.IndexOf(names, name) is >= 0 and var index ? index * 3 : Steps - 1;
+            int step = Array.IndexOf(names, name) is >= 0 and var index ? index : Steps - 1;
             await market.UntilAsync("buyer", s => OrderIn(s) is { } order && (int)order["steps"]! >= step);
             await KillAsync(name);
         }

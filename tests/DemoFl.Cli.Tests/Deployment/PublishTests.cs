@@ -7,7 +7,7 @@ namespace DemoFl.Cli.Tests.Deployment;
 [Collection(nameof(ProcessCollection))]
 public sealed class PublishTests : FolderTests
 {
-    private static readonly string[] Job = [.. Small.Job("rounds=1")];
+    private static readonly string[] Job = [.. Small.Job("rounds=1", "leaders=2", "processes=2")];
 
     /// <summary>Nothing is compiled ahead of time here: that takes minutes, and all other tests start a program for which it was done.</summary>
     [LinuxFact]
@@ -27,11 +27,10 @@ public sealed class PublishTests : FolderTests
             Directory.CreateDirectory(Folder["empty"]);
             Assert.Contains("keys", await SaysAsync(program, "--help"), StringComparison.Ordinal);
             Assert.Contains("alice", await SaysAsync(program, "keys", "node", "--name", "alice", "--out", "keys"), StringComparison.Ordinal);
-            Assert.Contains("1 round committed", await SaysAsync(program, ["run", "--folder", "run", .. Job]), StringComparison.Ordinal);
+            await AssertTrainsAndExportsTelemetryAsync(program);
             Directory.Delete(Folder["empty"], recursive: true);
         }
 
-        await AssertExportsTelemetryAsync(Path.Combine(release, "linux-x64", "demofl"));
         await AssertReadsSqliteWithoutTemporaryFolderAsync(Path.Combine(release, "linux-x64", "demofl"));
         if (hasPython)
         {
@@ -51,11 +50,18 @@ public sealed class PublishTests : FolderTests
         Assert.Contains("age", output, StringComparison.Ordinal);
     }
 
-    private async Task AssertExportsTelemetryAsync(string program)
+    private async Task AssertTrainsAndExportsTelemetryAsync(string[] program)
     {
         await using var receiver = await OtlpReceiver.StartAsync();
-        using var run = Demofl.StartProgram(program, ["run", "--folder", Folder["traced"], .. Job], receiver.Environment("grpc"));
-        await run.EndAsync().SucceededAsync();
+        string output = await Programs.RunAsync([.. program, "run", "--folder", "run", .. Job], with: start =>
+        {
+            Alone(start);
+            foreach (var (name, value) in receiver.Environment("grpc"))
+            {
+                start.Environment[name] = value;
+            }
+        }).SucceededAsync();
+        Assert.Contains("1 round committed", output, StringComparison.Ordinal);
         Assert.Contains(receiver.Spans, span => span is { Service: "demofl-server", Name: "round" });
         Assert.Contains(receiver.Received, message => message.AsSpan().IndexOf("demofl.round.duration"u8) >= 0);
     }

@@ -22,7 +22,7 @@ public sealed class ErrorRunTests : FolderTests
     [LinuxFact]
     public async Task Run_DiskFull_SaysSoAndGoesOnOnceThereIsRoom()
     {
-        string[] job = ["--folder", Folder["run"], .. Small.Job("model=mlp:64", "rounds=2")];
+        string[] job = ["--folder", Folder["run"], .. Small.Job("model=mlp:64", "rounds=2", "leaders=2", "processes=2")];
         using var full = Demofl.StartWithFileLimit(200, "run", job);
         var (exitCode, _, error) = await full.EndAsync();
         ErrorTable.AssertSays("The run in {folder} cannot continue: {reason}. Fix the cause and restart with --resume; committed rounds are kept.", exitCode, error);
@@ -47,7 +47,7 @@ public sealed class ErrorRunTests : FolderTests
     [LinuxFact]
     public async Task Run_InterruptedBeforeItsFirstRound_ResumesToo()
     {
-        using (var run = Demofl.Start("run --json", ["--folder", Folder["run"], .. Small.Job()]))
+        using (var run = Demofl.Start("run --json", ["--folder", Folder["run"], .. Small.Job("leaders=2", "processes=2")]))
         {
             await run.EventAsync("listening");
             run.Signal("INT");
@@ -56,7 +56,7 @@ public sealed class ErrorRunTests : FolderTests
             Assert.Empty(error);
         }
 
-        var resumed = await Demofl.RunAsync("run --json --resume", ["--folder", Folder["run"], .. Small.Job()]);
+        var resumed = await Demofl.RunAsync("run --json --resume", ["--folder", Folder["run"], .. Small.Job("leaders=2", "processes=2")]);
         Assert.True(resumed.ExitCode == ExitCode.Success, resumed.Error);
     }
 }

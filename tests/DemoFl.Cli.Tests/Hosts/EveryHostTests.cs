@@ -3,7 +3,7 @@ using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests.Hosts;
 
-/// <summary>Every task on every host, through the command line. Only <c>demofl run</c> starts processes.</summary>
+/// <summary>Every task on every host, through the command line. Only <c>demofl run</c> has a process of its own.</summary>
 [Collection(nameof(ConsoleCollection))]
 public sealed class EveryHostTests : IDisposable
 {
@@ -36,11 +36,12 @@ public sealed class EveryHostTests : IDisposable
 
         foreach (var (number, sample) in SampleJobs.All.Index())
         {
-            string[] own = [$"task={sample.Task}", $"leaders={sample.Leaders}", $"processes={sample.Leaders}", .. sample.Settings];
+            string[] own = [$"task={sample.Task}", $"leaders={sample.Leaders}", .. sample.Settings];
             string data = $"data={_folder.Write($"table-{number}.csv", SampleJobs.Table)}";
             string[] job = [.. common.Concat(own).Append(data).SelectMany(setting => new[] { "--set", setting })];
             string[] policy = sample.Settings.Contains("level=audited") ? Audited : [];
-            using var local = Demofl.Start(["run", "--folder", _folder[$"run-{number}"], .. job]);
+            var parties = Three.Select(i => $"--party=party-{i}={TableOf($"run-{number}", i)}");
+            using var local = Demofl.Start(["run", "--folder", _folder[$"run-{number}"], .. job, .. parties]);
             string[][] folders = await Task.WhenAll(
                 // A node with a disclosure log would wait for its owner to approve a plan or a filter.
                 ServerAsync(console, $"server-{number}", job, sample.NeedsApproval ? ["--no-book"] : policy),
@@ -110,8 +111,9 @@ public sealed class EveryHostTests : IDisposable
     }
 
     /// <summary>A third of the table. Each host has its own copy, and so its own disclosure logs.</summary>
-    private string[] Party(string host, int i) =>
-        ["--name", $"party-{i}", "--data", _folder.Write($"{host}-{i}.csv", SampleJobs.Table), "--parts", "3", "--index", $"{i}", .. Allow];
+    private string TableOf(string host, int i) => _folder.Write($"{host}-{i}.csv", SampleJobs.Third(i));
+
+    private string[] Party(string host, int i) => ["--name", $"party-{i}", "--data", TableOf(host, i), .. Allow];
 
     private Task[] Nodes(SharedConsole console, string host, string address, params string[] more) =>
         [.. Three.Select(i => console.Start(["node", "--server", address, "--keys", _folder[$"{host}-keys"], .. Party(host, i), .. more]))];

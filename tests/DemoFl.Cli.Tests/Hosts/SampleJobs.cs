@@ -2,7 +2,6 @@ namespace DemoFl.Cli.Tests.Hosts;
 
 internal sealed record SampleJob(string Task, params string[] Settings)
 {
-    /// <summary>As few as possible, because <c>demofl run</c> starts a process for each.</summary>
     public int Leaders { get; init; } = 2;
 
     /// <summary>The result columns to compare, for a task that adds noise to the others; null for all.</summary>
@@ -53,4 +52,7 @@ internal static class SampleJobs
             return "age,days,arm,died\n" + string.Concat(rows);
         }
     }
+
+    /// <summary>The header and every third row.</summary>
+    public static string Third(int index) => string.Join('\n', Table.Split('\n').Where((_, line) => line == 0 || line % 3 == index));
 }

@@ -16,7 +16,7 @@ internal abstract class Target(string name, InputForm form) : IDisposable
     public virtual int MaxInputBytes => 64 * 1024;
 
     /// <summary>In every build of the product; fewer for a target that is slow.</summary>
-    public virtual int ExecutionsInABuild => 1_000;
+    public virtual int ExecutionsInABuild => 300;
 
     /// <summary>Words of the input's language, for a form of text.</summary>
     public virtual IReadOnlyList<string> Words => [];

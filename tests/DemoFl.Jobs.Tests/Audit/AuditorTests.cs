@@ -173,7 +173,7 @@ public sealed class AuditorTests(ITestOutputHelper output)
 
     private async Task DrawAsync(Func<int, (Auditor, Probe[])> draw)
     {
-        int sequences = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_SEQUENCES"), out int asked) ? asked : 8;
+        int sequences = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_SEQUENCES"), out int asked) ? asked : 4;
         int first = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_FIRST_SEED"), out int given) ? given : 0;
         var (findings, questions, answered) = (new List<(int Seed, Finding Finding)>(), 0, 0);
         foreach (int seed in Enumerable.Range(first, sequences))

@@ -39,8 +39,6 @@ internal sealed class OwnerRecordTarget : FileTarget
     public override IReadOnlyList<string> Words { get; } =
         ["\"n\":", "\"at\":", "\"event\":", "\"prev\":", "\"round\":", "\"to\":", "{", "}", "[", "]", "null", "vector", "sum"];
 
-    public override int ExecutionsInABuild => 300;
-
     public override IEnumerable<byte[]> Seeds() => [_whole];
 
     public override string Read(byte[] input)

@@ -8,8 +8,6 @@ internal sealed class KeyAnswerTarget() : Target("key-answers", InputForm.Bytes)
 {
     private const int AnswersTheOffer = 1, IsTheParty = 2, IsSigned = 4;
 
-    public override int ExecutionsInABuild => 300;
-
     public override IEnumerable<byte[]> Seeds()
     {
         using var pair = new Pair();
