@@ -52,7 +52,7 @@ public sealed class CoordinatedRun : IDisposable
             Checks = job.Definition.CreateChecks(node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
         };
         Loop = new CoordinatorLoop(
-            new CoordinatorMachine(job.Rules, coordinator, entropy),
+            new CoordinatorMachine(job.Rules with { SumsStaySecret = job.Definition.Declaration.SumsStaySecret }, coordinator, entropy),
             job,
             self,
             Sessions,

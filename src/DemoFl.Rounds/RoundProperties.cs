@@ -25,6 +25,9 @@ internal static class RoundProperties
     /// <summary>Whether the answers are updates of a model so large that hosts stream them.</summary>
     public static bool HasLargeUpdates(this RoundOrder order) => order is RoundSpec && LargeVectors.IsLarge(order.Length);
 
+    /// <summary>The 64-bit words that travel beside each vector: the task's counters, then any checksum.</summary>
+    public static int SentLaneCount(this RoundOrder order) => order.LaneCount + (order.HasChecksum ? SumChecksum.Words : 0);
+
     /// <summary>The round's work in one word.</summary>
     public static string Label(this RoundOrder order) =>
         order.Handler() ?? order.Measurement()?.ToString() ?? ((RoundSpec)order).Training.Stage.ToString();

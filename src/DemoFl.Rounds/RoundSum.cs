@@ -35,3 +35,14 @@ public interface IOpenAnswer
     /// <summary>Like <see cref="Read"/>, for answers that may exceed 2 GiB.</summary>
     void ReadChunks(Action<long, ReadOnlySpan<byte>> take) => Read((offset, bytes) => take(offset, bytes));
 }
+
+/// <summary>
+/// An answer that has failed its checksum. Reading it aborts the round. A robust aggregation rule leaves it out instead, because one
+/// Byzantine party could otherwise stop the run.
+/// </summary>
+internal sealed class CorruptAnswer(UnusableSumException failure) : IOpenAnswer
+{
+    public ReadOnlySpan<byte> Lanes => throw failure;
+
+    public void Read(Action<int, ReadOnlySpan<byte>> take) => throw failure;
+}

@@ -16,6 +16,7 @@ public sealed partial class Session
         message switch
         {
             ServerMessage.PartiesExpected => SignsEarly,
+            ServerMessage.RoundOpened { Spec.HasChecksum: true } when !KnowsChecksum => false,
             ServerMessage.RoundOpened { Spec: RoundSpec { Details: not null } } => !IsLegacy,
             _ => true,
         };

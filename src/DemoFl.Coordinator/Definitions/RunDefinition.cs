@@ -89,7 +89,11 @@ internal abstract class RunDefinition
 /// <param name="Name">The value of the job key <c>task</c>.</param>
 /// <param name="HasModel">Whether the result is a model. Otherwise it is tables.</param>
 /// <param name="RunsBetweenRounds">Whether a job is so short that a service runs it between two rounds of another.</param>
-internal sealed record TaskTraits(string Name, bool HasModel, bool RunsBetweenRounds);
+internal sealed record TaskTraits(string Name, bool HasModel, bool RunsBetweenRounds)
+{
+    /// <summary>Whether the job comes from the task registry. A program's own task may have the same name.</summary>
+    public bool IsBuiltIn { get; init; }
+}
 
 /// <summary>The data that is stored with a round's state.</summary>
 /// <param name="Record">The journal's record.</param>

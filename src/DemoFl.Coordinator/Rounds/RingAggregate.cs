@@ -13,7 +13,7 @@ public sealed class RingAggregate : Aggregate
     public RingAggregate(RoundOrder spec)
     {
         LargeVectors.Reclaim(spec.Length);
-        (Vector, Lanes) = (new((RingWidth)spec.RingBits, spec.Length), new(RingWidth.Bits64, spec.LaneCount));
+        (Vector, Lanes) = (new((RingWidth)spec.RingBits, spec.Length), new(RingWidth.Bits64, spec.SentLaneCount()));
     }
 
     internal RingAggregate(RingVector vector, RingVector lanes) => (Vector, Lanes) = (vector, lanes);

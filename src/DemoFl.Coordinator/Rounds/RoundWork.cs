@@ -161,7 +161,8 @@ public sealed class RoundWork(
     private async Task<CoordinatorInput> CommitAsync(CoordinatorEffect.CommitRound effect, IReadOnlyList<ReceivedVector> sums)
     {
         var (order, parties) = (effect.Spec, effect.Intersection.Count);
-        var (before, sum) = (_state, _closing!.Plus(sums).Over(parties));
+        var check = new SumCheck(order, job.Definition.Task.IsBuiltIn, finding => Warn(finding));
+        var (before, sum) = (_state, check.Verified(_closing!.Plus(sums).Over(parties)));
         Checks?.OnSum(order, sum);
         var step = _subject.Take(before, order, sum);
         var commit = job.Definition.CommitOf(order.Round, parties, step);

@@ -66,6 +66,9 @@ public sealed partial class Session
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.SignsEarly"/>
     internal bool SignsEarly { get; init; }
 
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.KnowsChecksum"/>
+    internal bool KnowsChecksum { get; init; }
+
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.HasData"/>
     internal bool HasData { get; init; } = true;
 

@@ -38,7 +38,7 @@ internal sealed class ClosingSums(string folder)
         }
 
         var saved = Blob.OfFile(Path.Combine(folder, closing.SumFile));
-        var lanes = new RingVector(RingWidth.Bits64, order.LaneCount);
+        var lanes = new RingVector(RingWidth.Bits64, order.SentLaneCount());
         if (saved.Length != order.LongByteLength + lanes.ByteLength || saved.Hash != Field.Hash(closing.SumHash, "sum_hash"))
         {
             return null;

@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Wire;
 
 namespace DemoFl.Coordinator.Vectors;
@@ -96,9 +97,10 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
                 throw new WireFormatException($"header.byte_length is {header.ByteLength}; a vector of this round has {byteLength} bytes.");
             }
 
-            if (header.Lanes.Length != open.Spec.LaneCount * sizeof(ulong))
+            int laneBytes = open.Spec.SentLaneCount() * sizeof(ulong);
+            if (header.Lanes.Length != laneBytes)
             {
-                throw new WireFormatException($"header.lanes has {header.Lanes.Length} bytes, not {open.Spec.LaneCount * sizeof(ulong)}.");
+                throw new WireFormatException($"header.lanes has {header.Lanes.Length} bytes, not {laneBytes}.");
             }
 
             bool isSum = key.Kind == V1.VectorKind.Sum;

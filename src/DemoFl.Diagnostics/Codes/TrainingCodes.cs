@@ -116,6 +116,13 @@ internal static partial class TrainingCodes
         "Add the mean update to buffers without momentum. In Python, `round.buffers` names them."
     );
 
+    public static readonly DiagnosticCode SumCorrupt = new(
+        "sum-corrupt",
+        Analyst,
+        "A sum or an update failed its check, for example because of a flipped bit, and was not used.",
+        "If it recurs, test the memory of the nodes and the server, and check that all run the published program."
+    );
+
     public static readonly DiagnosticCode StrategyFailed = new(
         "strategy-failed",
         Analyst,

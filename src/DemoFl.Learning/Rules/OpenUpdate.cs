@@ -20,9 +20,14 @@ public sealed record OpenUpdate(ImmutableArray<long> Vector, Lanes Lanes)
     /// <summary>The cap on a value's change.</summary>
     internal const double MaxChange = MaxMagnitude * Unit;
 
-    /// <summary>Decodes an answer; null if it has a non-finite value or impossible counters.</summary>
+    /// <summary>Decodes an answer; null if it is corrupt, or has a non-finite value or impossible counters.</summary>
     internal static OpenUpdate? Read(IOpenAnswer answer, RoundSpec round)
     {
+        if (answer is CorruptAnswer)
+        {
+            return null;
+        }
+
         var words = new RingVector(RingWidth.Bits64, round.LaneCount);
         words.AddAt(0, answer.Lanes);
         if (TryRead(words) is not { } lanes || lanes.SampleCount > round.Encoding.MaxSampleCount || lanes.Correct > lanes.Evaluated)

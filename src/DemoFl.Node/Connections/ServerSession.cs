@@ -1,4 +1,5 @@
 using DemoFl.Identity;
+using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.V1;
@@ -288,6 +289,10 @@ internal sealed class ServerSession : IDisposable
     private static IEnumerable<string> LeadersOf(NodeOptions options) =>
         AcceptedLeaders.ToWire(LeaderNames.ForServer(options.Owner?.Policy, options.Trust), options.Name);
 
+    /// <summary>The server cannot know that a program's own task keeps its sums secret, and so must have no checksum.</summary>
+    private static bool HasUndeclaredSecretSums(NodeOptions options) =>
+        options.Subjects.Any(task => task.Value is IJointSubject && Declarations.Find(task.Key) is not { SumsStaySecret: true });
+
     private static JoinRequest Request(NodeOptions options, bool looks) => new()
     {
         ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(options.Incarnation), CanLead = options.Leads, Token = options.Token,
@@ -295,6 +300,7 @@ internal sealed class ServerSession : IDisposable
         RoundDetails = true,
         SgdOnly = options.HasData && (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
         Datasets = options.Jobs is not null, SignsEarly = true, AdaptiveTables = true,
+        Checksums = !HasUndeclaredSecretSums(options),
         WithoutData = !options.HasData,
         AcceptedLeaders = { LeadersOf(options) },
         WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },

@@ -121,8 +121,13 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             return $"the round has noise, but {declared.Subject} is not a differentially private task";
         }
 
-        // An unknown task whose vectors go to the leaders may also be one whose sums must stay secret.
         bool hasHandler = Allowed.TryGetValue(declared.Subject, out var handler);
+        if (order.HasChecksum && (declared.SumsStaySecret || handler is IJointSubject))
+        {
+            return "the round has a checksum, which would describe a sum that must stay secret";
+        }
+
+        // An unknown task whose vectors go to the leaders may also be one whose sums must stay secret.
         bool cannotLead = declared.SumsStaySecret
             ? handler is not IJointSubject
             : !hasHandler && order.Delivery.ToLeaders && Declarations.Find(declared.Subject) is null;

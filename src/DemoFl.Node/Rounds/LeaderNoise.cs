@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Sharing;
 
@@ -14,27 +15,32 @@ internal sealed class LeaderNoise
     /// <summary>Size of the random byte buffer.</summary>
     private const int Ahead = 4096;
 
-    private readonly Lazy<RingVector> _vector;
+    private readonly Lazy<(RingVector Vector, RingVector Lanes)> _noise;
 
     private LeaderNoise(RoundOrder order, NoiseTerms terms) =>
-        _vector = new Lazy<RingVector>(() => Draw(order, new DiscreteGaussian(terms.Deviation)));
+        _noise = new(() => Draw(order, new DiscreteGaussian(terms.Deviation)));
 
     /// <summary>The noise for a round; null if the request specifies none.</summary>
     public static LeaderNoise? For(RoundOrder order) => order.Noise is { } terms ? new LeaderNoise(order, terms) : null;
 
-    /// <summary>Adds the same noise vector on every call.</summary>
-    public void AddTo(RingVector sum) => sum.Add(_vector.Value);
+    /// <summary>Adds the same noise vector on every call, with its checksum if the round has one.</summary>
+    public void AddTo(RingVector sum, RingVector lanes)
+    {
+        sum.Add(_noise.Value.Vector);
+        lanes.Add(_noise.Value.Lanes);
+    }
 
     /// <summary>Erases the noise. It must not be added afterwards.</summary>
     public void Clear()
     {
-        if (_vector.IsValueCreated)
+        if (_noise.IsValueCreated)
         {
-            _vector.Value.Clear();
+            _noise.Value.Vector.Clear();
+            _noise.Value.Lanes.Clear();
         }
     }
 
-    private static RingVector Draw(RoundOrder order, DiscreteGaussian noise)
+    private static (RingVector Vector, RingVector Lanes) Draw(RoundOrder order, DiscreteGaussian noise)
     {
         var (vector, draws) = (new RingVector((RingWidth)order.RingBits, order.Length), new RandomDraws(RandomNumberGenerator.Fill, Ahead));
         for (int i = 0; i < order.Length; i++)
@@ -42,6 +48,13 @@ internal sealed class LeaderNoise
             BinaryPrimitives.WriteInt64LittleEndian(vector.Bytes[(i * sizeof(long))..], noise.Draw(draws));
         }
 
-        return vector;
+        var lanes = new RingVector(RingWidth.Bits64, order.SentLaneCount());
+        if (order.HasChecksum)
+        {
+            // Otherwise the server would learn the checksum of the exact sum.
+            SumChecksum.Write(vector, lanes);
+        }
+
+        return (vector, lanes);
     }
 }

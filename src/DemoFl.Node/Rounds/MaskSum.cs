@@ -23,7 +23,7 @@ internal sealed class MaskSum
     {
         (_spares, _noise) = (spares, noise);
         _vector = spares.TakeWords((RingWidth)spec.RingBits, spec.Length);
-        _lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
+        _lanes = new RingVector(RingWidth.Bits64, spec.SentLaneCount());
         _sum = new RunningSum<MaskSeed>(
             seed => Mask.Add(seed, _vector, _lanes), seed => Mask.Subtract(seed, _vector, _lanes), RunAsync);
 
@@ -56,7 +56,7 @@ internal sealed class MaskSum
             lanes.Add(other.Lanes);
         }
 
-        _noise?.AddTo(vector);
+        _noise?.AddTo(vector, lanes);
         return (vector, lanes);
     }
 

@@ -37,10 +37,26 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
 
         _isWritten = true;
         var vector = answer.TakeVector(spares, order.IsInRing ? (RingWidth)order.RingBits : RingWidth.Bits32, order.Length);
-        var lanes = new RingVector(RingWidth.Bits64, order.LaneCount);
-        answer.Write(vector, lanes);
+        var lanes = Encode(vector);
         using var hash = isHashed ? IncrementalHash.CreateHash(HashAlgorithmName.SHA256) : null;
         Sharing.Mask.SubtractAll([.. shares], vector, lanes, hash);
         return new PreparedUpdate(vector, lanes, spares, hash is null ? null : new Hash256(hash.GetHashAndReset()));
+    }
+
+    /// <summary>Writes the vector, and returns the lanes. The checksum comes last, so that it covers any random filler.</summary>
+    private RingVector Encode(RingVector vector)
+    {
+        var counters = new RingVector(RingWidth.Bits64, order.LaneCount);
+        answer.Write(vector, counters);
+        if (!order.HasChecksum)
+        {
+            return counters;
+        }
+
+        var lanes = new RingVector(RingWidth.Bits64, order.SentLaneCount());
+        lanes.AddAt(0, counters.Bytes);
+        counters.Clear();
+        SumChecksum.Write(vector, lanes);
+        return lanes;
     }
 }

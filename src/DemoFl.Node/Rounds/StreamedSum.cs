@@ -17,7 +17,7 @@ internal sealed class StreamedSum(RoundOrder spec, IReadOnlyList<MaskSeed> masks
 
     public RingVector SumLanes()
     {
-        var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
+        var lanes = new RingVector(RingWidth.Bits64, spec.SentLaneCount());
         foreach (var seed in masks)
         {
             Mask.ApplyAt(seed.LanesKey, lanes.Ring, 0, lanes.Bytes, subtract: false);

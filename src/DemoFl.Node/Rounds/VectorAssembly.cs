@@ -24,7 +24,7 @@ internal sealed class VectorAssembly(RoundOrder spec)
     public SpilledVector? Spilled { get; } =
         StreamedSum.Serves(spec) ? new(Blob.Allocate(LargeVectors.ValuesFor(spec.LongByteLength))) : null;
 
-    public RingVector Lanes { get; } = new(RingWidth.Bits64, spec.LaneCount);
+    public RingVector Lanes { get; } = new(RingWidth.Bits64, spec.SentLaneCount());
 
     public bool IsComplete => _received == _length && _receivedLanes == Lanes.ByteLength;
 

@@ -24,6 +24,9 @@ public abstract partial record CoordinatorInput
         /// <summary>Whether the node knows <see cref="ServerMessage.PartiesExpected"/>.</summary>
         public bool SignsEarly { get; init; }
 
+        /// <summary>Whether the node knows <see cref="RoundOrder.HasChecksum"/>.</summary>
+        public bool KnowsChecksum { get; init; }
+
         /// <summary>How long the node's newest training of this run has taken, by its own word; zero if it does not say.</summary>
         public TimeSpan TrainingTime { get; init; }
 

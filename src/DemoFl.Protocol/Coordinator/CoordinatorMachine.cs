@@ -185,7 +185,7 @@ public sealed class CoordinatorMachine
         _leaders.OnDeparture(m.Node);
         var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.Release, m.IsSgdOnly, m.SignsEarly)
         {
-            HasData = m.HasData, AcceptedLeaders = m.AcceptedLeaders.ToHashSet(),
+            HasData = m.HasData, AcceptedLeaders = m.AcceptedLeaders.ToHashSet(), KnowsChecksum = m.KnowsChecksum,
         };
         _members.Arrive(member);
         if (Phase == CoordinatorPhase.Gathering)

@@ -110,6 +110,9 @@ public sealed record CoordinatorRules(
     /// <summary>Whether pair keys come from the hybrid suite alone, so that nodes of the first release cannot take part.</summary>
     public bool HybridKeys { get; init; }
 
+    /// <summary>Whether leaders compute on their shares of each sum, which a checksum would then describe. Set by the host.</summary>
+    public bool SumsStaySecret { get; init; }
+
     /// <summary>Exact averaging and evaluation; null for rounds that are clipped as <see cref="Encoding"/> says, without details.</summary>
     public TrainingOptions? Options { get; init; }
 

@@ -9,6 +9,8 @@ internal sealed record Member(
 
     public required bool HasData { get; init; }
 
+    public bool KnowsChecksum { get; init; }
+
     public required IReadOnlySet<string> AcceptedLeaders { get; init; }
 
     /// <summary>Whether its owner limits the leaders. A node without data has nothing to protect, and no say.</summary>

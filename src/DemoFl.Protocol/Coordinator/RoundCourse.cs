@@ -32,6 +32,8 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
 
     public void Open(RoundOrder spec, TimeSpan usual, TimeSpan now, List<CoordinatorEffect> effects)
     {
+        // Every connected node verifies the request, and may replace a leader.
+        spec = spec with { HasChecksum = !rules.SumsStaySecret && members.Unsorted.All(m => m.KnowsChecksum) };
         _round = new CoordinatorRound(spec, rules, leaders.Seated, now, usual);
         _round.Open(effects);
         _attendance.Open(spec);

@@ -41,6 +41,9 @@ public abstract record RoundOrder
     /// <summary>The number of 64-bit counters (lanes) that are aggregated beside the vector.</summary>
     public virtual int LaneCount => 5;
 
+    /// <summary>Whether a checksum follows the counters of every answer and every leader's sum. Tasks never see it.</summary>
+    public bool HasChecksum { get; init; }
+
     /// <summary>k: sums are taken in Z_2^k.</summary>
     public abstract int RingBits { get; }
 
@@ -70,6 +73,9 @@ public abstract record RoundOrder
 
     /// <summary>The canonical bytes that the coordinator signs.</summary>
     public abstract byte[] Statement();
+
+    /// <summary>Ends a statement. The switch is signed, because a checksum from only some parties would describe their inputs.</summary>
+    private protected CanonicalWriter WithChecksumSwitch(CanonicalWriter writer) => HasChecksum ? writer.Text("checksum") : writer;
 
     /// <summary>Leaves out <see cref="ByteLength"/>, which throws above 2 GiB.</summary>
     protected virtual bool PrintMembers(StringBuilder builder)

@@ -77,6 +77,6 @@ public sealed record SubjectOrder(
             .UInt64((ulong)UploadDeadline.Ticks)
             .UInt64((ulong)CloseDeadline.Ticks)
             .Nodes(Participants);
-        return Noise?.AddTo(writer) ?? writer;
+        return WithChecksumSwitch(Noise?.AddTo(writer) ?? writer);
     }
 }

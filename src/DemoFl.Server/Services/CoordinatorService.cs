@@ -69,6 +69,7 @@ internal sealed class CoordinatorService(
             session.Node, session.Credentials.Name, session.Incarnation, session.CanLead, session.Number)
         {
             Release = session.Release, IsSgdOnly = session.IsSgdOnly, SignsEarly = session.SignsEarly, TrainingTime = session.TrainingTime,
+            KnowsChecksum = session.KnowsChecksum,
             HasData = session.HasData, AcceptedLeaders = session.AcceptedLeaders,
         });
         var reading = Answer.ReadingAsync(context, () => ReadAsync(session, requests, context, ended.Token));

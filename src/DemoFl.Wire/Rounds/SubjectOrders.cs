@@ -30,6 +30,7 @@ public static class SubjectOrders
             CloseDeadlineMs = (ulong)value.CloseDeadline.TotalMilliseconds,
             Signature = Field.Of(signature),
             Noise = ToWire(value.Noise),
+            Checksum = value.HasChecksum,
         };
 
     /// <summary>Encodes differential privacy parameters; null for none.</summary>
@@ -96,7 +97,10 @@ public static class SubjectOrders
             Field.Int(value.KMin, "subject_order.k_min", WireLimits.MaxParties),
             Field.Milliseconds(value.UploadDeadlineMs, "subject_order.upload_deadline_ms"),
             Field.Milliseconds(value.CloseDeadlineMs, "subject_order.close_deadline_ms")
-        );
+        )
+        {
+            HasChecksum = value.Checksum,
+        };
     }
 
     /// <summary>Validates a task name: lower-case letters, digits and hyphens.</summary>

@@ -31,6 +31,7 @@ internal static class BenchCommand
         new RoundSuite(),
         new SmallRoundSuite(),
         new ExactRoundSuite(),
+        new ChecksumSuite(),
         new LatencySuite(),
         new TreeLatencySuite(),
         new BaselineRoundSuite(),
