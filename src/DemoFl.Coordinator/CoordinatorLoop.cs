@@ -215,6 +215,11 @@ public sealed class CoordinatorLoop(
                         Report(new CoordinatorEvent.Warning(absence));
                     }
 
+                    if (!finished.Succeeded && !job.Definition.Task.HasModel && durable.RewindsFailedQuery && work.HasSums)
+                    {
+                        await Rewind.CommitAsync(durable, job.Definition, machine.Round.Next);
+                    }
+
                     await durable.KeepEndAsync(finished.Reason);
                 }
 

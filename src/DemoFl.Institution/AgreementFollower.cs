@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Models;
 using DemoFl.Protocol;
@@ -100,7 +101,11 @@ internal sealed class AgreementFollower(
 
         _settled = round.Round;
         models.Agreed(round.Round);
-        if (isNews)
+        if (round.Result.IsRewind())
+        {
+            models.DiscardBefore(round.Round);
+        }
+        else if (isNews)
         {
             evaluation.Judge(round, isTrained: committed > rules.StatisticsRounds);
         }

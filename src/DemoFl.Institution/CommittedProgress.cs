@@ -32,6 +32,7 @@ internal sealed class CommittedProgress(Job job, ModelSnapshot start, ModelShelf
             LastCommit = new RoundCommittedRecord
             {
                 Round = last.Round.Value,
+                Parties = (uint)result.Parties,
                 Totals = Records.ToWire(result.Totals),
                 History = TrainingRecords.ToWire(result.History),
                 Judged = result.Judged is { } judged ? Records.ToWire(judged) : null,

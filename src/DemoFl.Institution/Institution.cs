@@ -12,6 +12,7 @@ public sealed class Institution : IAsyncDisposable
 {
     private static readonly TimeSpan LastCommitPatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(20);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly InstitutionParts _parts;
@@ -116,6 +117,7 @@ public sealed class Institution : IAsyncDisposable
         var completion = _parts.Completion;
         if (!announced.Succeeded)
         {
+            await AwaitRewindAsync(ending);
             return announced;
         }
 
@@ -123,5 +125,15 @@ public sealed class Institution : IAsyncDisposable
         await Task.WhenAny(completion.Outcome, completion.Trained).WaitAsync(ending);
         await Task.WhenAny(completion.Outcome, Task.Delay(LastCommitPatience, _parts.Clock, ending));
         return completion.Outcome.IsCompleted ? await completion.Outcome : announced;
+    }
+
+    /// <summary>The news of a failed query can overtake the commit that discards its sums. An older coordinator logs none.</summary>
+    private async Task AwaitRewindAsync(CancellationToken ending)
+    {
+        long began = _parts.Clock.GetTimestamp();
+        while (_parts.IsQuery && NewestCheckpoint is not null && _parts.Clock.GetElapsedTime(began) < LastCommitPatience)
+        {
+            await Task.Delay(LookAround, _parts.Clock, ending);
+        }
     }
 }

@@ -77,6 +77,8 @@ internal sealed class InstitutionParts : IAsyncDisposable
 
     public RunId Run { get; }
 
+    public bool IsQuery => !_job.Definition.Task.HasModel;
+
     public PeerNetwork Others { get; }
 
     public ModelShelf Models { get; }

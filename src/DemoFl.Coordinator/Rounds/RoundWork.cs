@@ -36,6 +36,9 @@ public sealed class RoundWork(
     /// <summary>The progress after the newest commit; null if the task counts protocol rounds.</summary>
     internal TaskProgress? Progress { get; private set; } = job.Definition.CreateRounds().ProgressOf(job.Definition.Restore(progress));
 
+    /// <summary>Whether a sum has been committed since the run's start or its last <see cref="Rewind"/>.</summary>
+    internal bool HasSums => _committed is not null || progress.LastCommit?.IsRewind() == false;
+
     /// <summary>The newest evaluated round.</summary>
     public RoundReport? Latest { get; private set; }
 

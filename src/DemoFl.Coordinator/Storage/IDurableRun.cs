@@ -17,6 +17,9 @@ public interface IDurableRun
     /// <summary>This process's, for what need not be kept.</summary>
     string Folder { get; }
 
+    /// <summary>Whether a failed query needs a <see cref="Rewind"/>. A single server and a job queue delete its sums themselves.</summary>
+    internal bool RewindsFailedQuery => false;
+
     /// <summary>Keeps what the machine journals.</summary>
     ValueTask KeepAsync(JournalEntry entry);
 

@@ -106,6 +106,13 @@ public sealed class RunContents
     /// <summary>Removes the sums of all rounds up to this one.</summary>
     public void ForgetClosingsUpTo(ulong round) => _closings.ForgetUpTo(round);
 
+    /// <summary>Deletes the states and closing sums of all rounds before this one.</summary>
+    internal void DeleteBefore(ulong round)
+    {
+        _states.RemoveBetween(0, round);
+        _closings.ForgetUpTo(round);
+    }
+
     /// <summary>Keeps the given number of newest checkpoints and optimiser states, and deletes the rest.</summary>
     public void Keep(int count)
     {

@@ -200,6 +200,16 @@ public sealed class RunFolder : IDisposable
         JobFolder.DeleteSums(_path);
     }
 
+    /// <summary>Deletes a replica's sums if its last commit is a <see cref="Rewind"/>.</summary>
+    internal void DiscardRewoundSums()
+    {
+        if (_progress.LastCommit is { } last && last.IsRewind())
+        {
+            NewestCheckpoint = null;
+            _contents.DeleteBefore(last.Round);
+        }
+    }
+
     /// <summary>Takes a run back that was created and never began, so that the folder can be used again.</summary>
     public void Abandon() => _journal.Delete();
 

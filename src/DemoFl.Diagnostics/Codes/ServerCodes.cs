@@ -164,7 +164,8 @@ internal static class ServerCodes
     public static readonly DiagnosticCode SumsRemain = new(
         "query-sums-remain",
         Operator,
-        "The sums of a failed query, which can hold small counts, remain in a replicated run folder.",
+        "The sums of a failed query, which can hold small counts, remain in a replicated run folder. The coordinator runs an earlier "
+            + "release, or this member missed the end.",
         "Delete the run folder on every server or institution."
     );
 

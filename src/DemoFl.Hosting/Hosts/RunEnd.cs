@@ -13,7 +13,7 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
     /// <summary>The last commit of a run that has no journal in its folder.</summary>
     public V1.RoundCommittedRecord? LastCommit { get; init; }
 
-    /// <summary>Whether the run's folder is a replica, from which a failed query's sums cannot be removed.</summary>
+    /// <summary>Whether the run's folder is a replica, which keeps a failed query's sums unless the coordinator discards them.</summary>
     public bool IsReplicated { get; init; }
 
     /// <summary>Writes the result files, reports them as events or else as text, and returns the exit code.</summary>

@@ -19,6 +19,8 @@ public sealed class AgreedRun(RunId run, string folder, ModelShelf models, Func<
 
     public string Folder => folder;
 
+    bool IDurableRun.RewindsFailedQuery => true;
+
     /// <summary>That a round was given up changes nothing, and its number is used up already.</summary>
     public async ValueTask KeepAsync(JournalEntry entry)
     {

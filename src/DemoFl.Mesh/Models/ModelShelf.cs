@@ -22,6 +22,7 @@ public sealed class ModelShelf
     private readonly Job _job;
     private readonly int _kept;
     private Round? _last;
+    private Round _rewound;
 
     /// <param name="folder">The institution's.</param>
     /// <param name="job">Whose models they are.</param>
@@ -71,6 +72,13 @@ public sealed class ModelShelf
     public void Save(Round round, ModelSnapshot model, ModelSnapshot? moments)
     {
         using var writing = _writing.EnterScope();
+        if (round < _rewound)
+        {
+            // A slow fetch must not bring discarded sums back.
+            Keep(round, model, moments);
+            return;
+        }
+
         string name = CheckpointSeries.NameOf(round.Value);
         if (moments is not null)
         {
@@ -102,6 +110,15 @@ public sealed class ModelShelf
             _last = round;
             NewestCheckpoint = PathOf(round);
         }
+    }
+
+    /// <summary>Deletes the states before an agreed <see cref="Rewind"/>.</summary>
+    internal void DiscardBefore(Round rewind)
+    {
+        using var writing = _writing.EnterScope();
+        _rewound = rewind;
+        _checkpoints.RemoveBetween(0, rewind.Value);
+        NewestCheckpoint = null;
     }
 
     /// <summary>Takes into memory what an earlier process left of the last of these rounds. What is not there, or damaged, must be fetched.</summary>

@@ -149,7 +149,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         {
             Copy?.Take(record);
             _files.Follow(_shared.Job, _shared.Progress);
-            if (record.RoundCommitted is { } commit)
+            if (record.RoundCommitted is { } commit && !commit.IsRewind())
             {
                 _observer.On(new ClusterEvent.RoundAgreed(new Round(commit.Round), (int)commit.Parties));
             }

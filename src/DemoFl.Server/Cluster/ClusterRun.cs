@@ -18,6 +18,8 @@ internal sealed class ClusterRun(ReplicatedJob job, RunId run, ClusterFiles file
 
     public string Folder => job.Folder;
 
+    bool IDurableRun.RewindsFailedQuery => job.Number == 0;
+
     public async ValueTask KeepAsync(JournalEntry entry) => await KeepAsync(JournaledRun.RecordOf(entry));
 
     /// <summary>Does nothing: the journal has the term, and no other coordinator seats leaders in that term.</summary>

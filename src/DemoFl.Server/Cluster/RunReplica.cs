@@ -33,7 +33,9 @@ internal sealed class RunReplica : IDisposable
     public static RunReplica Of(ReplicatedJob job, ReplicatedRun shared, Round longest, ClusterFiles files, Retention retention)
     {
         RequireNothingOfItsOwn(job, shared.Progress!, longest);
-        return new RunReplica(job, RunFolder.Follow(job.Folder, job.Job, shared.Journal, retention), files);
+        var folder = RunFolder.Follow(job.Folder, job.Job, shared.Journal, retention);
+        folder.DiscardRewoundSums();
+        return new RunReplica(job, folder, files);
     }
 
     /// <summary>Renames a damaged journal. The replicated log has the same records, from which <see cref="Of"/> writes a new one.</summary>
@@ -48,6 +50,7 @@ internal sealed class RunReplica : IDisposable
     public void Take(JournalRecord record)
     {
         Folder.Take(record);
+        Folder.DiscardRewoundSums();
         if (record.RoundOpened is not null)
         {
             Job.Report.GoOn();
@@ -97,6 +100,9 @@ internal sealed class RunReplica : IDisposable
     public void Dispose()
     {
         Flush();
+
+        // A server that lagged may have fetched a state after it was discarded.
+        Folder.DiscardRewoundSums();
         Folder.Dispose();
     }
 
