@@ -70,6 +70,11 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
             throw new NoAnswerException(refusal);
         }
 
+        if (state.Steps is < 0 or >= NewtonFit.MaxSteps)
+        {
+            throw new NoAnswerException($"the round is not among the {NewtonFit.MaxSteps} steps that a fit may take; ask in a new job");
+        }
+
         if (isFirst || _read is not { } read || read.Question != plan.Question)
         {
             (_read, _selection) = (null, null);
@@ -84,6 +89,9 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
             _selection = selected with { Query = selected.Query with { Level = state.Level.ToProtection() } };
         }
 
+        read.Log.Earlier.Cancellation = cancellation;
+        read.Log.Formats.Enter(order, _selection.Query, StudyFormats.Of(state));
+        read.Log.Steps.Enter(order, _selection.Query, state.Stage == RegressionStage.Steps ? state.Steps + 1 : 0, state.ToState());
         return _selection.Answer(order, round, read.Log, cancellation);
     }
 }

@@ -54,16 +54,14 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     /// <param name="order">The round request.</param>
     /// <param name="query">The question.</param>
     /// <param name="reason">The rule that it fails. It names no row count, value or file.</param>
+    /// <param name="scope">Further lines of the terms, for a rule that the question's ordinary approval does not waive.</param>
     /// <inheritdoc cref="Check(RoundOrder, TableQuery, ulong?)" path="/exception"/>
-    public void RequireApproval(RoundOrder order, TableQuery query, string reason)
+    public void RequireApproval(RoundOrder order, TableQuery query, string reason, string scope = "")
     {
         string terms =
             $"question: {TextTable.Printable(query.Text)}\nmin-rows: {query.MinRows}\n"
-            + $"schema: {OwnerRequest.IdOf(Schema)}\nsites: {ExactGroup.Of(order)}\n";
-        var request = new OwnerRequest(RequestKind.Question, terms, query.Text)
-        {
-            Version = $"{query.Fields.Aggregate(0UL, (digest, field) => Mixing.Of(digest ^ query.Table.DigestOf(field))):x16}",
-        };
+            + $"schema: {OwnerRequest.IdOf(Schema)}\nsites: {ExactGroup.Of(order)}\n{scope}";
+        var request = new OwnerRequest(RequestKind.Question, terms, query.Text) { Version = query.Version };
         var findings = Findings(query);
         request = request with
         {

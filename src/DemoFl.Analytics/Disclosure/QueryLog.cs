@@ -22,6 +22,10 @@ internal sealed class QueryLog(OwnerTableSource source)
     /// <summary>The rules of level strict.</summary>
     public EarlierAnswers Earlier => field ??= new(source, Book);
 
+    public FormatLog Formats => new(source, Earlier);
+
+    public StepLog Steps => new(source, Earlier);
+
     public CountNoise Noise => new(Book.Key);
 
     /// <summary>The answer to a dry run. It carries the log's head, so that a rollback is also found before anybody answers.</summary>
@@ -121,5 +125,5 @@ internal sealed class QueryLog(OwnerTableSource source)
     /// <summary>Logs an answer with sticky noise, by a digest of the question and its data.</summary>
     public void RecordNoisy(ulong question) => ExactGroup.Enter(() => Book.EnterNoised(question, _isWaived));
 
-    private bool IsRestricted(TableQuery query) => source.KeepsBook && (query.IsApproved || query.Level != Protection.Audited);
+    private bool IsRestricted(TableQuery query) => source.KeepsBook && query.IsRestricted;
 }

@@ -25,6 +25,12 @@ internal sealed record TableQuery(Protection Level, string Text, int MinRows, Ow
     /// <summary>Whether it is part of an approved plan: never refused, but binding for later questions at level strict.</summary>
     public bool IsApproved { get; init; }
 
+    /// <summary>Whether the rules on earlier answers apply to it.</summary>
+    public bool IsRestricted => IsApproved || Level != Protection.Audited;
+
+    /// <summary>A digest of the owner's values in its columns.</summary>
+    public string Version => $"{Fields.Aggregate(0UL, (digest, column) => Mixing.Of(digest ^ Table.DigestOf(column))):x16}";
+
     /// <summary>Whether it counts rows in bins that follow from all sites' rows, so that no site can test them beforehand.</summary>
     public bool HasBins { get; init; }
 

@@ -17,6 +17,8 @@ namespace DemoFl.Analytics.Studies;
 [JsonSerializable(typeof(PlanState))]
 [JsonSerializable(typeof(SiteChange))]
 [JsonSerializable(typeof(QuestionWeights))]
+[JsonSerializable(typeof(AnsweredFormat))]
+[JsonSerializable(typeof(AnsweredStep))]
 [JsonSerializable(typeof(ReadingPins))]
 [JsonSerializable(typeof(PersonFile))]
 internal sealed partial class StudyJson : JsonSerializerContext;

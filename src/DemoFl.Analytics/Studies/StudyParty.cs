@@ -92,10 +92,17 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         _snapshot = new Snapshot(question, log, table, selection);
         var rows = selection.Rows;
         (rows.Supplier, rows.Runner) = (variable => study.SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows), Runner);
+        log.Earlier.Cancellation = cancellation;
         if (first is not null)
         {
-            log.Earlier.Cancellation = cancellation;
             return log.Begin(first, selection.Query with { HasBins = study.Analysis is SurvivalAnalysis }, selection.Digest);
+        }
+
+        // The first round sends zeros, and fixes the format of the others.
+        if (!isFirst)
+        {
+            log.Formats.Enter(order, selection.Query, StudyFormats.Of(study.State));
+            log.Steps.Enter(order, selection.Query, study.State);
         }
 
         rows.Cancellation = cancellation;

@@ -278,6 +278,13 @@ internal static class StudyCodes
         "Remove the cause that the text gives, or agree on another filter."
     );
 
+    public static readonly DiagnosticCode EarlierFormatAnswered = new(
+        "earlier-study-format",
+        Owner,
+        "The server has chosen a study format without the linear test, as it must while a node of an earlier release takes part.",
+        "Have the server and all nodes upgraded. Once these sites have answered in a later format, this one needs your approval."
+    );
+
     public static readonly DiagnosticCode DatasetsOverlap = new(
         "datasets-overlap",
         Owner,

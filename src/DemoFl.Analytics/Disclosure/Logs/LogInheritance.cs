@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 
@@ -9,7 +10,14 @@ internal static class LogInheritance
 {
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private static readonly Func<string, string>[] LineFiles = [AskedQuestion.PathOf, OwnerBook.WeightsPathOf, OwnValidation.PathOf];
+    private static readonly Func<string, string>[] LineFiles =
+    [
+        AskedQuestion.PathOf,
+        OwnerBook.WeightsPathOf,
+        OwnValidation.PathOf,
+        FormatLog.PathOf,
+        StepLog.PathOf,
+    ];
 
     /// <summary>Returns whether the earlier log had anything new. It is only read.</summary>
     /// <exception cref="InvalidDataException">A file is damaged.</exception>
