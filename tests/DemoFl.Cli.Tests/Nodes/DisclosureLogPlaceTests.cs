@@ -37,6 +37,8 @@ public sealed class DisclosureLogPlaceTests : FolderTests
     [InlineData(".questions")]
     [InlineData(".asked")]
     [InlineData(".weights")]
+    [InlineData(".formats")]
+    [InlineData(".steps")]
     public void Prepare_OnlyAFileBesideTheLogHasGrown_ItMovesAlong(string suffix)
     {
         var place = new DisclosureLogPlace(Folder["t.csv.book"], Folder["state"]);

@@ -11,9 +11,11 @@ internal sealed class RunningTotal(int rounds) : IRoundSubject
 
     public string Name => Subject;
 
+    public bool Succeeds { get; set; } = true;
+
     public NextStep Next(SubjectState state) =>
         state.Content.Span.Count((byte)'+') >= rounds
-            ? new NextStep.End(true, "summed")
+            ? new NextStep.End(Succeeds, "summed")
             : new NextStep.Ask(new SubjectQuestion(new SubjectTerms(Subject, state.Hash, 1)));
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)

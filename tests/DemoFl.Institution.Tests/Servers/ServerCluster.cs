@@ -58,6 +58,9 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>Adjusts the servers' settings.</summary>
     public Func<ServerSettings, ServerSettings> With { get; set; } = s => s;
 
+    /// <summary>The tasks that nodes answer besides training.</summary>
+    public Dictionary<string, IPartySubject> Subjects { get; } = [];
+
     /// <summary>Whether each server takes the others for release 3.</summary>
     public bool PosesAsRelease3 { get; set; }
 
@@ -161,6 +164,7 @@ internal sealed class ServerCluster : IAsyncDisposable
                 Trainer = trainer?.Invoke() ?? StubTrainer.Steady(),
                 Incarnation = Member.NewIncarnation(),
                 Policy = new NodePolicy(),
+                Subjects = Subjects,
             };
             _nodes.Add(new Member(options, _log, clock: null));
         }

@@ -22,6 +22,7 @@ public sealed class BenchCommandTests : FolderTests
     )]
     [InlineData("small-rounds", "round-10", "round-10-least", "round-10-plain")]
     [InlineData("exact-rounds", "exact-upload-adapter")]
+    [InlineData("checksum", "checksum-3", "checksum-10", "checksum-3-ring-64")]
     [InlineData("start", "node-start", "node-resident")]
     [InlineData("statistics", "statistics", "statistics-cpu")]
     [InlineData("relay", "relay-forwarding", "relay-tcp", "relay-stalled-memory")]

@@ -88,6 +88,18 @@ public sealed class DisclosureGateTests : FolderTests
         Assert.Null(gate.Objection(OrderOf(TreeRun.Subject)));
     }
 
+    [Theory]
+    [InlineData(JointTreeRun.Subject)]
+    [InlineData("own")]
+    public void Objection_ChecksumOfASecretSum_IsRefused(string subject)
+    {
+        var subjects = new Dictionary<string, IPartySubject> { [subject] = new JointTreeParty(() => null!) };
+        var gate = DisclosureGate.Of(_options with { Subjects = subjects });
+
+        Assert.Null(gate.Objection(OrderOf(subject)));
+        Assert.Contains("checksum", gate.Objection(OrderOf(subject) with { HasChecksum = true }), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Party_OfSecretSums_NeedsALeaderThatIsAParty()
     {

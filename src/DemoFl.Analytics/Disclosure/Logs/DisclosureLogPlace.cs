@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 
@@ -16,7 +17,14 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
     public const string FolderName = "disclosure-logs";
 
     /// <summary>The files beside a log that only grow.</summary>
-    private static readonly Func<string, string>[] Growing = [QuestionLog.PathOf, AskedQuestion.PathOf, OwnerBook.WeightsPathOf];
+    private static readonly Func<string, string>[] Growing =
+    [
+        QuestionLog.PathOf,
+        AskedQuestion.PathOf,
+        OwnerBook.WeightsPathOf,
+        FormatLog.PathOf,
+        StepLog.PathOf,
+    ];
 
     /// <summary>The hash keeps equal file names in different folders apart.</summary>
     public string InState =>
