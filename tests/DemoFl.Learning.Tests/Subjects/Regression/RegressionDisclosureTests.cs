@@ -135,7 +135,7 @@ public sealed class RegressionDisclosureTests : FolderTests
         _rows[100][0] = "119";
         await AskAsync(columns: ["age"]);
         var state = _play.Seen[^1].State;
-        var forged = state with { Coefficients = [-10 * (119 - 49.5) / 17, 10] };
+        var forged = state with { Steps = state.Steps + 1, Coefficients = [-10 * (119 - 49.5) / 17, 10] };
         var question = (Protocol.SubjectQuestion)((Protocol.NextStep.Ask)new RegressionRun().Next(forged.ToState())).Question;
         var refusal = await Assert.ThrowsAsync<NoAnswerException>(() => _play.RoundAsync(forged.ToState(), question));
         Assert.StartsWith("one of its rows dominates the regression weights", refusal.Message, StringComparison.Ordinal);
