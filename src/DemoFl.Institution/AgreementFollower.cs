@@ -13,10 +13,13 @@ internal sealed class AgreementFollower(
     RunCompletion completion, IInstitutionObserver observer, ILogger logger, TimeProvider clock) : IAgreementListener
 {
     private static readonly TimeSpan BetweenTries = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReasonPatience = TimeSpan.FromSeconds(2);
 
     private readonly Lock _settling = new();
     private volatile Agreement.RoundCommitted? _last;
     private Round? _settled;
+    private LogPosition? _end;
+    private volatile ConsensusSnapshot? _newest;
 
     public void Recall(ConsensusSnapshot state)
     {
@@ -47,9 +50,19 @@ internal sealed class AgreementFollower(
             // It was committed without this institution.
             _ = CatchUpAsync(last, now.CommittedRounds, isNews: true);
         }
+
+        _newest = now;
+        if (now.Last == _end && now.Round?.Result.IsRewind() == true)
+        {
+            _ = FailUnlessResumedAsync(now);
+        }
     }
 
-    public void Ended(Agreement.RunEnded ended, ConsensusSnapshot state) => completion.Ended(ended, state);
+    public void Ended(Agreement.RunEnded ended, ConsensusSnapshot state)
+    {
+        _end = state.Last;
+        completion.Ended(ended, state);
+    }
 
     public void WaitsToCount() => observer.On(new InstitutionEvent.WaitsToCount());
 
@@ -73,6 +86,16 @@ internal sealed class AgreementFollower(
     public void TookOffice(ConsensusSnapshot state) => elected.Begin(state);
 
     public void LeftOffice() => elected.End();
+
+    /// <summary>Ends a failed query if the node does not hear of it. A later entry shows that the others have been restarted.</summary>
+    private async Task FailUnlessResumedAsync(ConsensusSnapshot ended)
+    {
+        await Task.Delay(ReasonPatience, clock);
+        if (ReferenceEquals(_newest, ended))
+        {
+            completion.QueryFailed();
+        }
+    }
 
     /// <summary>Gets the last model from who has it, unless there is a later one by then.</summary>
     private async Task CatchUpAsync(Agreement.RoundCommitted last, int committed, bool isNews)

@@ -64,6 +64,13 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
         }
     }
 
+    /// <summary>The log ends with a failed query, whose reason was discarded with its sums.</summary>
+    public void QueryFailed()
+    {
+        _outcome.TrySetResult((false, "the query has failed; the coordinating institution has the reason"));
+        _logged.TrySetResult();
+    }
+
     private void Decide()
     {
         if (_end is not var (entry, state) || state.Round?.Round != _stored || Logged.IsCompleted)

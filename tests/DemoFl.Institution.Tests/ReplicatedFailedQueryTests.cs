@@ -37,6 +37,21 @@ public sealed class ReplicatedFailedQueryTests
     }
 
     [Fact]
+    public async Task Institution_WhoseNodeMissesTheFailure_EndsByTheLog()
+    {
+        await using var alliance = await Alliance.StartAsync(3, _ => JobOf(Alliance.Rules(Rounds)), _ => StubTrainer.Steady());
+        var deaf = alliance.Members[0];
+        deaf.AtNode = _ => HangAfterTheLastRound(deaf.NodeEvents.All, until: alliance.Members[1].Institution.Completion);
+
+        var (succeeded, reason) = await deaf.Institution.Completion.WaitAsync(Patience);
+        deaf.AtNode = null;
+
+        Assert.False(succeeded);
+        Assert.StartsWith("the query has failed", reason, StringComparison.Ordinal);
+        Assert.Equal([Start], deaf.Checkpoints().Values.Select(Encoding.UTF8.GetString));
+    }
+
+    [Fact]
     public async Task Cluster_QueryFails_KeepsNoSumAndAsksAgainAfterARestart()
     {
         await using var cluster = ServerCluster.Of(3, JobOf(Rules.Of(nodes: 3, Rounds)));
@@ -59,6 +74,14 @@ public sealed class ReplicatedFailedQueryTests
         await cluster.CompleteAsync(0, 1, 2);
 
         Assert.All(cluster.Servers, server => Assert.Equal("0+6+6", File.ReadAllText(server.Server.NewestCheckpoint!)));
+    }
+
+    private static void HangAfterTheLastRound(IEnumerable<NodeEvent> events, Task until)
+    {
+        if (events.Count(happened => happened is NodeEvent.RoundEnded(_, null)) == Rounds)
+        {
+            until.Wait(Patience);
+        }
     }
 
     private Job JobOf(CoordinatorRules rules) =>

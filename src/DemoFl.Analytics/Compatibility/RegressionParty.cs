@@ -91,7 +91,10 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
 
         read.Log.Earlier.Cancellation = cancellation;
         read.Log.Formats.Enter(order, _selection.Query, StudyFormats.Of(state));
-        read.Log.Steps.Enter(order, _selection.Query, state.Stage == RegressionStage.Steps ? state.Steps + 1 : 0, state.ToState());
+
+        // Below level strict the counts include random words, which would make each repeat of the question a new fit.
+        var counted = state.Level == ProtectionLevel.Strict ? state : state with { Sizes = [] };
+        read.Log.Steps.Enter(order, _selection.Query, state.Stage == RegressionStage.Steps ? state.Steps + 1 : 0, counted.ToState());
         return _selection.Answer(order, round, read.Log, cancellation);
     }
 }

@@ -7,15 +7,15 @@ using DemoFl.Protocol;
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>An entry of the <see cref="StepLog"/>.</summary>
-/// <param name="Question">A digest of the question's text, its sites, and this site's values of its columns.</param>
+/// <param name="Question">A digest of the question's text, level and sites, and this site's values of its columns.</param>
 /// <param name="Run">The run's id.</param>
-/// <param name="Round">The round number.</param>
-/// <param name="Step">The step's number from 1, or 0 where the run has begun the question again.</param>
+/// <param name="Round">The round number, which keeps lines distinct when logs are merged.</param>
+/// <param name="Step">The step's position in the question, or 0 where the run has begun the fit again.</param>
 /// <param name="State">The hash of the state that was answered; empty for step 0.</param>
 internal sealed record AnsweredStep(string Question, string Run, ulong Round, int Step, string State);
 
 /// <summary>
-/// A dataset's own durable count of each question's steps. The server supplies the state, so it could otherwise present one step again
+/// A dataset's own durable count of each fit's steps. The server supplies the state, so it could otherwise present one step again
 /// and again with other coefficients, and never reach a fit's limit. A state that was answered before is always answered again.
 /// </summary>
 /// <param name="source">The dataset.</param>
@@ -30,18 +30,19 @@ internal sealed class StepLog(OwnerTableSource source, EarlierAnswers earlier)
 
     public static string PathOf(string book) => $"{book}.steps";
 
-    /// <summary>Counts a study's round before it is answered. Its first two rounds depend on no sum.</summary>
+    /// <summary>Counts a study's round before it is answered. The rounds before its first fit are step 0.</summary>
     /// <exception cref="NoAnswerException">The state does not continue the last one, or the fit needs an approval.</exception>
-    public void Enter(RoundOrder order, TableQuery query, StudyState state)
+    public void Enter(RoundOrder order, TableQuery query, Study study)
     {
-        int step = Math.Max(0, state.Sums.Length - 1);
+        var state = study.State;
+        int step = study.HasBegunFit ? state.Sums.Length : 0;
         Enter(order, query, step, () => HashAt(step), follows: last => HashAt(last.Step) == last.State);
 
-        string HashAt(int at) => $"{(state with { Sums = state.Sums[..(at + 1)] }).ToState().Hash}";
+        string HashAt(int at) => $"{(state with { Sums = state.Sums[..at] }).ToState().Hash}";
     }
 
     /// <summary>Counts a step whose state does not have the earlier ones, so that only its number can show that it follows them.</summary>
-    /// <inheritdoc cref="Enter(RoundOrder, TableQuery, StudyState)" path="/exception"/>
+    /// <inheritdoc cref="Enter(RoundOrder, TableQuery, Study)" path="/exception"/>
     public void Enter(RoundOrder order, TableQuery query, int step, SubjectState state) =>
         Enter(order, query, step, () => $"{state.Hash}", follows: _ => true);
 
@@ -52,7 +53,7 @@ internal sealed class StepLog(OwnerTableSource source, EarlierAnswers earlier)
             return;
         }
 
-        string question = OwnerRequest.IdOf($"{query.Text}\n{ExactGroup.Of(order)}\n{query.Version}");
+        string question = OwnerRequest.IdOf($"{query.Text}\n{query.IsRestricted}\n{ExactGroup.Of(order)}\n{query.Version}");
         var entry = new AnsweredStep(question, $"{order.Run}", order.Round.Value, step, step == 0 ? "" : hash());
         string book = source.Book;
 
@@ -84,7 +85,7 @@ internal sealed class StepLog(OwnerTableSource source, EarlierAnswers earlier)
         {
             int used = fits - (fits % MaxFits);
             string rule =
-                $"its rows have answered this question {used} times with different sums from the server, and more could expose single "
+                $"its rows have fitted this model {used} times with different sums from the server, and more could expose single "
                 + "rows; use an earlier result";
             earlier.RequireApproval(order, query, rule, scope: $"fits: {used + MaxFits}\n");
         }

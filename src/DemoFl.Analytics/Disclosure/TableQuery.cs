@@ -22,7 +22,7 @@ internal sealed record TableQuery(Protection Level, string Text, int MinRows, Ow
     /// <summary>The same before any category is merged, so that an owner's request can say at once what they reveal; or null.</summary>
     public QuestionWeights? Provisional { get; init; }
 
-    /// <summary>Whether it is part of an approved plan: never refused, but binding for later questions at level strict.</summary>
+    /// <summary>Whether it is part of an approved plan: not compared with earlier answers, but binding for later ones.</summary>
     public bool IsApproved { get; init; }
 
     /// <summary>Whether the rules on earlier answers apply to it.</summary>

@@ -100,6 +100,9 @@ internal sealed class Study
     /// <summary>Whether the replay has passed <see cref="DeclareWeightsAsync"/>.</summary>
     public bool HasDeclaredWeights { get; private set; }
 
+    /// <summary>Whether the replay has reached a fit, so that its further rounds can depend on coefficients.</summary>
+    public bool HasBegunFit { get; set; }
+
     public bool IsStrict => State.Question.IsStrict;
 
     public int MinRows => State.Question.MinRows;

@@ -102,7 +102,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         if (!isFirst)
         {
             log.Formats.Enter(order, selection.Query, StudyFormats.Of(study.State));
-            log.Steps.Enter(order, selection.Query, study.State);
+            log.Steps.Enter(order, selection.Query, study);
         }
 
         rows.Cancellation = cancellation;

@@ -166,7 +166,7 @@ public sealed class RoundWork(
         var (order, parties) = (effect.Spec, effect.Intersection.Count);
         var check = new SumCheck(order, job.Definition.Task.IsBuiltIn, finding => Warn(finding));
         var (before, sum) = (_state, check.Verified(_closing!.Plus(sums).Over(parties)));
-        Checks?.OnSum(order, sum);
+        Checks?.OnSum(order, sum with { Answers = [.. sum.Answers.Where(answer => answer is not CorruptAnswer)] });
         var step = _subject.Take(before, order, sum);
         var commit = job.Definition.CommitOf(order.Round, parties, step);
         if (ParticipationOf is { } describe)

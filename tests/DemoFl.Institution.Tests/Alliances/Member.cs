@@ -22,6 +22,9 @@ internal sealed class Member(Func<InstitutionSettings> settings, Job job, LogBoo
     /// <summary>Called before the coordinator's loop goes on.</summary>
     public Action<CoordinatorEvent>? Meanwhile { get; set; }
 
+    /// <summary>Called before the node's loop goes on.</summary>
+    public Action<NodeEvent>? AtNode { get; set; }
+
     public async Task<int> StartAsync()
     {
         _institution = await Institution.StartAsync(settings(), job, this, log.Configure);
@@ -61,7 +64,11 @@ internal sealed class Member(Func<InstitutionSettings> settings, Job job, LogBoo
     {
     }
 
-    public void On(string node, NodeEvent happened) => NodeEvents.Add(happened);
+    public void On(string node, NodeEvent happened)
+    {
+        NodeEvents.Add(happened);
+        AtNode?.Invoke(happened);
+    }
 
     public async ValueTask DisposeAsync() => await StopAsync();
 }

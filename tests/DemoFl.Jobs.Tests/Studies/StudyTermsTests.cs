@@ -48,7 +48,7 @@ public sealed class StudyTermsTests : FolderTests
 
         await AssertRefusedAsync(Downgrade, Formula, (second with { Revision = 0 }).ToState());
         await AnswerAsync(Formula, (second with { Revision = int.MaxValue }).ToState());
-        await AnswerAsync(Formula, second.ToState());
+        await AnswerAsync(Formula, second.ToState(), new RunId(2));
     }
 
     [Fact]
@@ -126,6 +126,21 @@ public sealed class StudyTermsTests : FolderTests
             }
 
             await AnswerAsync(Formula, Forged(last, fit), run);
+        }
+    }
+
+    /// <summary>In the last case another site still recruits, so the sums differ each time.</summary>
+    [Theory]
+    [InlineData("regression columns=age,job", false, 0)]
+    [InlineData("regression columns=age,job", true, 0)]
+    [InlineData("table1 columns=age", false, 20)]
+    public async Task Ask_TheSameQuestionOften_NeedsNoApproval(string job, bool hasOldNode, int newRows)
+    {
+        Sites.HasOldNode = hasOldNode;
+        for (int time = 0; time <= StepLog.MaxFits; time++)
+        {
+            Sites.Rows[1].AddRange(Enumerable.Range(0, newRows).Select(row => $"{30 + row}.{time}7,,cook,f,{row + 1}"));
+            Assert.NotEmpty((await Sites.AskAsync(job)).Tables);
         }
     }
 

@@ -259,6 +259,7 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>Takes Newton steps until every model has converged.</summary>
     public static async Task IterateAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums> sumsOf)
     {
+        study.HasBegunFit = true;
         int withheld = 0;
         while (withheld + fits.Max(fit => fit.Steps) < NewtonFit.MaxSteps)
         {
