@@ -131,7 +131,7 @@ public sealed class Institution : IAsyncDisposable
     private async Task AwaitRewindAsync(CancellationToken ending)
     {
         long began = _parts.Clock.GetTimestamp();
-        while (_parts.IsQuery && NewestCheckpoint is not null && _parts.Clock.GetElapsedTime(began) < LastCommitPatience)
+        while (!_parts.HasModel && NewestCheckpoint is not null && _parts.Clock.GetElapsedTime(began) < LastCommitPatience)
         {
             await Task.Delay(LookAround, _parts.Clock, ending);
         }

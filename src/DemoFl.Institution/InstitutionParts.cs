@@ -77,7 +77,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
 
     public RunId Run { get; }
 
-    public bool IsQuery => !_job.Definition.Task.HasModel;
+    public bool HasModel => _job.Definition.Task.HasModel;
 
     public PeerNetwork Others { get; }
 

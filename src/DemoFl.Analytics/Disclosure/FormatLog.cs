@@ -54,8 +54,8 @@ internal sealed class FormatLog(OwnerTableSource source, EarlierAnswers earlier)
         }
         else if (format == StudyFormats.WithoutLinearTest)
         {
-            const string Text = "a question is answered in the study format of release 3, which lacks the linear test";
-            DiagnosticSink.Report(StudyCodes.EarlierFormatAnswered.Of(Text).Within(source.Path));
+            const string Finding = "a question is answered in the study format of release 3, which lacks the linear test";
+            DiagnosticSink.Report(StudyCodes.EarlierFormatAnswered.Of(Finding).Within(source.Path));
         }
     }
 

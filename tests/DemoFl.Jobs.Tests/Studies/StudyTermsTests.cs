@@ -133,7 +133,7 @@ public sealed class StudyTermsTests : FolderTests
     [Theory]
     [InlineData("regression columns=age,job", false, 0)]
     [InlineData("regression columns=age,job", true, 0)]
-    [InlineData("table1 columns=age", false, 20)]
+    [InlineData("table-one columns=age", false, 20)]
     public async Task Ask_TheSameQuestionOften_NeedsNoApproval(string job, bool hasOldNode, int newRows)
     {
         Sites.HasOldNode = hasOldNode;
