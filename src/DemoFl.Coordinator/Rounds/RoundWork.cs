@@ -36,6 +36,9 @@ public sealed class RoundWork(
     /// <summary>The progress after the newest commit; null if the task counts protocol rounds.</summary>
     internal TaskProgress? Progress { get; private set; } = job.Definition.CreateRounds().ProgressOf(job.Definition.Restore(progress));
 
+    /// <summary>Whether a sum has been committed since the run's start or its last <see cref="Rewind"/>.</summary>
+    internal bool HasSums => _committed is not null || progress.LastCommit?.IsRewind() == false;
+
     /// <summary>The newest evaluated round.</summary>
     public RoundReport? Latest { get; private set; }
 
@@ -161,8 +164,9 @@ public sealed class RoundWork(
     private async Task<CoordinatorInput> CommitAsync(CoordinatorEffect.CommitRound effect, IReadOnlyList<ReceivedVector> sums)
     {
         var (order, parties) = (effect.Spec, effect.Intersection.Count);
-        var (before, sum) = (_state, _closing!.Plus(sums).Over(parties));
-        Checks?.OnSum(order, sum);
+        var check = new SumCheck(order, job.Definition.Task.IsBuiltIn, finding => Warn(finding));
+        var (before, sum) = (_state, check.Verified(_closing!.Plus(sums).Over(parties)));
+        Checks?.OnSum(order, sum with { Answers = [.. sum.Answers.Where(answer => answer is not CorruptAnswer)] });
         var step = _subject.Take(before, order, sum);
         var commit = job.Definition.CommitOf(order.Round, parties, step);
         if (ParticipationOf is { } describe)
