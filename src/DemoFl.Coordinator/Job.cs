@@ -66,6 +66,14 @@ public sealed record Job(
 
     internal Submission Submission { get; init; } = new();
 
+    /// <summary>
+    /// Whether the sums are exact functions of the parties' rows: under L-BFGS, and with a trainer that is a solver, as for a convex
+    /// scikit-learn estimator. Such a trainer marks all its tensors as buffers.
+    /// </summary>
+    internal bool IsExactFit =>
+        Rules.Options is { IsLbfgs: true }
+        || (Rules is { Options.IsExact: true, Fraction: 1 } && Parameters.Buffers.Names.Count == Parameters.Tensors.Count);
+
     /// <summary>Whether the schema gives a field a unit of time other than seconds.</summary>
     internal bool ConvertsDurations { get; init; }
 

@@ -23,6 +23,16 @@ public enum LossPolicy
     Abort = 2,
 }
 
+/// <summary>A run's response to a party that is lost or joins. Two sums that differ by one party reveal that party's part.</summary>
+public enum PartyLossPolicy
+{
+    /// <summary>The parties stay fixed: the run waits for a lost party, and leaves a newcomer out.</summary>
+    Wait = 1,
+
+    /// <summary>The run continues with the parties that are present, and reports those that it exposes.</summary>
+    Continue = 2,
+}
+
 /// <summary>How leaders are watched, replaced and relieved (DESIGN section 7).</summary>
 /// <param name="Heartbeat">t_h, between two beats to a leader, 50 ms to 1 min.</param>
 /// <param name="MissedBeats">After so many unanswered beats in a row a leader is lost, 1 to 100.</param>
@@ -106,6 +116,9 @@ public sealed record CoordinatorRules(
 
     /// <summary>How leaders are watched, replaced and relieved.</summary>
     public LeaderCare Care { get; init; } = LeaderCare.Default;
+
+    /// <summary>The response to a change of parties; null if the run is exempt, or if its task names the parties itself.</summary>
+    public PartyLossPolicy? OnPartyLost { get; init; }
 
     /// <summary>Whether pair keys come from the hybrid suite alone, so that nodes of the first release cannot take part.</summary>
     public bool HybridKeys { get; init; }

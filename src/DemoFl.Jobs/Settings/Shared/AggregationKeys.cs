@@ -41,7 +41,11 @@ internal static class AggregationKeys
         shapes: false
     );
 
-    public static readonly KeyGroup Group = new("Secure aggregation", "concepts/threat-model.md", [Mode, KMin, Leaders, HybridKeys])
+    public static readonly KeyGroup Group = new(
+        "Secure aggregation",
+        "concepts/threat-model.md",
+        [Mode, KMin, PartyLossKey.Setting, Leaders, HybridKeys]
+    )
     {
         Derive = v => v is { Task.NeedsEveryParty: true, Parties: > 0 } ? [(KMin.Key, $"{v.Task.FewestParties(v)}")] : [],
         Rules =
