@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 
@@ -17,8 +18,13 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 {
     internal const string CannotFilter = "the job has a filter (where), which only a node with a table as --data can apply";
 
+    /// <summary>The <see cref="JobTerms.AveragingKeys"/> under which a round may have only some of the job's sites.</summary>
+    private static readonly string[] SamplingKeys = ["fraction", "rule"];
+
     private (string? Text, bool IsExact) _table;
     private EmbeddedTrainer? _trainer;
+    private FitSites? _sites;
+    private bool _trainsWithAll;
     private Dictionary<string, IPartySubject> _preparing = [];
 
     /// <summary>Handlers of the current job's auxiliary tasks: federated preprocessing and evaluation.</summary>
@@ -63,6 +69,8 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         }
 
         var (rows, heldOut) = await HeavyWork.OnThreadOfItsOwn(() => ReadAdmitted(job, run, level));
+        _sites = SitesOf(job, level);
+        _trainsWithAll = !job.AveragingKeys.Intersect(SamplingKeys).Any();
         _preparing = job.Table is { IsAgreed: true } table ? SubjectsOf(table, job.Model, rows, heldOut) : [];
         _table = (job.Table?.Text, job.Noise is null);
         _trainer = new EmbeddedTrainer(name, rows, turns) { Validation = heldOut };
@@ -72,12 +80,34 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     public Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation) => Read.ObjectionAsync(job, cancellation);
 
     /// <inheritdoc/>
-    public Task<TrainingResult> TrainAsync(Memory<float> parameters, RoundSpec spec, CancellationToken cancellation) =>
-        Read.TrainAsync(parameters, spec, cancellation);
+    public Task<TrainingResult> TrainAsync(Memory<float> parameters, RoundSpec spec, CancellationToken cancellation)
+    {
+        _sites?.AdmitTraining(spec, _trainsWithAll);
+        return Read.TrainAsync(parameters, spec, cancellation);
+    }
 
     /// <inheritdoc/>
-    public Task<TrainingResult> EvaluateAsync(ReadOnlyMemory<float> parameters, RoundSpec spec, CancellationToken cancellation) =>
-        Read.EvaluateAsync(parameters, spec, cancellation);
+    public Task<TrainingResult> EvaluateAsync(ReadOnlyMemory<float> parameters, RoundSpec spec, CancellationToken cancellation)
+    {
+        _sites?.AdmitEvaluation(spec);
+        return Read.EvaluateAsync(parameters, spec, cancellation);
+    }
+
+    private FitSites? SitesOf(JobTerms job, ProtectionLevel level)
+    {
+        if (job is not { Noise: null, Delivery.HasLeaders: true, Table: { IsAgreed: true } task } || Log is not { } log || Source is null)
+        {
+            return null;
+        }
+
+        string[] columns = [.. task.Schema.Inputs.Select(input => task.Schema.Fields[input].Name), task.Target.Name];
+        bool isAudited = level == ProtectionLevel.Audited;
+        return new FitSites(
+            () => Source() with { IsAudited = isAudited, Author = log.Author, Purpose = log.Purpose, NameOfSite = log.NameOfSite },
+            columns,
+            job.KMin
+        );
+    }
 
     private TrainTest ReadAdmitted(JobTerms job, RunId run, ProtectionLevel level)
     {
@@ -122,6 +152,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         var preparation = new PreparationParty(table, rows)
         {
             Log = Log is { } log ? log with { HeldOut = heldOut.PersonCount, IsFiltered = table.FilterText is not null } : null,
+            Sites = _sites,
         };
         return new()
         {
@@ -129,7 +160,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
             [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Audited)] = preparation,
             [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Strict)] = preparation,
             [TableRun.Filling] = preparation,
-            [TableRun.Evaluation] = new EvaluationParty(table, model, heldOut),
+            [TableRun.Evaluation] = new EvaluationParty(table, model, heldOut) { Sites = _sites },
         };
     }
 

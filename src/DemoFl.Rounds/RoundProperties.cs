@@ -9,6 +9,9 @@ internal static class RoundProperties
     /// <summary>The name by which a party selects its handler; null if its trainer answers.</summary>
     public static string? Handler(this RoundOrder order) => (order as SubjectOrder)?.Terms.Subject;
 
+    /// <summary>The count of contributors that a task's request asks for, or null.</summary>
+    public static ContributorCount? Contributors(this RoundOrder order) => (order as SubjectOrder)?.Terms.Contributors;
+
     /// <summary>The request's settings for a party's trainer; null if it has none.</summary>
     public static TrainingPlan? LocalTraining(this RoundOrder order) => (order as RoundSpec)?.Training;
 

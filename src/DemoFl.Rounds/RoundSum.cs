@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using DemoFl.Protocol;
 using DemoFl.Sharing;
 
 namespace DemoFl.Learning;
@@ -10,6 +11,9 @@ namespace DemoFl.Learning;
 /// <param name="Answers">The individual float32 answers, available only in the aggregation mode without privacy.</param>
 public sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lanes, IReadOnlyList<IOpenAnswer> Answers)
 {
+    /// <summary>The parties in the sum, B; null if the host does not name them.</summary>
+    internal IEnumerable<NodeId>? PartyIds { get; init; }
+
     /// <summary>The sum's values as signed integers, exact as long as it stays within the ring.</summary>
     /// <exception cref="InvalidOperationException">The answers came as float32.</exception>
     public long[] Integers() =>

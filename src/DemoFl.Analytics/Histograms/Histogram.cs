@@ -54,9 +54,13 @@ public sealed class Histogram : IRoundSubject
             return new NextStep.End(false, $"'{current.Column}' has fewer than {least} {unit}; choose another column, or add sites");
         }
 
-        return current.Counts is { } counts
-                ? new NextStep.End(true, $"{counts.Sum().ToString("N0", CultureInfo.InvariantCulture)} rows counted")
-            : IsAudited ? new NextStep.Ask(QueryLevels.Question(Name, state, current.AnswerLength, current.Parties ?? []))
+        if (current.Counts is { } counts)
+        {
+            return new NextStep.End(true, $"{counts.Sum().ToString("N0", CultureInfo.InvariantCulture)} rows counted");
+        }
+
+        return IsAudited || current.RangeParties is not null
+            ? new NextStep.Ask(QueryLevels.Question(Name, state, current.AnswerLength, current.Parties ?? current.RangeParties ?? []))
             : new NextStep.Ask(new SubjectQuestion(new SubjectTerms(Name, state.Hash, current.AnswerLength)));
     }
 
@@ -92,7 +96,8 @@ public sealed class Histogram : IRoundSubject
             bool isRangeSearch = current.Edges.AsSpan().SequenceEqual(Powers);
             if (isRangeSearch)
             {
-                return current with { Edges = EdgesFor(persons, current.Bins, current.MinRows ?? 1) };
+                string[]? summed = IsAudited ? null : sum.PartyIds?.Select(party => party.Value.ToString()).ToArray();
+                return current with { Edges = EdgesFor(persons, current.Bins, current.MinRows ?? 1), RangeParties = summed };
             }
 
             // For a nearly empty column, the number of sites would show that a single person has a value.
@@ -212,6 +217,9 @@ internal sealed record HistogramState(string Column, int Bins, double[] Edges, l
 
     /// <summary>Level audited: the parties of the dry run, once it is over.</summary>
     public string[]? Parties { get; init; }
+
+    /// <summary>Without a level: the parties that counted for the range. Others' bins would differ from theirs by a site's.</summary>
+    public string[]? RangeParties { get; init; }
 
     /// <summary>
     /// Level audited, after the dry run: each bin's word also has its rows that repeat a person, and the last a <see cref="PersonSignal"/>.

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Compatibility;
 using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Checks;
@@ -29,7 +30,7 @@ internal sealed class TrainingChecks(Job job, IRoundSubject subject, Func<NodeId
     private readonly StandstillCheck _standstill = new(job);
     private readonly DirectionCheck _direction = new(job.Rules.Options);
     private readonly PercentCheck _percent = new(job);
-    private readonly ExposureCheck _exposure = new(job);
+    private readonly UncountedMetricCheck _exposure = new(job);
     private readonly RobustRuleCheck _rule = new(nameOf);
 
     /// <summary>Reads a round's counters before the task takes them. The round may yet be repeated.</summary>

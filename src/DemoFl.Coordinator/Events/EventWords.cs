@@ -45,6 +45,8 @@ public static class EventWords
             RunLine.Refused { Repeat: false } m => $"round {m.Round}: {Name(m.Node)} sits out: {m.Reason}",
             RunLine.Dropped { Declined: false } m => $"round {m.Round}: {m.Name} is dropped: {m.Reason}",
             RunLine.Aborted m => $"round {m.Round} aborted: {m.Reason}",
+            RunLine.Calibrated { Counted: true } m =>
+                $"round {m.Round}: {m.Parties} parties were counted, because some lack a column or held-out rows; the round is repeated",
             RunLine.Calibrated m => $"round {m.Round}: {m.Parties} parties calibrated the fixed-point scales in {Seconds(m.Seconds)}",
             RunLine.Evaluated m => m.Row.Describe(),
             RunLine.GroupsLost m =>

@@ -53,7 +53,7 @@ internal abstract partial record RunLine
             CoordinatorEvent.Warning { Diagnostic.IsWarning: false } m => Of(m.Diagnostic),
             CoordinatorEvent.Warning m => new Warning(m.Reason) { Diagnostic = m.Diagnostic },
             CoordinatorEvent.SgdFallback m => new SgdFallback(m.Reason) { Diagnostic = TrainingCodes.SgdFallback.Of(m.Reason) },
-            CoordinatorEvent.Calibrated m => new Calibrated(m.Round.Value, m.Parties, m.Took.TotalSeconds),
+            CoordinatorEvent.Calibrated m => new Calibrated(m.Round.Value, m.Parties, m.Took.TotalSeconds) { Counted = m.IsCount },
             CoordinatorEvent.Clipped m => new Clipped(m.Round.Value, ClippingRow.Of(m.Clipping)) { Harmless = m.Clipping.IsHarmless },
             CoordinatorEvent.StatisticsClipped m => new StatisticsClipped(m.Round.Value, EventJson.StageOf(m.Stage), m.Values, m.Clip),
             CoordinatorEvent.GroupsLost m => new GroupsLost(Ids(m.Parties), m.Left),
@@ -136,7 +136,11 @@ internal abstract partial record RunLine
 
     public sealed record SgdFallback(string Reason) : Finding;
 
-    public sealed record Calibrated(ulong Round, int Parties, double Seconds) : RunLine;
+    public sealed record Calibrated(ulong Round, int Parties, double Seconds) : RunLine
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool Counted { get; init; }
+    }
 
     public sealed record Clipped(ulong Round, ClippingRow Clipping) : Finding
     {

@@ -163,7 +163,7 @@ public sealed class RoundWork(
         var (order, parties) = (effect.Spec, effect.Intersection.Count);
         var (before, sum) = (_state, _closing!.Plus(sums).Over(parties));
         Checks?.OnSum(order, sum);
-        var step = _subject.Take(before, order, sum);
+        var step = _subject.Take(before, order, sum with { PartyIds = effect.Intersection.Contributions.Select(c => c.Party) });
         var commit = job.Definition.CommitOf(order.Round, parties, step);
         if (ParticipationOf is { } describe)
         {
@@ -212,7 +212,7 @@ public sealed class RoundWork(
         }
         catch (RescaleException e)
         {
-            answer = new CoordinatorInput.Rescaled(round, e.Limits);
+            answer = new CoordinatorInput.Rescaled(round, e.Limits) { Contributors = e.Contributors };
         }
         catch (UnusableSumException e) when (e.Told is { } told)
         {

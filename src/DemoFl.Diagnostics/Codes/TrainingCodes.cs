@@ -49,21 +49,6 @@ internal static partial class TrainingCodes
         "Keep the same file on every server until a job ends."
     );
 
-    public static readonly DiagnosticCode MetricExposed = new(
-        "metric-exposed",
-        Analyst,
-        "Fewer than `k-min` parties report a named metric, or only some report an accuracy, so the total can reveal their own "
-            + "figures. The check of named metrics needs exact averaging.",
-        "Let every trainer report the metric, or none."
-    );
-
-    public static readonly DiagnosticCode ValidationExposed = new(
-        "validation-exposed",
-        Analyst,
-        "Two sets that differ by fewer than `k-min` parties validated one model, so the difference reveals those parties' metrics.",
-        "Remove `evaluate-every` if the trainers validate every model anyway."
-    );
-
     public static readonly DiagnosticCode GradientExposed = new(
         "gradient-exposed",
         Analyst,

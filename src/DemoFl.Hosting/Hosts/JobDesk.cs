@@ -71,6 +71,35 @@ internal sealed class JobDesk : IJobDesk
         }
     }
 
+    ModelOrigin? IJobDesk.OriginOf(V1.JobEntry job)
+    {
+        try
+        {
+            var values = ValuesOf(job.Settings);
+            if (!values.Task.DeclarationOf(values).TrainsWeights || values.IsPrivate || !values.Delivery.HasLeaders)
+            {
+                return null;
+            }
+
+            string? file = job.Inputs.FirstOrDefault(input => input.Name == JobInput.Start.Name)?.Sha256;
+            bool isSolver = values is { IsExact: true, Fraction: 1 } && JobInput.Start.CopyIn(job.Folder) is { } path && HasOnlyBuffers(path);
+            return new ModelOrigin(values.TextOf(QueueKeys.Dataset), file ?? $"{values.Model} {values.Seed}", values.IsLbfgs || isSolver);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            // A job of another release, or a damaged one, must not fail the others.
+            return null;
+        }
+    }
+
+    /// <summary>Reads only the header, so that comparing jobs loads no model.</summary>
+    private static bool HasOnlyBuffers(string model)
+    {
+        using var file = File.OpenRead(model);
+        var (layout, metadata, _) = Learning.Safetensors.ReadHeader(file);
+        return new Learning.ModelBuffers(layout, metadata).Names.Count == layout.Tensors.Count;
+    }
+
     public IRunObserver Observe(TextWriter events) => new EventLines(events) { IsJobLog = true };
 
     public void Conclude(TextWriter events, JobOutcome outcome) =>

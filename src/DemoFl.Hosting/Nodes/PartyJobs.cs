@@ -48,6 +48,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var view = ViewOf(dataset, offer);
         var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
         {
+            NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
         };
         var trainer = dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);

@@ -33,6 +33,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     private volatile Standing? _standing;
     private volatile string? _refusal;
     private int _connections;
+    private uint _exposingJob;
 
     /// <summary>The reason that a server refused this node, or the node that server, since the last connection; otherwise null.</summary>
     public string? Refusal => _standing is null ? _refusal : null;
@@ -238,12 +239,21 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
                 else if (frames.Current.Notice is { } notice)
                 {
                     Publish(connection, new Standing(connection, notice.Run.IsEmpty ? null : Field.Run(notice.Run, "notice.run"), notice));
+                    WarnOfExposure(notice.ExposingJob);
                 }
             }
         }
         finally
         {
             Publish(connection, null);
+        }
+    }
+
+    private void WarnOfExposure(uint job)
+    {
+        if (job > Interlocked.Exchange(ref _exposingJob, job))
+        {
+            DiagnosticSink.ReportAgain(SecondJob.Warning(options.Name));
         }
     }
 

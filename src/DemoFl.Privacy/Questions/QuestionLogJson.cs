@@ -11,6 +11,7 @@ namespace DemoFl.Privacy;
 )]
 [JsonSerializable(typeof(AskedQuestion))]
 [JsonSerializable(typeof(Dictionary<string, int>))]
+[JsonSerializable(typeof(LoggedFit))]
 [JsonSerializable(typeof(LoggedQuestion))]
 [JsonSerializable(typeof(OwnerRequest))]
 [JsonSerializable(typeof(OwnValidation))]

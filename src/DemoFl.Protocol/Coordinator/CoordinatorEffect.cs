@@ -181,10 +181,18 @@ public abstract partial record CoordinatorEvent
     }
 
     /// <summary>A calibration round has set the limit of each tensor.</summary>
-    public sealed record Calibrated(Round Round, int Parties, TimeSpan Took) : CoordinatorEvent;
+    public sealed record Calibrated(Round Round, int Parties, TimeSpan Took) : CoordinatorEvent
+    {
+        /// <summary>Whether the round has measured no updates, and only counted the contributors for its repeat.</summary>
+        public bool IsCount { get; init; }
+    }
 
     /// <summary>Parties have evaluated the model after <paramref name="Index"/> training rounds on their validation data.</summary>
-    public sealed record Evaluated(Round Round, int Index, int Parties, RoundTotals Totals) : CoordinatorEvent;
+    public sealed record Evaluated(Round Round, int Index, int Parties, RoundTotals Totals) : CoordinatorEvent
+    {
+        /// <summary>Whether they did so in the next training round, which has its own <see cref="Committed"/>.</summary>
+        public bool IsInTraining { get; init; }
+    }
 
     /// <summary>A committed round clipped updates or capped weights.</summary>
     public sealed record Clipped(Round Round, Clipping Clipping) : CoordinatorEvent;

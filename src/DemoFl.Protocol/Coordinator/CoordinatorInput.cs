@@ -66,7 +66,11 @@ public abstract partial record CoordinatorInput
     public sealed record CommitFailed(Round Round, string Reason) : CoordinatorInput;
 
     /// <summary>The sum was that of a calibration or an overflow: nothing is committed, and the next round has these limits.</summary>
-    public sealed record Rescaled(Round Round, ValueList<int> Limits) : CoordinatorInput;
+    public sealed record Rescaled(Round Round, ValueList<int> Limits) : CoordinatorInput
+    {
+        /// <summary>The contributors that the round has counted for its repeat, or null.</summary>
+        public ContributorCount? Contributors { get; init; }
+    }
 
     /// <summary>
     /// The operator asks for an orderly stop. An open round has <paramref name="Patience"/> left to finish, and is given up then; no other one opens. Asked more

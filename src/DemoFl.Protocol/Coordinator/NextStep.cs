@@ -41,4 +41,7 @@ public abstract record Question
     /// <param name="round">The round number.</param>
     /// <param name="parties">The sampled or required parties, sorted by id.</param>
     public abstract RoundOrder Order(CoordinatorRules rules, Round round, ImmutableArray<NodeId> parties);
+
+    /// <summary>The question again, after a round that has counted its contributors.</summary>
+    internal virtual Question Counted(ContributorCount count) => this;
 }

@@ -283,7 +283,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
 
     private void Rescaled(CoordinatorRound round, ValueList<int> limits, TimeSpan now, List<CoordinatorEffect> effects)
     {
-        var (spec, parties) = ((RoundSpec)round.Spec, round.IntersectionCount);
+        var (spec, parties) = (round.Spec, round.IntersectionCount);
 
         // A round that was taken up after a restart may not be the one that the schedule asks for now.
         if (Training is { Details.Purpose: not RoundPurpose.Evaluation } question)
@@ -291,7 +291,12 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             _next = new NextStep.Ask(question.Rescaled(limits));
         }
 
-        if (spec.Purpose != RoundPurpose.Calibration)
+        if (round.Rescaled?.Contributors is { } count && NextQuestion is { } repeated)
+        {
+            _next = new NextStep.Ask(repeated.Counted(count));
+        }
+
+        if (spec is RoundSpec { Purpose: not RoundPurpose.Calibration })
         {
             const string Reason = "an update exceeded the fixed-point range, so the round is repeated with a wider one";
             Aborted(new CoordinatorEvent.Aborted(spec.Round, Reason) { IsOverflow = true }, counts: true, quoted: [], effects);
@@ -301,7 +306,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         // To the journal the round changed nothing; to nodes it succeeded.
         _consecutiveAborts = 0;
         effects.Add(new CoordinatorEffect.Journal(new JournalEntry.RoundAborted(spec.Round, "calibration")));
-        effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Calibrated(spec.Round, parties, round.Age(now))));
+        var calibrated = new CoordinatorEvent.Calibrated(spec.Round, parties, round.Age(now)) { IsCount = spec is SubjectOrder };
+        effects.Add(new CoordinatorEffect.Report(calibrated));
         effects.Add(new CoordinatorEffect.Broadcast(
             new ServerMessage.RoundCommitted(spec.Round, spec.Content, parties, new RoundTotals(0, 0, 0, 0, 0))));
     }

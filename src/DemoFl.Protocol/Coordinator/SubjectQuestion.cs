@@ -29,4 +29,12 @@ public sealed partial record SubjectQuestion(SubjectTerms Terms) : Question
             rules.LatestUpload,
             rules.CloseDeadline
         );
+
+    internal override Question Counted(ContributorCount count) =>
+        this with
+        {
+            Terms = Terms with { Contributors = count },
+            Release3Terms = Release3Terms is null ? null : Release3Terms with { Contributors = count },
+            TakesAllUntil = TakesAllUntil?.Next,
+        };
 }

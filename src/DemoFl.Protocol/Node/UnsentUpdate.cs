@@ -82,5 +82,5 @@ public sealed class UnsentUpdate<T>(Action<T> cancel)
         };
 
     private static RoundDetails? PlanOf(RoundDetails? details) =>
-        details is null ? null : details with { Purpose = RoundPurpose.Update, Limits = default };
+        details is null ? null : details with { Purpose = RoundPurpose.Update, Limits = default, Contributors = null };
 }

@@ -9,6 +9,9 @@ namespace DemoFl.Protocol;
 /// <param name="RingBits">k: sums are taken in Z_2^k.</param>
 public sealed record SubjectTerms(string Subject, Hash256 Content, int Length, int RingBits = 64)
 {
+    /// <summary>The count of contributors; null for none. It is not signed.</summary>
+    public ContributorCount? Contributors { get; init; }
+
     /// <summary>The noise that each leader adds to its sum; null for none.</summary>
     public NoiseTerms? Noise { get; init; }
 }

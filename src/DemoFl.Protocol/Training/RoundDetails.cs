@@ -38,6 +38,9 @@ public sealed record RoundDetails(RoundPurpose Purpose, int Index, int Rounds, i
     /// <summary>The names of the trainers' metrics to aggregate.</summary>
     public ValueList<string> Metrics { get; init; }
 
+    /// <summary>The count of contributors; null for none. It is not signed.</summary>
+    public ContributorCount? Contributors { get; init; }
+
     /// <summary>Counts and metrics, then either wide tensors, overflows and magnitudes, or each tensor's clipped values.</summary>
     internal int LaneCount =>
         FixedLanes

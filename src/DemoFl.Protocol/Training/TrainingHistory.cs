@@ -37,6 +37,18 @@ public sealed record TrainingHistory(bool IsExact)
     /// <summary>Whether the parties of the last training round validated the model as they received it.</summary>
     public bool ValidatesInTraining { get; init; }
 
+    /// <summary>
+    /// Whether parties validate in training, but that cannot replace an evaluation round: it lacks a party or a metric, or comes too late
+    /// for the job's target.
+    /// </summary>
+    public bool ValidatesInPart { get; init; }
+
+    /// <summary>The parties with validation data in the last training round that had any.</summary>
+    public int Validators { get; init; }
+
+    /// <summary>The other parties of that round.</summary>
+    public int NonValidators { get; init; }
+
     /// <summary>The parties' metrics in this commit, if they rank models; otherwise null.</summary>
     public Judgement? Measured { get; init; }
 

@@ -22,6 +22,9 @@ public sealed record TrainingOptions(int Tensors)
     /// <inheritdoc cref="RoundDetails.Metrics"/>
     public ValueList<string> Metrics { get; init; }
 
+    /// <summary>Whether a loss, accuracy or metric is revealed only if k_min parties contribute to it.</summary>
+    public bool CountsContributors { get; init; }
+
     /// <summary>Training rounds between two evaluation rounds; 0 for no fixed schedule.</summary>
     public int EvaluateEvery { get; init; }
 

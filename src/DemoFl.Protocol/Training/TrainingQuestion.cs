@@ -87,6 +87,9 @@ public sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStage 
             Details = Details! with { Purpose = RoundPurpose.Update, Limits = limits },
         };
 
+    internal override Question Counted(ContributorCount count) =>
+        Details is null ? this : this with { Details = Details with { Contributors = count } };
+
     /// <summary>Asks for local training instead of a gradient.</summary>
     internal TrainingQuestion WithSgd(CoordinatorRules rules) =>
         this with

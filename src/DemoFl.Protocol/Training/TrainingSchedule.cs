@@ -63,7 +63,9 @@ public static class TrainingSchedule
                     : new NextStep.Ask(WithLimits(question, details, history.Limits, rules));
         }
 
-        if (!IsEvaluationDue(options, history, trained, isFinal: next is NextStep.End))
+        // In a fixed set, a party without validation data sends zeros, so the leaders' k_min does not count the validators.
+        bool lacksValidators = rules.OnPartyLost == PartyLossPolicy.Wait && !history.CanValidate;
+        if (lacksValidators || !IsEvaluationDue(options, history, trained, isFinal: next is NextStep.End))
         {
             return next;
         }
@@ -115,6 +117,12 @@ public static class TrainingSchedule
     private static bool IsEvaluationDue(TrainingOptions options, TrainingHistory history, int trained, bool isFinal)
     {
         if (trained == 0 || history.IsEvaluation || history.IsFinal)
+        {
+            return false;
+        }
+
+        // The next training round validates this model. Two measurements would differ by a party that misses one of them.
+        if (!isFinal && history is { ValidatesInTraining: true, ValidatesInPart: false })
         {
             return false;
         }

@@ -9,7 +9,7 @@ internal static class PreparationDeclarations
         new("preparation-audited", Declarations.Training, Protection.Audited)
         {
             Title = "Preparation of tables",
-            Server = "each column's exact count, mean and standard deviation, and its non-zero values up to ten a site",
+            Server = "each column's exact count, mean and standard deviation, its number of sites, and its non-zero values up to ten a site",
             Parties = "the result",
             Result = "the means and standard deviations of columns with ten non-zero values",
             Caveat = AnalyticsDeclarations.Differencing,
@@ -37,7 +37,7 @@ internal static class PreparationDeclarations
             Title = "Evaluation on held-out rows",
             Server =
                 "the row count, the total loss and error, the mean of the owners' AUCs, the target's mean and variance, the last class's "
-                + "predicted and observed totals, and a noisy confusion matrix",
+                + "predicted and observed totals, a noisy confusion matrix, and the numbers of sites with rows and with an AUC",
             Result = "the metrics",
         },
     ];

@@ -29,6 +29,9 @@ public interface IJobDesk
     /// <summary>The sites and questions of a job; null unless its settings are those of a study plan.</summary>
     internal Pages.PlanRow? Plan(IReadOnlyDictionary<string, string> settings) => null;
 
+    /// <summary>Null unless the job trains weights by secure aggregation without noise.</summary>
+    internal ModelOrigin? OriginOf(V1.JobEntry job) => null;
+
     /// <summary>Writes what happens in a run as JSON objects, one a line, each at once.</summary>
     IRunObserver Observe(TextWriter events);
 

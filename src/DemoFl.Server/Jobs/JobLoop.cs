@@ -150,11 +150,18 @@ internal sealed class JobLoop(
             job = job with { Rules = job.Rules with { Backoff = RunBackoff.Queued with { EarlierAborts = aborts } } };
             var turn = new JobTurn(entry, job, _sites, listener.Current, desk.Observe(events.Writer), clock) { EarlierOutage = outage };
             using var abort = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            var running = runner.RunAsync(job, turn, abort.Token);
+            var related = new RelatedJobs(entry, job, store, desk, listener.Current, turn);
+            var running = runner.RunAsync(job, related, abort.Token);
             try
             {
                 var verdict = await SuperviseAsync(entry, job, turn, events, running);
                 var outcome = await running;
+                await related.Recorded;
+                if (related.Refusal is { } refusal)
+                {
+                    return (JobState.Failed, outcome with { Reason = refusal });
+                }
+
                 if (outcome.Succeeded)
                 {
                     return (JobState.Succeeded, outcome);

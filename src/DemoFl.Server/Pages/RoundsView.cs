@@ -43,7 +43,7 @@ internal sealed class RoundsView(Ledger<ulong, RoundRow> rows)
             case CoordinatorEvent.Calibrated m:
                 rows.Change(m.Round.Value, r => Enter(r, nameof(RoundStage.Ended), at) with { State = "calibrated" });
                 break;
-            case CoordinatorEvent.Evaluated m:
+            case CoordinatorEvent.Evaluated { IsInTraining: false } m:
                 var (loss, accuracy) = Judgement.OfParties(m.Totals);
                 rows.Change(m.Round.Value, r => Enter(r, nameof(RoundStage.Ended), at) with
                 {

@@ -160,7 +160,7 @@ internal sealed class StandByService(
                 await responses.WriteInTimeAsync(news, cancellation);
             }
 
-            var notice = Notice();
+            var notice = NoticeFor(session.Credentials.Name);
             if (!notice.Equals(sent))
             {
                 await responses.WriteInTimeAsync(new ServerFrame { Notice = sent = notice }, cancellation);
@@ -170,7 +170,7 @@ internal sealed class StandByService(
         }
     }
 
-    private RunNotice Notice()
+    private RunNotice NoticeFor(string site)
     {
         var jobs = current.Jobs?.Store.All ?? [];
         return new RunNotice
@@ -178,6 +178,7 @@ internal sealed class StandByService(
             Turn = current.Turn,
             Run = current.Run is { } run ? Field.Of(run.Id) : ByteString.Empty,
             OpenJobs = { jobs.Where(job => !JobStore.IsOver(job)).Select(job => job.Number) },
+            ExposingJob = Array.FindLast(jobs, job => job.ExposedSites.Contains(site))?.Number ?? 0,
             LastJob = jobs.Select(job => job.Number).DefaultIfEmpty().Max(),
         };
     }

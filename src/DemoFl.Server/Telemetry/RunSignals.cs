@@ -90,7 +90,7 @@ internal sealed class RunSignals : IRunObserver
             case CoordinatorEvent.Calibrated:
                 _round.End("calibrated");
                 break;
-            case CoordinatorEvent.Evaluated:
+            case CoordinatorEvent.Evaluated { IsInTraining: false }:
                 _round.End("evaluated");
                 break;
             case CoordinatorEvent.Aborted { IsOverflow: true }:

@@ -85,6 +85,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
             {
                 var layout = LayoutOf(order, progress);
                 _grower.Answer(progress, layout, LevelSums.Of(layout, answer), cancellation);
+                HeldOutContributors.Mark(order, answer.AsSpan(0, layout.QualityLength));
             }
         }
 

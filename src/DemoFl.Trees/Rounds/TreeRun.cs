@@ -21,6 +21,9 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     /// <inheritdoc/>
     public string Name => Subject;
 
+    /// <summary>The parties that must hold out rows for the metrics to be revealed; 0 not to count them.</summary>
+    internal int MinValidators { get; init; }
+
     /// <summary>Creates the initial state.</summary>
     /// <exception cref="InvalidDataException">Trees do not support the objective.</exception>
     public static SubjectState Begin(TableTask task, TreeSettings settings) =>
@@ -57,9 +60,10 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     public NextStep Next(SubjectState state)
     {
         var standing = TreeState.Of(state);
+        var count = MinValidators > 0 && standing.Progress.Stage == TreeStage.Level ? standing.Contributors ?? new() : null;
         return LengthOf(standing, rounds) is { } length
             ? new NextStep.Ask(
-                new SubjectQuestion(new SubjectTerms(Name, state.Hash, length))
+                new SubjectQuestion(new SubjectTerms(Name, state.Hash, length) { Contributors = count })
                 {
                     Exactly = standing.Progress.Parties,
                     TakesAll = true,
@@ -80,6 +84,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         }
 
         long[] integers = sum.Integers();
+        List<Diagnostic> warnings = [];
         var next = standing.Progress.Stage is TreeStage.Spread or TreeStage.Cuts
             ? Take(standing, log => BinningRounds.Take(standing.Progress, order.Participants, integers, log))
             : Take(standing, log =>
@@ -91,15 +96,21 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
                 }
 
                 var layout = new LevelLayout(standing.Progress, kind);
+                long validators = HeldOutContributors.Take(order, integers.AsSpan(0, layout.QualityLength), sum.Parties, MinValidators);
+                if (validators > 0 && validators < MinValidators)
+                {
+                    warnings.Add(HeldOutContributors.Warning("Without it there is no early stopping. Raise held-out, or set it to 0"));
+                }
+
                 return new LevelStep(standing.Progress, layout, standing.Parents, Workers.All).Take(LevelSums.Of(layout, integers), log);
-            });
+            }, order.Contributors());
         bool isBinned = standing.Progress.Stage == TreeStage.Cuts && next.Progress.Stage == TreeStage.Level;
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0))
         {
             Diagnostics =
                 isBinned && next.Progress.Method.Rules().WarnsOfData
                     ? TreeWarnings.AfterBinning(next.Progress, integers[0], integers.AsSpan(new BinningLayout(standing.Progress).Target))
-                    : [],
+                    : warnings,
         };
     }
 
@@ -113,12 +124,13 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     /// <summary>Runs a step and returns the state with its records appended.</summary>
     /// <param name="state">The state.</param>
     /// <param name="step">Writes log records and returns the histograms of the split nodes.</param>
-    internal static TreeState Take(TreeState state, Func<TreeLogWriter, ParentSums[]> step)
+    /// <param name="contributors">The round's count of contributors, or null.</param>
+    internal static TreeState Take(TreeState state, Func<TreeLogWriter, ParentSums[]> step, ContributorCount? contributors = null)
     {
         using var log = new TreeLogWriter();
         var parents = step(log);
         byte[] more = log.ToArray();
-        return new TreeState([.. state.Content.Span, .. more], state.Progress.And(more), parents);
+        return new TreeState([.. state.Content.Span, .. more], state.Progress.And(more), parents) { Contributors = contributors };
     }
 
     internal static void RequireAll(RoundOrder order, RoundSum sum)
@@ -158,7 +170,8 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
             return new LevelLayout(state.Progress, kind).Length;
         }
 
-        return ScoreRanking.Pending(state.Progress)?.Length;
+        // Without a loss, too few parties hold out rows.
+        return state.Progress.Qualities is [.., { Loss: double.NaN }] ? null : ScoreRanking.Pending(state.Progress)?.Length;
     }
 
     /// <summary>Ends the run when a party is lost: a sum without it would expose its data to a differencing attack.</summary>

@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Protocol;
 
 namespace DemoFl.Trees;
 
@@ -12,6 +13,9 @@ internal sealed class TreeState(byte[] log, TreeProgress progress, ParentSums[]?
 
     /// <summary>Parent histogram per measured node; empty for roots, null if lost.</summary>
     public ParentSums[]? Parents => parents;
+
+    /// <summary>The count of the parties with held-out rows, or null. A restarted coordinator counts them again.</summary>
+    public ContributorCount? Contributors { get; init; }
 
     /// <summary>Returns the state itself if it is already parsed, and parses it otherwise.</summary>
     /// <exception cref="InvalidDataException">The state is not of a tree run.</exception>

@@ -22,6 +22,7 @@ public static class SubjectOrders
             Subject = value.Terms.Subject,
             Content = Field.Of(value.Content),
             Length = (uint)value.Length,
+            Contributors = ContributorCounts.ToWire(value.Terms.Contributors),
             RingBits = (uint)value.RingBits,
             Layout = (V1.Layout)value.Layout,
             Participants = { value.Participants.Select(Field.Of) },
@@ -88,6 +89,7 @@ public static class SubjectOrders
             )
             {
                 Noise = FromWire(value.Noise),
+                Contributors = ContributorCounts.FromWire(value.Contributors),
             },
             (Layout)value.Layout,
             Field.List(value.Participants, "subject_order.participants", WireLimits.MaxParties, p =>

@@ -25,6 +25,9 @@ public static class TrainingRecords
                 FinalEvaluations = (uint)value.FinalEvaluations,
                 CanValidate = value.CanValidate,
                 ValidatesInTraining = value.ValidatesInTraining,
+                ValidatesInPart = value.ValidatesInPart,
+                Validators = (uint)value.Validators,
+                NonValidators = (uint)value.NonValidators,
                 Measured = value.Measured is { } measured ? Records.ToWire(measured) : null,
                 MeasuredRound = value.MeasuredRound.Value,
                 Best = value.Best is { } best ? Records.ToWire(best) : null,
@@ -51,6 +54,9 @@ public static class TrainingRecords
                 FinalEvaluations = Field.Int(value.FinalEvaluations, "history.final_evaluations", int.MaxValue),
                 CanValidate = value.CanValidate,
                 ValidatesInTraining = value.ValidatesInTraining,
+                ValidatesInPart = value.ValidatesInPart,
+                Validators = Field.Int(value.Validators, "history.validators", WireLimits.MaxParties),
+                NonValidators = Field.Int(value.NonValidators, "history.non_validators", WireLimits.MaxParties),
                 Measured = value.Measured is { } measured ? Records.FromWire(measured) : null,
                 MeasuredRound = Field.Round(value.MeasuredRound, "history.measured_round"),
                 Best = value.Best is { } best ? Records.FromWire(best) : null,
@@ -75,6 +81,7 @@ public static class TrainingRecords
                 WideValues = (uint)value.Wide.Values,
                 Config = value.Config,
                 Metrics = { value.Metrics },
+                Contributors = ContributorCounts.ToWire(value.Contributors),
             };
 
     internal static RoundDetails? FromWire(V1.SpecDetails? value)
@@ -104,6 +111,7 @@ public static class TrainingRecords
             ),
             Config = Field.Text(value.Config, "details.config"),
             Metrics = new(Field.List(value.Metrics, "details.metrics", RoundDetails.MaxMetrics, MetricName)),
+            Contributors = ContributorCounts.FromWire(value.Contributors),
         };
         int limits = details is { IsExact: true, Purpose: RoundPurpose.Update } ? details.Tensors : 0;
         return details.Limits.Count == limits

@@ -26,7 +26,7 @@ class History:
         self._trees: Optional[int] = None
 
     def add(self, event: Event) -> Dict[int, Dict[str, float]]:
-        """Returns the event's metrics that are new. A model can be validated twice: in an evaluation round, and as the next begins."""
+        """Returns the event's metrics that are new. An evaluation and the next training round can report the same ones."""
         added: Dict[int, Dict[str, float]] = {}
         if (progress := event.get("progress") or {}).get("unit") == "boosting round":
             # Parties evaluate the trees that were complete when the round began.

@@ -30,38 +30,10 @@ public sealed class TrainingWarningTests
         Assert.Empty(await RunAsync(ExternalJob.Of(1, "rounds=1"), party => Moving(party - 1)));
 
     [Theory]
-    [InlineData(1, "fewer than k-min parties report the metric 'dice'")]
-    [InlineData(3, null)]
-    public async Task Run_FewPartiesReportAMetric_Warns(int reporters, string? warning)
-    {
-        var without = StubTrainer.Result(10);
-        var measured = without with { Metrics = new([new MetricSum("dice", 1, 2)]) };
-
-        AssertWarning(
-            warning,
-            await RunAsync(ExternalJob.Of(1, "rounds=2", "metrics=dice"), p => Reporting(p < reporters ? measured : without))
-        );
-    }
-
-    [Fact]
-    public async Task Run_OnePartyReportsAccuracy_Warns() =>
-        AssertWarning("only some parties", await RunAsync(ExternalJob.Of(1, "rounds=1"), p => Reporting(new(10, 1, p == 0 ? 5 : 0, 10))));
-
-    [Theory]
     [InlineData(4.6, "stop-accuracy ends the run")]
     [InlineData(0.3, null)]
     public async Task Run_AccuracyTargetReachedAtOnce_WarnsIfTheLossContradictsIt(double loss, string? warning) =>
         AssertWarning(warning, await RunAsync(ExternalJob.Of(1, "stop-accuracy=0.8"), _ => Reporting(new(10, 10 * loss, 9, 10))));
-
-    [Theory]
-    [InlineData("fraction=0.75", "a model was validated twice")]
-    [InlineData("fraction=1", null)]
-    public async Task Run_ValidatedTwice_WarnsIfAPartyMissesOneRound(string fraction, string? warning)
-    {
-        var job = ExternalJob.Of(1, "parties=4", "rounds=2", "evaluate-every=1", fraction);
-
-        AssertWarning(warning, await RunAsync(job, _ => new ValidatingTrainer(10, MetricSource.Validation, true), parties: 4));
-    }
 
     [Theory]
     [InlineData("""["coef"]""", true)]

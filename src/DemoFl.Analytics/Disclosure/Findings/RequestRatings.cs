@@ -93,6 +93,9 @@ internal static class RequestRatings
             ModelRecipients
         );
 
+    public static RequestSummary OfFit(string[] columns) =>
+        new(OfChangedSites("This model uses rows that were summed with other sites."), DisclosurePreview.Uncounted, columns, ModelRecipients);
+
     /// <param name="joined">The names of the new sites.</param>
     /// <param name="left">The names of those that are no longer asked.</param>
     /// <param name="query">The question that has met the change.</param>

@@ -16,7 +16,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
     public const string FolderName = "disclosure-logs";
 
     /// <summary>The files beside a log that only grow.</summary>
-    private static readonly Func<string, string>[] Growing = [QuestionLog.PathOf, AskedQuestion.PathOf, OwnerBook.WeightsPathOf];
+    private static readonly Func<string, string>[] Growing = [QuestionLog.PathOf, AskedQuestion.PathOf, OwnerBook.WeightsPathOf, LoggedFit.PathOf];
 
     /// <summary>The hash keeps equal file names in different folders apart.</summary>
     public string InState =>

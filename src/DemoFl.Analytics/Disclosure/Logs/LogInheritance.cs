@@ -9,7 +9,13 @@ internal static class LogInheritance
 {
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private static readonly Func<string, string>[] LineFiles = [AskedQuestion.PathOf, OwnerBook.WeightsPathOf, OwnValidation.PathOf];
+    private static readonly Func<string, string>[] LineFiles =
+    [
+        AskedQuestion.PathOf,
+        OwnerBook.WeightsPathOf,
+        OwnValidation.PathOf,
+        LoggedFit.PathOf,
+    ];
 
     /// <summary>Returns whether the earlier log had anything new. It is only read.</summary>
     /// <exception cref="InvalidDataException">A file is damaged.</exception>

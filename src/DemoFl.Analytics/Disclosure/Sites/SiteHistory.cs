@@ -78,6 +78,41 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         }
     }
 
+    /// <summary>
+    /// Admits training or an evaluation. A new set that is within k sites of an earlier job's needs an approval, whatever the columns: two
+    /// fits always share the numbers of rows.
+    /// </summary>
+    /// <exception cref="NoAnswerException">The approval is missing.</exception>
+    public void RequireApprovalOf(LoggedFit fit, string[] columns, int kMin)
+    {
+        var fits = LoggedFit.Read(source.Book).FindAll(other => other.IsEvaluation == fit.IsEvaluation);
+        bool hasBegun = fits.Exists(other => other.Run == fit.Run) || Array.Exists(Questions, question => question.Run == fit.Run);
+        if ((hasBegun && !fit.IsEvaluation) || fits.Exists(other => other.Sites.SequenceEqual(_parties)))
+        {
+            return;
+        }
+
+        List<Answer> earlier = [.. fits.Where(other => other.Run != fit.Run).Select(other => new Answer(Text: null, other.Sites, []))];
+        if (!fit.IsEvaluation)
+        {
+            earlier.AddRange(book.Answers.Select(AnswerOf));
+            earlier.AddRange(Questions.Select(question => new Answer(question.Text, question.Sites, [])));
+        }
+
+        string[] exposed = [.. earlier.Select(DifferenceTo).Where(sites => sites.Count() < kMin).SelectMany(sites => sites).Distinct()];
+        if (exposed is not [])
+        {
+            string rule = $"with an earlier job, training reveals the totals of {NamesOf(exposed)}; use the same sites, or set an epsilon";
+            string title = $"training with a changed set of {_parties.Length} sites";
+            var request = new OwnerRequest(RequestKind.Question, $"question: training\nsites: {_group}\n", title)
+            {
+                Details = [$"It was refused: {rule}.", $"An approval covers all training with {NamesOf(_parties)}."],
+                Summary = RequestRatings.OfFit(columns),
+            };
+            source.Consent.RequireQuestion(request, rule);
+        }
+    }
+
     /// <summary>The request to adopt the round's parties. It has the same ID at every site.</summary>
     public OwnerRequest AdoptionRequest(TableQuery query)
     {

@@ -99,7 +99,8 @@ internal sealed class TreesTask : JobTask
             return JobFactory.Make(values, joint, joint.Begin(task, settings), longest, joint.RoundsOf(settings), Name, Attempts);
         }
 
-        var (run, begin) = (new TreeRun(values.Rounds, values.PartyDeadline), TreeRun.Begin(task, settings));
+        var run = new TreeRun(values.Rounds, values.PartyDeadline) { MinValidators = values.Delivery.HasLeaders ? values.KMin : 0 };
+        var begin = TreeRun.Begin(task, settings);
         return JobFactory.Make(
             values,
             run,

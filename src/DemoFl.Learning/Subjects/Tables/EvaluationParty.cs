@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -12,6 +13,9 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
 {
     private readonly Model _model = task.Build(model);
 
+    /// <summary>Compares the parties with those of earlier jobs; null without a disclosure log.</summary>
+    internal FitSites? Sites { get; init; }
+
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) =>
         MetricsOf(order).Length is var length && (order.RingBits, order.Length) == (64, length)
@@ -21,12 +25,22 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
     /// <inheritdoc/>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
+        if (heldOut.Count > 0)
+        {
+            Sites?.AdmitEvaluation(order);
+        }
+
         var bytes = await content.BytesAsync(cancellation);
-        return new ExactAnswer(
-            await HeavyWork.OnThreadOfItsOwn(() =>
-                MetricsOf(order).Measure(_model, MemoryMarshal.Cast<byte, float>(bytes.Span), heldOut, cancellation)
-            )
+        long[] sums = await HeavyWork.OnThreadOfItsOwn(() =>
+            MetricsOf(order).Measure(_model, MemoryMarshal.Cast<byte, float>(bytes.Span), heldOut, cancellation)
         );
+        if (order.Contributors() is not null)
+        {
+            MetricsOf(order).MarkLackingAuc(sums);
+        }
+
+        HeldOutContributors.Mark(order, sums);
+        return new ExactAnswer(sums);
     }
 
     /// <inheritdoc/>

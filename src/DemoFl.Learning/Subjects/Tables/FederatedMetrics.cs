@@ -25,7 +25,9 @@ internal partial class FederatedMetrics(Objective objective)
 
     private bool IsRegression => objective.IsRegression;
 
-    /// <summary>The answer length in 64-bit words. Classification ends with a zero, by which <see cref="For"/> recognises it.</summary>
+    private bool HasAucMark => !IsRegression && Length > Sums + (MatrixClasses * MatrixClasses);
+
+    /// <summary>The answer length in 64-bit words. Classification ends with a mark, by which <see cref="For"/> recognises it.</summary>
     public virtual int Length => IsRegression ? ErrorSums.Words : Sums + (MatrixClasses * MatrixClasses) + 1;
 
     /// <summary>Computes one party's contribution.</summary>
@@ -38,6 +40,27 @@ internal partial class FederatedMetrics(Objective objective)
                 .. outputs.Select((value, row) => (value, heldOut.TargetOf(row))),
             ])
             : Measure(new ClassMetrics(outputs, heldOut.Labels.ToArray(), objective.Outputs), new long[Length]);
+    }
+
+    /// <summary>Marks a party's answer if its held-out rows are of one class.</summary>
+    public void MarkLackingAuc(long[] answer)
+    {
+        if (HasAucMark && answer[0] > 0 && answer[4] == 0)
+        {
+            answer[^1] = 1;
+        }
+    }
+
+    /// <summary>Removes an AUC that fewer than k of the parties with held-out rows have, and returns whether there was one.</summary>
+    public bool RemoveRareAuc(long[] sum, long contributors, int kMin)
+    {
+        if (!HasAucMark || sum[4] == 0 || sum[^1] == 0 || contributors - sum[^1] >= kMin)
+        {
+            return false;
+        }
+
+        (sum[3], sum[4]) = (0, 0);
+        return true;
     }
 
     /// <summary>Turns the aggregate into a chart of metrics.</summary>

@@ -18,6 +18,9 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     /// <inheritdoc cref="OwnerTableSource.Purpose"/>
     public string Purpose { get; init; } = "";
 
+    /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
+    public Func<string, string?> NameOfSite { get; init; } = _ => null;
+
     public ExactAnswer Answer(RoundOrder order, TablePreparation preparation, Dataset rows, CancellationToken cancellation)
     {
         bool isAudited = QueryLevels.Of(order) == Protection.Audited;
@@ -36,11 +39,13 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             // An answer that is not in the log must not be exact.
         }
 
+        var contributors = new ColumnContributors(preparation, order);
+
         // The server applies the default threshold to rows, so an owner with a higher one, or with persons, withholds small columns itself.
         long[] answer =
             isExact && isAudited && MinRows <= TablePreparation.FullSupport && rows.Persons is null
-                ? preparation.Measure(rows, cancellation)
-                : Screened(preparation, rows, book, isExact, cancellation);
+                ? contributors.Measure(rows, cancellation)
+                : Screened(preparation, contributors, rows, book, isExact, cancellation);
         return isExact ? new ExactAnswer(answer) { Book = book } : new ExactAnswer(answer) { Exemption = LogExemption.Noised };
     }
 
@@ -90,12 +95,19 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         }
     }
 
-    private long[] Screened(TablePreparation preparation, Dataset rows, OwnerBook book, bool isExact, CancellationToken cancellation)
+    private long[] Screened(
+        TablePreparation preparation,
+        ColumnContributors contributors,
+        Dataset rows,
+        OwnerBook book,
+        bool isExact,
+        CancellationToken cancellation
+    )
     {
         long[] answer = new long[preparation.Length];
         answer[0] = isExact ? 0 : 1;
         int mostRows = rows.Persons is { Rows: > 0 } all ? Enumerable.Range(0, all.Rows).CountBy(row => all[row]).Max(own => own.Value) : 1;
-        foreach (var column in preparation.Columns)
+        foreach (var (index, column) in preparation.Columns.Index())
         {
             cancellation.ThrowIfCancellationRequested();
             double[] values = column.ValuesIn(rows);
@@ -106,7 +118,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             // The same values always get the same noise, so that repeated jobs cannot average it out.
             string context = $"{SketchKeys.Feature(column.Field.Name)} {rows.Count} {SketchOf(values, book).ValueDigest}";
             StrictMoments.Screen(summed, withheld, Draws($"counts {context}"), answer.AsSpan(column.Screening));
-            if (isExact)
+            if (isExact && !contributors.IsWithheld(index))
             {
                 ColumnMoments.Write(summed, answer.AsSpan(column.Moments));
             }
@@ -116,7 +128,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             }
         }
 
-        return answer;
+        return contributors.Marked(answer);
 
         RandomDraws Draws(string context) => new(new KeyedBytes(book.Key, Encoding.UTF8.GetBytes(context)).Fill);
     }

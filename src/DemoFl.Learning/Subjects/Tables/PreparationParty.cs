@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -13,6 +14,9 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
 
     /// <summary>Null without a disclosure log: the sums are then exact, and only the server suppresses small columns.</summary>
     internal PreparationLog? Log { get; init; }
+
+    /// <summary>Compares the parties with those of earlier jobs; null without a disclosure log.</summary>
+    internal FitSites? Sites { get; init; }
 
     /// <inheritdoc/>
     public string? Objection(RoundOrder order)
@@ -31,13 +35,14 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
     /// <inheritdoc/>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
+        Sites?.AdmitTraining(order, hasAllSites: true);
         if (!IsFilling(order))
         {
             var preparation = TablePreparation.For(task, order);
             return await HeavyWork.OnThreadOfItsOwn(() =>
                 preparation.IsScreened && Log is not null
                     ? Log.Answer(order, preparation, rows, cancellation)
-                    : new ExactAnswer(preparation.Measure(rows, cancellation))
+                    : new ExactAnswer(new ColumnContributors(preparation, order).Measure(rows, cancellation))
                     {
                         Exemption = Log is null ? LogExemption.NoLog : LogExemption.None,
                     }

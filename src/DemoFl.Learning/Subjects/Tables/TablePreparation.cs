@@ -179,7 +179,7 @@ internal partial class TablePreparation
         }
     }
 
-    private static string Names(List<string> names) =>
+    public static string Names(List<string> names) =>
         string.Join(", ", names.Take(MaxNamed).Select(name => $"'{name}'"))
         + (names.Count > MaxNamed ? $" and {names.Count - MaxNamed} more" : "");
 

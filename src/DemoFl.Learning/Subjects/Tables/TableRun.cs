@@ -36,6 +36,8 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     /// <inheritdoc/>
     public string Name => "training";
 
+    private static Diagnostic FewHoldOut => HeldOutContributors.Warning("Hold out rows at more sites, or set test=0 at all of them");
+
     private FederatedAveraging Averaging => new(rules, model, heldOut, model.Layout) { Strategy = Strategy };
 
     /// <inheritdoc/>
@@ -52,10 +54,13 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         next = next is NextStep.Ask { Question: TrainingQuestion { IfSkipped: { } skipped } question }
             ? new NextStep.Ask(question with { IfSkipped = BeforeEnd(skipped) })
             : BeforeEnd(next);
+        next = MetricContributors.AddTo(next, current, rules);
         return Strategy is null ? next : StrategyMemory.Weigh(next, state);
 
         NextStep BeforeEnd(NextStep step) =>
-            step is NextStep.End { Succeeded: true } && !history.IsFinal && isJudgedByOwners ? AskEvaluation(state) : step;
+            step is NextStep.End { Succeeded: true } && !history.IsFinal && isJudgedByOwners && !HasFewValidators(history)
+                ? AskEvaluation(state)
+                : step;
     }
 
     /// <inheritdoc/>
@@ -73,13 +78,21 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
         if (order is not SubjectOrder other)
         {
-            return Averaging.Take(current, (RoundSpec)order, sum);
+            var step = Averaging.Take(current, (RoundSpec)order, sum);
+            bool endsUnevaluated =
+                isJudgedByOwners
+                && HasFewValidators(((TrainingState)step.State).HistoryUnder(rules))
+                && Next(step.State) is NextStep.End or NextStep.Ask { Question: TrainingQuestion { IfSkipped: NextStep.End } };
+            return endsUnevaluated ? step with { Diagnostics = [.. step.Diagnostics, FewHoldOut] } : step;
         }
 
         long[] words = sum.Integers();
         var history = current.HistoryUnder(rules) with { IsEvaluation = false, Measured = null };
         List<Diagnostic> limits = [],
             unresolved = [];
+        var withheld = other.Terms.Subject == Evaluation
+            ? CountEvaluators(order, words, sum.Parties, history)
+            : new ColumnContributors(TablePreparation.For(task, order), order).Take(words, sum.Parties, rules.KMin);
         var next = other.Terms.Subject switch
         {
             Evaluation => new EvaluatedState(current, words)
@@ -92,6 +105,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
                 limits = TablePreparation.For(task, order).Apply(words, sum.Parties, layer, out unresolved)
             ),
         };
+        limits.AddRange(withheld is null ? [] : [withheld]);
         bool isFirst = current.CommittedRounds == 0;
         unresolved.AddRange(isFirst && PoissonLoss.Warning(task, rules.Training.LearningRate) is { } warning ? [warning] : []);
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0)) { Diagnostics = [.. limits, .. unresolved] };
@@ -113,6 +127,27 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         return current.CommittedRounds > rules.PreparationRounds ? Averaging.Show(current) : new SubjectReport();
     }
 
+    /// <summary>Whether training has counted some parties with held-out rows, but too few. Earlier nodes are in that count.</summary>
+    private bool HasFewValidators(TrainingHistory history)
+    {
+        bool hasEnough = rules.Fraction < 1 ? history.CanValidate : history.Validators >= rules.KMin;
+        return rules.Delivery.HasLeaders && history.Validators > 0 && !hasEnough;
+    }
+
+    /// <summary>Removes the metrics that have too few contributors from an evaluation, and says so.</summary>
+    private Diagnostic? CountEvaluators(RoundOrder order, long[] sum, int parties, TrainingHistory history)
+    {
+        long contributors = HeldOutContributors.Take(order, sum, parties, rules.KMin, history.NonValidators);
+        if (contributors > 0 && contributors < Math.Min(rules.KMin, parties))
+        {
+            return FewHoldOut;
+        }
+
+        return FederatedMetrics.For(task.Objective, sum.Length).RemoveRareAuc(sum, contributors, rules.KMin)
+            ? TrainingCodes.AucWithheld.Of("the evaluation has no AUC, because fewer than k-min sites hold out rows of several classes")
+            : null;
+    }
+
     private TrainingState Prepared(TrainingState state, Round round, Action<Span<float>> change)
     {
         var prepared = ModelStep.Apply(state, model.Layout, parameters =>
@@ -132,15 +167,18 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     private NextStep.Ask AskPreparation(SubjectState state)
     {
         string subject = QueryLevels.SubjectOf(Preparation, Level ?? ProtectionLevel.Strict);
-        var question = QuestionOf(subject, state, new TablePreparation(task).Length) with { TakesAllUntil = new Round(2) };
+        var question = CountedQuestionOf(subject, state, new TablePreparation(task).Length) with { TakesAllUntil = new Round(2) };
         return new(Level is null ? TablePreparation.WithFallback(question, task) : question);
     }
 
     private NextStep.Ask AskEvaluation(SubjectState state)
     {
         var metrics = new FederatedMetrics(task.Objective);
-        return new(metrics.WithFallback(QuestionOf(Evaluation, state, metrics.Length)));
+        return new(metrics.WithFallback(CountedQuestionOf(Evaluation, state, metrics.Length)));
     }
+
+    private SubjectQuestion CountedQuestionOf(string subject, SubjectState state, int length) =>
+        new(new SubjectTerms(subject, state.Hash, length) { Contributors = rules.Delivery.HasLeaders ? new() : null });
 
     private static SubjectQuestion QuestionOf(string subject, SubjectState state, int length) =>
         new(new SubjectTerms(subject, state.Hash, length));

@@ -24,19 +24,20 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
     /// <exception cref="RescaleException">The sum holds no update.</exception>
     public SubjectStep Take(TrainingState state, RoundSpec spec, RoundSum sum)
     {
-        var lanes = TrainingLanes.Of(spec, sum);
+        var contributors = new MetricContributors(rules, spec, sum);
+        sum = contributors.Sum;
         if (spec.Purpose == RoundPurpose.Evaluation)
         {
-            var metrics = lanes.Totals();
-            return new SubjectStep(_selection.AfterEvaluation(state, spec, metrics), metrics);
+            var metrics = TrainingLanes.Of(spec, sum).Totals();
+            return new SubjectStep(_selection.AfterEvaluation(state, spec, metrics), metrics) { Diagnostics = contributors.Diagnostics };
         }
 
         if (spec.Details is { IsGradient: true })
         {
-            return new LinearFit(model!, _selection).Take(state, spec, sum);
+            return new LinearFit(model!, _selection).Take(state, spec, contributors);
         }
 
-        var limits = WeightedMean.NextLimits(spec, sum, state.Parameters, layout);
+        var limits = WeightedMean.NextLimits(spec, sum, state.Parameters, layout, contributors.Shown);
         ReadOnlyMemory<byte> beside = default;
         Diagnostic? warning = null;
         var (next, moments, totals) = Strategy is null
@@ -45,10 +46,11 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         var clip = spec.Details is { IsExact: true }
             ? state.Clip
             : state.Clip.Next(totals.Clipped, sum.Parties, spec.Length, new ClipBounds(spec.Encoding.MinClip, spec.Encoding.MaxClip));
-        var (quality, history) = _selection.AfterTraining(state, spec, next, totals, lanes.PartiesWithValidationData);
+        var (quality, history) = _selection.AfterTraining(state, spec, next, totals, contributors);
         var after = new TrainingState(next, state.CommittedRounds + 1, clip, moments, quality)
         {
             Beside = beside,
+            ShownFigures = contributors.Shown,
             History = history with { Limits = limits },
         };
         var clipping = ClippingReport.Of(spec, sum, totals, layout);
@@ -57,7 +59,12 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             clipping = clipping with { IsHarmless = true };
         }
 
-        return new SubjectStep(after, totals) { Clipping = clipping, Diagnostics = warning is null ? [] : [warning] };
+        return new SubjectStep(after, totals)
+        {
+            Clipping = clipping,
+            Notice = _selection.EvaluationIn(state, spec, sum.Parties, totals),
+            Diagnostics = warning is null ? contributors.Diagnostics : [warning, .. contributors.Diagnostics],
+        };
     }
 
     public SubjectReport Show(TrainingState state) => _selection.Show(state);

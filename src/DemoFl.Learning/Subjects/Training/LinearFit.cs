@@ -16,8 +16,9 @@ internal sealed class LinearFit(Model model, ModelSelection selection)
 
     /// <summary>Takes the gradient at the current model, and moves to the next point to evaluate or to the result.</summary>
     /// <exception cref="RescaleException">The sum holds no gradient.</exception>
-    public SubjectStep Take(TrainingState state, RoundSpec spec, RoundSum sum)
+    public SubjectStep Take(TrainingState state, RoundSpec spec, MetricContributors contributors)
     {
+        var sum = contributors.Sum;
         var limits = WeightedMean.NextLimits(spec, sum, state.Parameters, model.Layout);
         float[] descent = new float[spec.Length];
         var totals = WeightedMean.Add(spec, sum, descent, model.FixedLength, model.Layout);
@@ -33,7 +34,7 @@ internal sealed class LinearFit(Model model, ModelSelection selection)
         }
 
         var next = ModelStep.Apply(state, model.Layout, parameters => weights.CopyTo(parameters[model.FixedLength..]));
-        var (judged, history) = selection.AfterTraining(state, spec, next, totals, TrainingLanes.Of(spec, sum).PartiesWithValidationData);
+        var (judged, history) = selection.AfterTraining(state, spec, next, totals, contributors);
         history = history with
         {
             Limits = limits,

@@ -16,7 +16,7 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
         RoundSpec spec,
         Blob trained,
         RoundTotals totals,
-        long validators
+        MetricContributors contributors
     )
     {
         var earlier = before.HistoryUnder(rules);
@@ -26,14 +26,12 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
             totals = totals with { Source = MetricSource.Validation };
         }
 
-        var history = earlier with
+        var history = WithValidation(earlier, spec, totals, contributors) with
         {
             ModelRound = spec.Round,
             IsEvaluation = false,
             IsFinal = false,
             IsLbfgs = spec.Details is { IsGradient: true },
-            CanValidate = earlier.CanValidate || validators >= rules.KMin,
-            ValidatesInTraining = totals.Source == MetricSource.Validation,
             Measured = null,
         };
         int index = before.ProgressUnder(rules).Done + 1;
@@ -72,8 +70,20 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
         {
             Beside = state.Beside,
             Search = state.Search,
+            ShownFigures = state.ShownFigures,
             History = history,
         };
+    }
+
+    /// <summary>The scheduled evaluation of the received model that a training round has replaced, or null.</summary>
+    public CoordinatorEvent.Evaluated? EvaluationIn(TrainingState before, RoundSpec spec, int parties, RoundTotals totals)
+    {
+        int trained = before.ProgressUnder(rules).Done;
+        bool isScheduled = rules.Options is { EvaluateEvery: > 0 and var every } && trained > 0 && trained % every == 0;
+        bool wasSkipped = before.History is { IsEvaluation: false, ValidatesInTraining: true, ValidatesInPart: false };
+        return isScheduled && wasSkipped && totals.Source == MetricSource.Validation
+            ? new CoordinatorEvent.Evaluated(spec.Round, trained, parties, totals) { IsInTraining = true }
+            : null;
     }
 
     /// <summary>The metrics of a committed model.</summary>
@@ -83,6 +93,36 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
         var ofParties =
             state.History is { IsEvaluation: false } history && history.MeasuredRound == history.ModelRound ? history.Measured : null;
         return report with { Quality = ServerRanks && state.History is not { IsLbfgs: true } ? Scored(report.HeldOut) : ofParties };
+    }
+
+    /// <summary>Notes how many parties of a training round can validate, and whether they have done so.</summary>
+    private TrainingHistory WithValidation(TrainingHistory history, RoundSpec spec, RoundTotals totals, MetricContributors contributors)
+    {
+        var lanes = TrainingLanes.Of(spec, contributors.Sum);
+        int parties = contributors.Sum.Parties;
+        int validators = (int)Math.Min(lanes.PartiesWithValidationData, parties);
+        if (validators > 0)
+        {
+            history = history with
+            {
+                CanValidate = history.CanValidate || validators >= rules.KMin,
+                Validators = validators,
+                NonValidators = parties - validators,
+            };
+        }
+
+        if (contributors.HidesLoss)
+        {
+            return history;
+        }
+
+        bool allValidate = totals.Source == MetricSource.Validation;
+        bool needsMore = rules.Fraction < 1 || rules.Target is not null || totals.Metrics.Any(metric => metric.Count == 0);
+        return history with
+        {
+            ValidatesInTraining = allValidate,
+            ValidatesInPart = allValidate ? needsMore && rules.Options is { EvaluateEvery: > 0 } : lanes.HasValidation,
+        };
     }
 
     private Judgement Scored(Judgement quality, ValueList<MetricSum> metrics = default) =>

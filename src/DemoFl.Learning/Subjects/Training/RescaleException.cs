@@ -9,4 +9,7 @@ public sealed class RescaleException(ValueList<int> limits) : Exception("The rou
 {
     /// <summary>The limits for <see cref="TrainingQuestion.Rescaled"/>.</summary>
     public ValueList<int> Limits => limits;
+
+    /// <summary>The contributors that the round has counted, or null. A task without limits repeats a round for these alone.</summary>
+    internal ContributorCount? Contributors { get; init; }
 }

@@ -8,7 +8,7 @@ namespace DemoFl.Learning;
 /// The aggregated counters of a training round: one party's, or their sum. The five <see cref="Lanes"/> come first; the others
 /// exist only in a round with <see cref="RoundDetails"/>.
 /// </summary>
-internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
+internal sealed partial class TrainingLanes(RoundSpec spec, RingVector lanes)
 {
     // Parties that wrote these counters, and those with validation data.
     private const int Reporters = Lanes.Count,
@@ -32,6 +32,9 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
 
     /// <summary>The number of parties that have validation data.</summary>
     public long PartiesWithValidationData => IsDetailed ? Words[Validators] & PartyMask : 0;
+
+    /// <summary>Whether any party has validated the model that it received.</summary>
+    public bool HasValidation => IsDetailed && Words[InValidation] > 0 && Words[InTraining] < Words[Evaluated];
 
     /// <summary>The number of examples above C_max; null if the nodes do not report it.</summary>
     public ulong? ExcessExamples => IsDetailed ? (ulong)Words[Excess] : null;
@@ -82,7 +85,7 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
         long fraction = (long)Math.Round(Math.ScaleB(result.AccuracyRemainder - whole, FractionBits));
         Words[Reporters] = 1 + ((long)whole << PartyBits);
         Words[Validators] = (hasValidationData ? 1 : 0) + (fraction << PartyBits);
-        Words[Classified] = result.HasAccuracy || result.Correct + result.AccuracyRemainder > 0 ? result.Evaluated : 0;
+        Words[Classified] = Contributes(result, AccuracyFigure) ? result.Evaluated : 0;
 
         // Like validation, figures as received are measured before training; like training figures, on the training data.
         Words[InValidation] = result.Source == MetricSource.Validation || result.IsAsReceived ? result.Evaluated : 0;
@@ -97,6 +100,8 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
                 WriteNumber(SumLane(index) + ExactSum.Words, metric.Count, name);
             }
         }
+
+        MarkLacking(result);
     }
 
     /// <summary>Marks the job's metrics that a party does not report, in a calibration round, where their counters are free.</summary>
@@ -106,6 +111,8 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
         {
             Words[SumLane(index)] = result.Metrics.Any(m => m.Name == name) ? 0 : 1;
         }
+
+        MarkLacking(result);
     }
 
     /// <summary>The number of parties of a calibration round that do not report a metric. Earlier nodes are not counted.</summary>

@@ -28,6 +28,9 @@ public sealed class TrainingParty(
 
     internal UpdateDither Dither { get; init; }
 
+    /// <summary>Whether the job's rounds need every party, so that the coordinator counts those with validation data.</summary>
+    internal bool HasFixedParties { get; init; }
+
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) => DetailsObjection((RoundSpec)order) ?? watch.Objection((RoundSpec)order);
 
@@ -142,6 +145,11 @@ public sealed class TrainingParty(
 
     private async Task<PartyAnswer> EvaluateAsync(RoundSpec spec, IRoundContent content, CancellationToken cancellation)
     {
+        if (HasFixedParties && Validator is not { HasValidationData: true })
+        {
+            return new BlankAnswer();
+        }
+
         // Declining, instead of sending zeros, keeps at least k_min parties behind every validation metric.
         if (Validator is not { HasValidationData: true })
         {

@@ -28,6 +28,7 @@ public sealed class TrainingRun(CoordinatorRules rules, Model? model = null, Dat
     {
         var current = (TrainingState)state;
         var next = TrainingSchedule.After(rules, current.CommittedRounds, current.Hash, current.Clip.Clip, current.Judged, current.History);
+        next = MetricContributors.AddTo(next, current, rules);
         return Strategy is null ? next : StrategyMemory.Weigh(next, state);
     }
 

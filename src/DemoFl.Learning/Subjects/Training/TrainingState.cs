@@ -42,6 +42,9 @@ public class TrainingState : SubjectState
     /// <summary>The L-BFGS search. It is not stored: after a restart, a new search from the model finds the same minimum.</summary>
     internal LbfgsSearch? Search { get; init; }
 
+    /// <summary>The next round's <see cref="ContributorCount.Shown"/>. It is not stored: a restart may change the parties.</summary>
+    internal ValueList<int> ShownFigures { get; init; }
+
     internal TrainingHistory HistoryUnder(CoordinatorRules rules) => History ?? TrainingHistory.Initial(rules, CommittedRounds);
 
     internal TaskProgress ProgressUnder(CoordinatorRules rules) =>

@@ -58,7 +58,13 @@ internal static class WeightedMean
     /// <summary>The limits for the round after an exact one; empty after any other. Call it before <see cref="Add"/>.</summary>
     /// <exception cref="RescaleException">The sum holds no update.</exception>
     /// <exception cref="InvalidDataException">The magnitudes are corrupt.</exception>
-    public static ValueList<int> NextLimits(RoundSpec spec, RoundSum sum, ReadOnlySpan<float> model, ParameterLayout? layout)
+    public static ValueList<int> NextLimits(
+        RoundSpec spec,
+        RoundSum sum,
+        ReadOnlySpan<float> model,
+        ParameterLayout? layout,
+        ValueList<int> shownFigures = default
+    )
     {
         if (spec.Details is not { IsExact: true } details || sum.Lanes is not { } lanes)
         {
@@ -71,9 +77,15 @@ internal static class WeightedMean
             return new(encoding.NextLimits(lanes, model, Totals(spec, sum).SampleCount));
         }
 
-        // Parties train again after an overflow. Limits only grow meanwhile, so that the repeats end.
         int[] limits = encoding.NextLimits(lanes, model, count: 0);
-        throw new RescaleException(new(spec.Purpose == RoundPurpose.Calibration ? limits : limits.Zip(details.Limits, Math.Max)));
+        if (spec.Purpose == RoundPurpose.Calibration)
+        {
+            var counted = details.Contributors is { } asked ? asked with { Shown = shownFigures } : null;
+            throw new RescaleException(new(limits)) { Contributors = counted };
+        }
+
+        // Parties train again after an overflow. Limits only grow meanwhile, so that the repeats end.
+        throw new RescaleException(new(limits.Zip(details.Limits, Math.Max)));
     }
 
     private static RoundTotals AddPlain(RoundSpec spec, RoundSum sum, Span<float> model)

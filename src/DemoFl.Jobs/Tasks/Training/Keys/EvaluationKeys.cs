@@ -130,6 +130,7 @@ internal static class EvaluationKeys
         options with
         {
             Metrics = new(v.Metrics),
+            CountsContributors = v.Rule.IsMean && v.Delivery.HasLeaders,
             EvaluateEvery = v.EvaluateEvery,
 
             // A job with a schema ends with an evaluation of its own.

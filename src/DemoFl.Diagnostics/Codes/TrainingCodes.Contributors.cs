@@ -1,0 +1,70 @@
+using static DemoFl.Diagnostics.DiagnosticAudience;
+
+namespace DemoFl.Diagnostics;
+
+// Figures that few sites contribute to, within a job and between two jobs.
+internal static partial class TrainingCodes
+{
+    public static readonly DiagnosticCode MetricWithheld = new(
+        "metric-withheld",
+        Analyst,
+        "Fewer than `k-min` parties of a round report a loss, an accuracy or a named metric, so the round does not reveal it.",
+        "Let every trainer report the metric, or none."
+    );
+
+    public static readonly DiagnosticCode MetricUncounted = new(
+        "metric-uncounted",
+        Analyst,
+        "A round does not reveal a metric that a party lacks, because no earlier round had counted `k-min` others. That happens in the "
+            + "first round of clipped averaging, after a restart, with a `fraction` below 1, and with nodes of an earlier release.",
+        "Let every trainer report the metric."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
+    public static readonly DiagnosticCode MetricExposed = new(
+        "metric-exposed",
+        Analyst,
+        "Nodes of an earlier release send zeros for a metric that they lack, so the total can reveal the other parties' own figures.",
+        "Upgrade the nodes, or let every trainer report the metric."
+    );
+
+    public static readonly DiagnosticCode EvaluationWithheld = new(
+        "evaluation-withheld",
+        Analyst,
+        "Fewer than `k-min` sites hold out rows, so a model of a table has no evaluation.",
+        "Hold out rows at more sites, or at none."
+    );
+
+    public static readonly DiagnosticCode AucWithheld = new(
+        "auc-withheld",
+        Analyst,
+        "Fewer than `k-min` sites hold out rows of more than one class, so the mean of their AUCs is left out.",
+        "Hold out more rows, or use the task `validate` for the pooled AUC."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
+    public static readonly DiagnosticCode FeatureAtFewSites = new(
+        "feature-at-few-sites",
+        Analyst,
+        "Fewer than `k-min` sites contribute values of a column, so its mean and standard deviation have noise.",
+        "Add sites, or leave the column out of the schema."
+    );
+
+    public static readonly DiagnosticCode JobsExposeSite = new(
+        "jobs-expose-site",
+        Analyst,
+        "The sites of two related jobs differ by fewer than `k-min`, so the difference of their results can reveal those sites' parts.",
+        "Pass on only one of the results, and keep the same `sites` in later jobs or set an `epsilon`."
+    );
+
+    public static readonly DiagnosticCode ExposedByJobs = new(
+        "exposed-by-jobs",
+        Owner,
+        "Other sites have trained both with and without this one, so the difference of the results can reveal its update or totals.",
+        "Ask the analysts to pass on only one result. To prevent it, require an epsilon in the policy."
+    );
+}

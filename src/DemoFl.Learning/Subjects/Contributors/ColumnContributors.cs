@@ -1,0 +1,128 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// Both sides of the <see cref="ContributorCount"/> for the preparation of a table. A figure is a column's moments. The model needs a scale
+/// for each column, so withheld moments are sent with noise.
+/// </summary>
+/// <remarks>The upper half of a column's support counts the parties without values, and that of the first word all that mark.</remarks>
+internal sealed class ColumnContributors(TablePreparation preparation, RoundOrder order)
+{
+    private const int MarkShift = 32;
+
+    private readonly bool _isCounted = order.Contributors() is not null && preparation.IsScreened;
+    private readonly HashSet<int> _shown = [.. order.Contributors()?.Shown ?? default];
+    private readonly HashSet<int> _withheld = [.. order.Contributors()?.Withheld ?? default];
+
+    public bool IsWithheld(int column) => _withheld.Contains(column);
+
+    /// <summary>A party's answer over all its values.</summary>
+    public long[] Measure(Dataset rows, CancellationToken cancellation)
+    {
+        long[] answer = preparation.Measure(rows, cancellation);
+        foreach (var column in preparation.Columns.Where((_, index) => IsWithheld(index)))
+        {
+            // The values are the key of their noise, so that repeated jobs cannot average it out.
+            double[] values = Array.FindAll(column.ValuesIn(rows), value => !double.IsNaN(value));
+            byte[] key = SHA256.HashData(MemoryMarshal.AsBytes(values.AsSpan()));
+            answer.AsSpan(column.Moments).Clear();
+            StrictMoments.WriteNoisy(values, new RandomDraws(new KeyedBytes(key, []).Fill), answer.AsSpan(column.Moments));
+        }
+
+        return Marked(answer);
+    }
+
+    /// <summary>Marks the columns without values in a party's answer, and makes their moments random until they are counted.</summary>
+    public long[] Marked(long[] answer)
+    {
+        if (!_isCounted)
+        {
+            return answer;
+        }
+
+        answer[0] += 1L << MarkShift;
+        foreach (var (index, column) in preparation.Columns.Index().Where(column => answer[column.Item.Moments.Start] == 0))
+        {
+            answer[column.Screening.Start] += 1L << MarkShift;
+            if (IsUndecided(index))
+            {
+                RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(answer.AsSpan(column.Moments)));
+            }
+        }
+
+        return answer;
+    }
+
+    /// <summary>Removes the marks from the aggregate. Returns the warning of columns with too few contributors, or null.</summary>
+    /// <exception cref="RescaleException">The round has only counted a column's contributors.</exception>
+    public Diagnostic? Take(long[] sum, int parties, int kMin)
+    {
+        if (!_isCounted)
+        {
+            return null;
+        }
+
+        var columns = preparation.Columns;
+        long counted = TakeMark(ref sum[0]);
+        long[] lacking = Array.ConvertAll(columns, column => TakeMark(ref sum[column.Screening.Start]));
+        long mostValues = columns.Where((_, index) => lacking[index] == 0).Select(column => sum[column.Moments.Start]).Append(0).Max();
+        bool needsRepeat = false;
+        foreach (var (index, column) in columns.Index())
+        {
+            // An earlier node marks nothing, but adds at most the full support.
+            long support = sum[column.Screening.Start];
+            long supporters = (support + TablePreparation.FullSupport - 1) / TablePreparation.FullSupport;
+            bool mayBeLacked = lacking[index] > 0 || (counted < parties && sum[column.Moments.Start] < mostValues);
+            bool isRandom = lacking[index] > 0 && IsUndecided(index);
+            if (support < TablePreparation.FullSupport)
+            {
+                // Such a column gets no exact scale anyway.
+                if (isRandom)
+                {
+                    sum.AsSpan(column.Moments).Clear();
+                }
+            }
+            else if (mayBeLacked && Math.Max(counted - lacking[index], supporters) < kMin)
+            {
+                needsRepeat |= _withheld.Add(index) && counted > 0;
+            }
+            else if (isRandom)
+            {
+                _shown.Add(index);
+                needsRepeat = true;
+            }
+        }
+
+        if (needsRepeat)
+        {
+            throw new RescaleException(default) { Contributors = new() { Shown = new(_shown.Order()), Withheld = new(_withheld.Order()) } };
+        }
+
+        return _withheld.Count == 0 ? null : Warning(hasUncounted: counted < parties);
+    }
+
+    private static long TakeMark(ref long word)
+    {
+        long mark = word >>> MarkShift;
+        word -= mark << MarkShift;
+        return mark;
+    }
+
+    private bool IsUndecided(int column) => !_shown.Contains(column) && !_withheld.Contains(column);
+
+    private Diagnostic Warning(bool hasUncounted)
+    {
+        string names = TablePreparation.Names([.. _withheld.Order().Select(index => preparation.Columns[index].Field.Name)]);
+        string effect = hasUncounted
+            ? "Nodes of an earlier release add no noise, so the scales can reveal those sites' own means: upgrade them. The"
+            : "The scales have noise, because they would be those sites' own means. The";
+        return TrainingCodes.FeatureAtFewSites.Of(
+            $"fewer than k-min sites contribute values of {names}. {effect} weights describe only those sites, so add sites or "
+                + "leave out such columns"
+        );
+    }
+}

@@ -1,0 +1,120 @@
+using DemoFl.Protocol;
+using DemoFl.Sharing;
+
+namespace DemoFl.Learning;
+
+/// <summary>Coordinator side of the <see cref="ContributorCount"/> for the trainers' loss, accuracy and named metrics.</summary>
+internal sealed class MetricContributors
+{
+    private readonly List<Diagnostic> _diagnostics = [];
+    private readonly List<int> _shown = [];
+
+    /// <summary>Reads a round's marks. After an overflow they are random, like the counters that hold them.</summary>
+    public MetricContributors(CoordinatorRules rules, RoundSpec spec, RoundSum sum)
+    {
+        Sum = sum;
+        if (spec.Details?.Contributors is not { } asked || sum.Lanes is null)
+        {
+            return;
+        }
+
+        Sum = sum with { Lanes = new RingVector(RingWidth.Bits64, sum.Lanes.Length) };
+        Sum.Lanes.Add(sum.Lanes);
+        var lanes = TrainingLanes.Of(spec, Sum);
+
+        // An earlier node's trainer may report a figure that all counted parties lack.
+        bool hasUncounted =
+            lanes.CountedParties < sum.Parties && spec is { Purpose: RoundPurpose.Update, Training.Model: TrainingPlan.ExternalModel };
+        for (int figure = 0; figure < lanes.Figures; figure++)
+        {
+            long lacking = lanes.PartiesLacking(figure);
+            long contributors = lanes.CountedParties - lacking;
+
+            // One sample says nothing about the next.
+            bool hasEnough = contributors >= rules.KMin;
+            if (hasEnough && lacking > 0 && rules.Fraction == 1)
+            {
+                _shown.Add(figure);
+            }
+
+            bool isHidden = lacking > 0 && !(hasEnough && asked.Shown.Contains(figure));
+            bool isReported = isHidden && (contributors > 0 || hasUncounted);
+            if (isReported)
+            {
+                // Early on, a party without a correct answer can look like one that measures no accuracy.
+                bool isCertain = figure != TrainingLanes.AccuracyFigure || spec.Details.Index >= spec.Details.Rounds;
+                _diagnostics.Add(Explain(NameOf(figure, spec), isTooFew: !hasEnough && contributors > 0 && isCertain, hasUncounted));
+            }
+
+            if (figure == TrainingLanes.LossFigure)
+            {
+                HidesLoss = isReported || asked.Withheld.Contains(figure);
+            }
+
+            if (isHidden || asked.Withheld.Contains(figure) || (HidesLoss && figure == TrainingLanes.AccuracyFigure))
+            {
+                lanes.Erase(figure);
+            }
+        }
+
+        lanes.EraseMarks();
+    }
+
+    /// <summary>The round's sum without the marks and the hidden figures.</summary>
+    public RoundSum Sum { get; }
+
+    /// <summary>Whether a loss was measured and is hidden, and with it the kind of data on which it was measured.</summary>
+    public bool HidesLoss { get; }
+
+    /// <summary>The next round's <see cref="ContributorCount.Shown"/>.</summary>
+    public ValueList<int> Shown => new(_shown);
+
+    public IReadOnlyList<Diagnostic> Diagnostics => _diagnostics;
+
+    /// <summary>Adds the count to a question of training or evaluation.</summary>
+    public static NextStep AddTo(NextStep next, TrainingState state, CoordinatorRules rules)
+    {
+        if (
+            rules.Options is not { CountsContributors: true }
+            || next is not NextStep.Ask { Question: TrainingQuestion { Stage: TrainingStage.Training, Details: { } details } question }
+        )
+        {
+            return next;
+        }
+
+        // An evaluation round has just measured the model that this round would validate.
+        bool isMeasured = state.History is { IsEvaluation: true, ValidatesInPart: true };
+        var all = Enumerable.Range(0, TrainingLanes.FirstMetricFigure + details.Metrics.Count);
+        var count = new ContributorCount { Shown = state.ShownFigures, Withheld = isMeasured ? new(all) : default };
+        return new NextStep.Ask(
+            question with
+            {
+                Details = details with { Contributors = count },
+                IfSkipped = question.IfSkipped is { } skipped ? AddTo(skipped, state, rules) : null,
+            }
+        );
+    }
+
+    private static string NameOf(int figure, RoundSpec spec) =>
+        figure switch
+        {
+            TrainingLanes.LossFigure => "loss",
+            TrainingLanes.AccuracyFigure => "accuracy",
+            _ => spec.Details!.Metrics[figure - TrainingLanes.FirstMetricFigure],
+        };
+
+    private static Diagnostic Explain(string name, bool isTooFew, bool hasUncounted)
+    {
+        string earlier = hasUncounted ? ". Nodes of an earlier release are not counted" : "";
+        return isTooFew
+            ? TrainingCodes.MetricWithheld.Of(
+                name,
+                $"fewer than k-min parties report the metric '{name}', so it is withheld: its total would reveal their own figures. "
+                    + $"Let every trainer report it, or none{earlier}"
+            )
+            : TrainingCodes.MetricUncounted.Of(
+                name,
+                $"a round has no '{name}', because a party lacks it and no earlier round had counted k-min others{earlier}"
+            );
+    }
+}

@@ -1,0 +1,119 @@
+using DemoFl.Coordinator.Reports;
+using DemoFl.Protocol;
+using DemoFl.Relay.Hosting;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>The properties that decide whether two training jobs' results can be subtracted.</summary>
+/// <param name="Dataset">The name of the nodes' dataset.</param>
+/// <param name="Start">The SHA-256 of the start file, or else the built-in model and its seed.</param>
+/// <param name="IsExactFit">Whether the result follows from the rows, whatever the start.</param>
+internal sealed record ModelOrigin(string? Dataset, string Start, bool IsExactFit);
+
+/// <summary>
+/// Compares the sites of one turn of a training job with those of the service's other jobs. Two results over sets that differ by fewer than
+/// k_min sites reveal those sites' parts. A second exact fit is refused before its first sum, and other training is reported.
+/// </summary>
+internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobDesk desk, CurrentRun current, IRunObserver next)
+    : IRunObserver
+{
+    private readonly Related[] _others = [.. Find(entry, store, desk)];
+    private readonly HashSet<string> _exposed = [.. entry.ExposedSites];
+
+    /// <summary>The reason for which the run was stopped, or null.</summary>
+    public string? Refusal { get; private set; }
+
+    /// <summary>Completes when the job's record has the exposed sites, from which their nodes hear of it.</summary>
+    public Task Recorded { get; private set; } = Task.CompletedTask;
+
+    public void On(CoordinatorEvent happened)
+    {
+        next.On(happened);
+        if (_others is [] || happened is not CoordinatorEvent.RoundStarted { Spec: var order } || current.Run is not { } run)
+        {
+            return;
+        }
+
+        if (run.Rounds.Committed == 0 && job.Description.WrittenPartyLoss != PartyLossPolicy.Continue)
+        {
+            RefuseSecondFit(run, [.. order.Participants.Select(party => run.Contacts.GetValueOrDefault(party, $"{party}"))]);
+        }
+    }
+
+    public void On(RoundReport report)
+    {
+        next.On(report);
+        if (report.Sites is not { TookPart: var sites } || current.Run is not { } run)
+        {
+            return;
+        }
+
+        foreach (var other in _others)
+        {
+            // A site that has joined, and is yet to be drawn, is no difference.
+            bool takesTurns = job.Rules.Fraction < 1 || job.Rules.Groups > 0;
+            string[] difference = Difference(other, takesTurns ? [.. sites.Union(other.Sites.Intersect(run.Contacts.Values))] : sites);
+            if (!_exposed.IsSupersetOf(difference))
+            {
+                _exposed.UnionWith(difference);
+                Recorded = RecordAsync(Recorded, difference);
+                string text = $"{Describe(other, difference)}. Pass on only one result, and keep the same sites or set an epsilon";
+                run.Loop.Report(new CoordinatorEvent.Warning(TrainingCodes.JobsExposeSite.Of(string.Join(", ", difference), text)));
+            }
+        }
+    }
+
+    /// <summary>The other jobs with a committed round on the same dataset, newest first.</summary>
+    private static IEnumerable<Related> Find(JobEntry entry, JobStore store, IJobDesk desk)
+    {
+        if (desk.OriginOf(entry) is not { } own)
+        {
+            yield break;
+        }
+
+        foreach (var other in store.All.Where(other => other.Number != entry.Number && other.HasModel).Reverse())
+        {
+            if (desk.OriginOf(other) is not { } origin || origin.Dataset != own.Dataset)
+            {
+                continue;
+            }
+
+            bool areExactFits = own.IsExactFit && origin.IsExactFit;
+            bool sharesModel = origin.Start == own.Start || other.Results.Any(file => file.Sha256 == own.Start);
+            if ((areExactFits || sharesModel) && ModelAttendance.ReportIn(store.FolderOf(other.Number)) is { Sites: { } sites })
+            {
+                yield return new Related(other.Number, sites.TookPart, areExactFits);
+            }
+        }
+    }
+
+    private static string Describe(Related other, string[] difference) =>
+        $"the sites differ from those of job {other.Number} only by {string.Join(", ", difference)}, "
+        + "whose own part the difference of the two results can reveal";
+
+    /// <summary>The request to stop is queued as the round opens, and so before any party's answer.</summary>
+    private void RefuseSecondFit(LiveRun run, string[] sites)
+    {
+        if (Array.Find(_others, other => other.AreExactFits && Difference(other, sites) is not []) is { } fit)
+        {
+            Refusal = $"{Describe(fit, Difference(fit, sites))}. Use the same sites, or set on-party-lost to continue to accept that";
+            run.Stop(TimeSpan.Zero);
+        }
+    }
+
+    /// <summary>The sites that are in only one of the sets; empty if they are enough to hide each other.</summary>
+    private string[] Difference(Related other, string[] sites)
+    {
+        string[] difference = [.. sites.Except(other.Sites).Concat(other.Sites.Except(sites)).Order(StringComparer.Ordinal)];
+        return difference.Length < job.Rules.KMin ? difference : [];
+    }
+
+    private async Task RecordAsync(Task earlier, string[] sites)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await store.ChangeAsync(entry.Number, known => new JobEntry(known) { ExposedSites = { sites.Except(known.ExposedSites) } });
+    }
+
+    private sealed record Related(uint Number, string[] Sites, bool AreExactFits);
+}

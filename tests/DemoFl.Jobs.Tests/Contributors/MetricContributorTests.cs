@@ -1,0 +1,130 @@
+using DemoFl.Coordinator.Reports;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Protocol;
+using DemoFl.Sharing;
+
+namespace DemoFl.Jobs.Tests.Contributors;
+
+/// <summary>A trainer's figure needs k-min contributors, and a model is measured once.</summary>
+public sealed class MetricContributorTests
+{
+    private static readonly TrainingResult Silent = new(10, 0, 0, 0);
+    private static readonly TrainingResult Measured = new(10, 5, 7, 10) { Metrics = new([new MetricSum("dice", 1, 4)]) };
+
+    [Theory]
+    [InlineData(2, "averaging=exact", false, false)]
+    [InlineData(2, "averaging=clipped", false, false)]
+    [InlineData(3, "averaging=exact", true, true)]
+    [InlineData(3, "averaging=clipped", false, true)]
+    public async Task Run_SomeOfFourPartiesReport_ShowsOnlyCountedFigures(int reporters, string averaging, params bool[] areShown)
+    {
+        var trainers = Enumerable.Range(0, 4).Select(party => Reporting(party < reporters ? Measured : Silent));
+
+        var report = await RunAsync([.. trainers], "rounds=2", "metrics=dice", averaging);
+
+        (double?, double?, double?) pooled = (0.5, 0.7, 0.25);
+        Assert.Equal(
+            areShown.Select(isShown => isShown ? pooled : default),
+            report.Rounds.Select(row => (row.TrainingLoss, row.TrainingAccuracy, row.Metrics?["dice"]))
+        );
+        Assert.Equal(reporters < 3 ? 3 : 0, report.Warnings.Count());
+        Assert.All(report.Warnings, text => Assert.Contains("withheld", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Sum_AnEarlierNodeAloneReports_HasNoneOfItsCounters()
+    {
+        var (rules, spec) = RoundOf(new());
+        var earlier = spec with { Details = spec.Details! with { Contributors = null } };
+
+        var own = SumOf((earlier, Measured)).Lanes!;
+        var sum = SumOf((earlier, Measured), (spec, Silent), (earlier, Silent));
+
+        var written = Enumerable.Range(0, own.Length).Where(lane => own.SignedAt(lane) != 0);
+        Assert.All(written, lane => Assert.NotEqual(own.SignedAt(lane), sum.Lanes!.SignedAt(lane)));
+        var totals = TrainingLanes.Of(spec, new MetricContributors(rules, spec, sum).Sum).Totals();
+        Assert.Equal(TrainingLanes.Of(spec, SumOf((earlier, Silent), (earlier, Silent), (earlier, Silent))).Totals(), totals);
+    }
+
+    [Fact]
+    public void Sum_AContributorHasLeftSinceTheCount_IsDiscarded()
+    {
+        var (rules, spec) = RoundOf(new() { Shown = new([0, 1, 2]) });
+
+        var contributors = new MetricContributors(rules, spec, SumOf((spec, Measured), (spec, Measured), (spec, Silent)));
+
+        Assert.Equal(0, TrainingLanes.Of(spec, contributors.Sum).Totals().LossSum);
+        Assert.Empty(contributors.Shown);
+    }
+
+    [Fact]
+    public async Task Run_TrainersValidate_FillsTheEvaluationsFromTraining()
+    {
+        var report = await RunAsync(Validating(4), "rounds=5", "evaluate-every=2");
+
+        Assert.Equal([1UL, 2, 3, 4, 5], report.Rounds.Select(row => row.Round));
+        Assert.Equal(
+            [(3UL, 2, 0.0), (5, 4, 4), (6, 5, 9)],
+            report.Evaluations.Select(row => (row.Round, row.TrainingRounds, Math.Round(row.Loss!.Value / ValidatingTrainer.LossUnit, 3)))
+        );
+        Assert.Empty(report.Warnings);
+    }
+
+    [Theory]
+    [InlineData(4, "fraction=0.75")]
+    [InlineData(3, "fraction=1")]
+    public async Task Run_TrainingValidatesInPart_HasOnlyTheEvaluationRounds(int validators, string setting)
+    {
+        var report = await RunAsync(Validating(validators), "rounds=3", "evaluate-every=1", setting);
+
+        Assert.Equal([validators, validators, validators], report.Evaluations.Select(row => (int)row.Examples / 10));
+        Assert.Equal([true, false, false], report.Rounds.Select(row => row.TrainingLoss is not null));
+    }
+
+    private static ITrainer[] Validating(int validators) =>
+        [
+            .. from party in Enumerable.Range(0, 4)
+            select new ValidatingTrainer(10, party < validators ? MetricSource.Validation : MetricSource.Training, party < validators),
+        ];
+
+    private static (CoordinatorRules Rules, RoundSpec Spec) RoundOf(ContributorCount count)
+    {
+        var rules = ExternalJob.Of(1).Rules;
+        var question = new TrainingQuestion(default, 1, TrainingStage.Training)
+        {
+            Details = new(RoundPurpose.Update, 1, 1, 1) { Metrics = new(["dice"]), Contributors = count },
+        };
+        return (rules, question.DetailedOrder(rules, new Round(1), [default, default, default]));
+    }
+
+    private static RoundSum SumOf(params (RoundSpec Seen, TrainingResult Result)[] parties)
+    {
+        var sum = new RingVector(RingWidth.Bits64, parties[0].Seen.LaneCount);
+        foreach (var (seen, result) in parties)
+        {
+            var lanes = new RingVector(RingWidth.Bits64, sum.Length);
+            new TrainingLanes(seen, lanes).Write(result, clipped: 0, hasValidationData: false);
+            sum.Add(lanes);
+        }
+
+        return new RoundSum(parties.Length, null, sum, []);
+    }
+
+    private static StubTrainer Reporting(TrainingResult result) =>
+        new(
+            (_, model, _) =>
+            {
+                model.Span[0] += StubTrainer.Step;
+                return Task.FromResult(result);
+            }
+        );
+
+    private static async Task<RunReport> RunAsync(ITrainer[] trainers, params string[] settings)
+    {
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, ["parties=4", .. settings]));
+        federation.JoinAll(trainers);
+        await federation.CompleteAsync();
+        return RunReport.Read(federation.RunFile(RunReport.FileName))!;
+    }
+}
