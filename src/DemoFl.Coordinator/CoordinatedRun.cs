@@ -43,7 +43,10 @@ public sealed class CoordinatedRun : IDisposable
             progress.CommittedRounds,
             job.Definition.NextAfter(progress),
             progress.Unfinished
-        );
+        )
+        {
+            Parties = progress.Parties,
+        };
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var oneAtATime = new OneAtATime(observers);
         Vectors = new VectorIntake(vectorMemoryBytes, Path.Combine(durable.Folder, RunFiles.Spill));

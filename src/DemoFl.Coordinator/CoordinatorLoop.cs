@@ -57,6 +57,9 @@ public sealed class CoordinatorLoop(
     /// <summary>Gives the cause for which the named site cannot take part, or null.</summary>
     internal Func<string, string?>? ObstacleOf { get; set; }
 
+    /// <summary>Takes an exposed party that is not connected, so that its owner can be told later.</summary>
+    internal Action<NodeId>? OnExposedWhileAway { get; set; }
+
     /// <summary>Number of queued inputs.</summary>
     public int Waiting => _inbox.Waiting;
 
@@ -200,6 +203,9 @@ public sealed class CoordinatorLoop(
             case CoordinatorEffect.Send { Message: ServerMessage.Beat beat } m:
                 sessions.Find(m.To)?.Send(beat);
                 break;
+            case CoordinatorEffect.Send { Message: ServerMessage.PartyExposed } m when sessions.Find(m.To) is null:
+                OnExposedWhileAway?.Invoke(m.To);
+                break;
             case CoordinatorEffect.Send m when sessions.Find(m.To)?.Understands(m.Message) == false:
                 break;
             case CoordinatorEffect.Send m:
@@ -300,6 +306,7 @@ public sealed class CoordinatorLoop(
             IsAuthenticated = job.Rules.AuthenticatesNodes,
             Reseals = job.Rules.Care.OnLoss == LossPolicy.Reseal,
             PartiesMayVary = job.Rules.Groups == 0 && (admitsMore || parties > job.Rules.KMin),
+            HasFixedParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait,
             HasStandby = machine.HasStandby,
             NeededPartiesLead = partiesLead && round.KMin >= round.Participants.Length,
         }.ToGuarantee();

@@ -7,7 +7,7 @@ namespace DemoFl.Coordinator;
 internal static class JobAnnouncement
 {
     /// <summary>An approval is bound to the whole announcement, so the default of a key that release 4 lacks must not change it.</summary>
-    private const string UnusedCandidates = "candidates=none";
+    private static readonly string[] UnusedKeys = ["candidates=none", "on-party-lost=auto"];
 
     /// <summary>These name files and processes of the server.</summary>
     private static readonly string[] ServerKeys = ["data", "schema", "start", "strategy"];
@@ -34,6 +34,7 @@ internal static class JobAnnouncement
             Plan = job.Description.Plan,
             Noise = SubjectOrders.ToWire(job.Rules.Noise),
             HybridOnly = job.Rules.HybridKeys,
+            FixedParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait,
             AveragingKeys = { AveragingKeysOf(job) },
             GivenKeys = { job.Submission.GivenKeys ?? [] },
             KnowsGivenKeys = job.Submission.GivenKeys is not null,
@@ -74,7 +75,7 @@ internal static class JobAnnouncement
         var settings = job
             .Settings.Where(s => withSettings ? !ServerKeys.Contains(s.Key) : ofPlans.Contains(s.Key))
             .Select(s => $"{s.Key}={s.Value}")
-            .Where(setting => setting != UnusedCandidates);
+            .Except(UnusedKeys);
         return new V1.JobBrief
         {
             Number = job.Submission.Number,

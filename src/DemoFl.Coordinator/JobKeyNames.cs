@@ -6,6 +6,8 @@ internal static class JobKeyNames
     public const string Task = "task";
     public const string Model = "model";
     public const string Rounds = "rounds";
+    public const string Parties = "parties";
+    public const string KMin = "k-min";
     public const string Ring = "ring";
     public const string ServerOptimizer = "server-optimizer";
 }

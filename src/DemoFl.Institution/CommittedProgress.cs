@@ -17,6 +17,7 @@ internal sealed class CommittedProgress(Job job, ModelSnapshot start, ModelShelf
         var initial = new RunProgress(job.Rules.Run, state.LastTerm, state.LastRound, state.CommittedRounds, start.Hash, clip, null, start)
         {
             Moments = job.Definition.InitialMoments(),
+            Parties = state.Parties,
         };
         if (state.Round is not { Result: var result } last)
         {

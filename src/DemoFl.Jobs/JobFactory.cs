@@ -16,7 +16,7 @@ public static class JobFactory
     {
         values = StartDefaults.Apply(values);
         var task = values.Task;
-        var job = task.Create(values);
+        var job = PartyLossKey.Apply(task.Create(values), values);
         return job with
         {
             Settings = values.Texts,

@@ -217,7 +217,7 @@ public sealed partial class JobValues
     /// <summary>Boosted-tree hyperparameters. Rounds, learning rate and seed come from the job.</summary>
     public Trees.TreeSettings Trees => TreeKeys.SettingsOf(this);
 
-    /// <summary>How long a party may be absent before a tree run ends or grouped training continues without it.</summary>
+    /// <summary>How long a party may be absent before a run with fixed parties ends or grouped training continues without it.</summary>
     public TimeSpan PartyDeadline => Get(TreeKeys.PartyDeadline);
 
     /// <summary>Epsilon per example and ledger round; 0 for no noise.</summary>

@@ -45,6 +45,9 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>Whether pair keys come from the hybrid suite alone.</summary>
     public bool HybridOnly { get; init; }
 
+    /// <summary>Whether every round has the same parties, and needs all of them.</summary>
+    internal bool HasFixedParties { get; init; }
+
     /// <summary>The job keys by which the next model differs from the exact mean of all parties' models.</summary>
     internal ValueList<string> AveragingKeys { get; init; }
 

@@ -60,7 +60,7 @@ internal sealed class NodeLoop : IDisposable
         var training = new TrainingParty(TrainAsync, _watch, spares)
         {
             Tensors = session.Job.Tensors, Validator = options.Trainer as IValidator, IsRepeatable = options.IsRepeatable,
-            Dither = new UpdateDither(options.Dither, options.Name),
+            Dither = new UpdateDither(options.Dither, options.Name), HasFixedParties = session.Job.HasFixedParties,
         };
         var others = (options.Trainer as IAnswersSubjects)?.Subjects.UnionBy(options.Subjects, handler => handler.Key) ?? options.Subjects;
         _subjects = new TaskHandlers(
@@ -68,10 +68,17 @@ internal sealed class NodeLoop : IDisposable
         var settings = new NodeSettings(session.Run, self, options.Incarnation, options.Leads, options.Policy, earlier.Memory)
         {
             HasData = options.HasData,
+            HasFixedParties = session.Job.HasFixedParties,
+            StoredParties = options.PartySets.Find(session.Run),
             JobRule = (order, leaders) => AnnouncedJob.AggregationObjection(session.Job, order, leaders?.Seats.Length ?? 0),
             Judge = order => _subjects.Objection(order) ?? gate.Objection(order),
             PartyRule = (order, leaders) => gate.AsParty(AtItsShortest(order), leaders) ?? _subjects.Refusal(order),
         };
+        if (settings is { HasFixedParties: false, StoredParties: not null } && session.Job.HasWeights)
+        {
+            _logger.Report(ExposureWarning.Of(session.Run, "the server no longer keeps the parties fixed").Within(options.Name));
+        }
+
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         _machine = new NodeMachine(settings, entropy);
         _channels = new NodeChannels(
@@ -216,6 +223,12 @@ internal sealed class NodeLoop : IDisposable
         }
 
         var message = ServerFrames.FromWire(frame, _session.Run, _parties, VerifyServer);
+        if (message is ServerMessage.PartyExposed exposed)
+        {
+            _logger.Report(ExposureWarning.Of(_session.Run, exposed.BySampling).Within(_options.Name));
+            return null;
+        }
+
         if (message is ServerMessage.RoundCommitted commit && _session.Job.HasWeights)
         {
             (_options.Trainer as Trainers.ExternalTrainer)?.Committed(_session.Run, commit.ModelHash);
@@ -305,6 +318,9 @@ internal sealed class NodeLoop : IDisposable
                 break;
             case NodeEffect.OpenRound m:
                 _rounds.Open(m.Spec);
+                break;
+            case NodeEffect.StoreParties m:
+                _options.PartySets.Store(_session.Run, m.Digest);
                 break;
             case NodeEffect.HoldMask m:
                 _rounds.Hold(m);

@@ -88,6 +88,9 @@ public sealed record NodeOptions
     /// <summary>Shared by all jobs of this node.</summary>
     internal EpsilonLatch EpsilonLatch { get; init; } = new();
 
+    /// <summary>The fixed parties of the runs in which the node has answered.</summary>
+    internal PartySetStore PartySets { get; init; } = new();
+
     /// <summary>Where everything that leaves this node is written down; null for nowhere. Owned by the caller, and this node's alone.</summary>
     public OwnerRecord? Record { get; init; }
 

@@ -10,7 +10,6 @@ internal sealed class ExposureCheck(Job job)
 
     private string[] _rareMetrics = [];
     private int _partialAccuracies;
-    private IReadOnlyList<NodeId>? _lastFitted;
     private IReadOnlyList<NodeId>? _justValidated;
 
     public void OnSum(RoundSpec spec, RoundSum sum)
@@ -69,29 +68,9 @@ internal sealed class ExposureCheck(Job job)
             );
         }
 
-        if (IsPooledFit(round.Spec) && DifferByTooFew(_lastFitted, round.Parties))
-        {
-            warnings.Add(
-                TrainingCodes.GradientExposed.Of(
-                    "a party left or joined during the fit, so the difference of two sums can reveal its gradient. "
-                        + "To prevent that, name the job's sites, and set k-min to their number"
-                )
-            );
-        }
-
         _justValidated = null;
-        _lastFitted = round.Parties;
         return warnings;
     }
-
-    /// <summary>A trainer that is a solver, as for a convex scikit-learn estimator, marks all its tensors as buffers.</summary>
-    private bool IsPooledFit(RoundSpec spec) =>
-        spec.Details is { IsGradient: true }
-        || (
-            spec.Details is { IsExact: true }
-            && job.Rules.Fraction == 1
-            && job.Parameters.Buffers.Names.Count == job.Parameters.Tensors.Count
-        );
 
     private bool DifferByTooFew(IReadOnlyList<NodeId>? earlier, IReadOnlyList<NodeId> later) =>
         earlier is not null && IsTooFew(earlier.Except(later).Count() + later.Except(earlier).Count());

@@ -11,11 +11,14 @@ public sealed partial class Session
 
     internal NodeRelease Release { get; init; } = NodeRelease.Current;
 
+    internal bool HearsOfExposure { get; init; }
+
     /// <summary>Whether the node can verify the message. It may have joined as an older release before the machine saw it arrive.</summary>
     internal bool Understands(ServerMessage message) =>
         message switch
         {
             ServerMessage.PartiesExpected => SignsEarly,
+            ServerMessage.PartyExposed => HearsOfExposure,
             ServerMessage.RoundOpened { Spec: RoundSpec { Details: not null } } => !IsLegacy,
             _ => true,
         };

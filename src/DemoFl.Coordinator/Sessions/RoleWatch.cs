@@ -81,6 +81,7 @@ internal sealed class RoleWatch
         NodeMessage.ReplacementAgreed m => AsLeader(node, m.Round, round),
         NodeMessage.VectorDelivered m => AsParty(node, m.Round, round),
         NodeMessage.Declined m => AsParty(node, m.Round, round),
+        NodeMessage.Ready m => AsParty(node, m.Round, round),
         NodeMessage.Resealed m => AsParty(node, m.Round, round),
         NodeMessage.HolderSilent m => AsParty(node, m.Round, round),
         _ => null,

@@ -24,7 +24,7 @@ public static class JournalSnapshot
         RunSnapshot = new RunSnapshot
         {
             LastTerm = progress.LastTerm.Value, LastRound = progress.LastRound.Value, CommittedRounds = (uint)progress.CommittedRounds,
-            LastCommit = progress.LastCommit,
+            LastCommit = progress.LastCommit, Parties = Wire.PartyRecords.ToWire(progress.Parties),
         },
     };
 }

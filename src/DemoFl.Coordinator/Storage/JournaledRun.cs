@@ -74,6 +74,10 @@ public sealed class JournaledRun(RunFolder folder, Job job) : IDurableRun
     {
         JournalEntry.TermOpened m => new JournalRecord { TermOpened = new TermOpened { Term = m.Term.Value } },
         JournalEntry.RoundOpened m => new JournalRecord { RoundOpened = new JournalRecord.Types.RoundOpenedRecord { Round = m.Round.Value } },
+        JournalEntry.PartiesRecorded m => new JournalRecord
+        {
+            RoundOpened = new JournalRecord.Types.RoundOpenedRecord { Parties = PartyRecords.ToWire(m.Record) },
+        },
         JournalEntry.RoundAborted m => new JournalRecord
         {
             RoundAborted = new JournalRecord.Types.RoundAborted { Round = m.Round.Value, Reason = m.Reason },

@@ -14,6 +14,9 @@ public sealed record RunProgress(
     /// <summary>The newest committed round, or null.</summary>
     public RoundCommittedRecord? LastCommit { get; init; }
 
+    /// <summary>The last record of the run's parties, or null.</summary>
+    internal PartyRecord? Parties { get; init; }
+
     /// <summary>The round that was closing when the last process of this run ended, or null.</summary>
     public RoundClosing? Closing { get; private init; }
 
@@ -75,6 +78,7 @@ public sealed record RunProgress(
         JournalRecord.RecordOneofCase.RoundOpened => this with
         {
             LastRound = new Round(Math.Max(LastRound.Value, Counted(record.RoundOpened.Round, "round"))), Closing = null,
+            Parties = PartyRecords.FromWire(record.RoundOpened.Parties) ?? Parties,
         },
         JournalRecord.RecordOneofCase.RoundAborted => this with { LastEnded = record.RoundAborted.Round, Closing = null },
 
@@ -90,6 +94,7 @@ public sealed record RunProgress(
         {
             LastTerm = new Term(Counted(record.RunSnapshot.LastTerm, "last_term")), LastRound = new Round(Counted(record.RunSnapshot.LastRound, "last_round")),
             CommittedRounds = Field.Int(record.RunSnapshot.CommittedRounds, "committed_rounds", int.MaxValue - 1),
+            Parties = PartyRecords.FromWire(record.RunSnapshot.Parties),
         },
         JournalRecord.RecordOneofCase.ConsensusSaved or JournalRecord.RecordOneofCase.ConsensusSnapshot => throw new InvalidDataException(
             $"{path} is an institution's consensus log, not a server's journal."),

@@ -142,6 +142,13 @@ internal static class NodeCodes
         "Fix the cause that the text names, such as a state folder that cannot be written. The node keeps trying."
     );
 
+    public static readonly DiagnosticCode UpdateExposed = new(
+        "update-exposed",
+        Owner,
+        "A job's sums are over different parties, so their differences can reveal this site's update.",
+        "Set `fixed-parties: true` in the policy to refuse such jobs."
+    );
+
     public static readonly DiagnosticCode KeyUsedElsewhere = new(
         "key-used-elsewhere",
         Owner,

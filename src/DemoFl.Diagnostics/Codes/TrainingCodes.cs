@@ -64,11 +64,25 @@ internal static partial class TrainingCodes
         "Remove `evaluate-every` if the trainers validate every model anyway."
     );
 
-    public static readonly DiagnosticCode GradientExposed = new(
-        "gradient-exposed",
+    public static readonly DiagnosticCode PartyExposed = new(
+        "party-exposed",
         Analyst,
-        "A party left or joined during a pooled fit, so the difference of two sums can reveal its gradient.",
-        "Name the job's `sites`, and set `k-min` to their number."
+        "A party was lost or joined, so a difference of sums can cover fewer than `k-min` parties, this one among them.",
+        "Set `on-party-lost` to `wait`, or set an `epsilon`. Tell the owner if that node is of an earlier release or does not return."
+    );
+
+    public static readonly DiagnosticCode SamplingExposes = new(
+        "sampling-exposes",
+        Analyst,
+        "Parties are sampled individually, so the sums of several rounds can be solved for each party's mean update.",
+        "Leave `fraction` at 1, or use twice `k-min` parties without sampling weights, which are then sampled in groups."
+    );
+
+    public static readonly DiagnosticCode PartyLeftOut = new(
+        "party-left-out",
+        Analyst,
+        "A site joined after the roll call or did not answer it, so the job's fixed parties do not include it.",
+        "Name the job's `sites`, so that it waits for all of them."
     );
 
     public static readonly DiagnosticCode SgdImplied = new(

@@ -274,6 +274,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Books = books,
             SealedModels = (Owner.ModelsOf(options.Name), path => ModelSaved(options.Name, path)),
             EpsilonLatch = Stays || KeepsBook ? EpsilonLatch.In(OwnerFolder.PathOf(Owner.State, options.Name)) : options.EpsilonLatch,
+            PartySets = Stays || KeepsBook ? new PartySetStore(OwnerFolder.PathOf(Owner.State, options.Name)) : options.PartySets,
         };
     }
 

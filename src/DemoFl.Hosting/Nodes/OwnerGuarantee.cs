@@ -66,11 +66,13 @@ internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
         double selected = Math.Ceiling(parties * (NumberOf(ModelKeys.Fraction.Key) ?? 1));
         bool hasGroups = Declarations.Find(job.Brief.Declaration) is { HasFixedGroups: true };
         bool needsEveryParty = hasGroups || selected <= job.Terms.KMin || TaskRegistry.Find(job.Brief.Task) is { NeedsEveryParty: true };
+        needsEveryParty |= job.Terms.HasFixedParties;
         int namedSites = QueueKeys.SitesIn(TextOf(QueueKeys.Sites)).Length;
         var terms = new GuaranteeTerms(job.Declaration, job.Terms.Delivery, leaders, job.Terms.KMin)
         {
             IsAuthenticated = host.Trust.VouchesForKeys,
             PartiesMayVary = !hasGroups && (namedSites == 0 || namedSites > job.Terms.KMin),
+            HasFixedParties = job.Terms.HasFixedParties,
             Reseals = TextOf(LeaderKeys.OnLeaderLost.Key) != "abort",
         };
         if (_trust is { Authority: null })

@@ -34,6 +34,7 @@ internal static class JobFileFacts
             {
                 Model = job.Model,
                 Epochs = job.Epochs,
+                PartiesMayVary = cost is null && !PartyLossKey.Waits(job),
                 Protection = job.Level() == ProtectionLevel.Audited ? Protection.Audited : facts.Protection,
                 Standardizes = job.Standardize || (job.HasSchema && cost is null),
             }

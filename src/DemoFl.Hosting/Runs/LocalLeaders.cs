@@ -52,11 +52,13 @@ internal sealed class LocalLeaders
 
     public JobGuarantee Guarantee()
     {
-        bool needsEveryParty = _job.Task.NeedsEveryParty || _job.Rule.Groups > 0 || _job.Selected() <= _job.KMin;
+        bool waits = _job.Get(PartyLossKey.Setting) == PartyLossPolicy.Wait;
+        bool needsEveryParty = waits || _job.Task.NeedsEveryParty || _job.Rule.Groups > 0 || _job.Selected() <= _job.KMin;
         return new GuaranteeTerms(_job.Task.DeclarationOf(_job), _job.Delivery, _job.Leaders, _job.KMin)
         {
             Reseals = _job.OnLeaderLost == LossPolicy.Reseal,
             PartiesMayVary = _job.Rule.Groups == 0 && _job.Parties > _job.KMin,
+            HasFixedParties = waits,
             HasStandby = Candidates.Length > _job.Leaders,
             NeededPartiesLead = needsEveryParty && Candidates.Except(Spares).Any(),
         }.ToGuarantee();

@@ -26,6 +26,7 @@ public sealed class AgreedRun(RunId run, string folder, ModelShelf models, Func<
         {
             JournalEntry.TermOpened m => new Agreement.TermOpened(m.Term),
             JournalEntry.RoundOpened m => new Agreement.RoundOpened(m.Round),
+            JournalEntry.PartiesRecorded m => new Agreement.PartiesRecorded(m.Record),
             _ => null,
         };
         await (agreement is null ? Task.CompletedTask : agree(agreement));

@@ -88,7 +88,7 @@ internal static class AnnouncedJob
             {
                 Subject = job.Subject.Length > 0 ? SubjectOrders.Name(job.Subject, "job.subject") : null,
                 Table = job.Table.Length > 0 ? Table(job.Table) : null,
-                Noise = SubjectOrders.FromWire(job.Noise), HybridOnly = job.HybridOnly,
+                Noise = SubjectOrders.FromWire(job.Noise), HybridOnly = job.HybridOnly, HasFixedParties = job.FixedParties,
                 AveragingKeys = new(
                     Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
                 GivenKeys = job.KnowsGivenKeys ? new ValueList<string>(givenKeys) : null,

@@ -33,6 +33,9 @@ public sealed record JobFacts
     /// <summary>Whether leaders add noise to what opens.</summary>
     public bool HasNoise { get; init; }
 
+    /// <summary>Whether the job trains without noise, and without a fixed set of parties.</summary>
+    internal bool PartiesMayVary { get; init; }
+
     /// <summary>The declared protection of the aggregates.</summary>
     internal Protection Protection { get; init; }
 
@@ -47,6 +50,7 @@ public sealed record JobFacts
     {
         Model = job.HasWeights ? WithoutScaling(job.Model) : null, Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin,
         Standardizes = job.HasWeights && job.Noise is null && MeasuresColumns(job.Model), HasNoise = job.Noise is not null,
+        PartiesMayVary = job is { HasWeights: true, Noise: null, HasFixedParties: false },
     };
 
     /// <summary>The facts that follow from a declaration.</summary>

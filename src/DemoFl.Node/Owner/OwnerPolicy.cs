@@ -72,6 +72,9 @@ public sealed record OwnerPolicy
     /// <summary>Whether the node is willing to lead.</summary>
     internal bool Leads { get; init; } = true;
 
+    /// <summary>Whether training without noise must have <c>on-party-lost: wait</c>.</summary>
+    internal bool FixedParties { get; init; }
+
     /// <summary>Whether study plans may be brought before the owner.</summary>
     internal bool Plans { get; init; } = true;
 
@@ -120,6 +123,14 @@ public sealed record OwnerPolicy
         if (Delivery.Of(job.Layout).HasLeaders && job.KMin < MinKMin)
         {
             yield return new PolicyRefusal("min-k", $"k-min is {job.KMin}, accepted is {MinKMin} or more");
+        }
+
+        if (FixedParties && job.PartiesMayVary)
+        {
+            yield return new PolicyRefusal("fixed-parties", "the job's parties may change, so a difference of sums could reveal an update")
+            {
+                Advice = "set on-party-lost to wait, or set an epsilon",
+            };
         }
 
         if (job.Epochs > MaxEpochs)

@@ -235,6 +235,11 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
                     roster.Take(frames.Current.Roster);
                     roster.RequireTrusted(server);
                 }
+                else if (frames.Current.PartyExposed is { } exposed)
+                {
+                    var run = Field.Run(exposed.Run, "party_exposed.run");
+                    DiagnosticSink.Report(ExposureWarning.Of(run, exposed.BySampling).Within(options.Name));
+                }
                 else if (frames.Current.Notice is { } notice)
                 {
                     Publish(connection, new Standing(connection, notice.Run.IsEmpty ? null : Field.Run(notice.Run, "notice.run"), notice));

@@ -14,6 +14,9 @@ public abstract record Agreement
     /// <summary>A round number is used up, whether or not the round is ever committed.</summary>
     public sealed record RoundOpened(Round Round) : Agreement;
 
+    /// <summary>Replaces the record of the run's parties.</summary>
+    public sealed record PartiesRecorded(PartyRecord Record) : Agreement;
+
     /// <summary>These leaders hold the slots. Only a committed set is used: the vote that made it has no quorum of its own.</summary>
     public sealed record LeadersSeated(LeaderSet Leaders) : Agreement;
 

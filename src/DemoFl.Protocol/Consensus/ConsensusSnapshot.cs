@@ -23,6 +23,9 @@ public sealed record ConsensusSnapshot(
     /// <summary>The disks that took the place of lost ones, each member's last.</summary>
     public MemberDisks Disks { get; init; } = MemberDisks.None;
 
+    /// <summary>The last record of the run's parties, or null.</summary>
+    public PartyRecord? Parties { get; init; }
+
     /// <summary>The latest configuration; null while the founders are the members.</summary>
     public Configuration? Configuration { get; init; }
 
@@ -46,6 +49,7 @@ public sealed record ConsensusSnapshot(
             Agreement.LeadersSeated m when Leaders is null || m.Leaders.Term > Leaders.Term => next.Using(m.Leaders.Term) with { Leaders = m.Leaders },
             Agreement.RoundCommitted m when Round is null || m.Round > Round.Round =>
                 next.Using(m.Round) with { Round = m, CommittedRounds = CommittedRounds + (m.Result.Counts ? 1 : 0) },
+            Agreement.PartiesRecorded m => next with { Parties = m.Record },
             Agreement.DiskAdmitted m => next with { Disks = Disks.With(m.Member, m.Disk) },
             Agreement.Reconfigured { Configuration: var m } =>
                 next with { Configuration = m, Disks = MemberDisks.Of(Disks.All.Where(d => m.All.Contains(d.Key))) },

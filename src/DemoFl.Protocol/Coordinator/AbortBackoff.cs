@@ -40,7 +40,8 @@ internal sealed class AbortBackoff(CoordinatorRules rules)
     /// Whether an abort is exempt from the limit. Such a round lacked k_min, so no leader was asked for its sum and nothing was revealed.
     /// </summary>
     public bool IsOutage(CoordinatorRound round, Question question) =>
-        rules.Backoff is { WaitsForOutages: true }
+        rules.Backoff is { } backoff
+        && (backoff.WaitsForOutages || (rules.OnPartyLost == PartyLossPolicy.Wait && question.Without is not null))
         && rules.Noise is null
         && round.Spec.Noise is null
         && question.Until is null

@@ -75,6 +75,9 @@ public abstract record JournalEntry
     /// <summary>A round number is used up.</summary>
     public sealed record RoundOpened(Round Round) : JournalEntry;
 
+    /// <summary>Replaces the record of the run's parties.</summary>
+    public sealed record PartiesRecorded(PartyRecord Record) : JournalEntry;
+
     /// <summary>The round changed nothing.</summary>
     public sealed record RoundAborted(Round Round, string Reason) : JournalEntry;
 }

@@ -21,6 +21,7 @@ public sealed class CoordinatorMachine
     private readonly Tenure _tenure;
     private readonly RoundCourse _round;
     private readonly Heartbeats _heartbeats;
+    private readonly RunParties _parties;
     private readonly RunState _run;
     private readonly OrderlyStop _stop;
     private readonly RoundPace _pace;
@@ -29,6 +30,9 @@ public sealed class CoordinatorMachine
     private UnfinishedRound? _unfinished;
     private CoordinatorEvent.WaitingForCandidates? _obstacle;
     private bool _hold;
+
+    /// <summary>When a new term begins, because every party of the fixed set is connected but some still lack keys.</summary>
+    private TimeSpan? _rekeyAt;
 
     /// <summary>
     /// Continues from <paramref name="progress"/>. <paramref name="entropy"/> seeds the draw of appointed leaders and should come
@@ -44,9 +48,10 @@ public sealed class CoordinatorMachine
             rules, _members, _candidacy, isOver: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
         _leaders = new LeaderTerm(rules, _candidacy, progress.LastTerm);
         _tenure = new Tenure(rules, _leaders, _candidacy);
-        _round = new RoundCourse(rules, _leaders, _members, _leaderDraw);
+        _parties = new RunParties(rules, _members, rules.OnPartyLost is null ? null : progress.Parties);
+        _round = new RoundCourse(rules, _leaders, _members, _parties, _leaderDraw);
         _heartbeats = new Heartbeats(rules.Care);
-        _run = new RunState(rules, progress);
+        _run = new RunState(rules, progress, _parties);
         _candidacy.Expect(_run.NextQuestion);
         _stop = new OrderlyStop(_round);
         _pace = new RoundPace(rules, _members, isResumed: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
@@ -89,7 +94,7 @@ public sealed class CoordinatorMachine
         : _unfinished is not null || (Phase == CoordinatorPhase.Gathering && (_run.Outcome is not null || _run.NeedsDeadline))
             ? TimeSpan.Zero
         : new[] { _gathering.Deadline, _opening?.Deadline, _round.Deadline, _heartbeats.Deadline, _stop.Deadline, _run.Deadline }
-            .Append(_expected.Deadline)
+            .Append(_expected.Deadline).Append(_rekeyAt)
             .Append(_run.Backoff.Deadline).Append(Phase == CoordinatorPhase.Regrouping ? _pace.Deadline : _pace.Overdue).Min();
 
     /// <summary>Takes one input. <paramref name="now"/> is monotonic. Effects are appended in the order they must happen.</summary>
@@ -145,6 +150,8 @@ public sealed class CoordinatorMachine
 
         _round.Step(input, now, effects);
         Advance(input, now, effects);
+        bool awaitsKeys = _parties.IsFixed && Phase == CoordinatorPhase.Awaiting && _obstacle is null && _run.Missing(IsAvailable).IsEmpty;
+        _rekeyAt = awaitsKeys ? _rekeyAt ?? now + _rules.KeyDeadline : null;
         _pace.Remind(_round, now, effects);
         _heartbeats.Watch(_leaders.Held, now);
     }
@@ -198,6 +205,7 @@ public sealed class CoordinatorMachine
         if (_members.Find(m.Node) is not null)
         {
             _leaders.Welcome(member, _run.NextRound, effects);
+            _parties.OnArrived(member, effects);
         }
     }
 
@@ -254,6 +262,10 @@ public sealed class CoordinatorMachine
             case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (_obstacle is null && _run.Missing(IsEligible).IsEmpty):
             case CoordinatorPhase.Awaiting when _obstacle is not null && (hasNews || _hold):
                 GoOn(now, effects);
+                break;
+            case CoordinatorPhase.Awaiting when input is CoordinatorInput.Tick && _rekeyAt <= now:
+                _leaders.Retire();
+                BeginTerm(now, effects);
                 break;
         }
     }

@@ -9,6 +9,8 @@ namespace DemoFl.Protocol;
 internal sealed class CoordinatorRound
 {
     private readonly CoordinatorRules _rules;
+    private readonly RunParties _parties;
+    private readonly RoundRollCall _rollCall;
     private readonly UploadWatch _uploads;
     private readonly UploadPatience? _patience;
     private readonly TimeSpan _openedAt;
@@ -28,20 +30,22 @@ internal sealed class CoordinatorRound
     private bool _hasTimedOut;
     private ImmutableArray<Seat> _silent = [];
 
-    public CoordinatorRound(RoundOrder spec, CoordinatorRules rules, LeaderSet? leaders, TimeSpan now, TimeSpan usual = default)
+    public CoordinatorRound(
+        RoundOrder spec, CoordinatorRules rules, RunParties parties, LeaderSet? leaders, TimeSpan now, TimeSpan usual = default)
     {
         (Spec, _rules, _leaders, _openedAt) = (spec, rules, leaders, now);
         (_uploads, Complaints) = (new UploadWatch(spec.Participants), new Complaints(spec.Participants));
+        (_parties, _rollCall) = (parties, new RoundRollCall(spec, parties));
         _deadline = now + spec.UploadDeadline;
         _patience = rules.DeadlineCap is null ? null : new UploadPatience(spec, _uploads, rules, usual, now);
     }
 
     /// <summary>A round that was closing when an earlier process of the run ended: nobody has anything to upload in it any more.</summary>
-    public CoordinatorRound(UnfinishedRound unfinished, CoordinatorRules rules, TimeSpan now)
-        : this(unfinished.Spec, rules, unfinished.Leaders, now)
+    public CoordinatorRound(UnfinishedRound unfinished, CoordinatorRules rules, RunParties parties, TimeSpan now)
+        : this(unfinished.Spec, rules, parties, unfinished.Leaders, now)
     {
         _uploads = new UploadWatch([]);
-        _closing = new RoundClosing(unfinished.Spec, rules, unfinished.Leaders, unfinished.Attempt, unfinished.Intersection);
+        _closing = new RoundClosing(unfinished.Spec, rules, parties, unfinished.Leaders, unfinished.Attempt, unfinished.Intersection);
     }
 
     public RoundOrder Spec { get; }
@@ -92,6 +96,9 @@ internal sealed class CoordinatorRound
     /// <summary>Set when the round ended with new limits instead of a commit.</summary>
     public CoordinatorInput.Rescaled? Rescaled { get; private set; }
 
+    /// <summary>Whether leaders were asked for their sums, whatever became of the round afterwards.</summary>
+    public bool HasBegunRelease => _closing?.Stage >= RoundStage.Releasing || _lastAttempt?.Stage >= RoundStage.Releasing;
+
     public int IntersectionCount => _closing?.Intersection.Count ?? 0;
 
     /// <summary>No leader has handed out its sum: a slot can still be filled anew.</summary>
@@ -105,6 +112,7 @@ internal sealed class CoordinatorRound
 
     public (NodePart Part, OutCause? Cause, string? Why) PartOf(NodeId node) => _uploads.PartOf(node) switch
     {
+        (NodePart.Training, _, _) when _rollCall.Holding.Contains(node) => (NodePart.In, null, null),
         (NodePart.Training, _, _) when Stage != RoundStage.Uploading => (NodePart.Out, OutCause.Late, "its update was not complete at the upload deadline"),
         (NodePart.In, _, _) when _closing?.Leaves(node) == true => (NodePart.Out, OutCause.Unheld, "its update came, but not its masks to every leader"),
         var part => part,
@@ -154,6 +162,11 @@ internal sealed class CoordinatorRound
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.VectorDelivered m } said when m.Round == Spec.Round && Spec.Delivery.ToLeaders:
                 OnUploaded(said.Node, m.NonceHash, now, effects);
+                break;
+            case CoordinatorInput.NodeSaid { Message: NodeMessage.Ready m } said
+                when m.Round == Spec.Round && PartOf(said.Node).Part == NodePart.Training:
+                _rollCall.OnReady(said.Node, effects);
+                GoOn(now, effects);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.Resealed m } said when m.Round == Spec.Round && m.Term == _leaders?.Term:
                 _uploads.Resealed(said.Node);
@@ -263,6 +276,7 @@ internal sealed class CoordinatorRound
         {
             UploadTime = Age(now);
             _halfIn ??= 2 * _uploads.Count >= Spec.Participants.Length ? Age(now) : null;
+            _rollCall.OnUploaded(party, effects);
             GoOn(now, effects);
         }
     }
@@ -287,6 +301,7 @@ internal sealed class CoordinatorRound
         if (!_uploads.HasUploaded(party))
         {
             _early?.Exclude(party, effects);
+            _rollCall.OnAbsent(party);
         }
 
         GoOn(now, effects);
@@ -305,7 +320,7 @@ internal sealed class CoordinatorRound
             ReportResumed(now, effects);
         }
 
-        if (Stage == RoundStage.Uploading && _uploads.IsComplete)
+        if (Stage == RoundStage.Uploading && (_uploads.IsComplete || _rollCall.HasFailed))
         {
             CloseUploads(now, effects);
         }
@@ -353,20 +368,21 @@ internal sealed class CoordinatorRound
     private void CloseUploads(TimeSpan now, List<CoordinatorEffect> effects)
     {
         var uploaded = _uploads.Uploaded();
-        if (uploaded.Count < Spec.KMin)
+        if (uploaded.Count < Spec.KMin || _rollCall.HasFailed)
         {
             HadTooFew = true;
             string deserted = WasDeserted ? ", and too many parties left" : "";
             string refused = _refusal is null ? "" : $"; a party refused: {_refusal}";
-            Abort($"{uploaded.Count} complete vectors, fewer than k_min = {Spec.KMin}{deserted}{refused}", _refusal);
+            int complete = uploaded.Count + _rollCall.Holding.Count;
+            Abort($"{complete} complete vectors, fewer than k_min = {Spec.KMin}{deserted}{refused}", _refusal);
             return;
         }
 
-        Close(new RoundClosing(Spec, _rules, _leaders, Attempt.First, uploaded, _early), now, effects);
+        Close(new RoundClosing(Spec, _rules, _parties, _leaders, Attempt.First, uploaded, _early), now, effects);
     }
 
     private void CloseAgain(TimeSpan now, List<CoordinatorEffect> effects) =>
-        Close(new RoundClosing(Spec, _rules, _leaders, _lastAttempt!.Attempt.Next, _lastAttempt.Uploaded), now, effects);
+        Close(new RoundClosing(Spec, _rules, _parties, _leaders, _lastAttempt!.Attempt.Next, _lastAttempt.Uploaded), now, effects);
 
     private void Close(RoundClosing closing, TimeSpan now, List<CoordinatorEffect> effects)
     {

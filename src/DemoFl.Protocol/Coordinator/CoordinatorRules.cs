@@ -120,6 +120,9 @@ public sealed record CoordinatorRules(
     /// <summary>The response to a change of parties; null if the run is exempt, or if its task names the parties itself.</summary>
     public PartyLossPolicy? OnPartyLost { get; init; }
 
+    /// <summary>The longest absence of a party under <see cref="PartyLossPolicy.Wait"/>. The run then ends, and can be resumed.</summary>
+    public TimeSpan PartyDeadline { get; init; } = TimeSpan.FromMinutes(30);
+
     /// <summary>Whether pair keys come from the hybrid suite alone, so that nodes of the first release cannot take part.</summary>
     public bool HybridKeys { get; init; }
 
@@ -177,7 +180,11 @@ public sealed record CoordinatorRules(
 /// Where a run stands, from its journal: the highest numbers ever opened, how much is committed, what follows from that, and the round that was closing.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CoordinatorProgress(Term LastTerm, Round LastRound, int CommittedRounds, NextStep Next, UnfinishedRound? Unfinished = null);
+public sealed record CoordinatorProgress(Term LastTerm, Round LastRound, int CommittedRounds, NextStep Next, UnfinishedRound? Unfinished = null)
+{
+    /// <summary>The last record of the run's parties, or null.</summary>
+    public PartyRecord? Parties { get; init; }
+}
 
 /// <summary>
 /// A round whose closing record is durable and whose end is not: all leaders have signed its intersection, and those whose processes live still have their sums.

@@ -8,7 +8,8 @@ namespace DemoFl.Protocol;
 /// With an <paramref name="early"/> attempt, it first tries to finish that one, and otherwise takes the next number.
 /// </summary>
 internal sealed class RoundClosing(
-    RoundOrder spec, CoordinatorRules rules, LeaderSet? leaders, Attempt attempt, PartySet uploaded, EarlyAttempt? early = null)
+    RoundOrder spec, CoordinatorRules rules, RunParties runParties, LeaderSet? leaders, Attempt attempt, PartySet uploaded,
+    EarlyAttempt? early = null)
 {
     private LeaderReports _reports = early?.Reports ?? new(leaders);
     private EarlyAttempt? _early = early;
@@ -204,6 +205,7 @@ internal sealed class RoundClosing(
     {
         Enter(RoundStage.Closing, Intersection.Count, effects);
         Deadline = null;
+        runParties.BeforeRelease(spec, Intersection, effects);
         effects.Add(new CoordinatorEffect.PrepareClosing(spec, leaders, attempt, Intersection, _reports.Digests));
     }
 

@@ -4,7 +4,7 @@ namespace DemoFl.Protocol;
 /// The open round at the coordinator and what becomes of it when leaders are lost (DESIGN section 7). A round that has a lost leader's sum already goes on
 /// without it; else one slot can be filled anew while the round waits, and whatever goes beyond that ends the round.
 /// </summary>
-internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Membership members, SplitMix64 randomness)
+internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Membership members, RunParties parties, SplitMix64 randomness)
 {
     private readonly Attendance _attendance = new(members, needsKeys: rules.EffectiveLeaders > 0, rules.Sites);
     private CoordinatorRound? _round;
@@ -32,7 +32,7 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
 
     public void Open(RoundOrder spec, TimeSpan usual, TimeSpan now, List<CoordinatorEffect> effects)
     {
-        _round = new CoordinatorRound(spec, rules, leaders.Seated, now, usual);
+        _round = new CoordinatorRound(spec, rules, parties, leaders.Seated, now, usual);
         _round.Open(effects);
         _attendance.Open(spec);
 
@@ -47,7 +47,7 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
     /// <summary>Goes on with the round that an earlier process of the run was closing.</summary>
     public void TakeUp(UnfinishedRound unfinished, TimeSpan now, List<CoordinatorEffect> effects)
     {
-        _round = new CoordinatorRound(unfinished, rules, now);
+        _round = new CoordinatorRound(unfinished, rules, parties, now);
         _round.TakeUp(now, effects);
     }
 

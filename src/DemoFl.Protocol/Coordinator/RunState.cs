@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>How far a run has come, and what it asks next.</summary>
-internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progress)
+internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progress, RunParties runParties)
 {
     /// <summary>Each such round takes hours, so far fewer of them end a run than of other aborts.</summary>
     private const int MaxCappedRounds = 3;
@@ -18,7 +18,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     private const int RefusalsShown = 3;
 
     private readonly EarlierNodes _earlier = new();
-    private NextStep _next = progress.Unfinished is null ? Expiry.After(progress.LastRound, progress.Next) : progress.Next;
+    private NextStep _next = runParties.Bind(progress.Unfinished is null ? Expiry.After(progress.LastRound, progress.Next) : progress.Next);
     private Absence _absence = new();
     private ImmutableArray<CoordinatorEvent.Refused> _awaited = [];
     private int _consecutiveAborts = rules.Backoff?.EarlierAborts ?? 0;
@@ -30,6 +30,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
 
     /// <summary>The round number that seeded the last draw of parties, while that draw is to be repeated.</summary>
     private Round? _draw;
+    private int _attemptsBeforeDraw;
 
     /// <summary>The number of the next round. A run's first calibration is round 0, so that training rounds count from 1.</summary>
     public Round NextRound => _isFresh && Calibrates ? default : LastRound.Next;
@@ -83,7 +84,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             return null;
         }
 
-        GoOnWith(then);
+        GoOnWith(runParties.Explain(then, Missing(isThere).Concat(Awaited(members).Select(fault => fault.Node))));
         return Outcome;
     }
 
@@ -127,7 +128,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         }
 
         _earlier.Observe(members, effects);
-        if (!_earlier.AllowDetails && Training.IfSkipped is { } next)
+
+        // In a fixed set, a party without validation data sends zeros, which hide nobody.
+        bool hidesTooFew = runParties.IsFixed && Training.LacksValidators;
+        if ((!_earlier.AllowDetails || hidesTooFew) && Training.IfSkipped is { } next)
         {
             GoOnWith(next);
         }
@@ -151,35 +155,22 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     public RoundOrder OpenNext(IReadOnlyList<Member> eligible, Func<Member, bool> objects, List<CoordinatorEffect> effects)
     {
         (LastRound, _isFresh, _absence) = (NextRound, false, new Absence());
+        _attemptsBeforeDraw = _draw is null ? _consecutiveAborts + Backoff.Outages : _attemptsBeforeDraw;
         _draw ??= rules.Training.IsRepeatable && Training?.Details is { Index: var index }
             ? new Round((ulong)index + ((ulong)((_consecutiveAborts + Backoff.Outages) / AttemptsPerDraw) << 32))
             : Calibrates ? LastRound.Next : LastRound;
         var named = Question.Exactly;
 
         // A draw of its own per round: a resumed run selects what an uninterrupted one would have.
-        var draw = new SplitMix64(rules.Training.Seed ^ (_draw.Value.Value * 0x9E3779B97F4A7C15));
-        var selected = named.IsEmpty ? Sampled(draw, eligible, objects).Select(m => m.Node) : named;
+        var randomness = new SplitMix64(rules.Training.Seed ^ (_draw.Value.Value * 0x9E3779B97F4A7C15));
+        var draw = new PartyDraw(randomness, eligible, objects, _attemptsBeforeDraw);
+        var selected = named.IsEmpty ? runParties.Select(Question, draw, effects).Select(m => m.Node) : named;
         ImmutableArray<NodeId> parties = [.. selected.OrderBy(n => n.Value)];
-        return Training is { } training && _earlier.AllowDetails
+        var asked = runParties.NeedsRollCall ? Question with { Exactly = parties } : Question;
+        return asked is TrainingQuestion training && _earlier.AllowDetails
             ? (_fallsBack ? training.WithSgd(rules) : training).DetailedOrder(rules, LastRound, parties)
-            : _earlier.Adapt(Question, eligible, effects).Order(rules, LastRound, parties);
+            : _earlier.Adapt(asked, eligible, effects).Order(rules, LastRound, parties);
     }
-
-    /// <summary>Draws again without the owners that object to the leaders, if the sample could not reach k_min with them.</summary>
-    private Member[] Sampled(SplitMix64 draw, IReadOnlyList<Member> eligible, Func<Member, bool> objects)
-    {
-        var sample = Drawn(draw, eligible, Question.PartiesOf(eligible.Count, rules));
-        if (sample.Count(m => !objects(m)) >= rules.KMin)
-        {
-            return sample;
-        }
-
-        Member[] willing = [.. eligible.Where(m => !objects(m))];
-        return willing.Length < rules.KMin ? sample : Drawn(draw, willing, Math.Min(sample.Length, willing.Length));
-    }
-
-    private Member[] Drawn(SplitMix64 draw, IReadOnlyList<Member> eligible, int count) =>
-        Question.Weights is { IsEmpty: false } weights ? draw.Draw(eligible, count, m => weights.GetValueOrDefault(m.Node, 1)) : draw.Draw(eligible, count);
 
     /// <summary>Takes a round that ended into account and tells everybody.</summary>
     /// <param name="round">It.</param>
@@ -190,6 +181,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     public void Conclude(CoordinatorRound round, Func<NodeId, bool> isThere, Func<NodeId, string> nameOf, TimeSpan now, List<CoordinatorEffect> effects)
     {
         Outages.Conclude(round);
+        runParties.Conclude(round);
+        _next = runParties.Bind(_next);
         _cappedRounds = round is { HasReachedCap: true, AbortReason: not null } ? _cappedRounds + 1 : 0;
         bool isOutage = Outcome is null && Training?.IfSkipped is null && Backoff.IsOutage(round, Question);
         if (round.Commit is { } commit)
@@ -207,7 +200,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
                 || _consecutiveAborts + 1 >= Math.Min(EvaluationAttempts, rules.MaxConsecutiveAborts);
             var skip = Training?.IfSkipped;
             Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!),
-                counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted, round.QuotedRefusals, effects);
+                counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted && !LostFixedParty(round), round.QuotedRefusals, effects);
             if (skip is not null && isLastAttempt)
             {
                 GoOnWith(skip);
@@ -218,12 +211,17 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             }
         }
 
-        // A new draw after an overflow would favour parties with small updates.
-        _draw = round.Rescaled is null ? null : _draw;
-        _next = Expiry.After(LastRound, _next);
+        // A new draw after an overflow would favour parties with small updates. After a release it would reveal a second sum.
+        bool repeatsRelease = rules.OnPartyLost is not null && round is { HasBegunRelease: true, Commit: null };
+        _draw = round.Rescaled is not null || repeatsRelease ? _draw : null;
+        _next = runParties.Bind(Expiry.After(LastRound, _next));
         effects.Add(new CoordinatorEffect.DiscardRound(round.Spec.Round));
         BackOff(round, isOutage, now, effects);
     }
+
+    /// <summary>Whether a party of the fixed set lost its connection, even if it is back by now. Waiting spends no aborts.</summary>
+    private bool LostFixedParty(CoordinatorRound round) =>
+        runParties.IsFixed && round.Spec.Participants.Any(party => round.AbsenceOf(party)?.Cause is OutCause.Left or OutCause.Returned);
 
     private static NextStep.End RefusedBy(IEnumerable<CoordinatorEvent.Refused> refusals, Func<NodeId, string> nameOf)
     {
@@ -249,7 +247,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         }
         else if (Question.Without is { } without && Backoff.HasOutlasted(without, now))
         {
-            GoOnWith(without.Then);
+            GoOnWith(runParties.Explain(without.Then, round.Spec.Participants.Where(party => round.AbsenceOf(party) is not null)));
         }
         else
         {
@@ -322,5 +320,6 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         }
     }
 
-    private void GoOnWith(NextStep next) => (_next, _absence, _consecutiveAborts, _cappedRounds) = (next, new Absence(), 0, 0);
+    private void GoOnWith(NextStep next) =>
+        (_next, _absence, _consecutiveAborts, _cappedRounds) = (runParties.Bind(next), new Absence(), 0, 0);
 }

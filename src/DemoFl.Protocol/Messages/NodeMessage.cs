@@ -51,6 +51,9 @@ public abstract record NodeMessage
     /// <summary>Every leader of the new term can unmask this party: it has resealed, or announced anew, and they all have acknowledged it.</summary>
     public sealed record Resealed(Round Round, Term Term) : NodeMessage;
 
+    /// <summary>The reply to a roll call: the party has its answer, and holds it back until the run's parties are fixed.</summary>
+    public sealed record Ready(Round Round) : NodeMessage;
+
     /// <summary>A party gets no answer from the holder of a slot. Removes nobody; the coordinator probes.</summary>
     public sealed record HolderSilent(Round Round, Slot Slot) : NodeMessage;
 

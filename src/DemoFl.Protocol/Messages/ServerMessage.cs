@@ -29,6 +29,12 @@ public abstract record ServerMessage
     /// <summary>A round opens.</summary>
     public sealed record RoundOpened(RoundOrder Spec) : ServerMessage;
 
+    /// <summary>To a party that is <see cref="NodeMessage.Ready"/>: this round's parties are the run's for good, so answer.</summary>
+    public sealed record PartiesFixed(Round Round) : ServerMessage;
+
+    /// <summary>For a party's owner: the run's sums can reveal its update, by individual sampling or after a change of parties.</summary>
+    public sealed record PartyExposed(bool BySampling) : ServerMessage;
+
     /// <summary>To a leader, on a connection of its own: answer at once.</summary>
     public sealed record Beat(ulong Number) : ServerMessage;
 

@@ -89,6 +89,9 @@ public abstract record NodeEffect
     /// <summary>The run is over.</summary>
     public sealed record Finish(bool Succeeded, string Reason) : NodeEffect;
 
+    /// <summary>Store the digest of the run's fixed parties durably. If that fails, no later effect may happen.</summary>
+    public sealed record StoreParties(Hash256 Digest) : NodeEffect;
+
     /// <summary>The server stops and comes back: leave, and join again.</summary>
     public sealed record Rejoin : NodeEffect;
 }

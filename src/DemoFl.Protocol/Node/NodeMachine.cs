@@ -16,6 +16,7 @@ public sealed class NodeMachine(NodeSettings settings, ulong entropy)
     private readonly NodeElection _election = new(settings.Self, new SplitMix64(entropy));
     private readonly EarlyMessages _early = new();
     private readonly KeptSum _kept = new(settings.Memory);
+    private readonly FixedParties _parties = new(settings);
     private KeyAgreement? _keys;
     private NodeRound? _round;
     private Round _lastRound = settings.Memory.LastRound;
@@ -201,7 +202,7 @@ public sealed class NodeMachine(NodeSettings settings, ulong entropy)
         _lastRound = spec.Round;
         _hadRoundZero |= spec.Round == default;
         var leaders = spec.Delivery.HasLeaders ? Leaders : null;
-        _round = new NodeRound(spec, leaders, settings);
+        _round = new NodeRound(spec, leaders, settings, _parties);
         bool participates = spec.Participants.Contains(settings.Self);
         if (ObjectionTo(spec, leaders) is { } objection)
         {

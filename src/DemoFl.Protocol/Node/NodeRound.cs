@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What a node is in the open round, party or leader or both, and what becomes of that when a slot is filled anew (DESIGN section 7).</summary>
-internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSettings settings)
+internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSettings settings, FixedParties parties)
 {
     private PartyRound? _party;
     private LeaderRound? _leader;
@@ -47,7 +47,11 @@ internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSetting
             return;
         }
 
-        _party?.Step(input, now, effects);
+        if (_party is not null && parties.Pass(input, spec, effects) is { } passed)
+        {
+            _party.Step(passed, now, effects);
+        }
+
         _leader?.Step(input, effects);
 
         // A digest would share its channel with this node's vector, on another stream, and a message that is overtaken is rejected.
@@ -148,7 +152,7 @@ internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSetting
     /// <summary>Whether the owner's data may be in a sum of these leaders; says so if not. The node may still lead.</summary>
     private bool MayTakePart(List<NodeEffect> effects)
     {
-        if (settings.Refusal(spec, _leaders) is not { } refusal)
+        if ((settings.Refusal(spec, _leaders) ?? parties.Refusal(spec)) is not { } refusal)
         {
             return true;
         }

@@ -10,6 +10,12 @@ public sealed record NodeSettings(
     /// <summary>False for a node that only leads. It declines if a server selects it as a party.</summary>
     public bool HasData { get; init; } = true;
 
+    /// <summary>Whether the job was announced with <see cref="PartyLossPolicy.Wait"/>.</summary>
+    public bool HasFixedParties { get; init; }
+
+    /// <summary>The digest from this run's <see cref="NodeEffect.StoreParties"/>, also of an earlier process; or null.</summary>
+    public Hash256? StoredParties { get; init; }
+
     /// <summary>What the host has against a round, by what it knows of its subject, or null. Asked once for every round.</summary>
     public Func<RoundOrder, string?>? Judge { get; init; }
 

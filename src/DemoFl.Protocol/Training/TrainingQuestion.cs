@@ -15,6 +15,9 @@ public sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStage 
     /// <summary>For an evaluation round: the step to take if it cannot be completed.</summary>
     public NextStep? IfSkipped { get; init; }
 
+    /// <summary>For an evaluation round: whether fewer than k_min parties have reported validation data.</summary>
+    internal bool LacksValidators { get; init; }
+
     /// <summary>Whether the round uses the 64-bit ring, because its limits are not derived from measured magnitudes.</summary>
     internal bool IsWide { get; init; }
 

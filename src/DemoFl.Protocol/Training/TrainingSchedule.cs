@@ -72,6 +72,7 @@ public static class TrainingSchedule
             new TrainingQuestion(model, clip, TrainingStage.Training)
             {
                 Details = details with { Purpose = RoundPurpose.Evaluation, Index = trained, Tensors = 0 },
+                LacksValidators = !history.CanValidate,
                 IfSkipped = next is NextStep.End end
                     ? end with
                     {

@@ -37,6 +37,9 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
     /// <summary>Whether the job has or admits more parties than a sum needs, and has no fixed groups.</summary>
     public bool PartiesMayVary { get; init; }
 
+    /// <summary>Whether the job runs under <see cref="PartyLossPolicy.Wait"/>.</summary>
+    public bool HasFixedParties { get; init; }
+
     private bool HasLeaders => Delivery.HasLeaders && Declared.OwnLayout is null;
 
     public JobGuarantee ToGuarantee()
@@ -44,11 +47,15 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
         Coalition[] coalitions = [.. Coalitions().OrderBy(coalition => coalition.Size)];
         string privacy = $"The smallest coalition that could read one party's update is {coalitions[0].Members}.";
         privacy += string.Concat(coalitions.Skip(1).Select(coalition => $" Another is {coalition.Members}."));
-        if (PartiesMayVary && HasLeaders && Declared is { TrainsWeights: true, Protection: not Protection.Dp })
+        if (HasFixedParties)
+        {
+            privacy += " Every sum of this job has the same parties, and each upgraded node refuses any other set.";
+        }
+        else if (PartiesMayVary && HasLeaders && Declared is { TrainsWeights: true, Protection: not Protection.Dp })
         {
             privacy +=
                 " If a party drops out or joins, the server alone could compare two sums. "
-                + "Set an epsilon, or name the job's sites and set k-min to their number.";
+                + "Warnings of that, and sampling in groups, rely on an honest server. Set on-party-lost to wait, or set an epsilon.";
         }
 
         string? obstacle = ObstacleToRecovery();

@@ -22,8 +22,8 @@ internal static class TrainingDeclarations
         Server = "each round's exact total loss and gradient, and so the count of every category by class, even of one person",
         Result = "the coefficients, also of rare categories",
         Caveat =
-            "The gradient of a rare category reveals its rows' outcomes. If a party drops out near convergence, the change in the sum "
-            + "is close to that party's gradient, and likewise if one joins. Name the job's sites, and set k-min to their number.",
+            "The gradient of a rare category reveals its rows' outcomes. With on-party-lost set to continue, a party that "
+            + "drops out or joins near convergence changes the sum by about its own gradient.",
     };
 
     public static readonly Declaration Groups = new("roll-call", Declarations.Training, Protection.Training)

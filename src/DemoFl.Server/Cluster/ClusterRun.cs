@@ -14,11 +14,22 @@ internal sealed class ClusterRun(ReplicatedJob job, RunId run, ClusterFiles file
     /// </summary>
     public const int MaxClosingBytes = 512 * 1024;
 
+    /// <summary>Enough for about 1,000 parties. The snapshot holds this record, too.</summary>
+    private const int MaxPartiesBytes = 64 * 1024;
+
     public RunId Run => run;
 
     public string Folder => job.Folder;
 
-    public async ValueTask KeepAsync(JournalEntry entry) => await KeepAsync(JournaledRun.RecordOf(entry));
+    /// <summary>Replicates an entry, except a record of parties that is too large for the log.</summary>
+    public async ValueTask KeepAsync(JournalEntry entry)
+    {
+        var record = JournaledRun.RecordOf(entry);
+        if (entry is not JournalEntry.PartiesRecorded || record.CalculateSize() <= MaxPartiesBytes)
+        {
+            await KeepAsync(record);
+        }
+    }
 
     /// <summary>Does nothing: the journal has the term, and no other coordinator seats leaders in that term.</summary>
     public ValueTask KeepAsync(LeaderSet leaders) => ValueTask.CompletedTask;

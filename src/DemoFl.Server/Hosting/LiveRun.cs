@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Checks;
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
@@ -57,6 +58,8 @@ internal sealed class LiveRun : IDisposable
             removed.Add(node);
         }
 
+        job = job with { Rules = job.Rules with { OnPartyLost = PartyLossChoice.Of(job, progress, settings.IsLocalRun) } };
+        WaitsForParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait;
         var backoff = settings.IsLocalRun ? RunBackoff.Local : RunBackoff.SingleRun;
         job = job with { Rules = job.Rules with { Sites = job.Description.Sites, AuthenticatesNodes = settings.Trust.VouchesForKeys } };
         job = job with { Rules = job.Rules with { RosterCandidates = new(settings.Rosters?.Current.Content.Candidates ?? []) } };
@@ -80,6 +83,7 @@ internal sealed class LiveRun : IDisposable
         Id = durable.Run;
         Obstacles = new SiteObstacles(job.Submission.Number, listener.Current, sessions);
         loop.ObstacleOf = Obstacles.Of;
+        loop.OnExposedWhileAway = node => listener.Current.Presence.AddExposure(node, durable.Run);
         _finalModel = new FinalModelDelivery(job, durable.Folder, traffic, clock, loggers.CreateLogger<FinalModelDelivery>());
         _roster = settings.Trust is RosterTrust roster
             ? new RosterWatch(roster, sessions, audit, clock, (node, why) => feed.SendAway(node, RejectionCause.Unlisted, why))
@@ -156,6 +160,9 @@ internal sealed class LiveRun : IDisposable
         _meter.Watch(_run);
         listener.Current.Traffic.Follow(traffic);
     }
+
+    /// <summary>Whether the run waits for a lost party until <c>party-deadline</c>.</summary>
+    public bool WaitsForParties { get; }
 
     public MemberWatch Members { get; }
 

@@ -183,7 +183,11 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             return (state with { Deadline = null }, waiting);
         }
 
-        if (deadline is null && job.Description.GatherDeadline > TimeSpan.Zero)
+        if (deadline is null && run.WaitsForParties && status.RoundsCommitted > 0)
+        {
+            waiting += "; every sum needs the same parties, so it waits until party-deadline";
+        }
+        else if (deadline is null && job.Description.GatherDeadline > TimeSpan.Zero)
         {
             waiting += "; it has committed rounds, so it waits without a deadline unless you stop it";
         }

@@ -15,6 +15,7 @@ internal sealed class NodePresence
     private readonly ChangeSignal _change = new();
     private readonly Dictionary<NodeId, (Session Session, OnlineNode Node)> _online = [];
     private readonly OrderedDictionary<NodeId, OnlineNode> _departed = [];
+    private readonly Dictionary<NodeId, HashSet<RunId>> _exposures = [];
     private long _openings;
 
     /// <summary>Completes at the next change. Take it before reading.</summary>
@@ -113,6 +114,25 @@ internal sealed class NodePresence
             }
 
             _change.Raise();
+        }
+    }
+
+    /// <summary>Notes a run that exposed a node in its absence.</summary>
+    public void AddExposure(NodeId node, RunId run)
+    {
+        lock (_gate)
+        {
+            _exposures.TryAdd(node, []);
+            _exposures[node].Add(run);
+        }
+    }
+
+    /// <summary>Returns those runs once.</summary>
+    public RunId[] TakeExposures(NodeId node)
+    {
+        lock (_gate)
+        {
+            return _exposures.Remove(node, out var runs) ? [.. runs] : [];
         }
     }
 

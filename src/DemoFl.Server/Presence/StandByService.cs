@@ -160,6 +160,11 @@ internal sealed class StandByService(
                 await responses.WriteInTimeAsync(news, cancellation);
             }
 
+            foreach (var run in session.HearsOfExposure ? current.Presence.TakeExposures(session.Node) : [])
+            {
+                await responses.WriteInTimeAsync(new ServerFrame { PartyExposed = new PartyExposed { Run = Field.Of(run) } }, cancellation);
+            }
+
             var notice = Notice();
             if (!notice.Equals(sent))
             {

@@ -147,7 +147,7 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
             {
                 TakesKeepAlives = request.KeepAlive, OnlyLooks = request.Looks, HearsOfCopies = request.HearsOfCopies,
                 HearsChanges = request.HearsChanges, Release = ReleaseOf(request), IsSgdOnly = request.SgdOnly,
-                SignsEarly = request.SignsEarly, RosterVersion = request.RosterVersion,
+                SignsEarly = request.SignsEarly, HearsOfExposure = request.HearsOfExposure, RosterVersion = request.RosterVersion,
                 HasData = !request.WithoutData, AcceptedLeaders = AcceptedLeaders.FromWire(request),
                 ChoosesDataset = request.Datasets, WantsSettings = request.WantsSettings, KeepsModel = request.KeepsModel,
                 FetchesPartiesFrom = request.FetchesPartiesFrom > 0 ? request.FetchesPartiesFrom : null,

@@ -29,6 +29,8 @@ public static class Agreements
         {
             Agreement.BallotOpened => new V1.Agreement { BallotOpened = new V1.BallotOpened() },
             Agreement.RunEnded m => new V1.Agreement { BallotOpened = new V1.BallotOpened { RunEnded = Field.Of(m.Reason) } },
+            Agreement.PartiesRecorded m =>
+                new V1.Agreement { BallotOpened = new V1.BallotOpened { Parties = PartyRecords.ToWire(m.Record) } },
             Agreement.TermOpened m => new V1.Agreement { TermOpened = m.Term.Value },
             Agreement.RoundOpened m => new V1.Agreement { RoundOpened = m.Round.Value },
             Agreement.LeadersSeated m => new V1.Agreement { LeadersSeated = Records.ToWire(m.Leaders, default) },
@@ -55,7 +57,7 @@ public static class Agreements
         Configuration = value.Configuration is { } configuration ? Configurations.ToWire(configuration) : null,
         LastTerm = value.LastTerm.Value, LastRound = value.LastRound.Value, CommittedRounds = (uint)value.CommittedRounds,
         Leaders = value.Leaders is { } leaders ? Records.ToWire(leaders, default) : null, Round = value.Round is { } round ? ToWire(round) : null,
-        Disks = { ToWire(value.Disks) }, Content = Field.Of(value.Content),
+        Disks = { ToWire(value.Disks) }, Content = Field.Of(value.Content), Parties = PartyRecords.ToWire(value.Parties),
     };
 
     /// <summary>With which disks members count.</summary>
@@ -79,12 +81,15 @@ public static class Agreements
     {
         Disks = FromWire(value.Disks, "snapshot.disks"), Content = Field.Bytes(value.Content, "snapshot.content", WireLimits.MaxSnapshotContent),
         Configuration = value.Configuration is { } configuration ? Configurations.FromWire(configuration) : null,
+        Parties = PartyRecords.FromWire(value.Parties),
     };
 
     private static Agreement FromWire(V1.Agreement value) => value.AgreementCase switch
     {
         V1.Agreement.AgreementOneofCase.BallotOpened when value.BallotOpened.RunEnded is { IsEmpty: false } reason =>
             new Agreement.RunEnded(Field.Hash(reason, "agreement.run_ended")),
+        V1.Agreement.AgreementOneofCase.BallotOpened when PartyRecords.FromWire(value.BallotOpened.Parties) is { } parties =>
+            new Agreement.PartiesRecorded(parties),
         V1.Agreement.AgreementOneofCase.BallotOpened => new Agreement.BallotOpened(),
         V1.Agreement.AgreementOneofCase.TermOpened => new Agreement.TermOpened(Field.Term(value.TermOpened, "agreement.term_opened")),
         V1.Agreement.AgreementOneofCase.RoundOpened => new Agreement.RoundOpened(Field.Round(value.RoundOpened, "agreement.round_opened")),

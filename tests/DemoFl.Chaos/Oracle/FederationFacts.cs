@@ -80,6 +80,7 @@ internal sealed record FederationFacts(IReadOnlyList<CommittedRound> Committed, 
                 case JournalRecord.RecordOneofCase.TermOpened:
                     Rise(ref term, record.TermOpened.Term, "term");
                     break;
+                case JournalRecord.RecordOneofCase.RoundOpened when record.RoundOpened.Parties is not null:
                 case JournalRecord.RecordOneofCase.RoundOpened when (round, record.RoundOpened.Round) is (0, 0):
                     // The calibration of exact averaging, which may be repeated until round 1 opens.
                     break;

@@ -14,6 +14,7 @@ internal enum DiskRecordKind
     RoundCommitted = 4,
     RoundClosing = 5,
     RoundEvaluated = 6,
+    PartiesRecorded = 7,
 }
 
 /// <summary>

@@ -34,6 +34,8 @@ internal sealed class NodeHost
         var settings = new NodeSettings(federation.Scenario.Rules.Run, resident.Id, incarnation, resident.CanLead, resident.Policy, memory)
         {
             HasData = resident.HasData,
+            HasFixedParties = FixesParties,
+            StoredParties = resident.StoredParties,
             PartyRule = (_, leaders) => leaders?.Seats.All(seat => resident.Accepts(federation.Population.NameOf(seat.Holder))) == false
                 ? new PartyRefusal("a leader is not on the list", "its owner's policy (leaders)")
                 : null,
@@ -60,6 +62,9 @@ internal sealed class NodeHost
     public bool IsLegacy { get; }
 
     public bool SignsEarly => !IsLegacy && !_federation.Scenario.OlderNodes.Contains(Resident.Index);
+
+    /// <summary>Older nodes know no roll call, and store no set.</summary>
+    public bool FixesParties => SignsEarly && _federation.Scenario.Parties?.Policy == PartyLossPolicy.Wait;
 
     public bool IsAlive { get; private set; } = true;
 
@@ -259,6 +264,9 @@ internal sealed class NodeHost
                 break;
             case NodeEffect.ToParty m when _machine.OwnSlot is { } own:
                 Send(own, m.Party, new SealedContent.Said(m.Message));
+                break;
+            case NodeEffect.StoreParties m:
+                Resident.StoredParties = m.Digest;
                 break;
             case NodeEffect.SeatLeaders m:
                 Channels.Seat(m.Leaders, _work.Vectors.Open is not null);

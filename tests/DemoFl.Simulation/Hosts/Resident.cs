@@ -24,6 +24,9 @@ internal sealed class Resident(int index, Scenario scenario)
 
     public NodeHost? Life { get; set; }
 
+    /// <summary>The digest of the fixed parties on its disk, or null.</summary>
+    public Hash256? StoredParties { get; set; }
+
     public bool LeftForGood { get; set; }
 
     /// <summary>The length of its newest training, which it reports when it joins.</summary>

@@ -224,6 +224,9 @@ internal sealed class ServerHost
     {
         switch (effect)
         {
+            case CoordinatorEffect.Journal { Entry: JournalEntry.PartiesRecorded m }:
+                Append(_storage.RecordOf(m.Record));
+                break;
             case CoordinatorEffect.Journal m:
                 Append(ServerStorage.RecordOf(m.Entry));
                 break;

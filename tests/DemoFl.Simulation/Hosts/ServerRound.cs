@@ -93,6 +93,11 @@ internal sealed class ServerRound(Federation federation, ServerHost server)
     private CoordinatorInput? Conclude(CoordinatorEffect.CommitRound commit, ulong[] total)
     {
         var (round, scenario) = (commit.Spec.Round, federation.Scenario);
+        if (round == scenario.Parties?.RejectedRound)
+        {
+            return new CoordinatorInput.CommitFailed(round, "the sum is rejected");
+        }
+
         var model = total.Aggregate(new CanonicalWriter("model").Hash(server.Model), (w, word) => w.UInt64(word)).ToHash();
         var history = new TrainingHistory(IsExact: scenario.Exact is not null);
         if (commit.Spec is RoundSpec { Purpose: RoundPurpose.Evaluation })

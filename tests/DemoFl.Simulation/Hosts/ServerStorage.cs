@@ -6,6 +6,7 @@ internal sealed class ServerStorage(Federation federation)
     private readonly Disk _disk = new(federation.Scenario, federation.Tally);
     private readonly Dictionary<Hash256, (UnfinishedRound Round, ulong[] Sum)> _closings = [];
     private readonly Dictionary<ulong, TrainingHistory> _histories = [];
+    private readonly List<PartyRecord> _parties = [];
 
     /// <summary>The history in the newest commit.</summary>
     public TrainingHistory? History { get; private set; }
@@ -50,6 +51,12 @@ internal sealed class ServerStorage(Federation federation)
         return new DiskRecord(history.IsEvaluation ? DiskRecordKind.RoundEvaluated : DiskRecordKind.RoundCommitted, round.Value, model);
     }
 
+    public DiskRecord RecordOf(PartyRecord parties)
+    {
+        _parties.Add(parties);
+        return new DiskRecord(DiskRecordKind.PartiesRecorded, (ulong)(_parties.Count - 1), default);
+    }
+
     public static DiskRecord RecordOf(JournalEntry entry) => entry switch
     {
         JournalEntry.TermOpened m => new(DiskRecordKind.TermOpened, m.Term.Value, default),
@@ -81,6 +88,7 @@ internal sealed class ServerStorage(Federation federation)
                 },
                 DiskRecordKind.RoundEvaluated =>
                     progress with { Next = federation.Scenario.After(progress.CommittedRounds, Model, History), Unfinished = null },
+                DiskRecordKind.PartiesRecorded => progress with { Parties = _parties[(int)record.Number], Unfinished = null },
                 DiskRecordKind.RoundAborted => progress with { Unfinished = null },
 
                 // The slow work of a round that was given up in the meantime comes too late.

@@ -19,6 +19,7 @@ internal sealed class Promises
     private readonly TimePromises _times;
     private readonly AveragingPromises _averaging;
     private readonly RoundViews? _views;
+    private readonly RunPromises? _run;
 
     public Promises(Federation federation)
     {
@@ -34,6 +35,7 @@ internal sealed class Promises
         _averaging = new AveragingPromises(federation.Tally);
         Training = new TrainingPromises(federation.Tally);
         _views = federation.Scenario.Evil is null ? null : new RoundViews(federation);
+        _run = federation.Scenario.Parties is { } plan ? new RunPromises(federation, plan) : null;
     }
 
     public TrainingPromises Training { get; }
@@ -63,6 +65,7 @@ internal sealed class Promises
             _terms.AfterStep(machine);
             _votes.AfterStep(input, effects);
             _sums.AfterStep(input);
+            _run?.AfterStep(input);
             _stale.AfterStep(machine, input, effects);
         }
     }
@@ -86,6 +89,7 @@ internal sealed class Promises
             _terms.On(effect);
             _candidates.On(effect);
             _sums.On(effect);
+            _run?.On(effect);
         }
     }
 
@@ -134,6 +138,7 @@ internal sealed class Promises
         {
             _parties.OnSubmitted(party, submit, masks);
             Training.OnSubmitted(party, submit);
+            _run?.OnSubmitted(party, submit.Spec);
             _views?.OnSubmitted(party, submit, masks);
         }
     }
@@ -145,6 +150,7 @@ internal sealed class Promises
             _leaders.OnReleased(leader, release);
             _sums.OnReleased(leader, release);
             _averaging.OnReleased(release);
+            _run?.OnReleased(release);
             _views?.OnReleased(release, of);
         }
     }
@@ -179,5 +185,9 @@ internal sealed class Promises
     {
         _views?.Check();
         _averaging.AtEnd();
+        if (IsHonest)
+        {
+            _run?.AtEnd();
+        }
     }
 }

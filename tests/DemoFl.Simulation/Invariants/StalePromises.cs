@@ -36,6 +36,7 @@ internal sealed class StalePromises
         NodeInput.FromServer m => m.Message switch
         {
             ServerMessage.RoundOpened s => s.Spec.Round,
+            ServerMessage.PartiesFixed s => s.Round,
             ServerMessage.Paused s => s.Round,
             ServerMessage.SlotOffered s => s.Round,
             ServerMessage.ReplacementAsked s => s.Round,
@@ -74,6 +75,7 @@ internal sealed class StalePromises
         CoordinatorInput.NodeSaid m => m.Message switch
         {
             NodeMessage.VectorDelivered s => s.Round,
+            NodeMessage.Ready s => s.Round,
             NodeMessage.Declined s => s.Round,
             NodeMessage.HoldingsReported s => s.Round,
             NodeMessage.DigestsReported s => s.Round,

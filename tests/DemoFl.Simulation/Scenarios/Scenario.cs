@@ -63,6 +63,9 @@ internal sealed record Scenario(
 
     public LeaderPlan Leadership { get; init; } = LeaderPlan.None;
 
+    /// <summary>Null for a run that is exempt from the rules on changing parties.</summary>
+    public PartyPlan? Parties { get; init; }
+
     public int Processes => (Nodes + NodesPerProcess - 1) / NodesPerProcess;
 
     public int Diligent => Habits.Count(h => h == Habit.Diligent);
@@ -71,14 +74,19 @@ internal sealed record Scenario(
     public NextStep After(int committed, Hash256 state, TrainingHistory? history = null) =>
         !IsChain ? TrainingSchedule.After(Rules, committed, state, Rules.Encoding.Clip, judged: null, history)
         : committed >= Rules.Rounds ? new NextStep.End(true, $"{committed} links")
-        : new NextStep.Ask(new SubjectQuestion(new SubjectTerms("chain", state, Ring.Dimension, Rules.Encoding.RingBits)));
+        : new NextStep.Ask(new SubjectQuestion(new SubjectTerms("chain", state, Ring.Dimension, Rules.Encoding.RingBits))
+        {
+            // An evil server's rounds look like those of a fixed set, but take whichever parties are present.
+            TakesAll = Evil is not null && Parties is not null,
+        });
 
     /// <summary>Even if every unreliable party were selected, enough others are.</summary>
     public bool MustSucceed(int leftForGood)
     {
         int fewest = Nodes - LateJoiners - leftForGood;
         int selected = Math.Max((int)Math.Ceiling(fewest * Rules.Fraction), Math.Min(Rules.KMin, fewest));
-        return Evil is null && selected - (Nodes - Diligent) >= Rules.KMin;
+        bool waitsInVain = Rules.OnPartyLost == PartyLossPolicy.Wait && leftForGood > 0;
+        return Evil is null && !waitsInVain && selected - (Nodes - Diligent) >= Rules.KMin;
     }
 
     /// <summary>k_min is out of reach.</summary>
@@ -97,7 +105,8 @@ internal sealed record Scenario(
 
     /// <summary>Once healed, a run that can succeed does so soon; one that cannot gives up.</summary>
     public TimeSpan LongestRun => Swarm.HealedAt + (Outages?.Outages.Max(o => o.Begins + o.Length) ?? TimeSpan.Zero) + (LongestRound
-        * (Sums + (MustSucceed(0) ? LostRounds : Sums * Rules.MaxConsecutiveAborts)));
+        * (Sums + (MustSucceed(0) ? LostRounds : Sums * Rules.MaxConsecutiveAborts)))
+        + (Rules.OnPartyLost == PartyLossPolicy.Wait ? Rules.PartyDeadline : TimeSpan.Zero);
 
     /// <summary>An exact round may follow a calibration or an overflow, and precede an evaluation.</summary>
     private int Sums => Rules.AllRounds * (Exact is null ? 1 : 3);
@@ -109,6 +118,7 @@ internal sealed record Scenario(
         + $"habits [{string.Join(' ', Habits.Where(h => h != Habit.Diligent))}]\n  faults {Swarm.Faults} until {Swarm.HealedAt.TotalSeconds:0.0} s, troubles "
         + $"[{string.Join("; ", Swarm.Disturbances)}]{(Evil is null ? "" : $"\n  {Evil}")}"
         + (Leadership == LeaderPlan.None ? "" : $"\n  candidates {Rules.Candidates}, {Leadership}")
+        + (Parties is null ? "" : $"\n  {Parties}")
         + (KeepsTraining ? "\n  training is kept" : "")
         + (Rules.DeadlineCap is { } cap ? $"\n  deadlines follow progress up to {cap}" : "")
         + (Outages is null ? "" : $"\n  {string.Join("\n  ", Outages.Outages)}")

@@ -11,7 +11,10 @@ internal static class ScenarioDraw
     {
         var scenario = WithAnyLeaders(seed);
         bool limitsLeaders = seed % 6 == 1 && scenario.Rules.Delivery.HasLeaders;
-        return limitsLeaders ? LeaderPlan.AddTo(scenario, Randomness.For(seed, "candidates")) : scenario;
+        scenario = limitsLeaders ? LeaderPlan.AddTo(scenario, Randomness.For(seed, "candidates")) : scenario;
+        var draw = Randomness.For(seed, "parties");
+        bool isExempt = seed < PartyPlan.FirstSeed || !scenario.Rules.Delivery.HasLeaders || draw.OneIn(5);
+        return isExempt ? scenario : PartyPlan.AddTo(scenario, draw);
     }
 
     public static Scenario WithAnyLeaders(ulong seed)

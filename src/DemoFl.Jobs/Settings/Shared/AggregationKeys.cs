@@ -56,6 +56,7 @@ internal static class AggregationKeys
                 TooFew
             ),
             new(["parties", "fraction"], $"a round selects at most {RoundSpec.MaxParticipants} parties", TooMany),
+            PartyLossKey.Rule,
             new(
                 ["leaders", "parties", "processes", "layout"],
                 "there are no more leaders than processes that host a party, except in a plain run or with candidates",

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 
@@ -11,30 +12,56 @@ internal static class PartyLossKey
         "on-party-lost",
         "auto",
         "wait: the parties stay fixed, so no difference of sums reveals one; continue: training goes on, and the analyst and the exposed "
-            + "owner are warned; auto: wait for exact fits and if the job sets k-min to parties",
-        [("auto", null), ("wait", PartyLossPolicy.Wait), ("continue", PartyLossPolicy.Continue)],
-        shapes: false
+            + "owner are warned; auto: wait for exact fits, for trees and if the job sets k-min to parties, except in a local run",
+        [("auto", null), ("wait", PartyLossPolicy.Wait), ("continue", PartyLossPolicy.Continue)]
     );
 
-    /// <summary>Puts the key into effect in a training job.</summary>
+    public static readonly JobContradiction Rule = new(
+        [Setting.Key, "task", "fraction", "layout", "rule", "epsilon"],
+        "on-party-lost is for training and trees with secure aggregation, without epsilon or group-median; wait excludes fraction, "
+            + "and trees exclude continue",
+        Objection
+    );
+
+    /// <summary>Puts the key into effect. The run's host completes the default, by <see cref="PartyLossChoice"/>.</summary>
     public static Job Apply(Job job, JobValues values)
     {
+        if (!Applies(values))
+        {
+            return job;
+        }
+
         var written = values.Get(Setting);
+        var usual = values.Model == TreeKeys.Model || job.IsExactFit ? PartyLossPolicy.Wait : PartyLossPolicy.Continue;
         return job with
         {
-            Rules = job.Rules with { OnPartyLost = written ?? DefaultFor(job, values) },
+            Rules = job.Rules with { OnPartyLost = written ?? usual, PartyDeadline = values.PartyDeadline },
             Description = job.Description with { WrittenPartyLoss = written },
         };
     }
 
-    private static PartyLossPolicy? DefaultFor(Job job, JobValues values)
-    {
-        if (values.IsPrivate || !values.Delivery.HasLeaders || values.Rule.Groups > 0)
-        {
-            return null;
-        }
+    /// <summary>Whether the settings alone show that a new training job on a server has fixed parties.</summary>
+    public static bool Waits(JobValues values) =>
+        values.Get(Setting) == PartyLossPolicy.Wait
+        || (MayWaitByDefault(values) && (values.IsLbfgs || PartyLossChoice.SetsKMinToParties(values.Texts, values.Given.Keys)));
 
-        bool needsAll = values.IsGiven(AggregationKeys.KMin.Key) && values.KMin == values.Parties;
-        return values.Fraction == 1 && (job.IsExactFit || needsAll) ? PartyLossPolicy.Wait : PartyLossPolicy.Continue;
-    }
+    /// <summary>The same, or whether that depends on an external model's start file.</summary>
+    public static bool MayWait(JobValues values) => Waits(values) || (MayWaitByDefault(values) && values.Task.NeedsTrainers(values));
+
+    private static bool MayWaitByDefault(JobValues values) => Applies(values) && values.Get(Setting) is null && values.Fraction == 1;
+
+    private static bool Applies(JobValues values) =>
+        values is { Task.HasModel: true, IsPrivate: false, Delivery.HasLeaders: true, Rule.Groups: 0 };
+
+    private static string? Objection(JobValues values) =>
+        values.Get(Setting) switch
+        {
+            not null when !Applies(values) =>
+                "on-party-lost is set, but does not apply to queries, an epsilon, group-median, or layout plain or ledger. Leave it out.",
+            PartyLossPolicy.Wait when values.Fraction < 1 =>
+                $"on-party-lost is wait, which puts every party in every sum, and fraction is {values.Fraction}. Leave one of them out.",
+            PartyLossPolicy.Continue when values.Model == TreeKeys.Model =>
+                "on-party-lost is continue, but trees need the same parties in every sum. Leave it out.",
+            _ => null,
+        };
 }

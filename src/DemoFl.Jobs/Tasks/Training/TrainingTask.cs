@@ -75,8 +75,7 @@ internal class TrainingTask : JobTask
 
     public override IEnumerable<Diagnostic> Diagnostics(JobValues values) => base.Diagnostics(values).Concat(PrivateJob.Warnings(values));
 
-    public override Job Create(JobValues values) =>
-        PartyLossKey.Apply(Groups.Aggregate(TrainingJob.Of(values), (job, group) => group.Apply(job, values)), values);
+    public override Job Create(JobValues values) => Groups.Aggregate(TrainingJob.Of(values), (job, group) => group.Apply(job, values));
 
     public override IRunPlan Plan(JobValues values, string folder, int? olderCheckpoints)
     {

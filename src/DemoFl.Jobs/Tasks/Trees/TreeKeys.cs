@@ -70,8 +70,8 @@ internal static class TreeKeys
         "30m",
         TimeSpan.FromSeconds(1),
         TimeSpan.FromHours(24),
-        "trees and rule group-median: how long a party may be absent before the run ends with the trees so far, or continues "
-            + "without its group; parties cannot be substituted"
+        "trees, on-party-lost wait and rule group-median: how long a party may be absent before the run ends with its model so far, "
+            + "or continues without its group; parties cannot be substituted"
     );
 
     public static readonly KeyGroup Group = new(
@@ -177,9 +177,11 @@ internal static class TreeKeys
         return null;
     }
 
+    private static bool AwaitsParties(JobValues v) => v.Rule.Groups > 0 || PartyLossKey.MayWait(v);
+
     private static string? WithoutTrees(JobValues v) =>
         v is { Model: not Model, Task.HasModel: true }
-        && v.FirstChanged(Group.Settings.Select(s => s.Key).Where(key => key != PartyDeadline.Key || v.Rule.Groups == 0)) is { } odd
+        && v.FirstChanged(Group.Settings.Select(s => s.Key).Where(key => key != PartyDeadline.Key || !AwaitsParties(v))) is { } odd
             ? $"{odd} is set, which only trees have, and model is {v.Model}. Leave it out, or set model to trees."
             : null;
 }

@@ -28,6 +28,9 @@ public sealed class TrainingParty(
 
     internal UpdateDither Dither { get; init; }
 
+    /// <summary>Whether every round needs this party. The server then asks for an evaluation only if k_min parties can validate.</summary>
+    internal bool HasFixedParties { get; init; }
+
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) => DetailsObjection((RoundSpec)order) ?? watch.Objection((RoundSpec)order);
 
@@ -145,7 +148,9 @@ public sealed class TrainingParty(
         // Declining, instead of sending zeros, keeps at least k_min parties behind every validation metric.
         if (Validator is not { HasValidationData: true })
         {
-            throw new NoAnswerException("this party has no validation data");
+            return HasFixedParties
+                ? new LanesAnswer(new RingVector(RingWidth.Bits64, spec.LaneCount))
+                : throw new NoAnswerException("this party has no validation data");
         }
 
         var (model, isSpare) = await content.ValuesAsync(cancellation);

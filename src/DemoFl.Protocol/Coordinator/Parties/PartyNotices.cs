@@ -1,0 +1,91 @@
+using DemoFl.Diagnostics;
+
+namespace DemoFl.Protocol;
+
+/// <summary>Tells the analyst and the owners of the consequences of a <see cref="PartyRecord"/>.</summary>
+internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
+{
+    private readonly HashSet<(string Code, string Subject)> _reported = [];
+    private readonly HashSet<NodeId> _told = [];
+    private HashSet<NodeId> _recorded = [];
+    private HashSet<NodeId> _exposed = [];
+    private bool _hasReviewed;
+
+    /// <summary>Reports all that this coordinator has not reported yet.</summary>
+    public void Review(PartyRecord record, List<CoordinatorEffect> effects)
+    {
+        RecordedParty[] exposed = [.. record.Exposed(rules.KMin)];
+        _hasReviewed = true;
+        _recorded = [.. record.Parties.Select(party => party.Node)];
+        _exposed = [.. exposed.Select(party => party.Node)];
+        foreach (var party in exposed)
+        {
+            string text =
+                $"the parties changed between two sums, so their difference can reveal the update of {party.Name}. "
+                + "To prevent that, set on-party-lost to wait, or set an epsilon";
+            Warn(TrainingCodes.PartyExposed.Of(party.Name, text), effects);
+            TellOwner(party.Node, record, effects);
+        }
+
+        if (record.IsSampledIndividually)
+        {
+            string text =
+                "parties are sampled individually, so the sums of several rounds can reveal each party's update. "
+                + $"Sampling in groups needs {2 * rules.KMin} parties and no sampling weights; otherwise leave fraction at 1";
+            Warn(TrainingCodes.SamplingExposes.Of(text), effects);
+        }
+
+        foreach (var member in members.Everyone)
+        {
+            Notify(member, record, effects);
+        }
+    }
+
+    /// <summary>Repeats the notices that a broken connection or an earlier coordinator may not have delivered.</summary>
+    public void OnArrived(Member member, PartyRecord record, List<CoordinatorEffect> effects)
+    {
+        _told.Remove(member.Node);
+        if (!_hasReviewed)
+        {
+            Review(record, effects);
+        }
+
+        Notify(member, record, effects);
+    }
+
+    private void Notify(Member member, PartyRecord record, List<CoordinatorEffect> effects)
+    {
+        if (!member.HasData)
+        {
+            return;
+        }
+
+        if (record.IsFixed && !_recorded.Contains(member.Node))
+        {
+            string text = $"{member.Name} is left out, because the job's parties were fixed without it. Start a new job to include it";
+            Warn(TrainingCodes.PartyLeftOut.Of(member.Name, text), effects);
+        }
+
+        if (record.IsSampledIndividually || _exposed.Contains(member.Node))
+        {
+            TellOwner(member.Node, record, effects);
+        }
+    }
+
+    /// <summary>Also addresses a node that is away, because a host may reach it after the run.</summary>
+    private void TellOwner(NodeId party, PartyRecord record, List<CoordinatorEffect> effects)
+    {
+        if (_told.Add(party))
+        {
+            effects.Add(new CoordinatorEffect.Send(party, new ServerMessage.PartyExposed(record.IsSampledIndividually)));
+        }
+    }
+
+    private void Warn(Diagnostic warning, List<CoordinatorEffect> effects)
+    {
+        if (_reported.Add(warning.Key))
+        {
+            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(warning)));
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+
+namespace DemoFl.Protocol;
+
+/// <summary>
+/// Chooses each round's parties by the run's <see cref="PartyLossPolicy"/>, and keeps the <see cref="PartyRecord"/> (promise P11). Every
+/// change is journaled before the vector or the release that depends on it.
+/// </summary>
+internal sealed class RunParties(CoordinatorRules rules, Membership members, PartyRecord? stored)
+{
+    /// <summary>A party that misses so many roll calls in a row is left out. A refusal or a missed deadline counts for all of them.</summary>
+    private const int RollCallAttempts = 2;
+
+    private static readonly NextStep.End Overdue = new(false, "a party was absent for longer than party-deadline");
+
+    private readonly PartyNotices _notices = new(rules, members);
+    private readonly Dictionary<NodeId, int> _missedRollCalls = [];
+    private readonly Dictionary<NodeId, string> _names = [];
+    private PartyRecord _record = stored ?? new PartyRecord(Parties: default);
+
+    public bool NeedsRollCall => rules.OnPartyLost == PartyLossPolicy.Wait && !IsFixed;
+
+    public bool IsFixed => _record.IsFixed;
+
+    private bool TracksExposure => rules.OnPartyLost == PartyLossPolicy.Continue && !_record.IsSampledIndividually;
+
+    /// <summary>The step with the fixed set as its parties, if there is one.</summary>
+    public NextStep Bind(NextStep next)
+    {
+        if (!IsFixed || next is not NextStep.Ask { Question: { Exactly.IsEmpty: true } question })
+        {
+            return next;
+        }
+
+        return new NextStep.Ask(
+            question with
+            {
+                Exactly = [.. _record.Parties.Select(party => party.Node)],
+                Without = question.Without ?? new Abandonment(rules.PartyDeadline, Overdue),
+            }
+        );
+    }
+
+    /// <summary>Adds the absent parties and the remedy to the outcome of a run that has waited in vain.</summary>
+    public NextStep Explain(NextStep next, IEnumerable<NodeId> absent)
+    {
+        if (!ReferenceEquals(next, Overdue))
+        {
+            return next;
+        }
+
+        var names = _record.Parties.IntersectBy(absent, party => party.Node).Select(party => party.Name).Order(StringComparer.Ordinal);
+        return Overdue with
+        {
+            Reason =
+                $"{Overdue.Reason} ({string.Join(", ", names.Take(10))}), and a sum without it would reveal its part; "
+                + "resume the run when it is back",
+        };
+    }
+
+    /// <summary>The parties of a question that names none.</summary>
+    public IEnumerable<Member> Select(Question question, PartyDraw draw, List<CoordinatorEffect> effects)
+    {
+        int eligible = draw.Eligible.Count;
+        int wanted = question.PartiesOf(eligible, rules);
+        if (NeedsRollCall)
+        {
+            var byMisses = draw.Eligible.OrderBy(MissesOf);
+            return byMisses.Where((member, index) => index < rules.KMin || MissesOf(member) < RollCallAttempts).Take(wanted);
+        }
+
+        if (!TracksExposure || wanted == eligible)
+        {
+            return draw.Individually(question, rules);
+        }
+
+        bool canGroup = eligible >= 2 * rules.KMin || _record.Parties.Any(party => party.Group > 0);
+        if (canGroup && question.Weights.IsEmpty)
+        {
+            Store(SamplingGroups.Assign(_record, draw.Eligible, rules), effects);
+            return SamplingGroups.Draw(_record, draw, rules);
+        }
+
+        Store(_record with { IsSampledIndividually = true }, effects);
+        return draw.Individually(question, rules);
+    }
+
+    /// <summary>Fixes the set, after a roll call that all of these parties have answered.</summary>
+    public void Fix(ImmutableArray<NodeId> parties, List<CoordinatorEffect> effects) =>
+        Store(new PartyRecord(new ValueList<RecordedParty>(parties.Select(Named))) { IsFixed = true }, effects);
+
+    /// <summary>Counts a sum as revealed before any leader is asked for it: even a broken release unmasks a prefix.</summary>
+    public void BeforeRelease(RoundOrder round, PartySet intersection, List<CoordinatorEffect> effects)
+    {
+        if (TracksExposure)
+        {
+            var summed = intersection.Contributions.Select(contribution => contribution.Party).ToHashSet();
+            bool isEvaluation = round is RoundSpec { Purpose: RoundPurpose.Evaluation };
+            Store(_record.Including(summed.Select(Named)).AfterSum(summed, isEvaluation), effects);
+        }
+    }
+
+    /// <summary>Notes the parties that made a roll call fail.</summary>
+    public void Conclude(CoordinatorRound round)
+    {
+        foreach (var party in NeedsRollCall ? round.Spec.Participants : [])
+        {
+            int misses = _missedRollCalls.GetValueOrDefault(party);
+            _missedRollCalls[party] = round.AbsenceOf(party)?.Cause switch
+            {
+                null => 0,
+                OutCause.Late => misses + RollCallAttempts,
+                OutCause.Declined when round.DeclineOf(party).IsFinal => misses + RollCallAttempts,
+                _ => misses + 1,
+            };
+        }
+    }
+
+    public void OnArrived(Member member, List<CoordinatorEffect> effects)
+    {
+        _names[member.Node] = member.Name;
+        _notices.OnArrived(member, _record, effects);
+    }
+
+    private int MissesOf(Member member) => _missedRollCalls.GetValueOrDefault(member.Node);
+
+    private RecordedParty Named(NodeId party) => new(party, _names[party]);
+
+    private void Store(PartyRecord record, List<CoordinatorEffect> effects)
+    {
+        if (record != _record)
+        {
+            _record = record;
+            effects.Add(new CoordinatorEffect.Journal(new JournalEntry.PartiesRecorded(record)));
+            _notices.Review(record, effects);
+        }
+    }
+}
