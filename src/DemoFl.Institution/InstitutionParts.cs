@@ -171,6 +171,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
         Peers = [.. Settings.Peers.Members.Where(m => m != _self).Select(m => m.Id)], OpenCourier = () => new DirectCourier(_self.Id, Others, _post.Open()),
         KnownModel = _job.Definition.HasWeights ? Models.ValuesOf : null,
         Subjects = Settings.Subjects, AllowedByName = Settings.AllowedByName, Books = Settings.Books, SealedModels = Settings.SealedModels,
+        PartySets = new DemoFl.Node.Owner.PartySetStore(Settings.Folder),
     };
 
     private PeerLink Link(Peer peer, Func<Standing> standing, Action<PeerLink> changed) => new(

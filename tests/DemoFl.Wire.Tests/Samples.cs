@@ -74,6 +74,8 @@ internal static class Samples
         new ServerMessage.HoldingsAsked(new Round(42), new Attempt(2), Parties),
         new ServerMessage.HoldingsAsked(new Round(42), new Attempt(2), Parties, ByLeaders: true),
         new ServerMessage.IntersectionProposed(new Round(42), new Attempt(2), Parties),
+        new ServerMessage.PartiesFixed(new Round(42)),
+        new ServerMessage.PartyExposed(BySampling: true),
         new ServerMessage.PartiesExpected(new Round(42), [Node(1), Node(2)]),
         new ServerMessage.ReleaseAsked(new Round(42), new Attempt(2)),
         new ServerMessage.RoundCommitted(new Round(42), Hash("next"), 2, new RoundTotals(600, 1, 0.5, 20, 30)),
@@ -98,6 +100,7 @@ internal static class Samples
         new NodeMessage.Resealed(new Round(42), new Term(8)),
         new NodeMessage.Availability("its trainer cannot be reached"),
         new NodeMessage.Availability(null),
+        new NodeMessage.Ready(new Round(42)),
         new NodeMessage.HolderSilent(new Round(42), new Slot(2)),
     ];
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using DemoFl.Lab.Attack;
 using DemoFl.Lab.Attack.Byzantine;
+using DemoFl.Lab.Attack.Differencing;
 
 namespace DemoFl.Cli.Commands;
 
@@ -35,6 +36,11 @@ internal static class AttackCommand
         Description = "Run poisoning attacks against each aggregation rule instead of the privacy attack.",
     };
 
+    private static readonly Option<bool> Differencing = new("--differencing")
+    {
+        Description = "Attack the sums of several rounds instead, with and without fixed parties and sampling in groups.",
+    };
+
     private static readonly Option<int> Liars = new("--liars")
     {
         Description = $"With --rules: how many of the {RuleAttacks.Parties} parties are Byzantine, 1 to {RuleAttacks.MaxByzantine}.", DefaultValueFactory = _ => 3,
@@ -56,14 +62,20 @@ internal static class AttackCommand
               demofl attack
               demofl attack --leaders 5 --corrupt 4
               demofl attack --data mnist:data/mnist --model softmax
+              demofl attack --differencing
               demofl attack --rules --liars 8
-            """) { Data, Model, Leaders, Corrupt, Rules, Liars, Json };
+            """) { Data, Model, Leaders, Corrupt, Differencing, Rules, Liars, Json };
         command.SetAction(Run);
         return command;
     }
 
     private static int Run(ParseResult parsed)
     {
+        if (parsed.GetValue(Differencing))
+        {
+            return RunDifferencing(parsed);
+        }
+
         if (parsed.GetValue(Rules))
         {
             return RunRules(parsed);
@@ -93,6 +105,20 @@ internal static class AttackCommand
     }
 
     private static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
+
+    private static int RunDifferencing(ParseResult parsed)
+    {
+        if (IsGiven(parsed, Leaders) || IsGiven(parsed, Corrupt) || IsGiven(parsed, Rules) || IsGiven(parsed, Liars))
+        {
+            throw new CliException("--differencing takes only --data, --model and --json. Remove the other options.");
+        }
+
+        using var stop = new StopSignal(watchInput: false);
+        string data = IsGiven(parsed, Data) ? parsed.GetValue(Data)! : DifferencingAttack.UsualData;
+        var attack = new DifferencingAttack(data, IsGiven(parsed, Model) ? parsed.GetValue(Model)! : "softmax", stop.Token);
+        Facts.Write(parsed, Json, attack.ToJson(), attack.Write);
+        return attack.IsAsPromised ? ExitCode.Success : ExitCode.Failed;
+    }
 
     private static int RunRules(ParseResult parsed)
     {
@@ -150,7 +176,7 @@ internal static class AttackCommand
         The adversary first sums each party's vectors in the ring, and adds and subtracts vectors that could share a
         mask; then it combines all its vectors, with oracle coefficients, fitted by least squares to a
         tenth of the victim's true update, and evaluated on the rest. Chance gives 1/sqrt(d) = {1 / Math.Sqrt(report.Scene.Dimension):0.0000}; the bound is five
-        times that. Only one round is attacked; inference from the sums of several rounds is outside the threat model.
+        times that. Only one round is attacked; --differencing attacks the sums of several rounds.
 
         """));
 

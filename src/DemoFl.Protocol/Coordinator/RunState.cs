@@ -141,6 +141,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     public void ChooseSolver(Membership members, List<CoordinatorEffect> effects)
     {
         var nodes = Training?.Details is { IsGradient: true } ? members.WithoutGradients : [];
+
+        // The trainer of a node outside the fixed set does not matter.
+        nodes = [.. nodes.Where(node => !runParties.IsFixed || Question.Exactly.Contains(node.Node) || !EarlierNodes.KnowsDetails(node))];
         if (nodes.Count > 0 && !_fallsBack)
         {
             string cause = EarlierNodes.KnowsDetails(nodes[0]) ? "has a custom trainer" : EarlierNodes.LacksDetails;

@@ -24,6 +24,7 @@ internal static class Registry
         new WholeYear(),
         new LongTraining(),
         new SparesLead(),
+        new InterruptedFit(),
         new Endurance(rounds: 100, every: 5),
     ];
 

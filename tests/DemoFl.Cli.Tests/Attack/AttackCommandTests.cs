@@ -11,6 +11,7 @@ public sealed class AttackCommandTests
         + "success. Give a larger one by --model, such as mlp:128.";
 
     private const string LiarsMessage = "--liars is {n}; it must be 1 to {n}.";
+    private const string DifferencingMessage = "--differencing takes only --data, --model and --json. Remove the other options.";
     private const string RulesMessage = "--liars requires --rules. Add --rules, or remove --liars.";
     private const string EitherMessage = "--leaders and --corrupt configure the privacy attack and cannot be combined with --rules. Remove them or --rules.";
 

@@ -35,6 +35,7 @@ public sealed class PolicyMatrixTests : FolderTests
             : "dp",
         ["layouts"] = _ => "plain",
         ["min-leaders"] = _ => "4",
+        ["fixed-parties"] = d => d.Protection == Protection.Training ? "true" : null,
         ["min-k"] = _ => "4",
         ["leaders"] = _ => new string('0', 64),
         ["max-epochs"] = d => d.Protection == Protection.Training ? "1" : null,

@@ -28,6 +28,7 @@ public sealed class PolicyReaderTests : FolderTests
         { "max-rounds-a-day", ["1", "1000000000"], ["0", "-1"] },
         { "standardize", ["true", "false", "False"], ["yes", ""] },
         { "plans", ["true", "false", "False"], ["yes", ""] },
+        { "fixed-parties", ["true", "false"], ["wait", ""] },
         { "hybrid-keys", ["true", "True", "false"], ["yes", ""] },
         { "max-epsilon", ["0.5", "1000"], ["0", "1001", "-1", "low"] },
         { "max-delta", ["1e-9", "0.01"], ["0", "0.1"] },
@@ -45,7 +46,7 @@ public sealed class PolicyReaderTests : FolderTests
     {
         foreach (string value in good)
         {
-            Assert.Equal((key, value) is ("standardize" or "plans" or "lead", "true") or ("hybrid-keys", "false"), Read($"{key}: {value}\n") == new OwnerPolicy());
+            Assert.Equal((key, value) is ("standardize" or "plans" or "lead", "true") or ("hybrid-keys" or "fixed-parties", "false"), Read($"{key}: {value}\n") == new OwnerPolicy());
         }
 
         foreach (string value in bad)

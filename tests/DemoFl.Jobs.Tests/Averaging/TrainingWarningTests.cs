@@ -64,16 +64,10 @@ public sealed class TrainingWarningTests
     }
 
     [Theory]
-    [InlineData("""["coef"]""", true)]
-    [InlineData("[]", false)]
-    public async Task Run_PartyLeaves_WarnsOnlyInAPooledFit(string buffers, bool warns)
-    {
-        var job = JobOf("coef", buffers, "parties=4", "rounds=2");
-
-        string[] warnings = await RunAsync(job, party => Moving(1, party == 0 ? float.NaN : 1), parties: 4);
-
-        Assert.Equal(warns, warnings.Any(w => w.StartsWith("a party left or joined", StringComparison.Ordinal)));
-    }
+    [InlineData("""["coef"]""", PartyLossPolicy.Wait)]
+    [InlineData("[]", PartyLossPolicy.Continue)]
+    public void Make_TrainerThatIsASolver_WaitsForALostParty(string buffers, PartyLossPolicy expected) =>
+        Assert.Equal(expected, JobOf("coef", buffers, "parties=4").Rules.OnPartyLost);
 
     [Theory]
     [InlineData("bn1.var", null, "the server optimiser is applied")]

@@ -88,7 +88,7 @@ public sealed class LinearFitTests
             return Task.CompletedTask;
         };
 
-        var report = await owners.RunAsync("parties=4");
+        var report = await owners.RunAsync("parties=4", "on-party-lost=continue");
 
         Assert.Equal("10 rounds committed", report.Reason);
         Assert.Equal(4, run!.Events.All.OfType<CoordinatorEvent.Committed>().ElementAt(^2).Intersection);
@@ -97,6 +97,18 @@ public sealed class LinearFitTests
             EventWords.Of(Assert.Single(run.Events.All.OfType<CoordinatorEvent.SgdFallback>())),
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task Run_CustomTrainerThatCannotPrepareTheTable_IsLeftOutOfTheFit()
+    {
+        using var owners = new TableOwners(classes: 2);
+        owners.Started = federation => Task.FromResult(federation.Join("own", StubTrainer.Steady()));
+
+        var report = await owners.RunAsync("parties=4");
+
+        PooledFit.AssertEqual(2, report.Best!);
+        Assert.Contains("own is left out", File.ReadAllText(owners.ReportPath), StringComparison.Ordinal);
     }
 
     [Fact]

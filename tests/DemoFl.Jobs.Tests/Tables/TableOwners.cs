@@ -30,7 +30,8 @@ internal sealed class TableOwners : IDisposable
                     $"n-{owner}",
                     terms => Datasets.Load($"csv:{_folder[$"{owner}.csv"]},test=0", terms.Table!, DatasetLimits.None),
                     _turns
-                ))
+                )),
+            (options, owner) => options with { Key = Identity.IdentityKey.LoadOrCreate(_folder[$"{owner}.key"]) }
         );
         await federation.CompleteAsync();
         return RunReport.Read(ReportPath)!;

@@ -160,8 +160,11 @@ internal sealed class Promises
         if (IsHonest)
         {
             _sums.OnCommit(commit, total);
-            _averaging.OnCommit(commit, total);
-            Training.OnCommit(commit);
+            if (commit.Spec.Round != _federation.Scenario.Parties?.RejectedRound)
+            {
+                _averaging.OnCommit(commit, total);
+                Training.OnCommit(commit);
+            }
         }
     }
 

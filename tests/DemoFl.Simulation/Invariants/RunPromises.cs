@@ -89,7 +89,7 @@ internal sealed class RunPromises(Federation federation, PartyPlan plan)
     private bool IsAnalystTold(string name) =>
         federation
             .Server.Reports.OfType<CoordinatorEvent.Warning>()
-            .Any(m => m.Diagnostic.Key == ("party-exposed", name) || m.Diagnostic.Key.Code == "sampling-exposes");
+            .Any(m => (m.Diagnostic.Code, m.Diagnostic.Subject) == ("party-exposed", name) || m.Diagnostic.Code == "sampling-exposes");
 
     /// <summary>A node that is connected at the end has been told on that connection.</summary>
     private bool IsOwnerTold(NodeId party) => _told.Contains(party) || federation.Server.Streams.All(s => s.Node.Resident.Id != party);

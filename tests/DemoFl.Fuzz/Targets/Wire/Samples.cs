@@ -71,6 +71,8 @@ internal static class Samples
         new ServerMessage.RunFinished(true, "all rounds are committed"),
         new ServerMessage.RunSuspended("stopped on request"),
         new ServerMessage.ElectionOpened(new Term(6), TimeSpan.FromMilliseconds(100), Leaders, ByVotes: true),
+        new ServerMessage.PartiesFixed(Round),
+        new ServerMessage.PartyExposed(BySampling: true),
         new ServerMessage.PartiesExpected(Round, [Node(1)]),
     ];
 
@@ -89,6 +91,7 @@ internal static class Samples
         new NodeMessage.ReplacementAgreed(Round, Agreement(0)),
         new NodeMessage.Resealed(Round, new Term(5)),
         new NodeMessage.Availability("not now"),
+        new NodeMessage.Ready(Round),
         new NodeMessage.HolderSilent(Round, new Slot(2)),
         new NodeMessage.Voted(Term, [Node(2), Node(0), Node(1)]),
     ];

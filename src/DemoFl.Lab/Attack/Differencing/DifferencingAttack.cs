@@ -1,0 +1,83 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using DemoFl.Jobs;
+using DemoFl.Protocol;
+
+namespace DemoFl.Lab.Attack.Differencing;
+
+/// <summary>Reconstructs sites' updates from the sums of several rounds, after a dropout and with sampling, and with each cure.</summary>
+internal sealed class DifferencingAttack
+{
+    public const string UsualData = "generated:train=1200";
+
+    private const int Rounds = 60;
+    private const int LossAfter = 30;
+
+    private readonly Row[] _rows;
+
+    public DifferencingAttack(string data, string model, CancellationToken cancellation)
+    {
+        string[] job = [$"data={data}", $"model={model}", "partition=dirichlet-equal:0.3", $"rounds={Rounds}", "lr=0.01"];
+        var four = JobFile.Read(null, [.. job, "parties=4"]);
+        var twelve = JobFile.Read(null, [.. job, "parties=12", "fraction=0.5"]);
+        _rows =
+        [
+            Attack("1 of 4 sites is lost", "continue", four, PartyLossPolicy.Continue, isCure: false),
+            Attack("1 of 4 sites is lost", "wait", four, PartyLossPolicy.Wait, isCure: true),
+            Attack("12 sites, fraction 0.5", "individually", twelve, policy: null, isCure: false),
+            Attack("12 sites, fraction 0.5", "in groups", twelve, PartyLossPolicy.Continue, isCure: true),
+        ];
+
+        Row Attack(string scene, string rule, JobValues values, PartyLossPolicy? policy, bool isCure)
+        {
+            var run = new ObservedRun(values, policy) { LossAfter = values.Fraction == 1 ? LossAfter : null };
+            double accuracy = run.Play(cancellation);
+
+            // Updates drift, so a loss shows best in the two sums around it.
+            var used = run.LossAfter is null ? run.Rounds : run.Rounds.GetRange(LossAfter - 1, 2);
+            return new Row(scene, rule, Reconstruction.Of(used, values.Parties), accuracy, run.HasWarned, isCure);
+        }
+    }
+
+    /// <summary>Whether exactly the cures isolate nobody.</summary>
+    public bool IsAsPromised => _rows.All(row => row.IsCure == (row.Found.Isolated == 0));
+
+    public void Write(TextWriter output)
+    {
+        output.WriteLine($"Sites with unlike classes train for {Rounds} rounds. The adversary has only each round's sum and its parties.\n");
+        var table = new TextTable("run", "rule", "sites isolated", "best cosine", "accuracy", "warned");
+        foreach (var row in _rows)
+        {
+            table.Add(row.Scene, row.Rule, $"{row.Found.Isolated}", Shown(row.Found.Cosine), Shown(row.Accuracy), row.Warns ? "yes" : "no");
+        }
+
+        table.Write(output);
+        output.WriteLine(
+            """
+
+            The sums are solved for each site's mean update by least squares. Where no site is isolated, the estimate is the mean of
+            its group or of all sites, and the cosine is that mean's likeness to one member. With on-party-lost set to wait, the run
+            waits until the site returns. A server samples in groups, and a local run individually.
+
+            """
+        );
+        output.WriteLine(IsAsPromised ? "All results match the threat model." : "SOME RESULTS CONTRADICT THE THREAT MODEL.");
+    }
+
+    public JsonObject ToJson() => new() { ["asPromised"] = IsAsPromised, ["results"] = new JsonArray([.. _rows.Select(JsonOf)]) };
+
+    private static JsonObject JsonOf(Row row) =>
+        new()
+        {
+            ["run"] = row.Scene,
+            ["rule"] = row.Rule,
+            ["isolated"] = row.Found.Isolated,
+            ["cosine"] = row.Found.Cosine,
+            ["accuracy"] = row.Accuracy,
+            ["warned"] = row.Warns,
+        };
+
+    private static string Shown(double value) => value.ToString("0.000", CultureInfo.InvariantCulture);
+
+    private sealed record Row(string Scene, string Rule, Reconstruction Found, double Accuracy, bool Warns, bool IsCure);
+}

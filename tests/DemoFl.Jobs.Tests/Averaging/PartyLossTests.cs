@@ -1,0 +1,103 @@
+using DemoFl.Coordinator.Definitions;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Identity;
+using DemoFl.Node;
+using DemoFl.Protocol;
+
+namespace DemoFl.Jobs.Tests;
+
+/// <summary>The key <c>on-party-lost</c>, with a real server and real nodes.</summary>
+public sealed class PartyLossTests : FolderTests
+{
+    private const string Wait = "on-party-lost=wait";
+
+    [Fact]
+    public async Task Wait_PartyLostAndServerRestarted_SumsOnlyTheFixedSet()
+    {
+        var gate = new Gate(new Round(2));
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, Wait, "parties=4", "rounds=3"));
+        federation.JoinAll(3);
+        var west = JoinWest(federation, gate.Trainer());
+        await federation.Events.WhenAsync<CoordinatorEvent.Committed>();
+        var struck = federation.StrikeServerAsync(happened => happened is CoordinatorEvent.WaitingForParties);
+        await west.StopAsync();
+        await struck;
+
+        await federation.ReviveServerAsync();
+        var newcomer = StubTrainer.Steady();
+        federation.Join("late", newcomer);
+        await federation.Events.WhenAsync<CoordinatorEvent.Warning>(m => m.Diagnostic is { Code: "party-left-out", Subject: "late" });
+        JoinWest(federation, StubTrainer.Steady());
+        await federation.CompleteAsync();
+
+        Assert.All(federation.Events.All.OfType<CoordinatorEvent.Committed>(), round => Assert.Equal(4, round.Intersection));
+        Assert.Empty(newcomer.Calls);
+    }
+
+    [Fact]
+    public async Task Wait_SiteRefusesTheRollCall_GoesOnWithoutIt()
+    {
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, Wait, "parties=4", "rounds=2"));
+        federation.JoinAll(3);
+        var refusing = new NodePolicy(PartyRule: (_, _) => new PartyRefusal("no", "no"));
+        federation.Join("west", StubTrainer.Steady(), options => options with { Policy = refusing });
+
+        await federation.CompleteAsync();
+
+        Assert.Single(federation.Events.All.OfType<CoordinatorEvent.Aborted>());
+        Assert.Equal(["west"], federation.Events.All.OfType<CoordinatorEvent.Dropped>().Select(dropped => dropped.Name));
+        Assert.Equal(["west"], SubjectsOf(federation, "party-left-out"));
+    }
+
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(2, 0)]
+    public async Task Wait_SomeSitesWithoutValidationData_EvaluatesOnlyIfKMinHaveSome(int validators, int evaluations)
+    {
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, Wait, "parties=4", "rounds=1", "evaluate-every=1"));
+        federation.JoinAll(Enumerable.Range(0, 4).Select(site => new ValidatingTrainer(10, MetricSource.Training, site < validators)));
+
+        await federation.CompleteAsync();
+
+        var evaluated = federation.Events.All.OfType<CoordinatorEvent.Evaluated>().Select(round => round.Totals.Evaluated);
+        Assert.Equal(Enumerable.Repeat(30UL, evaluations), evaluated);
+    }
+
+    [Fact]
+    public async Task Continue_PartyFails_TellsTheAnalystAndOnlyThatOwner()
+    {
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "parties=4", "rounds=3"));
+        federation.JoinAll(3);
+        JoinWest(federation, StubTrainer.Moving((round, _) => round.Value < 2 ? StubTrainer.Step : float.NaN, 100));
+
+        await federation.CompleteAsync();
+        await Task.WhenAll(federation.Members.Select(member => member.Completion));
+
+        Assert.Equal(["west"], SubjectsOf(federation, "party-exposed"));
+        var told = Assert.Single(federation.Book.Lines.All, line => line.Text.Contains("this site's update", StringComparison.Ordinal));
+        Assert.Contains("west", told.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("k-min=3", false, 0, PartyLossPolicy.Wait)]
+    [InlineData("rounds=3", false, 0, PartyLossPolicy.Continue)]
+    [InlineData("k-min=3 fraction=0.9", false, 0, PartyLossPolicy.Continue)]
+    [InlineData("k-min=3 on-party-lost=continue", false, 0, PartyLossPolicy.Continue)]
+    [InlineData("k-min=3", false, 1, PartyLossPolicy.Continue)]
+    [InlineData("fraction=0.9", false, 1, null)]
+    [InlineData("k-min=3 layout=plain", false, 0, null)]
+    [InlineData("k-min=3", true, 0, null)]
+    [InlineData(Wait, true, 0, PartyLossPolicy.Wait)]
+    public void Choice_JobHostAndEarlierCommits_DecideThePolicy(string keys, bool isLocal, int commits, PartyLossPolicy? expected)
+    {
+        var progress = new RunProgress(default, default, default, commits, default, new Sharing.ClipState(0.5, 0), null, null);
+
+        Assert.Equal(expected, PartyLossChoice.Of(ExternalJob.Of(1, keys.Split(' ')), progress, isLocal));
+    }
+
+    private static IEnumerable<string> SubjectsOf(Federation federation, string code) =>
+        federation.Events.All.OfType<CoordinatorEvent.Warning>().Where(m => m.Diagnostic.Code == code).Select(m => m.Diagnostic.Subject);
+
+    private Member JoinWest(Federation federation, ITrainer trainer) =>
+        federation.Join("west", trainer, options => options with { Key = IdentityKey.LoadOrCreate(Folder["west.key"]), CanLead = false });
+}

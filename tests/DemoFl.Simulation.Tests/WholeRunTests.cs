@@ -1,0 +1,73 @@
+namespace DemoFl.Simulation.Tests;
+
+/// <summary>Promise P11, and the oracle that checks it.</summary>
+public class WholeRunTests
+{
+    [Theory]
+    [InlineData("abcd abc", "d")]
+    [InlineData("abc abd", "cd")]
+    [InlineData("abcdef abc", "")]
+    [InlineData("abc cde", "")]
+    [InlineData("abc abd acd bcd", "abcd")]
+    public void Isolates_Sums_FindsThePartiesOfCombinationsBelowK(string sums, string expected)
+    {
+        var view = new RunView();
+        foreach (string sum in sums.Split(' '))
+        {
+            view.Add([.. sum.Select(IdOf)]);
+        }
+
+        Assert.Equal(expected, string.Concat("abcdef".Where(party => view.Isolates(IdOf(party), k: 3))));
+
+        static NodeId IdOf(char party) => new(Hash256.Of([(byte)party]));
+    }
+
+    [Theory]
+    [InlineData(PartyLossPolicy.Wait)]
+    [InlineData(PartyLossPolicy.Continue)]
+    public void Run_Newcomer_IsIsolatedInSilenceOnlyWithoutThePolicy(PartyLossPolicy policy)
+    {
+        var calm = Scenarios.Calm(nodes: 4);
+        var rules = calm.Rules with { MinimumNodes = 3, Rounds = 12 };
+
+        AssertNeedsPolicy(calm with { Rules = rules, LateJoiners = 1, OlderNodes = [0, 1, 2, 3], Parties = new PartyPlan(policy) });
+    }
+
+    [Fact]
+    public void Run_Sampling_IsolatesPartiesOnlyWithoutGroups()
+    {
+        var calm = Scenarios.Calm(nodes: 7);
+        var plan = new PartyPlan(PartyLossPolicy.Continue) { IsFaultless = true };
+
+        AssertNeedsPolicy(calm with { Rules = calm.Rules with { Fraction = 0.5, Rounds = 10 }, Parties = plan });
+    }
+
+    [Theory]
+    [InlineData(true, "a party was absent for longer than party-deadline (node-03)")]
+    [InlineData(false, "12 rounds committed")]
+    public void Wait_PartyKilled_SpendsNoAbortAndEndsOnlyAtTheDeadline(bool forGood, string reason)
+    {
+        var calm = Scenarios.Calm(nodes: 4);
+        var rules = calm.Rules with
+        {
+            OnPartyLost = PartyLossPolicy.Wait,
+            PartyDeadline = TimeSpan.FromSeconds(20),
+            Candidates = new ValueList<string>(["node-00", "node-01", "node-02"]),
+            MaxConsecutiveAborts = 1,
+            Rounds = 12,
+        };
+        var federation = new Federation(calm with { Rules = rules, Parties = new PartyPlan(PartyLossPolicy.Wait) });
+        for (int tenths = 30; tenths < 200; tenths += 3)
+        {
+            federation.Events.At(TimeSpan.FromSeconds(tenths / 10.0), () => federation.Population.Kill(process: 3, forGood));
+        }
+
+        Assert.StartsWith(reason, federation.Run().Reason, StringComparison.Ordinal);
+    }
+
+    private static void AssertNeedsPolicy(Scenario exempt)
+    {
+        Assert.StartsWith("P11: the run's sums isolate", Simulations.Run(exempt).Violation?.Message, StringComparison.Ordinal);
+        Assert.True((exempt with { Rules = exempt.Rules with { OnPartyLost = exempt.Parties!.Policy } }).Ran().Succeeded);
+    }
+}
