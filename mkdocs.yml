@@ -91,6 +91,7 @@ nav:
       - develop/architecture.md
       - develop/design.md
       - develop/rounds.md
+      - develop/parties.md
       - develop/consensus.md
       - develop/formats.md
       - develop/extending.md

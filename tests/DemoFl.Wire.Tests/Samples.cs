@@ -133,6 +133,8 @@ internal static class Samples
         new Agreement.DiskAdmitted(Node(1), new DiskId(3)),
         new Agreement.Reconfigured(new Configuration(2, new([Node(1)]), new MembershipTarget(3, new([Node(1), Node(2)]), new([7])))),
         new Agreement.RunEnded(Hash("done")),
+        new Agreement.PartiesRecorded(
+            new PartyRecord(new([new RecordedParty(Node(1), "north") { Group = 1, Cell = 2, EvaluationCell = 3 }])) { IsFixed = true }),
     ];
 
     public static readonly MemberDisks Disks = MemberDisks.None.With(Node(1), new DiskId(3)).With(Node(2), new DiskId(4));
@@ -148,7 +150,10 @@ internal static class Samples
         new ConsensusMessage.AppendReply(new Ballot(9), false, 70, new LogPosition(60, new Ballot(7))),
         new ConsensusMessage.InstallSnapshot(new Ballot(9), ConsensusSnapshot.Empty with { Disks = Disks }),
         new ConsensusMessage.InstallSnapshot(new Ballot(9), new ConsensusSnapshot(
-            new LogPosition(70, new Ballot(8)), new Term(8), new Round(43), 40, Leaders, (Agreement.RoundCommitted)Agreed[4])),
+            new LogPosition(70, new Ballot(8)), new Term(8), new Round(43), 40, Leaders, (Agreement.RoundCommitted)Agreed[4])
+        {
+            Parties = new PartyRecord(new([new RecordedParty(Node(2), "south")])) { IsSampledIndividually = true },
+        }),
         new ConsensusMessage.InstallReply(new Ballot(9), 70),
         new ConsensusMessage.Learned(new Ballot(9), 70) { Speaker = new DiskId(ulong.MaxValue) },
         new ConsensusMessage.TimeoutNow(new Ballot(9)),

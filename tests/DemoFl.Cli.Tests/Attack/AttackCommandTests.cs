@@ -58,7 +58,17 @@ public sealed class AttackCommandTests
         Assert.Equal(6, facts["messages"]!.AsArray().Select(m => m!["reason"]!.GetValue<string>()).Distinct().Count());
     }
 
+    [Fact]
+    public async Task Differencing_DropoutAndSampling_IsolateSitesOnlyWithoutTheCures()
+    {
+        var facts = await AttackCommand.Create().FactsAsync("--differencing", "--data", "generated:train=240,test=40,size=8");
+        var rows = facts["results"]!.AsArray();
+        Assert.Equal([1, 0, 12, 0], rows.Select(row => (int)row!["isolated"]!));
+        Assert.Equal([true, false, true, false], rows.Select(row => (double)row!["cosine"]! > 0.9));
+    }
+
     [Theory]
+    [InlineData("--differencing --rules", DifferencingMessage)]
     [InlineData("--leaders 1", LeadersMessage)]
     [InlineData("--leaders 16", LeadersMessage)]
     [InlineData("--corrupt 4", CorruptMessage)]

@@ -74,7 +74,7 @@ public sealed class PartyLossTests : FolderTests
         await Task.WhenAll(federation.Members.Select(member => member.Completion));
 
         Assert.Equal(["west"], SubjectsOf(federation, "party-exposed"));
-        var told = Assert.Single(federation.Book.Lines.All, line => line.Text.Contains("this site's update", StringComparison.Ordinal));
+        var told = Assert.Single(federation.Log.All, line => line.Text.Contains("this site's update", StringComparison.Ordinal));
         Assert.Contains("west", told.Text, StringComparison.Ordinal);
     }
 
