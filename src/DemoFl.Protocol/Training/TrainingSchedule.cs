@@ -63,9 +63,7 @@ public static class TrainingSchedule
                     : new NextStep.Ask(WithLimits(question, details, history.Limits, rules));
         }
 
-        // In a fixed set, a party without validation data sends zeros, so the leaders' k_min does not count the validators.
-        bool lacksValidators = rules.OnPartyLost == PartyLossPolicy.Wait && !history.CanValidate;
-        if (lacksValidators || !IsEvaluationDue(options, history, trained, isFinal: next is NextStep.End))
+        if (!IsEvaluationDue(options, history, trained, isFinal: next is NextStep.End))
         {
             return next;
         }
@@ -74,6 +72,7 @@ public static class TrainingSchedule
             new TrainingQuestion(model, clip, TrainingStage.Training)
             {
                 Details = details with { Purpose = RoundPurpose.Evaluation, Index = trained, Tensors = 0 },
+                LacksValidators = !history.CanValidate,
                 IfSkipped = next is NextStep.End end
                     ? end with
                     {

@@ -28,7 +28,7 @@ public sealed class TrainingParty(
 
     internal UpdateDither Dither { get; init; }
 
-    /// <summary>Whether the job's rounds need every party, so that the coordinator counts those with validation data.</summary>
+    /// <summary>Whether every round needs this party. The server then asks for an evaluation only if k_min parties can validate.</summary>
     internal bool HasFixedParties { get; init; }
 
     /// <inheritdoc/>
@@ -145,15 +145,12 @@ public sealed class TrainingParty(
 
     private async Task<PartyAnswer> EvaluateAsync(RoundSpec spec, IRoundContent content, CancellationToken cancellation)
     {
-        if (HasFixedParties && Validator is not { HasValidationData: true })
-        {
-            return new BlankAnswer();
-        }
-
         // Declining, instead of sending zeros, keeps at least k_min parties behind every validation metric.
         if (Validator is not { HasValidationData: true })
         {
-            throw new NoAnswerException("this party has no validation data");
+            return HasFixedParties
+                ? new LanesAnswer(new RingVector(RingWidth.Bits64, spec.LaneCount))
+                : throw new NoAnswerException("this party has no validation data");
         }
 
         var (model, isSpare) = await content.ValuesAsync(cancellation);
