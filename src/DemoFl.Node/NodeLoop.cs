@@ -225,7 +225,8 @@ internal sealed class NodeLoop : IDisposable
         var message = ServerFrames.FromWire(frame, _session.Run, _parties, VerifyServer);
         if (message is ServerMessage.PartyExposed exposed)
         {
-            _logger.Report(ExposureWarning.Of(_session.Run, exposed.BySampling).Within(_options.Name));
+            var warning = exposed.BySecondJob ? ExposureWarning.OfSecondJob() : ExposureWarning.Of(_session.Run, exposed.BySampling);
+            _logger.Report(warning.Within(_options.Name));
             return null;
         }
 

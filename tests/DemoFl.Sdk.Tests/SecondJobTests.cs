@@ -26,6 +26,10 @@ public sealed class SecondJobTests : FolderTests
         Assert.Equal("dan", Assert.Single(second.Diagnostics, found => found.Is(TrainingCodes.JobsExposeSite)).Subject);
         var told = await log.Lines.WhenAsync<LogLine>(line => line.Text.Contains("with and without", StringComparison.Ordinal));
         Assert.Contains("dan: ", told.Text, StringComparison.Ordinal);
+
+        var newcomer = Federation.JoinAsync(new Party("eve", (weights, plan) => Step(weights, plan, 2)), service.Joining, null, InTime);
+        await RunAsync(service, unrelated, Three + ",eve");
+        Assert.Contains((await newcomer).Diagnostics, found => found.Is(TrainingCodes.ExposedByJobs));
         await nodes.StopAsync();
     }
 

@@ -6,6 +6,13 @@ internal static class ExposureWarning
     public static Diagnostic Of(RunId run, bool bySampling) =>
         Of(run, bySampling ? "parties are sampled individually" : "a party was lost or joined");
 
+    /// <summary>It describes neither job, since the site has seen only one.</summary>
+    public static Diagnostic OfSecondJob() =>
+        TrainingCodes.ExposedByJobs.Of(
+            "other sites have trained both with and without this one, so the difference of the two results can reveal its own update "
+                + "or totals. Ask the analysts to pass on only one of them"
+        );
+
     public static Diagnostic Of(RunId run, string cause) =>
         NodeCodes.UpdateExposed.Of(
             $"{run}",

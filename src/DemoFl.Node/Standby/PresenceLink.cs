@@ -258,7 +258,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     {
         if (job > Interlocked.Exchange(ref _exposingJob, job))
         {
-            DiagnosticSink.ReportAgain(SecondJob.Warning(options.Name));
+            DiagnosticSink.ReportAgain(ExposureWarning.OfSecondJob().Within(options.Name));
         }
     }
 

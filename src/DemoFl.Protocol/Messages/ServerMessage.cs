@@ -33,7 +33,11 @@ public abstract record ServerMessage
     public sealed record PartiesFixed(Round Round) : ServerMessage;
 
     /// <summary>For a party's owner: the run's sums can reveal its update, by individual sampling or after a change of parties.</summary>
-    public sealed record PartyExposed(bool BySampling) : ServerMessage;
+    public sealed record PartyExposed(bool BySampling) : ServerMessage
+    {
+        /// <summary>Whether the difference is to another job's sums.</summary>
+        public bool BySecondJob { get; init; }
+    }
 
     /// <summary>To a leader, on a connection of its own: answer at once.</summary>
     public sealed record Beat(ulong Number) : ServerMessage;

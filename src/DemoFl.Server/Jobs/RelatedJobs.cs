@@ -58,6 +58,7 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
             {
                 _exposed.UnionWith(difference);
                 Recorded = RecordAsync(Recorded, difference);
+                TellWithoutPresence(run, difference);
                 string text = $"{Describe(other, difference)}. Pass on only one result, and keep the same sites or set an epsilon";
                 run.Loop.Report(new CoordinatorEvent.Warning(TrainingCodes.JobsExposeSite.Of(string.Join(", ", difference), text)));
             }
@@ -107,6 +108,16 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
     {
         string[] difference = [.. sites.Except(other.Sites).Concat(other.Sites.Except(sites)).Order(StringComparer.Ordinal)];
         return difference.Length < job.Rules.KMin ? difference : [];
+    }
+
+    /// <summary>A node that joins a single job does not stand by.</summary>
+    private void TellWithoutPresence(LiveRun run, string[] sites)
+    {
+        string[] untold = [.. sites.Except(current.Presence.Online.Select(node => node.Name))];
+        foreach (var session in run.Sessions.All.Where(session => session.HearsOfExposure && untold.Contains(session.Credentials.Name)))
+        {
+            session.Send(new ServerFrame { PartyExposed = new PartyExposed { BySecondJob = true } });
+        }
     }
 
     private async Task RecordAsync(Task earlier, string[] sites)

@@ -39,7 +39,7 @@ public static class ServerFrames
         },
         ServerMessage.RoundOpened m => Opened(m.Spec, sign(m.Spec.SignatureDomain, m.Spec.Statement())),
         ServerMessage.PartiesFixed m => new Frame { PartiesFixed = new V1.RollCallStep { Round = m.Round.Value } },
-        ServerMessage.PartyExposed m => new Frame { PartyExposed = new V1.PartyExposed { BySampling = m.BySampling } },
+        ServerMessage.PartyExposed m => new Frame { PartyExposed = new V1.PartyExposed { BySampling = m.BySampling, BySecondJob = m.BySecondJob } },
         ServerMessage.Paused m => new Frame { Paused = new V1.Paused { Round = m.Round.Value, Term = m.Term.Value, LostSlot = (uint)m.Lost.Index } },
         ServerMessage.SlotOffered m => new Frame { SlotOffered = new V1.SlotOffered { Round = m.Round.Value, Leaders = Signed(m.Leaders, sign) } },
         ServerMessage.ReplacementAsked m => new Frame
@@ -110,7 +110,8 @@ public static class ServerFrames
         Frame.FrameOneofCase.RoundOpened => Verified(frame, frame.RoundOpened.Signature.Memory, before, verify),
         Frame.FrameOneofCase.SubjectOpened => Verified(frame, frame.SubjectOpened.Signature.Memory, before, verify),
         Frame.FrameOneofCase.PartiesFixed => new ServerMessage.PartiesFixed(new Round(frame.PartiesFixed.Round)),
-        Frame.FrameOneofCase.PartyExposed => new ServerMessage.PartyExposed(frame.PartyExposed.BySampling),
+        Frame.FrameOneofCase.PartyExposed =>
+            new ServerMessage.PartyExposed(frame.PartyExposed.BySampling) { BySecondJob = frame.PartyExposed.BySecondJob },
         Frame.FrameOneofCase.Paused => new ServerMessage.Paused(
             new Round(frame.Paused.Round), new Term(frame.Paused.Term), Field.Slot(frame.Paused.LostSlot, "paused.lost_slot")),
         Frame.FrameOneofCase.SlotOffered => new ServerMessage.SlotOffered(

@@ -25,7 +25,7 @@ public sealed class FitSitesTests : FolderTests
     }
 
     [Fact]
-    public void Dropout_TrainsOn_ButRepeatsNoEarlierJobsEvaluation()
+    public void Dropout_TrainsOn_ButRepeatsNoEarlierJobsSums()
     {
         Train(run: 1, sites: 5);
         Node().AdmitEvaluation(OrderOf(run: 1, sites: 5));
@@ -33,6 +33,7 @@ public sealed class FitSitesTests : FolderTests
         Train(run: 2, sites: 5);
         Train(run: 2, sites: 3);
 
+        Assert.Throws<NoAnswerException>(() => Node().AdmitPreparation(OrderOf(run: 2, sites: 3)));
         Assert.Throws<NoAnswerException>(() => Node().AdmitEvaluation(OrderOf(run: 2, sites: 3)));
     }
 

@@ -5,7 +5,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
-/// Passes the training on a table through its <see cref="SiteHistory"/>: once as a run begins, and at each evaluation. One call at a time.
+/// Passes the training on a table through its <see cref="SiteHistory"/>: as a run begins, and at each evaluation. One call at a time.
 /// </summary>
 /// <param name="dataset">The table.</param>
 /// <param name="columns">The columns that the job reads.</param>
@@ -13,25 +13,45 @@ namespace DemoFl.Analytics.Disclosure;
 internal sealed class FitSites(Func<OwnerTableSource> dataset, string[] columns, int kMin)
 {
     private RunId? _admitted;
-    private RoundOrder? _lastOfAll;
+    private RoundOrder? _refused;
 
-    /// <summary>Admits a round of preparation or training. A sample of the sites is judged by the run's last round with all.</summary>
+    /// <summary>Admits an attempt at the preparation. Each is checked, because a site that refuses is left out of the next.</summary>
     /// <exception cref="NoAnswerException">The owner's approval is missing.</exception>
-    public void AdmitTraining(RoundOrder order, bool hasAllSites)
+    public void AdmitPreparation(RoundOrder order)
     {
-        _lastOfAll = hasAllSites ? order : _lastOfAll;
-        if (_admitted != order.Run && _lastOfAll?.Run == order.Run)
-        {
-            Admit(_lastOfAll, isEvaluation: false);
-            _admitted = order.Run;
-        }
+        _refused = order;
+        Admit(order, isEvaluation: false);
+        (_admitted, _refused) = (order.Run, null);
     }
 
-    /// <inheritdoc cref="AdmitTraining" path="/exception"/>
+    /// <summary>Admits a later round. It is checked if it is this site's first, unless it has only a sample of the sites.</summary>
+    /// <inheritdoc cref="AdmitPreparation" path="/exception"/>
+    public void AdmitTraining(RoundOrder order, bool hasAllSites)
+    {
+        if (_refused?.Run == order.Run)
+        {
+            AdmitPreparation(hasAllSites ? order : _refused);
+        }
+        else if (hasAllSites && _admitted != order.Run && !HasBegun($"{order.Run}"))
+        {
+            AdmitPreparation(order);
+        }
+
+        _admitted = order.Run;
+    }
+
+    /// <inheritdoc cref="AdmitPreparation" path="/exception"/>
     public void AdmitEvaluation(RoundOrder order)
     {
         AdmitTraining(order, hasAllSites: false);
         Admit(order, isEvaluation: true);
+    }
+
+    /// <summary>A run of an earlier release has logged only its preparation.</summary>
+    private bool HasBegun(string run)
+    {
+        string book = dataset().Book;
+        return LoggedFit.Read(book).Exists(fit => fit.Run == run) || QuestionLog.Read(book).Any(q => q.Run == run && q.Sites is not []);
     }
 
     private void Admit(RoundOrder order, bool isEvaluation)

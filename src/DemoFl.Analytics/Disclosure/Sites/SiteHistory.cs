@@ -86,8 +86,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
     public void RequireApprovalOf(LoggedFit fit, string[] columns, int kMin)
     {
         var fits = LoggedFit.Read(source.Book).FindAll(other => other.IsEvaluation == fit.IsEvaluation);
-        bool hasBegun = fits.Exists(other => other.Run == fit.Run) || Array.Exists(Questions, question => question.Run == fit.Run);
-        if ((hasBegun && !fit.IsEvaluation) || fits.Exists(other => other.Sites.SequenceEqual(_parties)))
+        if (fits.Exists(other => other.Sites.SequenceEqual(_parties)))
         {
             return;
         }
@@ -95,8 +94,9 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         List<Answer> earlier = [.. fits.Where(other => other.Run != fit.Run).Select(other => new Answer(Text: null, other.Sites, []))];
         if (!fit.IsEvaluation)
         {
-            earlier.AddRange(book.Answers.Select(AnswerOf));
-            earlier.AddRange(Questions.Select(question => new Answer(question.Text, question.Sites, [])));
+            // The other entries are also among the questions, which name their run.
+            earlier.AddRange(book.Answers.Select(AnswerOf).Where(answer => answer.Parties is [Unrecorded]));
+            earlier.AddRange(Questions.Where(q => q.Run != fit.Run).Select(q => new Answer(q.Text, q.Sites, [])));
         }
 
         string[] exposed = [.. earlier.Select(DifferenceTo).Where(sites => sites.Count() < kMin).SelectMany(sites => sites).Distinct()];

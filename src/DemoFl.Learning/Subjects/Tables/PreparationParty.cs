@@ -35,9 +35,9 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
     /// <inheritdoc/>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
-        Sites?.AdmitTraining(order, hasAllSites: true);
         if (!IsFilling(order))
         {
+            Sites?.AdmitPreparation(order);
             var preparation = TablePreparation.For(task, order);
             return await HeavyWork.OnThreadOfItsOwn(() =>
                 preparation.IsScreened && Log is not null
@@ -49,6 +49,7 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
             );
         }
 
+        Sites?.AdmitTraining(order, hasAllSites: true);
         var bytes = await content.BytesAsync(cancellation);
         return new ExactAnswer(
             await HeavyWork.OnThreadOfItsOwn(() =>
