@@ -29,7 +29,8 @@ internal sealed record PartyPlan(PartyLossPolicy Policy)
         {
             // A late party can answer the roll call of a frozen server, and would then miss every other round.
             var habits = scenario.Habits.Select(habit => habit == Habit.Late ? Habit.Failing : habit);
-            return scenario with { Parties = plan, Rules = rules with { Fraction = 1 }, Habits = [.. habits] };
+            var waiting = scenario with { Parties = plan, Rules = rules with { Fraction = 1 }, Habits = [.. habits] };
+            return ScenarioDraw.WithEnoughAttempts(waiting);
         }
 
         if (scenario.Leadership != LeaderPlan.None || scenario.Exact?.Legacy is not null || !draw.OneIn(4))

@@ -63,9 +63,12 @@ internal static class ScenarioDraw
             IsChain = chain, OlderNodes = OlderNodes(Randomness.For(seed, "older nodes"), nodes),
         };
 
-        // A run that may succeed must not give up while things still go wrong.
-        return scenario.MustSucceed(0) ? scenario with { Rules = rules with { MaxConsecutiveAborts = 1000 } } : scenario;
+        return WithEnoughAttempts(scenario);
     }
+
+    /// <summary>A run that may succeed must not give up while things still go wrong.</summary>
+    public static Scenario WithEnoughAttempts(Scenario scenario) =>
+        scenario.MustSucceed(0) ? scenario with { Rules = scenario.Rules with { MaxConsecutiveAborts = 1000 } } : scenario;
 
     private static CoordinatorRules Rules(SplitMix64 draw, ulong seed, int leaders, int early, int kMin) => new(
         new RunId(Randomness.For(seed, "run").Next128()), leaders, draw.OneIn(3) ? ElectionMode.Appointed : ElectionMode.First,

@@ -63,7 +63,9 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
     {
         int eligible = draw.Eligible.Count;
         int wanted = question.PartiesOf(eligible, rules);
-        if (NeedsRollCall)
+
+        // A task that takes all parties has entered them in the owners' disclosure logs, which would refuse a smaller set.
+        if (NeedsRollCall && question is not SubjectQuestion { TakesAll: true })
         {
             var byMisses = draw.Eligible.OrderBy(MissesOf);
             return byMisses.Where((member, index) => index < rules.KMin || MissesOf(member) < RollCallAttempts).Take(wanted);
