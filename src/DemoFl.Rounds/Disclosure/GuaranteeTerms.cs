@@ -55,7 +55,8 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
         {
             privacy +=
                 " If a party drops out or joins, the server alone could compare two sums. "
-                + "Warnings of that, and sampling in groups, rely on an honest server. Set on-party-lost to wait, or set an epsilon.";
+                + "Warnings of that, sampling in groups and counts of contributors rely on an honest server. "
+                + "Set on-party-lost to wait, or set an epsilon.";
         }
 
         string? obstacle = ObstacleToRecovery();

@@ -39,7 +39,8 @@ public static class ServerFrames
         },
         ServerMessage.RoundOpened m => Opened(m.Spec, sign(m.Spec.SignatureDomain, m.Spec.Statement())),
         ServerMessage.PartiesFixed m => new Frame { PartiesFixed = new V1.RollCallStep { Round = m.Round.Value } },
-        ServerMessage.PartyExposed m => new Frame { PartyExposed = new V1.PartyExposed { BySampling = m.BySampling, BySecondJob = m.BySecondJob } },
+        ServerMessage.PartyExposed m =>
+            new Frame { PartyExposed = new V1.PartyExposed { BySampling = m.BySampling, BySecondJob = m.BySecondJob } },
         ServerMessage.Paused m => new Frame { Paused = new V1.Paused { Round = m.Round.Value, Term = m.Term.Value, LostSlot = (uint)m.Lost.Index } },
         ServerMessage.SlotOffered m => new Frame { SlotOffered = new V1.SlotOffered { Round = m.Round.Value, Leaders = Signed(m.Leaders, sign) } },
         ServerMessage.ReplacementAsked m => new Frame
