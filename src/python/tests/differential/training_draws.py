@@ -149,7 +149,9 @@ def _compare(draw, run, result):
             shown = result.history.set_index("round").fingerprint[len(deltas)]
             _require_close(shown, fingerprint(model), f"the test of round {index}", 1e-9)
         if draw["evaluate"]:
-            losses, counts = zip(*(copy.deepcopy(party).validate(model) for party in parties))
+            # Trainers with holdout= validate a model as the next round begins, which a dropped party misses.
+            is_missed = draw["interruption"] == "drop" and index == 1 and result.report["rounds"][0].get("validation")
+            losses, counts = zip(*(copy.deepcopy(party).validate(model) for party in (parties[1:] if is_missed else parties)))
             shown = result.history.set_index("round").val_loss[index]
             _require_close(shown, np.average(losses, weights=counts), f"the validation loss of round {index}", 1e-4)
     _require_close(flat(result.model), model, "the result", 0)

@@ -11,20 +11,20 @@ from parties import Stepper, leaves_nothing  # noqa: F401
 
 
 class Drawing(Stepper):
-    """Logs the seed and the global generators' numbers of each training. In the second round it may fail once."""
+    """Logs the seed and the global generators' numbers of each training. Its second training fails in the round `fails`."""
 
-    def __init__(self, log, fails=False):
+    def __init__(self, log, fails=None):
         super().__init__(0)
         self.log, self.fails = log, fails
 
     def train(self, parameters, plan):
         self.log.setdefault((plan.index, plan.party), set()).add((plan.seed, random.random(), np.random.rand()))
-        if self.fails and (plan.index, plan.round) == (2, 3):
+        if (plan.index, plan.round) == (2, self.fails):
             raise RuntimeError("a passing fault")
         return super().train(parameters, plan)
 
 
-def drawn(fails=False, **settings):
+def drawn(fails=None, **settings):
     log = {}
     demofl.run([Drawing(log, fails) for _ in range(5)], fraction=0.6, progress=False, heartbeat="30s", **settings)
     return log
@@ -37,14 +37,14 @@ def test_evaluations_aborts_resumes_and_callbacks_change_no_draw():
     assert len({frozenset(party for index, party in whole if index == wanted) for wanted in range(1, 5)}) > 1
 
     settings = {"seed": 3, "evaluate_every": 1, "folder": "run", "callbacks": [lambda *_: [random.random() for _ in range(100_000)]]}
-    first = drawn(fails=True, accept_failures=True, rounds=2, **settings)
+    first = drawn(fails=3, accept_failures=True, rounds=2, **settings)
     assert [row["round"] for row in demofl.Result("run").report["rounds"]] == [1, 4]
     assert {**first, **drawn(rounds=4, resume=True, **settings)} == whole
 
 
 def test_without_a_seed_a_repeated_round_draws_fresh_numbers():
     log = {}
-    demofl.run([Drawing(log, fails=True) for _ in range(3)], rounds=2, evaluate_every=1, accept_failures=True, progress=False)
+    demofl.run([Drawing(log, fails=2) for _ in range(3)], rounds=2, evaluate_every=1, accept_failures=True, progress=False)
     repeats = max(log.values(), key=len)
     assert [len(set(numbers)) for numbers in zip(*repeats)] == [2, 2, 2]
 
