@@ -5,7 +5,7 @@ namespace DemoFl.Chaos.Scenarios;
 /// <summary>An exact fit loses a party, and then its server.</summary>
 internal sealed class InterruptedFit : IScenario
 {
-    private const double Tolerance = 0.02;
+    private const double Tolerance = 0.005;
 
     /// <summary>scikit-learn's <c>Ridge()</c> on the pooled, standardised rows.</summary>
     private static readonly double[] Pooled = [-1.3418, 2.1348, 0];

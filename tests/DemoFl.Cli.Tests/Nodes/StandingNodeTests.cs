@@ -57,6 +57,23 @@ public sealed class StandingNodeTests : FolderTests
     }
 
     [Fact]
+    public async Task Presence_NodeExposedWhileAway_WarnsItsOwnerOnReturn()
+    {
+        var shown = new EventLog<Diagnostic>();
+        DiagnosticSink.Current = new DiagnosticSink(shown.Add);
+        await using var federation = await StartAsync();
+        Directory.CreateDirectory(Folder["own"]);
+        using var key = DemoFl.Identity.IdentityKey.LoadOrCreate(Folder["own", "alice.key"]);
+        federation.Current.Presence.AddExposure(new NodeId(new Hash256(key.Id.Span)), new RunId(7));
+
+        using var owner = new Hosting.Nodes.DataOwner(null, Folder["own"]);
+        _ = federation.Start("alice", host => host with { Owner = owner });
+
+        var warning = await shown.WhenAsync<Diagnostic>(found => found.Is(NodeCodes.UpdateExposed));
+        Assert.Contains($"{new RunId(7)}", warning.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Presence_AnotherKeyUnderAKnownName_IsRejected()
     {
         await using var federation = await StartAsync();

@@ -59,6 +59,7 @@ public sealed class TrainingWarningTests
     public async Task Run_ValidatedTwice_WarnsIfAPartyMissesOneRound(string fraction, string? warning)
     {
         var job = ExternalJob.Of(1, "parties=4", "rounds=2", "evaluate-every=1", fraction);
+        job = job with { Rules = job.Rules with { OnPartyLost = null } };
 
         AssertWarning(warning, await RunAsync(job, _ => new ValidatingTrainer(10, MetricSource.Validation, true), parties: 4));
     }

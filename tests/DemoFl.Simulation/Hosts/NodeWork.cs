@@ -65,6 +65,7 @@ internal sealed class NodeWork(
         var habit = host.Resident.Habit;
         bool lacksData = spec is RoundSpec { Purpose: RoundPurpose.Evaluation }
             && !federation.Scenario.Exact!.HasValidationData(host.Resident);
+        lacksData |= federation.Scenario.Parties?.FailsToEvaluate(host.Resident, spec) == true;
         if (habit == Habit.Failing || lacksData || !federation.Serves(spec.Content))
         {
             host.After(prompt, () => host.Step(new NodeInput.UpdateFailed(spec.Round, "the trainer failed")));

@@ -13,6 +13,13 @@ internal sealed record PartyPlan(PartyLossPolicy Policy)
     /// <summary>The round whose revealed sum the server rejects, or null.</summary>
     public Round? RejectedRound { get; init; }
 
+    /// <summary>Whether a party fails in this evaluation alone, so that no training round shows its absence.</summary>
+    public bool FailsToEvaluate(Resident party, RoundOrder round) =>
+        Policy == PartyLossPolicy.Continue
+        && !IsFaultless
+        && party.Index == 0
+        && round is RoundSpec { Details: { Purpose: RoundPurpose.Evaluation, Index: 2 } };
+
     public static Scenario AddTo(Scenario scenario, SplitMix64 draw)
     {
         if (scenario.Evil is not null)
