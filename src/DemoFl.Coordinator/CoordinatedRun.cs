@@ -52,6 +52,7 @@ public sealed class CoordinatedRun : IDisposable
         Vectors = new VectorIntake(vectorMemoryBytes, Path.Combine(durable.Folder, RunFiles.Spill));
         _work = new RoundWork(job, durable, Vectors, Traffic, progress, oneAtATime, loggers.CreateLogger<RoundWork>())
         {
+            HasEarlierNodes = () => Sessions.All.Any(session => !session.KnowsContributors),
             Checks = job.Definition.CreateChecks(node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
         };
         Loop = new CoordinatorLoop(

@@ -100,11 +100,10 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
             return null;
         }
 
-        string[] columns = [.. task.Schema.Inputs.Select(input => task.Schema.Fields[input].Name), task.Target.Name];
         bool isAudited = level == ProtectionLevel.Audited;
         return new FitSites(
             () => Source() with { IsAudited = isAudited, Author = log.Author, Purpose = log.Purpose, NameOfSite = log.NameOfSite },
-            columns,
+            task.ColumnNames,
             job.KMin
         );
     }

@@ -1,4 +1,5 @@
 using DemoFl.Diagnostics;
+using DemoFl.Learning;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -56,6 +57,28 @@ public sealed class SecondJobTests : FolderTests
         await FailureAsync(RunAsync(service, fit, Three), "training reveals the totals of");
         fit["on-party-lost"] = "wait";
         Assert.Empty((await RunAsync(service, fit, Four)).Warnings);
+        await nodes.StopAsync();
+    }
+
+    [Fact]
+    public async Task Solver_OnceTheChangeIsAccepted_MayWaitAgain()
+    {
+        await using var service = await Service.StartAsync(Folder);
+        using var log = new LogBook(LogLevel.Warning);
+        using var nodes = await StartAsync(service, log, name => new Party(name, (weights, plan) => Step(weights, plan, 2)));
+        var metadata = new Dictionary<string, string> { ["buffers"] = """["w"]""" };
+        Safetensors.Write(Folder["start"], new ParameterLayout([new TensorShape("w", [2])]), new float[2], metadata);
+        var fit = JobOf(1);
+        (fit.Start, fit["start"], fit["model"], fit["evaluate"]) = (null, Folder["start"], "external", false);
+
+        await RunAsync(service, fit, Four);
+        await FailureAsync(RunAsync(service, fit, Three), "only by dan");
+        fit["on-party-lost"] = "continue";
+        await RunAsync(service, fit, Three);
+        fit["on-party-lost"] = "wait";
+
+        Assert.Contains((await RunAsync(service, fit, Three)).Diagnostics, found => found.Is(TrainingCodes.JobsExposeSite));
+        Assert.DoesNotContain("Releasing", File.ReadAllText(Folder["server", "jobs", "0002", "events.jsonl"]), StringComparison.Ordinal);
         await nodes.StopAsync();
     }
 

@@ -3,7 +3,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Compatibility;
 
-/// <summary>Detects metrics of fewer than k_min parties among nodes up to release 5, which ignore a <see cref="ContributorCount"/>.</summary>
+/// <summary>Detects metrics of too few parties among nodes up to release 5, which ignore a <see cref="ContributorCount"/>.</summary>
 internal sealed class UncountedMetricCheck(Job job)
 {
     /// <summary>A party without a correct answer can look like one that measures no accuracy, but hardly in so many rounds.</summary>
@@ -15,6 +15,11 @@ internal sealed class UncountedMetricCheck(Job job)
 
     public void OnSum(RoundSpec spec, RoundSum sum)
     {
+        if (sum.Lanes is null)
+        {
+            return;
+        }
+
         var counters = TrainingLanes.Of(spec, sum);
         _hasUncounted = spec.Details?.Contributors is null || counters.CountedParties < sum.Parties;
         if (spec.Details is { Purpose: RoundPurpose.Calibration, Metrics: var names })

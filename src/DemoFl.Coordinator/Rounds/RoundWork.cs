@@ -48,6 +48,9 @@ public sealed class RoundWork(
     /// <summary>The checks that warn the analyst, or null for none.</summary>
     internal TrainingChecks? Checks { get; init; }
 
+    /// <inheritdoc cref="RoundSum.HasEarlierNodes"/>
+    internal Func<bool> HasEarlierNodes { get; init; } = () => false;
+
     /// <summary>Null for a resumed run, whose files already use the space that the check would ask for.</summary>
     internal DiskCheck? Disk { get; set; }
 
@@ -163,7 +166,8 @@ public sealed class RoundWork(
         var (order, parties) = (effect.Spec, effect.Intersection.Count);
         var (before, sum) = (_state, _closing!.Plus(sums).Over(parties));
         Checks?.OnSum(order, sum);
-        var step = _subject.Take(before, order, sum with { PartyIds = effect.Intersection.Contributions.Select(c => c.Party) });
+        sum = sum with { PartyIds = effect.Intersection.Contributions.Select(c => c.Party), HasEarlierNodes = HasEarlierNodes() };
+        var step = _subject.Take(before, order, sum);
         var commit = job.Definition.CommitOf(order.Round, parties, step);
         if (ParticipationOf is { } describe)
         {

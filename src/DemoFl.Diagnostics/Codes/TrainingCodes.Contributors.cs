@@ -23,6 +23,16 @@ internal static partial class TrainingCodes
         Severity = DiagnosticSeverity.Note,
     };
 
+    public static readonly DiagnosticCode MeasuredOnce = new(
+        "measured-once",
+        Analyst,
+        "A training round reports no metrics, because an evaluation round has just measured its model, perhaps with other parties.",
+        "Read the model's metrics under `evaluations`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode MetricExposed = new(
         "metric-exposed",
         Analyst,
@@ -33,8 +43,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode EvaluationWithheld = new(
         "evaluation-withheld",
         Analyst,
-        "Fewer than `k-min` sites hold out rows, so a model of a table has no evaluation.",
-        "Hold out rows at more sites, or at none."
+        "A model of a table has no evaluation: fewer than `k-min` sites hold out rows, or the owners have not approved changed sites.",
+        "Hold out rows at more sites, or at none, and keep the same sites."
     );
 
     public static readonly DiagnosticCode AucWithheld = new(

@@ -76,14 +76,19 @@ internal sealed class JobDesk : IJobDesk
         try
         {
             var values = ValuesOf(job.Settings);
-            if (!values.Task.DeclarationOf(values).TrainsWeights || values.IsPrivate || !values.Delivery.HasLeaders)
+            var declared = values.Task.DeclarationOf(values);
+            if (!declared.TrainsWeights || declared.Protection == Learning.Protection.Dp || !values.Delivery.HasLeaders)
             {
                 return null;
             }
 
-            string? file = job.Inputs.FirstOrDefault(input => input.Name == JobInput.Start.Name)?.Sha256;
-            bool isSolver = values is { IsExact: true, Fraction: 1 } && JobInput.Start.CopyIn(job.Folder) is { } path && HasOnlyBuffers(path);
-            return new ModelOrigin(values.TextOf(QueueKeys.Dataset), file ?? $"{values.Model} {values.Seed}", values.IsLbfgs || isSolver);
+            string[] columns = JobInput.Schema.CopyIn(job.Folder) is { } schema ? Learning.TableTask.Read(schema).ColumnNames : [];
+            string start =
+                job.Inputs.FirstOrDefault(input => input.Name == JobInput.Start.Name)?.Sha256
+                ?? $"{values.Model} {values.Seed} {string.Join(',', columns)}";
+            string? path = JobInput.Start.CopyIn(job.Folder);
+            bool isSolver = values is { IsExact: true, Fraction: 1 } && path is not null && HasOnlyBuffers(path);
+            return new ModelOrigin(values.TextOf(QueueKeys.Dataset), start, values.IsLbfgs || isSolver, values.KMin);
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {

@@ -14,12 +14,12 @@ internal sealed record LoggedFit(string Run, string[] Sites, bool IsEvaluation)
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public static List<LoggedFit> Read(string book) => JsonLines.Read(PathOf(book), QuestionLogJson.Default.LoggedFit, out _);
 
-    /// <summary>Appends the entry durably, unless it is there.</summary>
+    /// <summary>Appends the entry durably, unless it is the run's last of its kind.</summary>
     public void AppendTo(string book)
     {
         using var fileLock = OwnerBook.AcquireLock(book);
         var entries = JsonLines.Read(PathOf(book), QuestionLogJson.Default.LoggedFit, out int length);
-        if (!entries.Exists(other => (other.Run, other.IsEvaluation) == (Run, IsEvaluation) && other.Sites.SequenceEqual(Sites)))
+        if (entries.FindLast(other => (other.Run, other.IsEvaluation) == (Run, IsEvaluation))?.Sites.SequenceEqual(Sites) != true)
         {
             JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(this, QuestionLogJson.Default.LoggedFit));
         }

@@ -297,7 +297,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             _next = new NextStep.Ask(repeated.Counted(count));
         }
 
-        if (spec is RoundSpec { Purpose: not RoundPurpose.Calibration })
+        if (spec is RoundSpec { Purpose: RoundPurpose.Update })
         {
             const string Reason = "an update exceeded the fixed-point range, so the round is repeated with a wider one";
             Aborted(new CoordinatorEvent.Aborted(spec.Round, Reason) { IsOverflow = true }, counts: true, quoted: [], effects);
@@ -307,7 +307,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         // To the journal the round changed nothing; to nodes it succeeded.
         _consecutiveAborts = 0;
         effects.Add(new CoordinatorEffect.Journal(new JournalEntry.RoundAborted(spec.Round, "calibration")));
-        var calibrated = new CoordinatorEvent.Calibrated(spec.Round, parties, round.Age(now)) { IsCount = spec is SubjectOrder };
+        bool isCount = spec is not RoundSpec { Purpose: RoundPurpose.Calibration };
+        var calibrated = new CoordinatorEvent.Calibrated(spec.Round, parties, round.Age(now)) { IsCount = isCount };
         effects.Add(new CoordinatorEffect.Report(calibrated));
         effects.Add(new CoordinatorEffect.Broadcast(
             new ServerMessage.RoundCommitted(spec.Round, spec.Content, parties, new RoundTotals(0, 0, 0, 0, 0))));

@@ -9,7 +9,7 @@ namespace DemoFl.Protocol;
 /// <param name="RingBits">k: sums are taken in Z_2^k.</param>
 public sealed record SubjectTerms(string Subject, Hash256 Content, int Length, int RingBits = 64)
 {
-    /// <summary>The count of contributors; null for none. It is not signed.</summary>
+    /// <summary>The count of contributors; null for none.</summary>
     public ContributorCount? Contributors { get; init; }
 
     /// <summary>The noise that each leader adds to its sum; null for none.</summary>
@@ -80,6 +80,11 @@ public sealed record SubjectOrder(
             .UInt64((ulong)UploadDeadline.Ticks)
             .UInt64((ulong)CloseDeadline.Ticks)
             .Nodes(Participants);
+        if (Terms.Contributors is { Withheld: { Count: > 0 } withheld })
+        {
+            writer = withheld.Aggregate(writer.Text("withheld").Int32(withheld.Count), (w, figure) => w.Int32(figure));
+        }
+
         return Noise?.AddTo(writer) ?? writer;
     }
 }

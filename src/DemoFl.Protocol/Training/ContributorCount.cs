@@ -4,8 +4,10 @@ namespace DemoFl.Protocol;
 /// Asks each party to mark the figures that it lacks, such as a metric or a column's mean. Zeros would hide nobody, so such a party sends
 /// random words until a round has counted k_min contributors. The task numbers its figures.
 /// </summary>
-/// <remarks>It is not signed, so earlier nodes can ignore it. No value makes a party replace its figure by one that is known.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
+/// <remarks>
+/// Earlier nodes ignore it, so only a <see cref="SubjectOrder"/>'s withheld figures are signed: they get noise, which would show if one
+/// party alone added it.
+/// </remarks>
 public sealed record ContributorCount
 {
     /// <summary>The figures that have enough contributors. A party that lacks one sends zeros.</summary>

@@ -9,7 +9,8 @@ internal static class PreparationDeclarations
         new("preparation-audited", Declarations.Training, Protection.Audited)
         {
             Title = "Preparation of tables",
-            Server = "each column's exact count, mean and standard deviation, its number of sites, and its non-zero values up to ten a site",
+            Server =
+                "each column's exact count, mean and standard deviation, its number of sites, and its non-zero values up to ten a site",
             Parties = "the result",
             Result = "the means and standard deviations of columns with ten non-zero values",
             Caveat = AnalyticsDeclarations.Differencing,

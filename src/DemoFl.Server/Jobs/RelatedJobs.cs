@@ -7,9 +7,10 @@ namespace DemoFl.Relay.Jobs;
 
 /// <summary>The properties that decide whether two training jobs' results can be subtracted.</summary>
 /// <param name="Dataset">The name of the nodes' dataset.</param>
-/// <param name="Start">The SHA-256 of the start file, or else the built-in model and its seed.</param>
+/// <param name="Start">The SHA-256 of the start file, or else the built-in model, its seed and its columns.</param>
 /// <param name="IsExactFit">Whether the result follows from the rows, whatever the start.</param>
-internal sealed record ModelOrigin(string? Dataset, string Start, bool IsExactFit);
+/// <param name="KMin">The job's k_min.</param>
+internal sealed record ModelOrigin(string? Dataset, string Start, bool IsExactFit, int KMin);
 
 /// <summary>
 /// Compares the sites of one turn of a training job with those of the service's other jobs. Two results over sets that differ by fewer than
@@ -84,7 +85,7 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
             bool sharesModel = origin.Start == own.Start || other.Results.Any(file => file.Sha256 == own.Start);
             if ((areExactFits || sharesModel) && ModelAttendance.ReportIn(store.FolderOf(other.Number)) is { Sites: { } sites })
             {
-                yield return new Related(other.Number, sites.TookPart, areExactFits);
+                yield return new Related(other.Number, sites.TookPart, areExactFits, Math.Max(own.KMin, origin.KMin));
             }
         }
     }
@@ -96,25 +97,27 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
     /// <summary>The request to stop is queued as the round opens, and so before any party's answer.</summary>
     private void RefuseSecondFit(LiveRun run, string[] sites)
     {
-        if (Array.Find(_others, other => other.AreExactFits && Difference(other, sites) is not []) is { } fit)
+        // Once a change has been accepted, a refusal would leave no set that may be fitted.
+        bool isKnown = Array.Exists(_others, other => other.AreExactFits && other.Sites.ToHashSet().SetEquals(sites));
+        if (!isKnown && Array.Find(_others, other => other.AreExactFits && Difference(other, sites) is not []) is { } fit)
         {
-            Refusal = $"{Describe(fit, Difference(fit, sites))}. Use the same sites, or set on-party-lost to continue to accept that";
+            Refusal = $"{Describe(fit, Difference(fit, sites))}. Name the same sites, or set on-party-lost to continue to accept that";
             run.Stop(TimeSpan.Zero);
         }
     }
 
     /// <summary>The sites that are in only one of the sets; empty if they are enough to hide each other.</summary>
-    private string[] Difference(Related other, string[] sites)
+    private static string[] Difference(Related other, string[] sites)
     {
         string[] difference = [.. sites.Except(other.Sites).Concat(other.Sites.Except(sites)).Order(StringComparer.Ordinal)];
-        return difference.Length < job.Rules.KMin ? difference : [];
+        return difference.Length < other.KMin ? difference : [];
     }
 
     /// <summary>A node that joins a single job does not stand by.</summary>
     private void TellWithoutPresence(LiveRun run, string[] sites)
     {
-        string[] untold = [.. sites.Except(current.Presence.Online.Select(node => node.Name))];
-        foreach (var session in run.Sessions.All.Where(session => session.HearsOfExposure && untold.Contains(session.Credentials.Name)))
+        string[] transient = [.. sites.Except(current.Presence.Online.Select(node => node.Name))];
+        foreach (var session in run.Sessions.All.Where(session => session.HearsOfExposure && transient.Contains(session.Credentials.Name)))
         {
             session.Send(new ServerFrame { PartyExposed = new PartyExposed { BySecondJob = true } });
         }
@@ -126,5 +129,5 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
         await store.ChangeAsync(entry.Number, known => new JobEntry(known) { ExposedSites = { sites.Except(known.ExposedSites) } });
     }
 
-    private sealed record Related(uint Number, string[] Sites, bool AreExactFits);
+    private sealed record Related(uint Number, string[] Sites, bool AreExactFits, int KMin);
 }

@@ -38,6 +38,41 @@ public sealed class FitSitesTests : FolderTests
     }
 
     [Fact]
+    public void SecondJob_WithTheSitesOfAFailedAttempt_NeedsAnApproval()
+    {
+        Node().AdmitPreparation(OrderOf(run: 1, sites: 4));
+        Node().AdmitPreparation(OrderOf(run: 1, sites: 3));
+        Train(run: 2, sites: 3);
+
+        Assert.Throws<NoAnswerException>(() => Train(run: 3, sites: 4));
+        var approvals = Sites.SourceOf(0).Approvals;
+        approvals.Decide(Assert.Single(approvals.All), Privacy.RequestState.Approved);
+        Train(run: 3, sites: 4);
+    }
+
+    [Fact]
+    public async Task Evaluation_WithUnapprovedSites_EndsTheJobWithAWarning()
+    {
+        Node().AdmitEvaluation(OrderOf(run: 1, sites: 5));
+        var job = JobFactory.Make(Sites.ValuesOf("training model=linear solver=sgd rounds=1"));
+        var state = new TrainingState(new byte[job.Parameters.Length * sizeof(float)], 2, new(1, 0), null, null)
+        {
+            History = new(IsExact: true) { CanValidate = true, Validators = 4 },
+        };
+        var question = (SubjectQuestion)((NextStep.Ask)job.About.Next(state)).Question;
+        var order = Sites.OrderOf(question.Terms);
+        var heldOut = Datasets.Load($"csv:{Sites.SourceOf(0).Path}", job.Table!, DatasetLimits.None).Test;
+        var party = new EvaluationParty(job.Table!, job.Rules.Training.Model, heldOut) { Sites = Node() };
+
+        var step = job.About.Take(state, order, await Sites.SumAsync(Enumerable.Repeat(party, 4), order, state));
+
+        Assert.Equal(4, question.Order(job.Rules, order.Round, order.Participants).KMin);
+        Assert.Contains("not approved", Assert.Single(step.Diagnostics).Text, StringComparison.Ordinal);
+        Assert.Null(job.About.Show(step.State).Plot);
+        Assert.True(job.About.Next(step.State) is NextStep.End { Succeeded: true });
+    }
+
+    [Fact]
     public async Task Training_AfterAQueryToOtherSites_IsRefusedInSampledRoundsToo()
     {
         await Sites.AskAsync("statistics");

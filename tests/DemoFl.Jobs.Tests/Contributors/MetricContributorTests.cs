@@ -58,6 +58,20 @@ public sealed class MetricContributorTests
         Assert.Empty(contributors.Shown);
     }
 
+    [Theory]
+    [InlineData(2, null, 0)]
+    [InlineData(3, 0.25, 1)]
+    public async Task Run_AMetricHasCasesAtFewParties_IsCountedInTheEvaluation(int withCases, double? dice, int repeats)
+    {
+        var withoutCases = Measured with { Metrics = new([new MetricSum("dice", 0, 0)]) };
+        var trainers = Enumerable.Range(0, 4).Select(party => new Evaluating(party < withCases ? Measured : withoutCases));
+
+        var report = await RunAsync([.. trainers], "rounds=1", "metrics=dice");
+
+        var row = Assert.Single(report.Evaluations);
+        Assert.Equal((2 + repeats, 0.5, dice), ((int)row.Round, row.Loss, row.Metrics?["dice"]));
+    }
+
     [Fact]
     public async Task Run_TrainersValidate_FillsTheEvaluationsFromTraining()
     {
@@ -126,5 +140,19 @@ public sealed class MetricContributorTests
         federation.JoinAll(trainers);
         await federation.CompleteAsync();
         return RunReport.Read(federation.RunFile(RunReport.FileName))!;
+    }
+
+    /// <summary>Measures only in evaluation rounds.</summary>
+    private sealed class Evaluating(TrainingResult result) : ITrainer, IValidator
+    {
+        public bool HasValidationData => true;
+
+        public Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation) => Task.FromResult<string?>(null);
+
+        public Task<TrainingResult> TrainAsync(Memory<float> parameters, RoundSpec spec, CancellationToken cancellation) =>
+            Reporting(Silent).TrainAsync(parameters, spec, cancellation);
+
+        public Task<TrainingResult> EvaluateAsync(ReadOnlyMemory<float> parameters, RoundSpec spec, CancellationToken cancellation) =>
+            Task.FromResult(result);
     }
 }

@@ -74,6 +74,15 @@ public sealed class TableContributorTests : FolderTests
     }
 
     [Fact]
+    public void Request_ThatAsksForNoise_IsSigned_AndOthersAreThoseOfEarlierNodes()
+    {
+        var counted = OrderOf(new() { Shown = new([0]) });
+
+        Assert.Equal((counted with { Terms = counted.Terms with { Contributors = null } }).Statement(), counted.Statement());
+        Assert.NotEqual(counted.Statement(), OrderOf(new() { Withheld = new([0]) }).Statement());
+    }
+
+    [Fact]
     public void Sums_OfEarlierNodes_AreCountedByTheirOtherWords()
     {
         var (task, order) = (TableTask.Read(Schema), OrderOf(new()));

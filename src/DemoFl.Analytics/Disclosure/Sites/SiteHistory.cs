@@ -86,7 +86,9 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
     public void RequireApprovalOf(LoggedFit fit, string[] columns, int kMin)
     {
         var fits = LoggedFit.Read(source.Book).FindAll(other => other.IsEvaluation == fit.IsEvaluation);
-        if (fits.Exists(other => other.Sites.SequenceEqual(_parties)))
+
+        // A run's earlier entries may be of attempts that summed nothing.
+        if (fits.GroupBy(other => other.Run).Any(run => run.Last().Sites.SequenceEqual(_parties)))
         {
             return;
         }
@@ -102,7 +104,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         string[] exposed = [.. earlier.Select(DifferenceTo).Where(sites => sites.Count() < kMin).SelectMany(sites => sites).Distinct()];
         if (exposed is not [])
         {
-            string rule = $"with an earlier job, training reveals the totals of {NamesOf(exposed)}; use the same sites, or set an epsilon";
+            string rule = $"with an earlier job, training reveals the totals of {NamesOf(exposed)}; name the same sites, or set an epsilon";
             string title = $"training with a changed set of {_parties.Length} sites";
             var request = new OwnerRequest(RequestKind.Question, $"question: training\nsites: {_group}\n", title)
             {

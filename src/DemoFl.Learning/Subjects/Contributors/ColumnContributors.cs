@@ -59,7 +59,7 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
 
     /// <summary>Removes the marks from the aggregate. Returns the warning of columns with too few contributors, or null.</summary>
     /// <exception cref="RescaleException">The round has only counted a column's contributors.</exception>
-    public Diagnostic? Take(long[] sum, int parties, int kMin)
+    public Diagnostic? Take(long[] sum, int parties, int kMin, bool hasEarlierNodes = false)
     {
         if (!_isCounted)
         {
@@ -70,7 +70,9 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
         long counted = TakeMark(ref sum[0]);
         long[] lacking = Array.ConvertAll(columns, column => TakeMark(ref sum[column.Screening.Start]));
         long mostValues = columns.Where((_, index) => lacking[index] == 0).Select(column => sum[column.Moments.Start]).Append(0).Max();
+        bool addsNoise = counted == parties && !hasEarlierNodes;
         bool needsRepeat = false;
+        List<string> sparse = [];
         foreach (var (index, column) in columns.Index())
         {
             // An earlier node marks nothing, but adds at most the full support.
@@ -78,17 +80,19 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
             long supporters = (support + TablePreparation.FullSupport - 1) / TablePreparation.FullSupport;
             bool mayBeLacked = lacking[index] > 0 || (counted < parties && sum[column.Moments.Start] < mostValues);
             bool isRandom = lacking[index] > 0 && IsUndecided(index);
-            if (support < TablePreparation.FullSupport)
+            bool hasFew = support >= TablePreparation.FullSupport && mayBeLacked && Math.Max(counted - lacking[index], supporters) < kMin;
+            if (hasFew || IsWithheld(index))
             {
-                // Such a column gets no exact scale anyway.
-                if (isRandom)
-                {
-                    sum.AsSpan(column.Moments).Clear();
-                }
+                sparse.Add(column.Field.Name);
             }
-            else if (mayBeLacked && Math.Max(counted - lacking[index], supporters) < kMin)
+
+            if (lacking[index] == parties)
             {
-                needsRepeat |= _withheld.Add(index) && counted > 0;
+                sum.AsSpan(column.Moments).Clear();
+            }
+            else if (hasFew && addsNoise)
+            {
+                needsRepeat |= _withheld.Add(index);
             }
             else if (isRandom)
             {
@@ -102,7 +106,7 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
             throw new RescaleException(default) { Contributors = new() { Shown = new(_shown.Order()), Withheld = new(_withheld.Order()) } };
         }
 
-        return _withheld.Count == 0 ? null : Warning(hasUncounted: counted < parties);
+        return sparse is [] ? null : Warning(sparse, addsNoise);
     }
 
     private static long TakeMark(ref long word)
@@ -114,15 +118,13 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
 
     private bool IsUndecided(int column) => !_shown.Contains(column) && !_withheld.Contains(column);
 
-    private Diagnostic Warning(bool hasUncounted)
+    private static Diagnostic Warning(List<string> columns, bool addsNoise)
     {
-        string names = TablePreparation.Names([.. _withheld.Order().Select(index => preparation.Columns[index].Field.Name)]);
-        string effect = hasUncounted
-            ? "Nodes of an earlier release add no noise, so the scales can reveal those sites' own means: upgrade them. The"
-            : "The scales have noise, because they would be those sites' own means. The";
+        string effect = addsNoise
+            ? "The scales have noise, because they would be those sites' own means. Add sites"
+            : "Nodes of an earlier release are connected, so the scales can be those sites' own means. Upgrade the nodes";
         return TrainingCodes.FeatureAtFewSites.Of(
-            $"fewer than k-min sites contribute values of {names}. {effect} weights describe only those sites, so add sites or "
-                + "leave out such columns"
+            $"fewer than k-min sites have enough values of {TablePreparation.Names(columns)}. {effect}, or leave out such columns"
         );
     }
 }

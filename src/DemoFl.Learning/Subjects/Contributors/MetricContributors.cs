@@ -25,24 +25,27 @@ internal sealed class MetricContributors
         // An earlier node's trainer may report a figure that all counted parties lack.
         bool hasUncounted =
             lanes.CountedParties < sum.Parties && spec is { Purpose: RoundPurpose.Update, Training.Model: TrainingPlan.ExternalModel };
+        bool isEvaluation = spec.Purpose == RoundPurpose.Evaluation;
         for (int figure = 0; figure < lanes.Figures; figure++)
         {
             long lacking = lanes.PartiesLacking(figure);
             long contributors = lanes.CountedParties - lacking;
 
-            // One sample says nothing about the next.
             bool hasEnough = contributors >= rules.KMin;
-            if (hasEnough && lacking > 0 && rules.Fraction == 1)
+            bool isHidden = lacking > 0 && !(hasEnough && asked.Shown.Contains(figure));
+
+            // One sample says nothing about the next, and exactly k parties can spare none.
+            if (hasEnough && sum.Parties > rules.KMin && (rules.Fraction == 1 || isEvaluation))
             {
                 _shown.Add(figure);
+                Repeat = isHidden && isEvaluation ? asked with { Shown = new(asked.Shown.Union(_shown)) } : Repeat;
             }
 
-            bool isHidden = lacking > 0 && !(hasEnough && asked.Shown.Contains(figure));
             bool isReported = isHidden && (contributors > 0 || hasUncounted);
             if (isReported)
             {
-                // Early on, a party without a correct answer can look like one that measures no accuracy.
-                bool isCertain = figure != TrainingLanes.AccuracyFigure || spec.Details.Index >= spec.Details.Rounds;
+                // An untrained model can leave a party without a correct answer, or a metric without a case.
+                bool isCertain = figure == TrainingLanes.LossFigure || isEvaluation || spec.Details.Index >= spec.Details.Rounds;
                 _diagnostics.Add(Explain(NameOf(figure, spec), isTooFew: !hasEnough && contributors > 0 && isCertain, hasUncounted));
             }
 
@@ -58,6 +61,12 @@ internal sealed class MetricContributors
         }
 
         lanes.EraseMarks();
+        if (asked.Withheld.Count > 0)
+        {
+            _diagnostics.Add(
+                TrainingCodes.MeasuredOnce.Of("a training round after an evaluation round reports no metrics, so that no model has two")
+            );
+        }
     }
 
     /// <summary>The round's sum without the marks and the hidden figures.</summary>
@@ -68,6 +77,9 @@ internal sealed class MetricContributors
 
     /// <summary>The next round's <see cref="ContributorCount.Shown"/>.</summary>
     public ValueList<int> Shown => new(_shown);
+
+    /// <summary>The count with which to repeat an evaluation that has hidden a figure of enough contributors; or null.</summary>
+    public ContributorCount? Repeat { get; }
 
     public IReadOnlyList<Diagnostic> Diagnostics => _diagnostics;
 
@@ -109,8 +121,8 @@ internal sealed class MetricContributors
         return isTooFew
             ? TrainingCodes.MetricWithheld.Of(
                 name,
-                $"fewer than k-min parties report the metric '{name}', so it is withheld: its total would reveal their own figures. "
-                    + $"Let every trainer report it, or none{earlier}"
+                $"fewer than k-min parties contribute to the metric '{name}', so it is withheld: its total would reveal their own figures. "
+                    + $"Let every trainer report it with a count above 0, or none{earlier}"
             )
             : TrainingCodes.MetricUncounted.Of(
                 name,

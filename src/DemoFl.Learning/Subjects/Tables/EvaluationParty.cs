@@ -25,9 +25,11 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
     /// <inheritdoc/>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
-        if (heldOut.Count > 0)
+        if (heldOut.Count > 0 && !IsAdmitted(order))
         {
-            Sites?.AdmitEvaluation(order);
+            long[] nothing = new long[order.Length];
+            HeldOutContributors.Mark(order, nothing);
+            return new ExactAnswer(nothing);
         }
 
         var bytes = await content.BytesAsync(cancellation);
@@ -45,6 +47,20 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
 
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
+
+    /// <summary>A refusal would fail a job whose model is finished. A server that counts contributors can do without this site.</summary>
+    private bool IsAdmitted(RoundOrder order)
+    {
+        try
+        {
+            Sites?.AdmitEvaluation(order);
+            return true;
+        }
+        catch (NoAnswerException) when (order.Contributors() is not null)
+        {
+            return false;
+        }
+    }
 
     private FederatedMetrics MetricsOf(RoundOrder order) => FederatedMetrics.For(task.Objective, order.Length);
 }

@@ -38,6 +38,12 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
     private static Diagnostic FewHoldOut => HeldOutContributors.Warning("Hold out rows at more sites, or set test=0 at all of them");
 
+    private static Diagnostic SitesChanged =>
+        TrainingCodes.EvaluationWithheld.Of(
+            "the evaluation is withheld: sites with held-out rows have left, or the owners have not approved a set of sites that "
+                + "differs from an earlier job's. Run the job again with all its sites"
+        );
+
     private FederatedAveraging Averaging => new(rules, model, heldOut, model.Layout) { Strategy = Strategy };
 
     /// <inheritdoc/>
@@ -59,7 +65,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
         NextStep BeforeEnd(NextStep step) =>
             step is NextStep.End { Succeeded: true } && !history.IsFinal && isJudgedByOwners && !HasFewValidators(history)
-                ? AskEvaluation(state)
+                ? AskEvaluation(state, history)
                 : step;
     }
 
@@ -90,9 +96,10 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         var history = current.HistoryUnder(rules) with { IsEvaluation = false, Measured = null };
         List<Diagnostic> limits = [],
             unresolved = [];
+        var columns = new ColumnContributors(TablePreparation.For(task, order), order);
         var withheld = other.Terms.Subject == Evaluation
             ? CountEvaluators(order, words, sum.Parties, history)
-            : new ColumnContributors(TablePreparation.For(task, order), order).Take(words, sum.Parties, rules.KMin);
+            : columns.Take(words, sum.Parties, rules.KMin, sum.HasEarlierNodes);
         var next = other.Terms.Subject switch
         {
             Evaluation => new EvaluatedState(current, words)
@@ -138,9 +145,9 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     private Diagnostic? CountEvaluators(RoundOrder order, long[] sum, int parties, TrainingHistory history)
     {
         long contributors = HeldOutContributors.Take(order, sum, parties, rules.KMin, history.NonValidators);
-        if (contributors > 0 && contributors < Math.Min(rules.KMin, parties))
+        if (contributors < Math.Min(rules.KMin, parties) && (contributors > 0 || history.Validators > 0))
         {
-            return FewHoldOut;
+            return history.Validators >= rules.KMin ? SitesChanged : FewHoldOut;
         }
 
         return FederatedMetrics.For(task.Objective, sum.Length).RemoveRareAuc(sum, contributors, rules.KMin)
@@ -171,10 +178,13 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         return new(Level is null ? TablePreparation.WithFallback(question, task) : question);
     }
 
-    private NextStep.Ask AskEvaluation(SubjectState state)
+    /// <summary>The first attempts need every party, so that the set which nodes compare with earlier jobs is that of the sum.</summary>
+    private NextStep.Ask AskEvaluation(SubjectState state, TrainingHistory history)
     {
         var metrics = new FederatedMetrics(task.Objective);
-        return new(metrics.WithFallback(CountedQuestionOf(Evaluation, state, metrics.Length)));
+        var question = CountedQuestionOf(Evaluation, state, metrics.Length);
+        bool hidesSites = rules.OnPartyLost is not null && history.Validators > 0;
+        return new(metrics.WithFallback(question with { TakesAllUntil = hidesSites ? history.ModelRound.Next.Next : null }));
     }
 
     private SubjectQuestion CountedQuestionOf(string subject, SubjectState state, int length) =>

@@ -25,6 +25,11 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
     public SubjectStep Take(TrainingState state, RoundSpec spec, RoundSum sum)
     {
         var contributors = new MetricContributors(rules, spec, sum);
+        if (contributors.Repeat is { } count)
+        {
+            throw new RescaleException(default) { Contributors = count };
+        }
+
         sum = contributors.Sum;
         if (spec.Purpose == RoundPurpose.Evaluation)
         {

@@ -2,7 +2,7 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
 
-/// <summary>A round's sum holds no update, only magnitudes: the round was a calibration, or a party overflowed.</summary>
+/// <summary>A round must be repeated: it was a calibration, a party overflowed, or it has only counted contributors.</summary>
 /// <param name="limits">The limits under which to ask for the update.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RescaleException(ValueList<int> limits) : Exception("The round yielded new limits and no update.")

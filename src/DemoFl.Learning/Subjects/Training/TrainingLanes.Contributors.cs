@@ -78,7 +78,7 @@ internal sealed partial class TrainingLanes
         {
             LossFigure => result.Evaluated > 0,
             AccuracyFigure => result.Evaluated > 0 && (result.HasAccuracy || result.Correct + result.AccuracyRemainder > 0),
-            _ => result.Metrics.Any(metric => metric.Name == spec.Details!.Metrics[figure - FirstMetricFigure]),
+            _ => result.Metrics.Any(metric => metric.Count > 0 && metric.Name == spec.Details!.Metrics[figure - FirstMetricFigure]),
         };
 
     /// <summary>Marks the figures that a party lacks, and makes the sums random that must not be revealed.</summary>

@@ -149,7 +149,7 @@ public sealed class TrainingParty(
         if (Validator is not { HasValidationData: true })
         {
             return HasFixedParties
-                ? new LanesAnswer(new RingVector(RingWidth.Bits64, spec.LaneCount))
+                ? AnswerOf(spec, new TrainingResult(0, 0, 0, 0), hasValidationData: false)
                 : throw new NoAnswerException("this party has no validation data");
         }
 
@@ -170,8 +170,13 @@ public sealed class TrainingParty(
             throw new NoAnswerException($"its trainer does not report the job's metric '{missing}'");
         }
 
+        return AnswerOf(spec, result with { SampleCount = 0 }, hasValidationData: true);
+    }
+
+    private static LanesAnswer AnswerOf(RoundSpec spec, TrainingResult evaluation, bool hasValidationData)
+    {
         var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
-        new TrainingLanes(spec, lanes).Write(result with { SampleCount = 0 }, clipped: 0, hasValidationData: true);
+        new TrainingLanes(spec, lanes).Write(evaluation, clipped: 0, hasValidationData);
         return new LanesAnswer(lanes);
     }
 
