@@ -57,8 +57,8 @@ public sealed class CoordinatorLoop(
     /// <summary>Gives the cause for which the named site cannot take part, or null.</summary>
     internal Func<string, string?>? ObstacleOf { get; set; }
 
-    /// <summary>Takes an exposed party that is not connected, so that its owner can be told later.</summary>
-    internal Action<NodeId>? OnExposedWhileAway { get; set; }
+    /// <summary>Takes an exposed party, so that its owner can be told later if its session is gone or dead.</summary>
+    internal Action<NodeId>? OnExposed { get; set; }
 
     /// <summary>Number of queued inputs.</summary>
     public int Waiting => _inbox.Waiting;
@@ -192,6 +192,11 @@ public sealed class CoordinatorLoop(
 
     private async ValueTask CarryAsync(CoordinatorEffect effect)
     {
+        if (effect is CoordinatorEffect.Send { Message: ServerMessage.PartyExposed { BySampling: false } } notice)
+        {
+            OnExposed?.Invoke(notice.To);
+        }
+
         switch (effect)
         {
             case CoordinatorEffect.Journal m:
@@ -202,9 +207,6 @@ public sealed class CoordinatorLoop(
                 break;
             case CoordinatorEffect.Send { Message: ServerMessage.Beat beat } m:
                 sessions.Find(m.To)?.Send(beat);
-                break;
-            case CoordinatorEffect.Send { Message: ServerMessage.PartyExposed } m when sessions.Find(m.To) is null:
-                OnExposedWhileAway?.Invoke(m.To);
                 break;
             case CoordinatorEffect.Send m when sessions.Find(m.To)?.Understands(m.Message) == false:
                 break;

@@ -74,11 +74,6 @@ internal sealed class NodeLoop : IDisposable
             Judge = order => _subjects.Objection(order) ?? gate.Objection(order),
             PartyRule = (order, leaders) => gate.AsParty(AtItsShortest(order), leaders) ?? _subjects.Refusal(order),
         };
-        if (settings is { HasFixedParties: false, StoredParties: not null } && session.Job.HasWeights)
-        {
-            _logger.Report(ExposureWarning.Of(session.Run, "the server no longer keeps the parties fixed").Within(options.Name));
-        }
-
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         _machine = new NodeMachine(settings, entropy);
         _channels = new NodeChannels(

@@ -65,6 +65,66 @@ public class WholeRunTests
         Assert.StartsWith(reason, federation.Run().Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Wait_RestartDuringTheRollCall_LeavesNobodyOut(bool ofServer)
+    {
+        var federation = Waiting(nodes: 6);
+        federation.Events.At(TimeSpan.Zero, Strike);
+
+        var rounds = federation.Run().Reports.OfType<CoordinatorEvent.Committed>();
+
+        Assert.Equal([6, 6, 6], rounds.Select(round => round.Intersection));
+
+        void Strike()
+        {
+            if (federation.Server.Machine.Phase != CoordinatorPhase.InRound)
+            {
+                federation.Events.After(TimeSpan.FromMilliseconds(1), Strike);
+                return;
+            }
+
+            federation.Population.Residents[5].PartitionedUntil = TimeSpan.FromSeconds(8);
+            federation.Population.Kill(process: 5, forGood: false);
+            if (ofServer)
+            {
+                federation.Server.Crash();
+                federation.Server.Restart();
+            }
+        }
+    }
+
+    [Fact]
+    public void Wait_PartyCrashesInEveryRound_EndsAtTheDeadline()
+    {
+        var federation = Waiting(nodes: 4);
+        var struck = new Round(1);
+        federation.Events.At(TimeSpan.Zero, Strike);
+
+        var failure = Assert.Throws<InvariantException>(federation.Run);
+
+        Assert.StartsWith("L4: the run failed: a party was absent for longer", failure.Message, StringComparison.Ordinal);
+
+        void Strike()
+        {
+            if (federation.Server.Machine.Round > struck)
+            {
+                struck = federation.Server.Machine.Round;
+                federation.Population.Kill(process: 3, forGood: false);
+            }
+
+            federation.Events.After(TimeSpan.FromMilliseconds(5), Strike);
+        }
+    }
+
+    private static Federation Waiting(int nodes)
+    {
+        var calm = Scenarios.Calm(nodes);
+        var rules = calm.Rules with { OnPartyLost = PartyLossPolicy.Wait, PartyDeadline = TimeSpan.FromSeconds(20) };
+        return new Federation(calm with { Rules = rules, Parties = new PartyPlan(PartyLossPolicy.Wait) });
+    }
+
     private static void AssertNeedsPolicy(Scenario exempt)
     {
         Assert.StartsWith("P11: the run's sums isolate", Simulations.Run(exempt).Violation?.Message, StringComparison.Ordinal);

@@ -15,7 +15,7 @@ internal sealed record JobDescription
     /// <summary>Whether the host knows every party beforehand, as in a local run and among institutions. Set by the host.</summary>
     public bool HasFixedMembers { get; init; }
 
-    /// <summary>The value that the job gives <c>on-party-lost</c>; null if it leaves the key out. The rules have the effective one.</summary>
+    /// <summary>The written value of <c>on-party-lost</c>, or null. The rules have the effective one.</summary>
     public PartyLossPolicy? WrittenPartyLoss { get; init; }
 
     /// <summary>Whether the job begins only once every member of the federation has joined.</summary>

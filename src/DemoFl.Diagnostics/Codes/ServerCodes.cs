@@ -98,6 +98,13 @@ internal static class ServerCodes
         "Unless you restored an older copy, check the disk."
     );
 
+    public static readonly DiagnosticCode PartiesNotReplicated = new(
+        "parties-not-replicated",
+        Operator,
+        "A run has over about 1,000 parties. After a failover, it can stop if they are fixed, and otherwise expose some unreported.",
+        "Run such a job on a single server, or with an `epsilon`."
+    );
+
     public static readonly DiagnosticCode MajorityStart = new(
         "majority-start-still-set",
         Operator,

@@ -82,7 +82,7 @@ internal static partial class TrainingCodes
         "party-left-out",
         Analyst,
         "A site joined after the roll call or did not answer it, so the job's fixed parties do not include it.",
-        "Name the job's `sites`, so that it waits for all of them."
+        "Fix the cause for which the site was dropped, or count it in `parties`, and start a new job."
     );
 
     public static readonly DiagnosticCode SgdImplied = new(

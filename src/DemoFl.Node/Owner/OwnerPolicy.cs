@@ -129,7 +129,7 @@ public sealed record OwnerPolicy
         {
             yield return new PolicyRefusal("fixed-parties", "the job's parties may change, so a difference of sums could reveal an update")
             {
-                Advice = "set on-party-lost to wait, or set an epsilon",
+                Advice = "set on-party-lost to wait without a fraction, or set an epsilon",
             };
         }
 

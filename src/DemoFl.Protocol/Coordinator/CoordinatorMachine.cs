@@ -31,8 +31,9 @@ public sealed class CoordinatorMachine
     private CoordinatorEvent.WaitingForCandidates? _obstacle;
     private bool _hold;
 
-    /// <summary>When a new term begins, because every party of the fixed set is connected but some still lack keys.</summary>
+    /// <summary>When a new term begins, because parties that the next round needs are connected but still lack keys.</summary>
     private TimeSpan? _rekeyAt;
+    private bool _hasRekeyed;
 
     /// <summary>
     /// Continues from <paramref name="progress"/>. <paramref name="entropy"/> seeds the draw of appointed leaders and should come
@@ -94,8 +95,10 @@ public sealed class CoordinatorMachine
         : _unfinished is not null || (Phase == CoordinatorPhase.Gathering && (_run.Outcome is not null || _run.NeedsDeadline))
             ? TimeSpan.Zero
         : new[] { _gathering.Deadline, _opening?.Deadline, _round.Deadline, _heartbeats.Deadline, _stop.Deadline, _run.Deadline }
-            .Append(_expected.Deadline).Append(_rekeyAt)
+            .Append(_expected.Deadline).Append(_rekeyAt).Append(AwaitsParties ? _parties.RollCallDeadline : null)
             .Append(_run.Backoff.Deadline).Append(Phase == CoordinatorPhase.Regrouping ? _pace.Deadline : _pace.Overdue).Min();
+
+    private bool AwaitsParties => Phase == CoordinatorPhase.Awaiting && _obstacle is null;
 
     /// <summary>Takes one input. <paramref name="now"/> is monotonic. Effects are appended in the order they must happen.</summary>
     public void Step(CoordinatorInput input, TimeSpan now, List<CoordinatorEffect> effects)
@@ -150,8 +153,7 @@ public sealed class CoordinatorMachine
 
         _round.Step(input, now, effects);
         Advance(input, now, effects);
-        bool awaitsKeys = _parties.IsFixed && Phase == CoordinatorPhase.Awaiting && _obstacle is null && _run.Missing(IsAvailable).IsEmpty;
-        _rekeyAt = awaitsKeys ? _rekeyAt ?? now + _rules.KeyDeadline : null;
+        _rekeyAt = AwaitsParties && LacksOnlyKeys() ? _rekeyAt ?? now + _rules.KeyDeadline : null;
         _pace.Remind(_round, now, effects);
         _heartbeats.Watch(_leaders.Held, now);
     }
@@ -230,7 +232,7 @@ public sealed class CoordinatorMachine
     {
         EndRoundIfOver(now, effects);
         if (Phase is not (CoordinatorPhase.Finished or CoordinatorPhase.InRound)
-            && _run.AbandonedBy(IsAvailable, _obstacle is null && _gathering.IsEnough, _members, now) is { } abandoned)
+            && _run.AbandonedBy(CountsAsPresent, _obstacle is null && _gathering.IsEnough, _members, now) is { } abandoned)
         {
             Finish(abandoned, effects);
             return;
@@ -259,11 +261,12 @@ public sealed class CoordinatorMachine
             case CoordinatorPhase.BackingOff when _hold || !BacksOff(effects):
             case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null && !_leaders.IsIntact(_members):
             case CoordinatorPhase.Regrouping when !_leaders.IsIntact(_members) || !_pace.Awaits(IsEligible, now) || _hold:
-            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (_obstacle is null && _run.Missing(IsEligible).IsEmpty):
+            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (_obstacle is null && HasItsParties(now)):
             case CoordinatorPhase.Awaiting when _obstacle is not null && (hasNews || _hold):
                 GoOn(now, effects);
                 break;
             case CoordinatorPhase.Awaiting when input is CoordinatorInput.Tick && _rekeyAt <= now:
+                _hasRekeyed = true;
                 _leaders.Retire();
                 BeginTerm(now, effects);
                 break;
@@ -328,6 +331,14 @@ public sealed class CoordinatorMachine
             return;
         }
 
+        if (_parties.DelaysRollCall(IsEligible, now))
+        {
+            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForNodes(_members.KeyedPartyCount, _rules.MinimumNodes)));
+            Enter(CoordinatorPhase.Awaiting);
+            return;
+        }
+
+        _hasRekeyed = false;
         if (BacksOff(effects))
         {
             Enter(CoordinatorPhase.BackingOff);
@@ -383,6 +394,14 @@ public sealed class CoordinatorMachine
     /// <summary>An owner whose list holds the run up counts as absent, so that the task's deadline for absent parties applies.</summary>
     private bool IsAvailable(NodeId node) =>
         _members.Find(node) is { HasData: true } party && (_obstacle is null || !_candidacy.Objects(party, _leaders.Seated));
+
+    /// <summary>A party for whose keys a term was begun is absent until it has them, so that such terms have an end.</summary>
+    private bool CountsAsPresent(NodeId node) => IsAvailable(node) && (!_hasRekeyed || IsEligible(node));
+
+    private bool HasItsParties(TimeSpan now) => _run.Missing(IsEligible).IsEmpty && !_parties.DelaysRollCall(IsEligible, now);
+
+    private bool LacksOnlyKeys() =>
+        _parties.IsFixed ? _run.Missing(IsAvailable).IsEmpty : _parties.NeedsRollCall && _members.KeyedPartyCount < _members.PartyCount;
 
     private void EndRoundIfOver(TimeSpan now, List<CoordinatorEffect> effects)
     {

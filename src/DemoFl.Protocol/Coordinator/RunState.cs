@@ -14,6 +14,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>Failed attempts after which a repeatable run draws other parties, because one of these may never answer.</summary>
     private const int AttemptsPerDraw = 3;
 
+    /// <summary>Losses without a commit that count as one absence. Fewer can happen by chance in rounds of hours.</summary>
+    private const int MaxLosses = 5;
+
     /// <summary>The distinct reasons that a refused run's outcome quotes. The events have all.</summary>
     private const int RefusalsShown = 3;
 
@@ -23,6 +26,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     private ImmutableArray<CoordinatorEvent.Refused> _awaited = [];
     private int _consecutiveAborts = rules.Backoff?.EarlierAborts ?? 0;
     private int _cappedRounds;
+    private int _losses;
+    private TimeSpan _firstLoss;
     private bool _fallsBack;
 
     /// <summary>No coordinator of this run can have opened round 0: that takes leaders, whose term is journaled first.</summary>
@@ -202,8 +207,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             bool isLastAttempt = round is { HadTooFew: true, Culprits.IsEmpty: true }
                 || _consecutiveAborts + 1 >= Math.Min(EvaluationAttempts, rules.MaxConsecutiveAborts);
             var skip = Training?.IfSkipped;
+            var lost = LostFixedParties(round);
             Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!),
-                counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted && !LostFixedParty(round), round.QuotedRefusals, effects);
+                counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted && lost is [], round.QuotedRefusals, effects);
             if (skip is not null && isLastAttempt)
             {
                 GoOnWith(skip);
@@ -211,6 +217,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             else if (round.FinalRefusals.Count > 0)
             {
                 GoOnWith(RefusedBy(round.FinalRefusals, nameOf));
+            }
+            else if (lost is not [] && Outcome is null)
+            {
+                CountLoss(lost, now);
             }
         }
 
@@ -222,9 +232,22 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         BackOff(round, isOutage, now, effects);
     }
 
-    /// <summary>Whether a party of the fixed set lost its connection, even if it is back by now. Waiting spends no aborts.</summary>
-    private bool LostFixedParty(CoordinatorRound round) =>
-        runParties.IsFixed && round.Spec.Participants.Any(party => round.AbsenceOf(party)?.Cause is OutCause.Left or OutCause.Returned);
+    /// <summary>The parties of the fixed set that lost their connections, even if they are back. Waiting spends no aborts.</summary>
+    private NodeId[] LostFixedParties(CoordinatorRound round) =>
+        runParties.IsFixed
+            ? [.. round.Spec.Participants.Where(party => round.AbsenceOf(party)?.Cause is OutCause.Left or OutCause.Returned)]
+            : [];
+
+    /// <summary>Applies the deadline for absent parties to one that returns after each loss, and never completes a round.</summary>
+    private void CountLoss(NodeId[] lost, TimeSpan now)
+    {
+        _firstLoss = _losses == 0 ? now : _firstLoss;
+        _losses++;
+        if (_losses >= MaxLosses && Question.Without is { } without && now - _firstLoss >= without.Patience)
+        {
+            GoOnWith(runParties.Explain(without.Then, lost));
+        }
+    }
 
     private static NextStep.End RefusedBy(IEnumerable<CoordinatorEvent.Refused> refusals, Func<NodeId, string> nameOf)
     {
@@ -261,6 +284,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     private void Committed(CoordinatorRound round, CoordinatorInput.CommitDone commit, TimeSpan now, List<CoordinatorEffect> effects)
     {
         _consecutiveAborts = 0;
+        _losses = 0;
         _next = commit.Next;
         int parties = round.IntersectionCount;
         if (round.Spec is RoundSpec { Details: { Purpose: RoundPurpose.Evaluation, Index: var index } })

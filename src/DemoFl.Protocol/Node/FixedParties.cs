@@ -6,15 +6,16 @@ namespace DemoFl.Protocol;
 /// </summary>
 internal sealed class FixedParties(NodeSettings settings)
 {
-    private const string AllowsDropouts = "the round lets parties drop out, but the job that this node joined has fixed parties";
-    private const string OtherParties = "the round's parties differ from the run's fixed set, so the difference of two sums could reveal one";
+    private const string AllowsDropouts = "the round lets parties drop out, but the run has fixed parties";
+    private const string OtherParties = "the round's parties differ from the run's fixed set, so two sums could reveal a party";
 
     private Hash256? _fixed = settings.StoredParties;
     private NodeInput.UpdatePrepared? _held;
 
     public PartyRefusal? Refusal(RoundOrder round)
     {
-        if (!settings.HasFixedParties)
+        // A stored set binds even if the coordinator announces the run again without fixed parties.
+        if (!settings.HasFixedParties && _fixed is null)
         {
             return null;
         }

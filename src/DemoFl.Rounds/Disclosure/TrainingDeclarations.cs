@@ -23,7 +23,7 @@ internal static class TrainingDeclarations
         Result = "the coefficients, also of rare categories",
         Caveat =
             "The gradient of a rare category reveals its rows' outcomes. With on-party-lost set to continue, a party that "
-            + "drops out or joins near convergence changes the sum by about its own gradient.",
+            + "joins or drops out near convergence changes the sum by about its own gradient.",
     };
 
     public static readonly Declaration Groups = new("roll-call", Declarations.Training, Protection.Training)

@@ -25,10 +25,14 @@ internal sealed class ClusterRun(ReplicatedJob job, RunId run, ClusterFiles file
     public async ValueTask KeepAsync(JournalEntry entry)
     {
         var record = JournaledRun.RecordOf(entry);
-        if (entry is not JournalEntry.PartiesRecorded || record.CalculateSize() <= MaxPartiesBytes)
+        if (entry is JournalEntry.PartiesRecorded && record.CalculateSize() > MaxPartiesBytes)
         {
-            await KeepAsync(record);
+            string text = $"run {run} has too many parties for the cluster's log, so a failover loses their fixed set or their groups";
+            DiagnosticSink.Report(ServerCodes.PartiesNotReplicated.Of($"{run}", text));
+            return;
         }
+
+        await KeepAsync(record);
     }
 
     /// <summary>Does nothing: the journal has the term, and no other coordinator seats leaders in that term.</summary>

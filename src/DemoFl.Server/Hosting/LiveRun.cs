@@ -83,7 +83,7 @@ internal sealed class LiveRun : IDisposable
         Id = durable.Run;
         Obstacles = new SiteObstacles(job.Submission.Number, listener.Current, sessions);
         loop.ObstacleOf = Obstacles.Of;
-        loop.OnExposedWhileAway = node => listener.Current.Presence.AddExposure(node, durable.Run);
+        loop.OnExposed = node => listener.Current.Presence.AddExposure(node, durable.Run);
         _finalModel = new FinalModelDelivery(job, durable.Folder, traffic, clock, loggers.CreateLogger<FinalModelDelivery>());
         _roster = settings.Trust is RosterTrust roster
             ? new RosterWatch(roster, sessions, audit, clock, (node, why) => feed.SendAway(node, RejectionCause.Unlisted, why))

@@ -33,14 +33,17 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
                 return [.. Members];
             }
 
-            return WaitsBriefly ? [.. Members.Except(Holds.Where(h => h.Value.Kind == HoldKind.Refused).Select(h => h.Key))] : [];
+            // Training that takes latecomers waits only for the sites that are about to join, which would be exposed otherwise.
+            var members = TakesLatecomers ? presence.Online.Select(node => node.Name) : Members;
+            return WaitsBriefly ? [.. members.Except(Holds.Where(h => h.Value.Kind == HoldKind.Refused).Select(h => h.Key))] : [];
         }
     }
 
     /// <summary>Institutions and resumed jobs have a wait of their own.</summary>
     private bool WaitsBriefly =>
-        job.Definition is not { Task.HasModel: true, TakesLatecomers: true }
-        && job is { Description.Sites: [], Rules.GatheringPatience: null };
+        (!TakesLatecomers || job.Rules.OnPartyLost is not null) && job is { Description.Sites: [], Rules.GatheringPatience: null };
+
+    private bool TakesLatecomers => job.Definition is { Task.HasModel: true, TakesLatecomers: true };
 
     private Dictionary<string, JobHold> Holds => presence.HoldsOf(job.Submission.Number).DistinctBy(hold => hold.Name).ToDictionary();
 

@@ -117,7 +117,7 @@ internal sealed class NodePresence
         }
     }
 
-    /// <summary>Notes a run that exposed a node in its absence.</summary>
+    /// <summary>Notes a run that has exposed a node, which may be away.</summary>
     public void AddExposure(NodeId node, RunId run)
     {
         lock (_gate)

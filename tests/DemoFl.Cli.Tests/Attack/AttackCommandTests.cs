@@ -67,6 +67,16 @@ public sealed class AttackCommandTests
         Assert.Equal([true, false, true, false], rows.Select(row => (double)row!["cosine"]! > 0.9));
     }
 
+    [Fact]
+    public async Task Differencing_WithoutTestExamples_IsRefused()
+    {
+        using var folder = new TemporaryFolder();
+        string table = folder.Write("t.csv", "x,label\n" + string.Concat(Enumerable.Range(0, 48).Select(i => $"{i % 7},{i % 2}\n")));
+        string[] arguments = ["--differencing", "--data", $"csv:{table},test=0"];
+        var refusal = await Assert.ThrowsAsync<CliException>(() => AttackCommand.Create().RunAsync(arguments));
+        ErrorTable.AssertSays("--data has no test examples. Use a dataset that has some.", refusal.ExitCode, refusal.Message);
+    }
+
     [Theory]
     [InlineData("--differencing --rules", DifferencingMessage)]
     [InlineData("--leaders 1", LeadersMessage)]

@@ -35,7 +35,7 @@ public sealed class PartyLossTests : FolderTests
     }
 
     [Fact]
-    public async Task Wait_SiteRefusesTheRollCall_GoesOnWithoutIt()
+    public async Task Wait_SiteRefusesTheRollCall_ContinuesWithoutIt()
     {
         await using var federation = await Federation.StartAsync(ExternalJob.Of(1, Wait, "parties=4", "rounds=2"));
         federation.JoinAll(3);

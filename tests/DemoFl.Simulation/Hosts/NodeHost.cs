@@ -34,8 +34,10 @@ internal sealed class NodeHost
         var settings = new NodeSettings(federation.Scenario.Rules.Run, resident.Id, incarnation, resident.CanLead, resident.Policy, memory)
         {
             HasData = resident.HasData,
-            HasFixedParties = FixesParties,
-            StoredParties = resident.StoredParties,
+
+            // An evil server stops announcing fixed parties to a node that has stored them.
+            HasFixedParties = FixesParties && (federation.Scenario.Evil is null || resident.StoredParties is null),
+            StoredParties = FixesParties ? resident.StoredParties : null,
             PartyRule = (_, leaders) => leaders?.Seats.All(seat => resident.Accepts(federation.Population.NameOf(seat.Holder))) == false
                 ? new PartyRefusal("a leader is not on the list", "its owner's policy (leaders)")
                 : null,

@@ -177,11 +177,20 @@ internal static class TreeKeys
         return null;
     }
 
-    private static bool AwaitsParties(JobValues v) => v.Rule.Groups > 0 || PartyLossKey.MayWait(v);
+    private static string? WithoutTrees(JobValues v)
+    {
+        if (v is not { Model: not Model, Task.HasModel: true })
+        {
+            return null;
+        }
 
-    private static string? WithoutTrees(JobValues v) =>
-        v is { Model: not Model, Task.HasModel: true }
-        && v.FirstChanged(Group.Settings.Select(s => s.Key).Where(key => key != PartyDeadline.Key || !AwaitsParties(v))) is { } odd
-            ? $"{odd} is set, which only trees have, and model is {v.Model}. Leave it out, or set model to trees."
+        if (v.FirstChanged(Group.Settings.Select(s => s.Key).Except([PartyDeadline.Key])) is { } odd)
+        {
+            return $"{odd} is set, which only trees have, and model is {v.Model}. Leave it out, or set model to trees.";
+        }
+
+        return v.FirstChanged(PartyDeadline.Key) is not null && v.Rule.Groups == 0 && !PartyLossKey.MayWait(v)
+            ? "party-deadline is set, but the job waits for no party. Leave it out, or set on-party-lost to wait."
             : null;
+    }
 }

@@ -44,7 +44,7 @@ internal sealed class DifferencingAttack
 
     public void Write(TextWriter output)
     {
-        output.WriteLine($"Sites with unlike classes train for {Rounds} rounds. The adversary has only each round's sum and its parties.\n");
+        output.WriteLine($"Sites with non-IID data train for {Rounds} rounds. The adversary has only the sums and their parties.\n");
         var table = new TextTable("run", "rule", "sites isolated", "best cosine", "accuracy", "warned");
         foreach (var row in _rows)
         {
@@ -56,7 +56,7 @@ internal sealed class DifferencingAttack
             """
 
             The sums are solved for each site's mean update by least squares. Where no site is isolated, the estimate is the mean of
-            its group or of all sites, and the cosine is that mean's likeness to one member. With on-party-lost set to wait, the run
+            its group or of all sites, and the cosine is that mean's similarity to one member. With on-party-lost set to wait, the run
             waits until the site returns. A server samples in groups, and a local run individually.
 
             """

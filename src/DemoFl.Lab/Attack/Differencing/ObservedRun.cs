@@ -49,6 +49,7 @@ internal sealed class ObservedRun
     /// <summary>Runs to the end, and returns the final model's test accuracy.</summary>
     public double Play(CancellationToken cancellation)
     {
+        var test = _job.HeldOut ?? throw new CliException("--data has no test examples. Use a dataset that has some.");
         var machine = new CoordinatorMachine(_rules, new CoordinatorProgress(default, default, 0, Next()), entropy: 0);
         _sites.ForEach(Arrive);
         while (_inputs.TryDequeue(out var input))
@@ -58,7 +59,6 @@ internal sealed class ObservedRun
             effects.ForEach(effect => Carry(effect, cancellation));
         }
 
-        var test = _job.HeldOut ?? throw new CliException("--data has no test examples. Use a dataset that has some.");
         return Evaluator.Evaluate(_job.Model!, _model, test, cancellation).Accuracy;
     }
 

@@ -145,7 +145,7 @@ public sealed class TrainingParty(
 
     private async Task<PartyAnswer> EvaluateAsync(RoundSpec spec, IRoundContent content, CancellationToken cancellation)
     {
-        // Declining, instead of sending zeros, keeps at least k_min parties behind every validation metric.
+        // Declining keeps at least k_min parties behind every validation metric, but would abort a round of fixed parties.
         if (Validator is not { HasValidationData: true })
         {
             return HasFixedParties

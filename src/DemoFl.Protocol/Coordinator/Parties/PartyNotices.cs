@@ -21,8 +21,8 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
         foreach (var party in exposed)
         {
             string text =
-                $"the parties changed between two sums, so their difference can reveal the update of {party.Name}. "
-                + "To prevent that, set on-party-lost to wait, or set an epsilon";
+                $"the parties changed between two sums, so their difference can reveal the update or totals of {party.Name}. "
+                + "To prevent that, set on-party-lost to wait without a fraction, or set an epsilon";
             Warn(TrainingCodes.PartyExposed.Of(party.Name, text), effects);
             TellOwner(party.Node, record, effects);
         }
@@ -62,7 +62,7 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
 
         if (record.IsFixed && !_recorded.Contains(member.Node))
         {
-            string text = $"{member.Name} is left out, because the job's parties were fixed without it. Start a new job to include it";
+            string text = $"{member.Name} is left out, because it was late for the job's roll call or did not answer it";
             Warn(TrainingCodes.PartyLeftOut.Of(member.Name, text), effects);
         }
 

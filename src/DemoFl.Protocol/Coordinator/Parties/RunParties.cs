@@ -8,7 +8,7 @@ namespace DemoFl.Protocol;
 /// </summary>
 internal sealed class RunParties(CoordinatorRules rules, Membership members, PartyRecord? stored)
 {
-    /// <summary>A party that misses so many roll calls in a row is left out. A refusal or a missed deadline counts for all of them.</summary>
+    /// <summary>A party that fails in so many roll calls in a row is left out. A refusal or a missed deadline counts for all.</summary>
     private const int RollCallAttempts = 2;
 
     private static readonly NextStep.End Overdue = new(false, "a party was absent for longer than party-deadline");
@@ -20,9 +20,31 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
 
     public bool NeedsRollCall => rules.OnPartyLost == PartyLossPolicy.Wait && !IsFixed;
 
+    /// <summary>The end of the wait that <see cref="DelaysRollCall"/> has begun, or null.</summary>
+    public TimeSpan? RollCallDeadline { get; private set; }
+
     public bool IsFixed => _record.IsFixed;
 
     private bool TracksExposure => rules.OnPartyLost == PartyLossPolicy.Continue && !_record.IsSampledIndividually;
+
+    /// <summary>Whether the roll call waits for the job's number of parties: a passing fault would leave one out for good.</summary>
+    public bool DelaysRollCall(Func<NodeId, bool> isEligible, TimeSpan now)
+    {
+        if (!NeedsRollCall || RollCallDeadline <= now)
+        {
+            return false;
+        }
+
+        int accounted = _names.Keys.Count(party => isEligible(party) || _missedRollCalls.GetValueOrDefault(party) >= RollCallAttempts);
+        if (accounted >= rules.MinimumNodes)
+        {
+            RollCallDeadline = null;
+            return false;
+        }
+
+        RollCallDeadline ??= now + (rules.GatheringPatience ?? rules.PartyDeadline);
+        return true;
+    }
 
     /// <summary>The step with the fixed set as its parties, if there is one.</summary>
     public NextStep Bind(NextStep next)
@@ -54,7 +76,7 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
         {
             Reason =
                 $"{Overdue.Reason} ({string.Join(", ", names.Take(10))}), and a sum without it would reveal its part; "
-                + "resume the run when it is back",
+                + "resume the run when it is back with the same key, or start a new job",
         };
     }
 
@@ -83,13 +105,22 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
             return SamplingGroups.Draw(_record, draw, rules);
         }
 
+        // The job has enough parties for groups, and some are away. Individual draws would expose all of them.
+        if (question.Weights.IsEmpty && rules.MinimumNodes >= 2 * rules.KMin && eligible <= rules.Encoding.MostParties)
+        {
+            return draw.Eligible;
+        }
+
         Store(_record with { IsSampledIndividually = true }, effects);
         return draw.Individually(question, rules);
     }
 
     /// <summary>Fixes the set, after a roll call that all of these parties have answered.</summary>
-    public void Fix(ImmutableArray<NodeId> parties, List<CoordinatorEffect> effects) =>
+    public void Fix(ImmutableArray<NodeId> parties, List<CoordinatorEffect> effects)
+    {
+        RollCallDeadline = null;
         Store(new PartyRecord(new ValueList<RecordedParty>(parties.Select(Named))) { IsFixed = true }, effects);
+    }
 
     /// <summary>Counts a sum as revealed before any leader is asked for it: even a broken release unmasks a prefix.</summary>
     public void BeforeRelease(RoundOrder round, PartySet intersection, List<CoordinatorEffect> effects)
@@ -113,7 +144,9 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
                 null => 0,
                 OutCause.Late => misses + RollCallAttempts,
                 OutCause.Declined when round.DeclineOf(party).IsFinal => misses + RollCallAttempts,
-                _ => misses + 1,
+                OutCause.Declined when round.DeclineOf(party) is { Kind: not DeclineKind.Outage, Cause: not DeclineCause.NoKeys } =>
+                    misses + 1,
+                _ => misses,
             };
         }
     }

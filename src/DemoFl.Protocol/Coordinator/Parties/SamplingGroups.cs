@@ -32,12 +32,17 @@ internal static class SamplingGroups
         var groupOf = record.Parties.ToDictionary(party => party.Node, party => party.Group);
         Member[][] groups = [.. draw.Eligible.GroupBy(member => groupOf[member.Node], (_, members) => members.ToArray())];
 
+        var shuffled = draw.Randomness.Draw(groups, groups.Length);
+
+        // Rounding at random keeps the mean share at the job's fraction.
+        double uniform = draw.Randomness.Below(int.MaxValue) / (double)int.MaxValue;
+        int wanted = (int)((groups.Length * rules.Fraction) + uniform);
+
         // A group of k with a party that never answers has no sum on its own, so each failed attempt adds a group.
-        int wanted = (int)Math.Round(groups.Length * rules.Fraction, MidpointRounding.AwayFromZero);
         wanted = Math.Max(1, wanted) + draw.FailedAttempts;
         long room = Math.Min(rules.Encoding.MostParties, RoundSpec.MaxParticipants);
         List<Member> sample = [];
-        foreach (var (index, group) in draw.Randomness.Draw(groups, groups.Length).Index())
+        foreach (var (index, group) in shuffled.Index())
         {
             bool isEnough = index >= wanted && sample.Count(member => !draw.Objects(member)) >= rules.KMin;
             bool isFull = sample.Count >= rules.KMin && sample.Count + group.Length > room;

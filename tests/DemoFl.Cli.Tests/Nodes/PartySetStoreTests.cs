@@ -1,7 +1,7 @@
 using DemoFl.Node.Owner;
 using DemoFl.Protocol;
 
-namespace DemoFl.Node.Tests;
+namespace DemoFl.Cli.Tests.Nodes;
 
 public sealed class PartySetStoreTests : FolderTests
 {
@@ -26,6 +26,7 @@ public sealed class PartySetStoreTests : FolderTests
         store.Store(Run, Parties);
         File.WriteAllBytes(Folder["node", "fixed-parties", $"{Run}"], []);
 
-        Assert.Throws<RecordException>(() => store.Find(Run));
+        const string Message = "{file} is damaged. Restore it, or delete it to accept the parties that the server names.";
+        ErrorTable.AssertSays(Message, ExitCode.Refused, Assert.Throws<RecordException>(() => store.Find(Run)).Message);
     }
 }
