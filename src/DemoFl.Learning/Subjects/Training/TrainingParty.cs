@@ -148,9 +148,7 @@ public sealed class TrainingParty(
         // Declining keeps at least k_min parties behind every validation metric, but would abort a round of fixed parties.
         if (Validator is not { HasValidationData: true })
         {
-            return HasFixedParties
-                ? AnswerOf(spec, new TrainingResult(0, 0, 0, 0), hasValidationData: false)
-                : throw new NoAnswerException("this party has no validation data");
+            return WithoutValidationData(spec);
         }
 
         var (model, isSpare) = await content.ValuesAsync(cancellation);
@@ -162,7 +160,7 @@ public sealed class TrainingParty(
 
         if (result.Evaluated == 0 && result.Metrics.All(m => m.Count == 0))
         {
-            throw new NoAnswerException("this party has no validation data");
+            return WithoutValidationData(spec);
         }
 
         if (spec.Details!.Metrics.Except(result.Metrics.Select(m => m.Name)).FirstOrDefault() is { } missing)
@@ -172,6 +170,11 @@ public sealed class TrainingParty(
 
         return AnswerOf(spec, result with { SampleCount = 0 }, hasValidationData: true);
     }
+
+    private LanesAnswer WithoutValidationData(RoundSpec spec) =>
+        HasFixedParties
+            ? AnswerOf(spec, new TrainingResult(0, 0, 0, 0), hasValidationData: false)
+            : throw new NoAnswerException("this party has no validation data");
 
     private static LanesAnswer AnswerOf(RoundSpec spec, TrainingResult evaluation, bool hasValidationData)
     {
