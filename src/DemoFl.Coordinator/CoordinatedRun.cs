@@ -43,12 +43,16 @@ public sealed class CoordinatedRun : IDisposable
             progress.CommittedRounds,
             job.Definition.NextAfter(progress),
             progress.Unfinished
-        );
+        )
+        {
+            Parties = progress.Parties,
+        };
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var oneAtATime = new OneAtATime(observers);
         Vectors = new VectorIntake(vectorMemoryBytes, Path.Combine(durable.Folder, RunFiles.Spill));
         _work = new RoundWork(job, durable, Vectors, Traffic, progress, oneAtATime, loggers.CreateLogger<RoundWork>())
         {
+            HasEarlierNodes = () => Sessions.All.Any(session => !session.KnowsContributors),
             Checks = job.Definition.CreateChecks(node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
         };
         Loop = new CoordinatorLoop(

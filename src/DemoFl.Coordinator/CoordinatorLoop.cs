@@ -57,6 +57,9 @@ public sealed class CoordinatorLoop(
     /// <summary>Gives the cause for which the named site cannot take part, or null.</summary>
     internal Func<string, string?>? ObstacleOf { get; set; }
 
+    /// <summary>Takes an exposed party, so that its owner can be told later if its session is gone or dead.</summary>
+    internal Action<NodeId>? OnExposed { get; set; }
+
     /// <summary>Number of queued inputs.</summary>
     public int Waiting => _inbox.Waiting;
 
@@ -189,6 +192,11 @@ public sealed class CoordinatorLoop(
 
     private async ValueTask CarryAsync(CoordinatorEffect effect)
     {
+        if (effect is CoordinatorEffect.Send { Message: ServerMessage.PartyExposed { BySampling: false } } notice)
+        {
+            OnExposed?.Invoke(notice.To);
+        }
+
         switch (effect)
         {
             case CoordinatorEffect.Journal m:
@@ -305,6 +313,7 @@ public sealed class CoordinatorLoop(
             IsAuthenticated = job.Rules.AuthenticatesNodes,
             Reseals = job.Rules.Care.OnLoss == LossPolicy.Reseal,
             PartiesMayVary = job.Rules.Groups == 0 && (admitsMore || parties > job.Rules.KMin),
+            HasFixedParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait,
             HasStandby = machine.HasStandby,
             NeededPartiesLead = partiesLead && round.KMin >= round.Participants.Length,
         }.ToGuarantee();

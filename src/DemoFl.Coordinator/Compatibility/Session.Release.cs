@@ -11,12 +11,19 @@ public sealed partial class Session
 
     internal NodeRelease Release { get; init; } = NodeRelease.Current;
 
+    internal bool HearsOfExposure { get; init; }
+
+    /// <summary>Whether the node knows a <see cref="ContributorCount"/>, which came with the same release.</summary>
+    internal bool KnowsContributors => HearsOfExposure;
+
     /// <summary>Whether the node can verify the message. It may have joined as an older release before the machine saw it arrive.</summary>
     internal bool Understands(ServerMessage message) =>
         message switch
         {
             ServerMessage.PartiesExpected => SignsEarly,
             ServerMessage.RoundOpened { Spec.HasChecksum: true } when !KnowsChecksum => false,
+            ServerMessage.PartyExposed => HearsOfExposure,
+            ServerMessage.RoundOpened { Spec: SubjectOrder { Terms.Contributors.Withheld.Count: > 0 } } => KnowsContributors,
             ServerMessage.RoundOpened { Spec: RoundSpec { Details: not null } } => !IsLegacy,
             _ => true,
         };

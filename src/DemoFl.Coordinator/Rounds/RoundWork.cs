@@ -51,6 +51,9 @@ public sealed class RoundWork(
     /// <summary>The checks that warn the analyst, or null for none.</summary>
     internal TrainingChecks? Checks { get; init; }
 
+    /// <inheritdoc cref="RoundSum.HasEarlierNodes"/>
+    internal Func<bool> HasEarlierNodes { get; init; } = () => false;
+
     /// <summary>Null for a resumed run, whose files already use the space that the check would ask for.</summary>
     internal DiskCheck? Disk { get; set; }
 
@@ -167,6 +170,7 @@ public sealed class RoundWork(
         var check = new SumCheck(order, job.Definition.Task.IsBuiltIn, finding => Warn(finding));
         var (before, sum) = (_state, check.Verified(_closing!.Plus(sums).Over(parties)));
         Checks?.OnSum(order, sum with { Answers = [.. sum.Answers.Where(answer => answer is not CorruptAnswer)] });
+        sum = sum with { PartyIds = effect.Intersection.Contributions.Select(c => c.Party), HasEarlierNodes = HasEarlierNodes() };
         var step = _subject.Take(before, order, sum);
         var commit = job.Definition.CommitOf(order.Round, parties, step);
         if (ParticipationOf is { } describe)
@@ -216,7 +220,7 @@ public sealed class RoundWork(
         }
         catch (RescaleException e)
         {
-            answer = new CoordinatorInput.Rescaled(round, e.Limits);
+            answer = new CoordinatorInput.Rescaled(round, e.Limits) { Contributors = e.Contributors };
         }
         catch (UnusableSumException e) when (e.Told is { } told)
         {

@@ -49,26 +49,25 @@ internal static partial class TrainingCodes
         "Keep the same file on every server until a job ends."
     );
 
-    public static readonly DiagnosticCode MetricExposed = new(
-        "metric-exposed",
+    public static readonly DiagnosticCode PartyExposed = new(
+        "party-exposed",
         Analyst,
-        "Fewer than `k-min` parties report a named metric, or only some report an accuracy, so the total can reveal their own "
-            + "figures. The check of named metrics needs exact averaging.",
-        "Let every trainer report the metric, or none."
+        "A party was lost or joined, so a difference of sums can cover fewer than `k-min` parties, this one among them.",
+        "Set `on-party-lost` to `wait`, or set an `epsilon`. Tell the owner if that node is of an earlier release or does not return."
     );
 
-    public static readonly DiagnosticCode ValidationExposed = new(
-        "validation-exposed",
+    public static readonly DiagnosticCode SamplingExposes = new(
+        "sampling-exposes",
         Analyst,
-        "Two sets that differ by fewer than `k-min` parties validated one model, so the difference reveals those parties' metrics.",
-        "Remove `evaluate-every` if the trainers validate every model anyway."
+        "Parties are sampled individually, so the sums of several rounds can be solved for each party's mean update.",
+        "Leave `fraction` at 1, or use twice `k-min` parties without sampling weights, which are then sampled in groups."
     );
 
-    public static readonly DiagnosticCode GradientExposed = new(
-        "gradient-exposed",
+    public static readonly DiagnosticCode PartyLeftOut = new(
+        "party-left-out",
         Analyst,
-        "A party left or joined during a pooled fit, so the difference of two sums can reveal its gradient.",
-        "Name the job's `sites`, and set `k-min` to their number."
+        "A site joined after the roll call or did not answer it, so the job's fixed parties do not include it.",
+        "Fix the cause for which the site was dropped, or count it in `parties`, and start a new job."
     );
 
     public static readonly DiagnosticCode SgdImplied = new(

@@ -71,6 +71,40 @@ internal sealed class JobDesk : IJobDesk
         }
     }
 
+    ModelOrigin? IJobDesk.OriginOf(V1.JobEntry job)
+    {
+        try
+        {
+            var values = ValuesOf(job.Settings);
+            var declared = values.Task.DeclarationOf(values);
+            if (!declared.TrainsWeights || declared.Protection == Learning.Protection.Dp || !values.Delivery.HasLeaders)
+            {
+                return null;
+            }
+
+            string[] columns = JobInput.Schema.CopyIn(job.Folder) is { } schema ? Learning.TableTask.Read(schema).ColumnNames : [];
+            string start =
+                job.Inputs.FirstOrDefault(input => input.Name == JobInput.Start.Name)?.Sha256
+                ?? $"{values.Model} {values.Seed} {string.Join(',', columns)}";
+            string? path = JobInput.Start.CopyIn(job.Folder);
+            bool isSolver = values is { IsExact: true, Fraction: 1 } && path is not null && HasOnlyBuffers(path);
+            return new ModelOrigin(values.TextOf(QueueKeys.Dataset), start, values.IsLbfgs || isSolver, values.KMin);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            // A job of another release, or a damaged one, must not fail the others.
+            return null;
+        }
+    }
+
+    /// <summary>Reads only the header, so that comparing jobs loads no model.</summary>
+    private static bool HasOnlyBuffers(string model)
+    {
+        using var file = File.OpenRead(model);
+        var (layout, metadata, _) = Learning.Safetensors.ReadHeader(file);
+        return new Learning.ModelBuffers(layout, metadata).Names.Count == layout.Tensors.Count;
+    }
+
     public IRunObserver Observe(TextWriter events) => new EventLines(events) { IsJobLog = true };
 
     public void Conclude(TextWriter events, JobOutcome outcome) =>

@@ -23,6 +23,16 @@ public enum LossPolicy
     Abort = 2,
 }
 
+/// <summary>A run's response to a party that is lost or joins. Two sums that differ by one party reveal that party's part.</summary>
+public enum PartyLossPolicy
+{
+    /// <summary>The parties stay fixed: the run waits for a lost party, and leaves a newcomer out.</summary>
+    Wait = 1,
+
+    /// <summary>The run continues with the parties that are present, and reports those that it exposes.</summary>
+    Continue = 2,
+}
+
 /// <summary>How leaders are watched, replaced and relieved (DESIGN section 7).</summary>
 /// <param name="Heartbeat">t_h, between two beats to a leader, 50 ms to 1 min.</param>
 /// <param name="MissedBeats">After so many unanswered beats in a row a leader is lost, 1 to 100.</param>
@@ -107,6 +117,12 @@ public sealed record CoordinatorRules(
     /// <summary>How leaders are watched, replaced and relieved.</summary>
     public LeaderCare Care { get; init; } = LeaderCare.Default;
 
+    /// <summary>The response to a change of parties; null if the run is exempt, or if its task names the parties itself.</summary>
+    public PartyLossPolicy? OnPartyLost { get; init; }
+
+    /// <summary>The longest absence of a party under <see cref="PartyLossPolicy.Wait"/>. The run then ends, and can be resumed.</summary>
+    public TimeSpan PartyDeadline { get; init; } = TimeSpan.FromMinutes(30);
+
     /// <summary>Whether pair keys come from the hybrid suite alone, so that nodes of the first release cannot take part.</summary>
     public bool HybridKeys { get; init; }
 
@@ -167,7 +183,11 @@ public sealed record CoordinatorRules(
 /// Where a run stands, from its journal: the highest numbers ever opened, how much is committed, what follows from that, and the round that was closing.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CoordinatorProgress(Term LastTerm, Round LastRound, int CommittedRounds, NextStep Next, UnfinishedRound? Unfinished = null);
+public sealed record CoordinatorProgress(Term LastTerm, Round LastRound, int CommittedRounds, NextStep Next, UnfinishedRound? Unfinished = null)
+{
+    /// <summary>The last record of the run's parties, or null.</summary>
+    public PartyRecord? Parties { get; init; }
+}
 
 /// <summary>
 /// A round whose closing record is durable and whose end is not: all leaders have signed its intersection, and those whose processes live still have their sums.

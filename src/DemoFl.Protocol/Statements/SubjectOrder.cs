@@ -9,6 +9,9 @@ namespace DemoFl.Protocol;
 /// <param name="RingBits">k: sums are taken in Z_2^k.</param>
 public sealed record SubjectTerms(string Subject, Hash256 Content, int Length, int RingBits = 64)
 {
+    /// <summary>The count of contributors; null for none.</summary>
+    public ContributorCount? Contributors { get; init; }
+
     /// <summary>The noise that each leader adds to its sum; null for none.</summary>
     public NoiseTerms? Noise { get; init; }
 }
@@ -77,6 +80,11 @@ public sealed record SubjectOrder(
             .UInt64((ulong)UploadDeadline.Ticks)
             .UInt64((ulong)CloseDeadline.Ticks)
             .Nodes(Participants);
+        if (Terms.Contributors is { Withheld: { Count: > 0 } withheld })
+        {
+            writer = withheld.Aggregate(writer.Text("withheld").Int32(withheld.Count), (w, figure) => w.Int32(figure));
+        }
+
         return WithChecksumSwitch(Noise?.AddTo(writer) ?? writer);
     }
 }

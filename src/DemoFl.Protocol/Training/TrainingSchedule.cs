@@ -72,6 +72,7 @@ public static class TrainingSchedule
             new TrainingQuestion(model, clip, TrainingStage.Training)
             {
                 Details = details with { Purpose = RoundPurpose.Evaluation, Index = trained, Tensors = 0 },
+                LacksValidators = !history.CanValidate,
                 IfSkipped = next is NextStep.End end
                     ? end with
                     {
@@ -115,6 +116,12 @@ public static class TrainingSchedule
     private static bool IsEvaluationDue(TrainingOptions options, TrainingHistory history, int trained, bool isFinal)
     {
         if (trained == 0 || history.IsEvaluation || history.IsFinal)
+        {
+            return false;
+        }
+
+        // The next training round validates this model. Two measurements would differ by a party that misses one of them.
+        if (!isFinal && history is { ValidatesInTraining: true, ValidatesInPart: false })
         {
             return false;
         }

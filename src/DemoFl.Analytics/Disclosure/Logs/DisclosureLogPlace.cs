@@ -24,6 +24,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         OwnerBook.WeightsPathOf,
         FormatLog.PathOf,
         StepLog.PathOf,
+        LoggedFit.PathOf,
     ];
 
     /// <summary>The hash keeps equal file names in different folders apart.</summary>

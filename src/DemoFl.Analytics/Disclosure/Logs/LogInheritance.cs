@@ -17,6 +17,7 @@ internal static class LogInheritance
         OwnValidation.PathOf,
         FormatLog.PathOf,
         StepLog.PathOf,
+        LoggedFit.PathOf,
     ];
 
     /// <summary>Returns whether the earlier log had anything new. It is only read.</summary>

@@ -78,6 +78,43 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         }
     }
 
+    /// <summary>
+    /// Admits training or an evaluation. A new set that is within k sites of an earlier job's needs an approval, whatever the columns: two
+    /// fits always share the numbers of rows.
+    /// </summary>
+    /// <exception cref="NoAnswerException">The approval is missing.</exception>
+    public void RequireApprovalOf(LoggedFit fit, string[] columns, int kMin)
+    {
+        var fits = LoggedFit.Read(source.Book).FindAll(other => other.IsEvaluation == fit.IsEvaluation);
+
+        // A run's earlier entries may be of attempts that summed nothing.
+        if (fits.GroupBy(other => other.Run).Any(run => run.Last().Sites.SequenceEqual(_parties)))
+        {
+            return;
+        }
+
+        List<Answer> earlier = [.. fits.Where(other => other.Run != fit.Run).Select(other => new Answer(Text: null, other.Sites, []))];
+        if (!fit.IsEvaluation)
+        {
+            // The other entries are also among the questions, which name their run.
+            earlier.AddRange(book.Answers.Select(AnswerOf).Where(answer => answer.Parties is [Unrecorded]));
+            earlier.AddRange(Questions.Where(q => q.Run != fit.Run).Select(q => new Answer(q.Text, q.Sites, [])));
+        }
+
+        string[] exposed = [.. earlier.Select(DifferenceTo).Where(sites => sites.Count() < kMin).SelectMany(sites => sites).Distinct()];
+        if (exposed is not [])
+        {
+            string rule = $"with an earlier job, training reveals the totals of {NamesOf(exposed)}; name the same sites, or set an epsilon";
+            string title = $"training with a changed set of {_parties.Length} sites";
+            var request = new OwnerRequest(RequestKind.Question, $"question: training\nsites: {_group}\n", title)
+            {
+                Details = [$"It was refused: {rule}.", $"An approval covers all training with {NamesOf(_parties)}."],
+                Summary = RequestRatings.OfFit(columns),
+            };
+            source.Consent.RequireQuestion(request, rule);
+        }
+    }
+
     /// <summary>The request to adopt the round's parties. It has the same ID at every site.</summary>
     public OwnerRequest AdoptionRequest(TableQuery query)
     {

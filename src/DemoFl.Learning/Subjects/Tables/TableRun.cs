@@ -36,6 +36,14 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     /// <inheritdoc/>
     public string Name => "training";
 
+    private static Diagnostic FewHoldOut => HeldOutContributors.Warning("Hold out rows at more sites, or set test=0 at all of them");
+
+    private static Diagnostic SitesChanged =>
+        TrainingCodes.EvaluationWithheld.Of(
+            "the evaluation is withheld: sites with held-out rows have left, or the owners have not approved a set of sites that "
+                + "differs from an earlier job's. Run the job again with all its sites"
+        );
+
     private FederatedAveraging Averaging => new(rules, model, heldOut, model.Layout) { Strategy = Strategy };
 
     /// <inheritdoc/>
@@ -52,10 +60,13 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         next = next is NextStep.Ask { Question: TrainingQuestion { IfSkipped: { } skipped } question }
             ? new NextStep.Ask(question with { IfSkipped = BeforeEnd(skipped) })
             : BeforeEnd(next);
+        next = MetricContributors.AddTo(next, current, rules);
         return Strategy is null ? next : StrategyMemory.Weigh(next, state);
 
         NextStep BeforeEnd(NextStep step) =>
-            step is NextStep.End { Succeeded: true } && !history.IsFinal && isJudgedByOwners ? AskEvaluation(state) : step;
+            step is NextStep.End { Succeeded: true } && !history.IsFinal && isJudgedByOwners && !HasFewValidators(history)
+                ? AskEvaluation(state, history)
+                : step;
     }
 
     /// <inheritdoc/>
@@ -73,13 +84,22 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
         if (order is not SubjectOrder other)
         {
-            return Averaging.Take(current, (RoundSpec)order, sum);
+            var step = Averaging.Take(current, (RoundSpec)order, sum);
+            bool endsUnevaluated =
+                isJudgedByOwners
+                && HasFewValidators(((TrainingState)step.State).HistoryUnder(rules))
+                && Next(step.State) is NextStep.End or NextStep.Ask { Question: TrainingQuestion { IfSkipped: NextStep.End } };
+            return endsUnevaluated ? step with { Diagnostics = [.. step.Diagnostics, FewHoldOut] } : step;
         }
 
         long[] words = sum.Integers();
         var history = current.HistoryUnder(rules) with { IsEvaluation = false, Measured = null };
         List<Diagnostic> limits = [],
             unresolved = [];
+        var columns = new ColumnContributors(TablePreparation.For(task, order), order);
+        var withheld = other.Terms.Subject == Evaluation
+            ? CountEvaluators(order, words, sum.Parties, history)
+            : columns.Take(words, sum.Parties, rules.KMin, sum.HasEarlierNodes);
         var next = other.Terms.Subject switch
         {
             Evaluation => new EvaluatedState(current, words)
@@ -92,6 +112,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
                 limits = TablePreparation.For(task, order).Apply(words, sum.Parties, layer, out unresolved)
             ),
         };
+        limits.AddRange(withheld is null ? [] : [withheld]);
         bool isFirst = current.CommittedRounds == 0;
         unresolved.AddRange(isFirst && PoissonLoss.Warning(task, rules.Training.LearningRate) is { } warning ? [warning] : []);
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0)) { Diagnostics = [.. limits, .. unresolved] };
@@ -113,6 +134,27 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         return current.CommittedRounds > rules.PreparationRounds ? Averaging.Show(current) : new SubjectReport();
     }
 
+    /// <summary>Whether training has counted some parties with held-out rows, but too few. Earlier nodes are in that count.</summary>
+    private bool HasFewValidators(TrainingHistory history)
+    {
+        bool hasEnough = rules.Fraction < 1 ? history.CanValidate : history.Validators >= rules.KMin;
+        return rules.Delivery.HasLeaders && history.Validators > 0 && !hasEnough;
+    }
+
+    /// <summary>Removes the metrics that have too few contributors from an evaluation, and says so.</summary>
+    private Diagnostic? CountEvaluators(RoundOrder order, long[] sum, int parties, TrainingHistory history)
+    {
+        long contributors = HeldOutContributors.Take(order, sum, parties, rules.KMin, history.NonValidators);
+        if (contributors < Math.Min(rules.KMin, parties) && (contributors > 0 || history.Validators > 0))
+        {
+            return history.Validators >= rules.KMin ? SitesChanged : FewHoldOut;
+        }
+
+        return FederatedMetrics.For(task.Objective, sum.Length).RemoveRareAuc(sum, contributors, rules.KMin)
+            ? TrainingCodes.AucWithheld.Of("the evaluation has no AUC, because fewer than k-min sites hold out rows of several classes")
+            : null;
+    }
+
     private TrainingState Prepared(TrainingState state, Round round, Action<Span<float>> change)
     {
         var prepared = ModelStep.Apply(state, model.Layout, parameters =>
@@ -132,15 +174,21 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     private NextStep.Ask AskPreparation(SubjectState state)
     {
         string subject = QueryLevels.SubjectOf(Preparation, Level ?? ProtectionLevel.Strict);
-        var question = QuestionOf(subject, state, new TablePreparation(task).Length) with { TakesAllUntil = new Round(2) };
+        var question = CountedQuestionOf(subject, state, new TablePreparation(task).Length) with { TakesAllUntil = new Round(2) };
         return new(Level is null ? TablePreparation.WithFallback(question, task) : question);
     }
 
-    private NextStep.Ask AskEvaluation(SubjectState state)
+    /// <summary>The first attempts need every party, so that the set which nodes compare with earlier jobs is that of the sum.</summary>
+    private NextStep.Ask AskEvaluation(SubjectState state, TrainingHistory history)
     {
         var metrics = new FederatedMetrics(task.Objective);
-        return new(metrics.WithFallback(QuestionOf(Evaluation, state, metrics.Length)));
+        var question = CountedQuestionOf(Evaluation, state, metrics.Length);
+        bool hidesSites = rules.OnPartyLost is not null && history.Validators > 0;
+        return new(metrics.WithFallback(question with { TakesAllUntil = hidesSites ? history.ModelRound.Next.Next : null }));
     }
+
+    private SubjectQuestion CountedQuestionOf(string subject, SubjectState state, int length) =>
+        new(new SubjectTerms(subject, state.Hash, length) { Contributors = rules.Delivery.HasLeaders ? new() : null });
 
     private static SubjectQuestion QuestionOf(string subject, SubjectState state, int length) =>
         new(new SubjectTerms(subject, state.Hash, length));

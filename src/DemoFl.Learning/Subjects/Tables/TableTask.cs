@@ -130,6 +130,9 @@ public sealed partial class TableTask
     /// <summary>Selects the rows to train and evaluate on; null for all.</summary>
     internal RowFilter? Filter { get; }
 
+    /// <summary>The names of the input columns and the target.</summary>
+    internal string[] ColumnNames => [.. Schema.Inputs.Select(input => Schema.Fields[input].Name), Target.Name];
+
     internal string? FilterText => Filter?.Text;
 
     /// <summary>Whether any input has a <see cref="SchemaField.FixedScale"/>.</summary>

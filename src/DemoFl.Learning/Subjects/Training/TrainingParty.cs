@@ -28,6 +28,9 @@ public sealed class TrainingParty(
 
     internal UpdateDither Dither { get; init; }
 
+    /// <summary>Whether every round needs this party. The server then asks for an evaluation only if k_min parties can validate.</summary>
+    internal bool HasFixedParties { get; init; }
+
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) => DetailsObjection((RoundSpec)order) ?? watch.Objection((RoundSpec)order);
 
@@ -142,10 +145,10 @@ public sealed class TrainingParty(
 
     private async Task<PartyAnswer> EvaluateAsync(RoundSpec spec, IRoundContent content, CancellationToken cancellation)
     {
-        // Declining, instead of sending zeros, keeps at least k_min parties behind every validation metric.
+        // Declining keeps at least k_min parties behind every validation metric, but would abort a round of fixed parties.
         if (Validator is not { HasValidationData: true })
         {
-            throw new NoAnswerException("this party has no validation data");
+            return WithoutValidationData(spec);
         }
 
         var (model, isSpare) = await content.ValuesAsync(cancellation);
@@ -157,7 +160,7 @@ public sealed class TrainingParty(
 
         if (result.Evaluated == 0 && result.Metrics.All(m => m.Count == 0))
         {
-            throw new NoAnswerException("this party has no validation data");
+            return WithoutValidationData(spec);
         }
 
         if (spec.Details!.Metrics.Except(result.Metrics.Select(m => m.Name)).FirstOrDefault() is { } missing)
@@ -165,8 +168,18 @@ public sealed class TrainingParty(
             throw new NoAnswerException($"its trainer does not report the job's metric '{missing}'");
         }
 
+        return AnswerOf(spec, result with { SampleCount = 0 }, hasValidationData: true);
+    }
+
+    private LanesAnswer WithoutValidationData(RoundSpec spec) =>
+        HasFixedParties
+            ? AnswerOf(spec, new TrainingResult(0, 0, 0, 0), hasValidationData: false)
+            : throw new NoAnswerException("this party has no validation data");
+
+    private static LanesAnswer AnswerOf(RoundSpec spec, TrainingResult evaluation, bool hasValidationData)
+    {
         var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
-        new TrainingLanes(spec, lanes).Write(result with { SampleCount = 0 }, clipped: 0, hasValidationData: true);
+        new TrainingLanes(spec, lanes).Write(evaluation, clipped: 0, hasValidationData);
         return new LanesAnswer(lanes);
     }
 

@@ -1,0 +1,18 @@
+namespace DemoFl.Protocol;
+
+/// <summary>
+/// Asks each party to mark the figures that it lacks, such as a metric or a column's mean. Zeros would hide nobody, so such a party sends
+/// random words until a round has counted k_min contributors. The task numbers its figures.
+/// </summary>
+/// <remarks>
+/// Earlier nodes ignore it, so only a <see cref="SubjectOrder"/>'s withheld figures are signed: they get noise, which would show if one
+/// party alone added it.
+/// </remarks>
+public sealed record ContributorCount
+{
+    /// <summary>The figures that have enough contributors. A party that lacks one sends zeros.</summary>
+    public ValueList<int> Shown { get; init; }
+
+    /// <summary>The figures that no party sends exactly.</summary>
+    public ValueList<int> Withheld { get; init; }
+}
