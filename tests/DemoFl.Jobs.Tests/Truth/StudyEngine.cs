@@ -1,0 +1,57 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+
+namespace DemoFl.Jobs.Tests.Truth;
+
+/// <summary>Runs a question's rounds on tables in memory, without files or disclosure logs.</summary>
+internal static class StudyEngine
+{
+    /// <param name="question">The question.</param>
+    /// <param name="sites">Each site's rows, with a value for each field of the schema.</param>
+    /// <param name="revision">The coordinator's <see cref="StudyState.Revision"/>.</param>
+    /// <param name="hasEarlierNode">Whether the first site follows revision 1 whatever the state says, as release 5 does.</param>
+    public static Study Run(
+        StudyQuestion question,
+        double[][][] sites,
+        int revision = StudyState.CurrentRevision,
+        bool hasEarlierNode = false
+    )
+    {
+        string[] parties = [.. sites.Select((_, site) => $"{site}")];
+        var study = new Study(new StudyState(StudyState.Current, question, parties, []) { Revision = revision });
+        var cohorts = Array.ConvertAll(sites, rows => RowsOf(study, rows));
+        while (study.Next is { } round)
+        {
+            long[] sum = new long[round.Words];
+            foreach (var (site, rows) in cohorts.Index())
+            {
+                long[] words = Answer(hasEarlierNode && site == 0 ? new Study(study.State with { Revision = 1 }) : study, rows);
+                Assert.Equal(sum.Length, words.Length);
+                sum = [.. sum.Zip(words, (a, b) => unchecked(a + b))];
+            }
+
+            study = new Study(study.State with { Sums = study.SumsAfter(sum) });
+        }
+
+        return study;
+    }
+
+    private static long[] Answer(Study study, StudyRows rows)
+    {
+        rows.Supplier = variable => study.SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows);
+        long[] words = study.Next!.Answer(rows);
+        if (study.Next.SignalsPersons)
+        {
+            words[0] = PersonSignal.AddTo(words[0], rows.Table);
+        }
+
+        return words;
+    }
+
+    private static StudyRows RowsOf(Study study, double[][] rows)
+    {
+        var columns = study.Analysis.Schema.Fields.Select((field, i) => (field.Name, Array.ConvertAll(rows, row => row[i])));
+        return new StudyRows(OwnerTable.Of(rows.Length, columns, salt: 1), study.Cohort, new CountNoise(OwnerBook.Transient().Key));
+    }
+}
