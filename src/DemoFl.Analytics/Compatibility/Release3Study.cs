@@ -49,6 +49,7 @@ internal static class Release3Study
         CountsEmptyFollowUp = false,
         SkipsWeightedPhSums = false,
         SignalsPersons = false,
+        OffersSiteChecks = false,
     };
 
     /// <summary>The signal needs only a coordinator that reads it, so it does not depend on the format.</summary>

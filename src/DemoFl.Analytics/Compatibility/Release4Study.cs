@@ -12,7 +12,8 @@ internal static class Release4Study
         CountsEmptyFollowUp = false,
         SkipsWeightedPhSums = false,
         SignalsPersons = false,
+        OffersSiteChecks = false,
     };
 
-    public static StudyRules RulesOf(StudyState state) => state.Revision == 0 ? Rules : StudyRules.Current;
+    public static StudyRules RulesOf(StudyState state) => state.Revision == 0 ? Rules : Release5Study.RulesOf(state);
 }

@@ -61,6 +61,9 @@ internal abstract class Analysis
     /// <summary>What the method multiplies with what, for the linear test. By default, every variable with every other.</summary>
     public virtual IEnumerable<Products> Weights => [new([.. Variables.Select(variable => new[] { variable })], [.. Variables])];
 
+    /// <summary>The groups with an intercept or baseline of their own; null if the method pools all sites' rows.</summary>
+    public virtual SiteStrata? Strata => null;
+
     /// <summary>The outcome, if it is a survival time.</summary>
     public virtual SurvivalOutcome? Survival => null;
 

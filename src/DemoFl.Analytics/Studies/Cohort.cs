@@ -22,6 +22,7 @@ internal sealed class Cohort
         Required = [.. Required, .. analysis.Propensity?.Model.Variables ?? []];
         Selecting = analysis.Survival?.FollowUp is { } followUp ? [.. Required, followUp] : Required;
         Unit = analysis.Unit;
+        BothArmsOf = analysis is { Strata: null, Propensity.NamesSites: true } ? analysis.Propensity : null;
         Fields = [.. Required.Concat(analysis.Variables).SelectMany(v => v.Fields).Union(Filter?.Fields ?? []).Order()];
         if (question.IsStrict)
         {
@@ -36,6 +37,13 @@ internal sealed class Cohort
 
     /// <inheritdoc cref="Analysis.Unit"/>
     public RowExpression? Unit { get; }
+
+    /// <summary>The weights of a pooled comparison, if sites with one arm are left out because no weight can balance them.</summary>
+    public Propensity? BothArmsOf { get; }
+
+    /// <summary>A further sentence for a message about too few rows, or empty.</summary>
+    public string OneArmRemark =>
+        BothArmsOf is null ? "" : ". A site with only one arm is left out too, because the propensity model has strata(site)";
 
     public RowExpression[] Required { get; }
 

@@ -1,3 +1,5 @@
+using DemoFl.Learning;
+
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>The counts with which a question begins. Those of rows that are left out have noise at level strict.</summary>
@@ -15,20 +17,40 @@ internal sealed record CohortSizes(long Rows, long Missing, long Sites, long Wit
 
     private const long SiteMask = (1L << SiteBits) - 1;
 
+    /// <summary>
+    /// See <see cref="Study.ChecksSites"/>. A node marks its count of rows. If all have, a fourth value is stored, so that an earlier
+    /// release refuses to continue the question.
+    /// </summary>
+    public bool ChecksSites { get; private init; }
+
     public static async Task<CohortSizes> OfAsync(Study study)
     {
-        double[] sums = await study.AskAsync(new StudyRound.Counts(3, IsExact: true, Count) { Redact = WithoutMereNoise });
+        double[] sums = await study.AskAsync(new StudyRound.Counts(3, IsExact: true, Count) { Redact = Stored, MayStoreMore = true });
+        if (sums[0] < 0)
+        {
+            // An earlier server has taken over, and left the marks in the count.
+            throw StudyState.Invalid();
+        }
+
         long shared = (long)sums[2];
-        return new CohortSizes((long)sums[0], Math.Max(0, (long)sums[1]), shared & SiteMask, shared >> SiteBits);
+        return new CohortSizes((long)sums[0], Math.Max(0, (long)sums[1]), shared & SiteMask, shared >> SiteBits)
+        {
+            ChecksSites = sums.Length > 3,
+        };
 
         IEnumerable<long> Count(StudyRows rows)
         {
             long missing = study.IsStrict ? rows.NoisyMissing : rows.Missing;
             long withoutFollowUp = study.Rules.CountsEmptyFollowUp ? EmptyFollowUp.CountAt(study, rows) : 0;
-            return [rows.Count, missing, Math.Sign(rows.Count) + (withoutFollowUp << SiteBits)];
+            long marked = PersonSignal.Pack(rows.Count, study.Rules.OffersSiteChecks ? 1 : 0);
+            return [marked, missing, Math.Sign(rows.Count) + (withoutFollowUp << SiteBits)];
         }
 
-        long[] WithoutMereNoise(long[] counts) =>
-            study.IsSome(counts[2] >> SiteBits) ? counts : [counts[0], counts[1], counts[2] & SiteMask];
+        long[] Stored(long[] counts)
+        {
+            var (rows, marks) = PersonSignal.Unpack(counts[0]);
+            long[] kept = [rows, counts[1], study.IsSome(counts[2] >> SiteBits) ? counts[2] : counts[2] & SiteMask];
+            return marks == study.State.Parties.Length ? [.. kept, marks] : kept;
+        }
     }
 }

@@ -75,6 +75,12 @@ internal sealed class Study
     /// <summary>The cohort's rows at all sites.</summary>
     public long Rows { get; set; }
 
+    /// <summary>The sites that have any of them.</summary>
+    public long Sites { get; private set; }
+
+    /// <summary>Whether every node knows the rounds that allow for unlike sites. It is known once the rows are counted.</summary>
+    public bool ChecksSites { get; private set; }
+
     public PersonFindings PersonFindings => State.Sums is [[var findings], ..] ? (PersonFindings)(int)findings : PersonFindings.None;
 
     /// <summary>The cohort's persons at all sites, once <see cref="RepeatedRows"/> has counted them.</summary>
@@ -250,11 +256,7 @@ internal sealed class Study
             return new TaskCompletionSource<double[]>().Task;
         }
 
-        return
-            State.Sums[_replayed++] is { } sums
-            && (sums.Length == round.Values || (round is StudyRound.Reals reals && (sums is [] || reals.Redact is not null)))
-            ? Task.FromResult(sums)
-            : throw StudyState.Invalid();
+        return State.Sums[_replayed++] is { } sums && round.Fits(sums) ? Task.FromResult(sums) : throw StudyState.Invalid();
     }
 
     /// <summary>The state's sums with the aggregate of the next round.</summary>
@@ -284,16 +286,22 @@ internal sealed class Study
 
         if (await HaveEnoughAsync(Tabulation.Of()) is [false])
         {
-            throw new StudyRefusal($"too few rows pass the filter and are complete ({Minimum}); widen the filter or use fewer columns");
+            throw new StudyRefusal(
+                $"too few rows pass the filter and are complete ({Minimum}); widen the filter or use fewer columns{Cohort.OneArmRemark}"
+            );
         }
 
         var sizes = await CohortSizes.OfAsync(this);
         var missing = new RowCount(sizes.Missing, !IsStrict);
         int sites = State.Parties.Length;
         Rows = sizes.Rows;
+        Sites = sizes.Sites;
+        ChecksSites = sizes.ChecksSites;
         if (sizes.Sites < Math.Min(2, sites))
         {
-            throw new StudyRefusal("all rows are at one site, whose own numbers the answer would show; widen the filter");
+            throw new StudyRefusal(
+                $"all rows are at one site, whose own numbers the answer would show; widen the filter{Cohort.OneArmRemark}"
+            );
         }
 
         SitesWithRows.Check(this, sizes.Sites);
@@ -302,7 +310,7 @@ internal sealed class Study
         EmptyFollowUp.Warn(this, sizes.WithoutFollowUp);
         await RepeatedRows.CountAsync(this);
         await UndefinedRows.WarnAsync(this);
-        string[] weighting = Analysis.Propensity is { } propensity ? [await propensity.FitAsync(this)] : [];
+        string[] weighting = Analysis.Propensity is { } propensity ? await propensity.FitAsync(this) : [];
         var result = RepeatedRows.AddTo(await Analysis.RunAsync(this), this);
         result.Details[SitesWithRows.Field] = sizes.Sites;
         return WithProvenance(result with { Notes = [.. weighting, .. result.Notes] }, missing, sites);

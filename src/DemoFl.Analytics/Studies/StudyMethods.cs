@@ -89,9 +89,9 @@ internal static class StudyMethods
             yield return $"Rows were weighted by {weights}";
         }
 
-        if (question.Propensity is { } propensity)
+        if (study.Analysis.Propensity is { } propensity)
         {
-            yield return $"Weighted estimates used the inverse probability of treatment, from the logistic model {propensity}";
+            yield return $"Weighted estimates used the inverse probability of treatment, from the logistic model {propensity.Text}";
         }
     }
 

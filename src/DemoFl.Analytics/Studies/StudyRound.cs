@@ -26,8 +26,14 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// <summary>Whether the first word carries a <see cref="PersonSignal"/>.</summary>
     public bool SignalsPersons { get; init; }
 
+    /// <summary>Whether the coordinator may append values to the sum that it stores.</summary>
+    public bool MayStoreMore { get; init; }
+
     /// <summary>The length of an answer in 64-bit words.</summary>
     public abstract int Words { get; }
+
+    /// <summary>Whether a stored sum can be this round's.</summary>
+    public virtual bool Fits(double[] stored) => stored.Length == Values || (MayStoreMore && stored.Length > Values);
 
     public abstract long[] Answer(StudyRows rows);
 
@@ -57,6 +63,8 @@ internal abstract record StudyRound(int Values, bool IsExact)
         public Func<double[], double[]>? Redact { get; init; }
 
         public override int Words => 1 + (Values * ExactSum.Words);
+
+        public override bool Fits(double[] stored) => base.Fits(stored) || stored is [] || Redact is not null;
 
         public override long[] Answer(StudyRows rows)
         {

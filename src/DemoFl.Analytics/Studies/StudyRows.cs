@@ -28,12 +28,19 @@ internal sealed class StudyRows
             Keep(variable, value => !double.IsNaN(value));
         }
 
+        Missing = eligible - Count;
+        if (cohort.BothArmsOf is { } propensity)
+        {
+            Used = [.. propensity.StrataWithBothArms(this).SelectMany(stratum => stratum).Select(row => Used[row]).Order()];
+            _columns.Clear();
+        }
+
         if (cohort.SortedBy is { } key)
         {
             Array.Sort(Array.ConvertAll(Evaluate(key), value => -value), Used);
         }
 
-        (Missing, Digest, _unit) = (eligible - Count, table.RowHashesOf(Used), cohort.Unit);
+        (Digest, _unit) = (table.RowHashesOf(Used), cohort.Unit);
     }
 
     public OwnerTable Table { get; }

@@ -36,6 +36,7 @@ internal sealed record StudyRules
         RequiresSitesWithRows = true,
         CountsSitesWithoutValues = true,
         SignalsPersons = true,
+        OffersSiteChecks = true,
     };
 
     /// <summary>Whether level strict tests that a model's columns single out no row and no event.</summary>
@@ -115,4 +116,7 @@ internal sealed record StudyRules
 
     /// <summary>Whether the round after the first dry run carries a <see cref="Learning.PersonSignal"/>.</summary>
     public required bool SignalsPersons { get; init; }
+
+    /// <summary>Whether nodes say in <see cref="CohortSizes"/> that they know the rounds of <see cref="Study.ChecksSites"/>.</summary>
+    public required bool OffersSiteChecks { get; init; }
 }

@@ -192,11 +192,39 @@ internal static class StudyCodes
         "Check the grouping column, or leave the random intercept out."
     );
 
+    public static readonly DiagnosticCode ConfoundedBySite = new(
+        "confounded-by-site",
+        Analyst,
+        "The sites differ both in an exposure and in the outcome, so a pooled estimate also compares sites.",
+        "Add `strata(site)` to a regression, or to the propensity model of curves."
+    );
+
+    public static readonly DiagnosticCode UnbalancedWithinSites = new(
+        "unbalanced-within-sites",
+        Analyst,
+        "Propensity weights leave the arms unlike within sites, even if the pooled rows are balanced.",
+        "Add `strata(site)` to the propensity model. If it has that, adjust for the named columns in the outcome model."
+    );
+
+    public static readonly DiagnosticCode PropensityPooled = new(
+        "propensity-pooled",
+        Analyst,
+        "A node or the stored run is of an earlier release, so a model that compares within sites has weights that ignore the site.",
+        "Upgrade every node, and ask again."
+    );
+
     public static readonly DiagnosticCode PropensityWeightsTruncated = new(
         "propensity-weights-truncated",
         Analyst,
         "Some propensity weights are truncated, because the treatment groups overlap poorly.",
         "Check the groups' balance in a weighted Table 1."
+    );
+
+    public static readonly DiagnosticCode FollowUpDiffers = new(
+        "follow-up-differs",
+        Analyst,
+        "The sites differ both in their follow-up and in their risks, which biases the later parts of pooled curves.",
+        "Set `times` to those that all sites reach."
     );
 
     public static readonly DiagnosticCode FollowUpEmpty = new(

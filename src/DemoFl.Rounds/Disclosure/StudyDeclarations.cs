@@ -12,7 +12,9 @@ internal static class StudyDeclarations
     private const string Rows =
         "the numbers of rows used and left out, of those without follow-up, and of sites with rows; " + AnalyticsDeclarations.Persons;
 
-    private const string Sizes = $"{Rows}, and the sums of a propensity model if there is one";
+    private const string Sizes = $"{Rows}, and the sums of a propensity model and of its balance within sites, if there is one";
+
+    private const string Differences = "sums of squares that test whether sites differ";
 
     public static readonly Declaration[] All =
     [
@@ -29,7 +31,7 @@ internal static class StudyDeclarations
             "regression",
             "Regression by formula",
             "totals and moments, gradients and weighted cross products of the columns at each step, "
-                + "and for strata or groups their number, sizes and heterogeneity",
+                + $"{Differences}, and for strata or groups their number, sizes and heterogeneity",
             Fit,
             Forgery
         ),
@@ -37,7 +39,7 @@ internal static class StudyDeclarations
             "survival",
             "survival",
             "Survival curves",
-            "events and censored rows per interval, and log-rank sums",
+            $"events and censored rows per interval, {Differences}, and log-rank sums",
             "the curves and numbers at risk",
             "Intervals are merged to enough events, but the number of censored rows in one can be small."
         ),

@@ -47,7 +47,7 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
             return false;
         }
 
-        foreach (int i in aliased.Where(i => !mayDrop(Columns[i])))
+        foreach (int i in aliased.Where(i => aliased.Length == all.Length || !mayDrop(Columns[i])))
         {
             var others = all[..i].Where(j => Math.Abs(transform[i][j]) * Math.Sqrt(_squares[j]) > 1e-4 * Math.Sqrt(_squares[i]));
             throw Within is not null && !others.Any()

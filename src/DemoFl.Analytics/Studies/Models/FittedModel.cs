@@ -92,17 +92,18 @@ internal sealed record FittedModel(
         ResultTable[] tests = HasLikelihoodTests ? [.. Tests()] : [WaldTests()];
         (details["formula"], details["robust"], details["outcomeEvent"]) = (Question.Formula, IsRobust, Event);
         details["logLikelihood"] = JsonOutput.Number(Criterion(Fit.Deviance) / -2);
+        ResultTable[] robust = IsRobust && HasLikelihoodTests ? [WaldTests() with { Name = "robust-tests", Title = "Robust Wald tests" }] : [];
         ResultTable[] covariance = ShowsCovariance ? [CovarianceOf(all)] : [];
         string formula = $"{Question.Formula}{(Event is null ? "" : $" (event: {Event})")}";
         string subject = Family == FormulaModel.Cox ? title : $"{title} of {Study.Labels.InWords(Outcome)}";
         string predictors = Prose.List(Formula.Variables.Select(Study.Labels.InWords).Distinct(), limit: 3);
         Study.Exposure = ExposureEffect.Of(this, lines, all);
-        return new TaskResult($"{title}: {formula}", [coefficients, .. tests, .. FurtherTests, .. covariance])
+        return new TaskResult($"{title}: {formula}", [coefficients, .. tests, .. FurtherTests, .. covariance, .. robust])
         {
             Heading = predictors is "" ? subject : $"{subject} on {predictors}",
             Subheading = formula,
             Methods = [.. Methods, .. StudyMethods.OfInference(this)],
-            Shown = [printed, .. FurtherTests.Prepend(tests[^1]).Where(table => table.Rows.Count > 0).Select(Printed)],
+            Shown = [printed, .. robust.Concat(FurtherTests).Prepend(tests[^1]).Where(table => table.Rows.Count > 0).Select(Printed)],
             Details = details,
             Notes = [.. notes, .. Remarks, .. Notes(all)],
             Figure = ForestPlot.Of(lines[(Design.HasIntercept ? 1 : 0)..], all, Ratio),
@@ -246,7 +247,7 @@ internal sealed record FittedModel(
 
         if (IsRobust && HasLikelihoodTests)
         {
-            yield return $"The {(Freedom is null ? "likelihood-ratio" : "F")} tests are not robust.";
+            yield return $"The {(Freedom is null ? "likelihood-ratio" : "F")} tests are not robust, and the Wald tests are.";
         }
 
         if (HasLikelihoodTests && Design.Columns.Length > ModelAnalysis.MaxTestedColumns)

@@ -42,12 +42,17 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     public override IEnumerable<RowExpression> Variables => [_outcome, .. Predictors];
 
-    /// <summary>Whether the formula has only terms.</summary>
-    public bool IsPlain => Formula is { Offsets: [], Groups.IsEmpty: true };
+    /// <summary>Whether this is a propensity model. Its <see cref="Propensity"/> then counts the sites that inform it.</summary>
+    public bool IsOfTreatment { get; init; }
 
-    protected override RowExpression Outcome => _outcome;
+    /// <summary>The strata that a propensity model takes from the outcome model, unless its formula names some.</summary>
+    public SiteStrata? AddedStrata { get; set; }
 
-    protected override SiteStrata? Strata => Formula.Groups.Strata;
+    public override RowExpression Outcome => _outcome;
+
+    public override SiteStrata? Strata => Formula.Groups.Strata ?? AddedStrata;
+
+    protected override bool DropsAliasedColumns => IsOfTreatment && Strata is not null;
 
     /// <summary>The family that the key names, or else that of the outcome's type.</summary>
     /// <exception cref="ExpressionException">The outcome's type rules the family out.</exception>
@@ -76,14 +81,19 @@ internal sealed class GlmAnalysis : ModelAnalysis
     /// <summary>The model without a random intercept, and the outcome as it is modelled.</summary>
     public async Task<(FittedModel Model, RowExpression Outcome)> FitAsync(Study study, bool withTests)
     {
-        if (await study.HaveEnoughAsync(Tabulation.Of().Varying(_outcome)) is [false])
+        // With external controls, the treatment varies only between sites.
+        Tabulation[] varying =
+            IsOfTreatment && study.ChecksSites
+                ? [Tabulation.Of().Where(_outcome, "treated", y => y != 0), Tabulation.Of().Where(_outcome, "untreated", y => y != 1)]
+                : [Tabulation.Of().Varying(_outcome)];
+        if ((await study.HaveEnoughAsync(varying)).Contains(false))
         {
             throw new StudyRefusal($"too few rows differ from the rest in '{_outcome.Name}' ({study.Minimum}); widen the filter");
         }
 
         var design = await DesignAsync(study);
         var outcome = (await ScaledVariables.ScaleAsync(study, Formula, _outcome))[0];
-        if (Strata is not null)
+        if (Strata is not null && !IsOfTreatment)
         {
             _strata = await Strata.CountAsync(study, design.Columns.Length, rows =>
                 stratum => SiteStrata.IsInformative(_family, rows[outcome], stratum)
@@ -101,6 +111,20 @@ internal sealed class GlmAnalysis : ModelAnalysis
             SumsOf(rows, outcome, fit, ofResiduals)
         );
         return (model with { Family = _family.ToString().ToLowerInvariant(), Outcome = outcome }, outcome);
+    }
+
+    /// <summary>A site's linear predictor, with its own intercepts. It is infinite in a stratum whose outcomes are all at a bound.</summary>
+    public double[] PredictorOf(StudyRows rows, FittedModel model)
+    {
+        var own = RowsOf(rows, model.Outcome, model.Fit);
+        if (Strata?.Profile(rows, own, model.Fit.Coefficients) is not { } profile)
+        {
+            return own.PredictorAt(model.Fit.Coefficients);
+        }
+
+        return [.. profile.Offsets!.Select((value, row) => profile.Weights![row] > 0 ? value : BoundOf(own.Outcome[row]))];
+
+        static double BoundOf(double outcome) => outcome > 0 ? double.PositiveInfinity : double.NegativeInfinity;
     }
 
     public override async Task<FittedModel> FitAloneAsync(Study study)
@@ -129,6 +153,11 @@ internal sealed class GlmAnalysis : ModelAnalysis
                     + (Strata is null ? "without an intercept for each site" : $"with an intercept for each {Strata.Name}"),
             ],
         };
+        if (model.Design.HasIntercept && Formula.Groups.Random is not { Fields.IsEmpty: true })
+        {
+            await ModelConfounding.WarnAsync(model, rows => RowsOf(rows, outcome, model.Fit));
+        }
+
         if (Formula.Groups.Random is { } group)
         {
             return await RandomIntercept.AddAsync(model, _family, group, rows => RowsOf(rows, outcome, model.Fit), _constant);

@@ -78,10 +78,10 @@ internal abstract class ModelAnalysis : Analysis
     public ModelFormula Formula { get; }
 
     /// <summary>The outcome or event, which the score multiplies with every column.</summary>
-    protected abstract RowExpression Outcome { get; }
+    public abstract RowExpression Outcome { get; }
 
-    /// <summary>The groups with an intercept or baseline of their own; null if the model has one intercept for all sites.</summary>
-    protected abstract SiteStrata? Strata { get; }
+    /// <summary>Whether only the fitted values matter, so that a column which the others or the strata determine is dropped.</summary>
+    protected virtual bool DropsAliasedColumns => false;
 
     /// <summary>The variables apart from the outcome.</summary>
     protected IEnumerable<RowExpression> Predictors => [.. Formula.Variables, .. Multipliers, .. Formula.Groups.Variables];
@@ -246,12 +246,14 @@ internal abstract class ModelAnalysis : Analysis
             return fits;
         }
 
+        bool MayDrop(RowExpression column) => DropsAliasedColumns || design.IsInteraction(column);
+
         NewtonFit Begin(int[] indices)
         {
             var columns = Array.ConvertAll(indices, i => design.Columns[i]);
             return new(columns, Array.ConvertAll(indices, i => i == 0 && design.HasIntercept ? intercept : 0))
             {
-                Basis = study.Rules.UsesColumnBasis ? new ColumnBasis(columns, design.IsInteraction) { Within = Strata?.Name } : null,
+                Basis = study.Rules.UsesColumnBasis ? new ColumnBasis(columns, MayDrop) { Within = Strata?.Name } : null,
             };
         }
     }

@@ -32,6 +32,13 @@ internal sealed record RowGroups(int[] IndexOf, int[][] Rows)
         return new RowGroups(indices, [.. groups.Values.Select(rows => rows.ToArray())]);
     }
 
+    /// <summary>Whether a column has two values in a group's rows.</summary>
+    public static bool Varies(Func<int, double> column, int[] rows)
+    {
+        double first = column(rows[0]);
+        return Array.Exists(rows, row => column(row) != first);
+    }
+
     /// <summary>Merges the groups that have rows in the same one of other groups, by union-find.</summary>
     public RowGroups JoinedBy(RowGroups others)
     {

@@ -9,6 +9,9 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 {
     public const string Unadjusted = "Not adjusted for site. If sites differ in outcome and exposure, add strata(site) to a formula.";
 
+    /// <summary>One stratum for each site.</summary>
+    public static readonly SiteStrata Sites = new([]);
+
     private static readonly Diagnostic Uninformative = StudyCodes.SiteAddsNothing.Of(
         "the outcome does not vary within this site's strata, so its rows add nothing to the estimates. The result still counts them, "
             + "and the analyst is not told."
@@ -33,6 +36,13 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 
     /// <summary>The variables whose values together name a stratum within a site.</summary>
     public IEnumerable<RowExpression> Keys => Factors.Append(Centre).OfType<RowExpression>();
+
+    /// <summary>The refusal for a column that varies only between strata.</summary>
+    public StudyRefusal RefusalOfConstant(string column) =>
+        new(
+            $"'{column}' is constant within each {Name} that informs the model, so no site has both groups to compare; "
+                + "a regression without strata can estimate it, confounded by site"
+        );
 
     public RowGroups Of(StudyRows rows) => RowGroups.By(rows.Count, Keys.Select(key => rows[key]));
 

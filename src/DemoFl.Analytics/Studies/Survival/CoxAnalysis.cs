@@ -30,9 +30,9 @@ internal sealed class CoxAnalysis : ModelAnalysis
     /// <summary>Risks are compared only within a site's risk sets.</summary>
     public override bool PoolsWeights => false;
 
-    protected override RowExpression Outcome => _outcome.Event;
+    public override RowExpression Outcome => _outcome.Event;
 
-    protected override SiteStrata Strata => Formula.Groups.Strata ?? new SiteStrata([]);
+    public override SiteStrata Strata => Formula.Groups.Strata ?? SiteStrata.Sites;
 
     protected override bool AdjustsForClusters => false;
 

@@ -85,6 +85,8 @@ internal sealed class SurvivalAnalysis : Analysis
             );
         }
 
+        double horizon = _times.LastOrDefault(double.PositiveInfinity);
+        await new CurveConfounding(study, outcome, by.SingleOrDefault(), curves, horizon).WarnAsync((outcome.Event, curves));
         var test = by is [] || Propensity is not null ? null : await LogRankTest.RunAsync(study, outcome, by[0]);
         var result = new SurvivalLayout(study, outcome, by.SingleOrDefault(), curves, grid).ToResult(events, _times, test);
         string competing =

@@ -71,6 +71,7 @@ internal sealed class SurvivalCurve
     {
         bool isWeighted = weights is not null;
         weights ??= Array.ConvertAll(exits, ExitWeights.Of);
+        Weights = weights;
         var (rows, remaining, squares) = (exits.Sum(n => n.All), weights.Sum(w => w.Sums.Sum()), weights.Sum(w => w.Squares.Sum()));
         var (survival, least, most, greenwood, influence) = (1.0, 1.0, 1.0, 0.0, 0.0);
         (_isNoisy, Points) = (isNoisy, edges is [0, ..] ? [] : [new SurvivalPoint(0, rows, default, 1, 0)]);
@@ -102,6 +103,11 @@ internal sealed class SurvivalCurve
     /// <summary>The first is at time 0.</summary>
     public List<SurvivalPoint> Points { get; }
 
+    /// <summary>The weights of the rows that leave in each interval, also beyond the curve's end.</summary>
+    public ExitWeights[] Weights { get; }
+
+    public double TotalWeight => Weights.Sum(interval => interval.Sums.Sum());
+
     /// <summary>Whether every row that leaves the curve does so at a grid time.</summary>
     public bool IsExact { get; }
 
@@ -110,6 +116,9 @@ internal sealed class SurvivalCurve
 
     /// <summary>The median's 95 % interval (Brookmeyer and Crowley, Biometrics 38, 1982), widened to the grid.</summary>
     public (double? Low, double? High) MedianInterval => (HalfOf(p => p.Low, isEarliest: true), HalfOf(p => p.High, isEarliest: false));
+
+    /// <summary>The estimate before one of the <see cref="Points"/>.</summary>
+    public double Before(int point) => point > 0 ? Points[point - 1].Survival : 1;
 
     /// <summary>The estimate at any time; null beyond the curve's end, or inside an interval that rows leave at unknown times.</summary>
     public SurvivalPoint? At(double time)

@@ -117,6 +117,7 @@ expect_model <- function(question, cohort, result, ratio) {
   if (is_refitted) {
     statistic <- 2 * (log_likelihood(full$fit) - sapply(reduced, function(model) log_likelihood(model$fit)))
     expect_tests("tests", cohort, names(reduced), statistic, full$rank - sapply(reduced, `[[`, "rank"))
+    if (question$robust) expect_wald_tests(cohort, result, design, full, table = "robust-tests")
   } else {
     expect_wald_tests(cohort, result, design, full)
   }

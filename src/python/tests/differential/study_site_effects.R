@@ -20,7 +20,7 @@ is_informative <- function(rows, question) {
 within_strata <- function(x, rows, question) (x - apply(x, 2, ave, strata_of(rows))) * is_informative(rows, question)
 
 # The hypotheses are made orthonormal, which keeps the digits of a year and its square.
-expect_wald_tests <- function(cohort, result, design, model, slack = NULL) {
+expect_wald_tests <- function(cohort, result, design, model, slack = NULL, table = "tests") {
   tested <- lapply(c(list("all terms" = design$term > 0), lapply(design$droppable, `==`, design$term)), `&`, !is.na(model$coefficients))
   tested <- Filter(any, tested)
   statistic <- sapply(tested, function(columns) {
@@ -28,7 +28,7 @@ expect_wald_tests <- function(cohort, result, design, model, slack = NULL) {
     mahalanobis(c(model$estimates %*% contrasts), FALSE, t(contrasts) %*% model$covariance %*% contrasts)
   })
   df <- sapply(tested, sum)
-  if (is.null(slack)) return(expect_tests("tests", cohort, names(tested), statistic, df))
+  if (is.null(slack)) return(expect_tests(table, cohort, names(tested), statistic, df))
   expect_rows("tests", cohort, term = names(tested), "chi-squared" = between(statistic, scale = 2 * slack * pmax(1, statistic)), df = df,
               p = pchisq(result$`tests:chi-squared`, df, lower.tail = FALSE))
 }
@@ -120,8 +120,10 @@ expect_random_intercept <- function(question, cohort, result, ratio) {
 
 # The question and cohort of the propensity model.
 propensity_of <- function(question, cohort) {
-  cohort$rows <- transform(cohort$rows[setdiff(names(cohort$rows), c("offset", "weights"))], y = as.numeric(treated == "true"))
-  question <- list(variables = question$variables, shape = question$propensity$shape, family = "binomial", robust = FALSE)
+  cohort$rows <- transform(cohort$rows[setdiff(names(cohort$rows), c("offset", "weights", "stratum"))], y = as.numeric(treated == "true"))
+  within_sites <- !is.null(question$shape) && has_baseline(question)
+  question <- list(variables = question$variables, shape = question$propensity$shape, family = "binomial", robust = FALSE,
+                   has_strata = within_sites)
   list(question = question, cohort = cohort)
 }
 

@@ -1,0 +1,9 @@
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The study rules of release 5, for its stored runs and its servers. Its nodes follow them in any later revision too.</summary>
+internal static class Release5Study
+{
+    private static readonly StudyRules Rules = StudyRules.Current with { OffersSiteChecks = false };
+
+    public static StudyRules RulesOf(StudyState state) => state.Revision == 1 ? Rules : StudyRules.Current;
+}
