@@ -31,6 +31,8 @@ internal static class DisclosureKeys
     public static string SiteTotals(string question, string[] others) =>
         $"'{question}' differs from {string.Join(", ", others)} by your site alone; together they can reveal your site's own figures.";
 
+    public static string OwnEstimate(string question) => $"'{question}' can be your site's own estimate.";
+
     public static string Undetermined(Exception cause) => $"This could not be determined: {cause.Message.ReplaceLineEndings(" ")}";
 
     private static string Listed(string[] items) => items is [_, .., var last] ? $"{string.Join(", ", items[..^1])} and {last}" : items[0];

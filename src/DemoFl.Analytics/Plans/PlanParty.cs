@@ -185,11 +185,20 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         }
     }
 
+    private void RequireOwnEstimates()
+    {
+        if (Offer.NeedsApproval && new PlanReview(Offer, source(), CancellationToken.None).WithOwnEstimates() is { } request)
+        {
+            source().Consent.AskAgain(request);
+            throw new UnapprovedException($"few sites inform an estimate, which the approval did not mention; {request.HowToApprove}");
+        }
+    }
+
     private OpenQuestion Open(PlannedQuestion planned)
     {
         var question = new OpenQuestion(
             planned.Name,
-            new StudyParty(() => source() with { RecheckPlan = Recheck }, minRows) { IsForPlan = true, Runner = Runner },
+            new StudyParty(() => source() with { RecheckPlan = Recheck }, minRows) { IsForPlan = true, Runner = Runner, RequireOwnEstimates = RequireOwnEstimates },
             UncheckedVersion: null
         );
         if (!Offer.NeedsApproval)

@@ -88,10 +88,20 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             ? WithNewDisclosures(known, version)
             : null;
 
-    private OwnerRequest? WithNewDisclosures(OwnerRequest known, TableVersion version)
+    /// <summary>
+    /// The request again if it did not say that an estimate may be the site's own; otherwise null. An approval from before requests said
+    /// so holds as long as enough sites inform every estimate.
+    /// </summary>
+    public OwnerRequest? WithOwnEstimates() =>
+        source.Approvals.Find(offer.Request) is { } known
+            ? WithNewDisclosures(known, TableVersion.Of(offer, source, cancellation), ofOwnEstimates: true)
+            : null;
+
+    private OwnerRequest? WithNewDisclosures(OwnerRequest known, TableVersion version, bool ofOwnEstimates = false)
     {
         var evaluation = Evaluate(offer, version, skipsAnswered: true);
-        var added = Array.FindAll(evaluation.Findings, found => found.Key is { } key && known.Disclosures?.Contains(key) != true);
+        var relevant = Array.FindAll(evaluation.Findings, found => (found.Kind == FindingKind.OwnEstimate) == ofOwnEstimates);
+        var added = Array.FindAll(relevant, found => found.Key is { } key && known.Disclosures?.Contains(key) != true);
         if (FindingWords.Worst(added) is not { } worst)
         {
             return null;
@@ -106,7 +116,9 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             Summary = summary with
             {
                 Worst = isWorse ? worst : summary.Worst,
-                Also = "After other answers, this plan reveals more than before.",
+                Also = ofOwnEstimates
+                    ? "Too few sites inform one of its estimates."
+                    : "After other answers, this plan reveals more than before.",
             },
             Details = [.. lines.Select(TextTable.Printable)],
             Disclosures = [.. known.Disclosures ?? [], .. DisclosureFinding.KeysOf(added)],

@@ -55,6 +55,23 @@ internal static class PlanWords
             Key = DisclosureKeys.SiteTotals(with.Name, without),
         };
 
+    /// <summary>One finding for each question that compares within sites. A node cannot see whether the other sites can too.</summary>
+    public static IEnumerable<DisclosureFinding> OwnEstimates(PlanOffer offer) =>
+        from planned in offer.Own
+        where ComparesWithinSites(Analysis.Of(offer.Plan.QuestionOf(planned)))
+        select new DisclosureFinding(FindingKind.OwnEstimate, [$"'{planned.Name}'"], []) { Key = DisclosureKeys.OwnEstimate(planned.Name) };
+
+    private static bool ComparesWithinSites(Analysis analysis)
+    {
+        if (analysis.Propensity is { NamesSites: true })
+        {
+            return true;
+        }
+
+        var formula = analysis.Question.Formula is { } text ? new ModelFormula(analysis.Scope, text) : null;
+        return formula is { Terms: not [] } && (analysis.Survival is not null || formula.Groups.Strata is not null);
+    }
+
     private static string PhraseOf(KeyValuePair<string, JsonNode?> key) =>
         (key.Key, Value: key.Value is JsonValue ? $"{key.Value}" : key.Value!.ToJsonString()) switch
         {

@@ -129,11 +129,17 @@ internal sealed class Propensity
         Model.AddedStrata = study.Analysis.Strata is { } strata ? strata with { Factors = [] } : null;
         var round = new StudyRound.Counts(1, IsExact: true, rows => [StrataWithBothArms(rows).Any() ? 1 : 0]);
         long sites = (long)(await study.AskAsync(round))[0];
-        if (Model.Strata is not null && sites == 0)
+        if (Model.Strata is null)
+        {
+            return sites;
+        }
+
+        if (sites == 0)
         {
             throw Model.Strata.RefusalOfConstant(Model.Outcome.Name);
         }
 
+        await study.InformingSites.RequireConsentAsync(sites);
         return sites;
     }
 }

@@ -95,6 +95,8 @@ internal sealed class Study
     /// <summary>The rows that pass the filter, and lack a required value.</summary>
     public RowCount Missing { get; private set; }
 
+    public InformingSites InformingSites => field ??= new(this);
+
     public List<Diagnostic> Diagnostics { get; } = [];
 
     /// <summary>The <see cref="RowExpression.Codes"/> of each factor after merging, by its source.</summary>
@@ -311,7 +313,7 @@ internal sealed class Study
         await RepeatedRows.CountAsync(this);
         await UndefinedRows.WarnAsync(this);
         string[] weighting = Analysis.Propensity is { } propensity ? await propensity.FitAsync(this) : [];
-        var result = RepeatedRows.AddTo(await Analysis.RunAsync(this), this);
+        var result = InformingSites.AddTo(RepeatedRows.AddTo(await Analysis.RunAsync(this), this));
         result.Details[SitesWithRows.Field] = sizes.Sites;
         return WithProvenance(result with { Notes = [.. weighting, .. result.Notes] }, missing, sites);
     }

@@ -18,6 +18,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
     /// <summary>Whether the caller has checked that its questions are those of an approved plan.</summary>
     public bool IsForPlan { get; init; }
 
+    /// <summary>Throws unless the plan's approval has told the owner that an estimate may be the site's own.</summary>
+    public Action? RequireOwnEstimates { get; init; }
+
     /// <summary>Runs the trained model of a validation.</summary>
     public ModelRunner? Runner { get; init; }
 
@@ -99,6 +102,11 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         }
 
         rows.Cancellation = cancellation;
+        if (round.ShowsOwnEstimate)
+        {
+            RequireOwnEstimates?.Invoke();
+        }
+
         if (round.OwnFinding?.Invoke(rows) is { } finding)
         {
             var inQuestion = finding with { Subject = $"{question}", Text = $"in '{question}', {finding.Text}" };

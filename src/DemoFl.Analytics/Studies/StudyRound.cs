@@ -20,6 +20,9 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// <summary>For a round of zeros that ends a validation: the figures that each site shows to its owner alone. Otherwise null.</summary>
     public Func<StudyRows, Privacy.OwnFigure[]>? OwnFigures { get; init; }
 
+    /// <summary>For a round of zeros in a plan: whether the sums that follow are those of fewer than k sites.</summary>
+    public bool ShowsOwnEstimate { get; init; }
+
     /// <summary>Finds a sentence about a site's rows for its owner alone, or null.</summary>
     public Func<StudyRows, Diagnostic?>? OwnFinding { get; init; }
 

@@ -33,6 +33,13 @@ internal static class StudyCodes
         "Widen the filter, leave out the column that a site lacks, or report the smaller number of sites."
     );
 
+    public static readonly DiagnosticCode FewSitesInform = new(
+        "few-sites-inform",
+        Analyst,
+        "Fewer than `k-min` sites have the events and variation that a comparison within sites needs, so it is their own result.",
+        "Report the smaller number of sites, merge categories, or add sites."
+    );
+
     public static readonly DiagnosticCode SitesWithoutValues = new(
         "sites-without-values",
         Analyst,
@@ -295,7 +302,7 @@ internal static class StudyCodes
         "site-adds-nothing",
         Owner,
         "The outcome does not vary within a site's strata, so its rows add nothing to the estimates. The result still counts them, and "
-            + "the analyst is not told.",
+            + "the analyst is not told which site it is.",
         "Check the outcome's column and its mapping. If they are right, decide whether to tell the analyst."
     );
 

@@ -28,6 +28,9 @@ internal enum FindingKind
     SiteTotals,
     RandomIntercept,
     ExactCurves,
+
+    /// <summary>A comparison within sites, to which the other sites may add nothing.</summary>
+    OwnEstimate,
 }
 
 /// <summary>Something that questions would reveal about an owner's rows.</summary>

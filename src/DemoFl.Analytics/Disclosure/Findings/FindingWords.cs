@@ -121,6 +121,12 @@ internal static class FindingWords
                     + "person's time can find them.",
                 "Approve if you would publish such curves. Otherwise deny, and ask for a Cox model."
             ),
+            FindingKind.OwnEstimate => new(
+                Risk.Medium,
+                "A question compares patients within each site. If sites lack events or a group, the answers can show your site's own "
+                    + "figures. Your node cannot rule that out.",
+                "Approve if your site's own estimate may be known. Otherwise deny."
+            ),
             _ => new(
                 Risk.Medium,
                 "A model has a random intercept for each group, such as a ward or a person. That exposes a group's totals if no other "

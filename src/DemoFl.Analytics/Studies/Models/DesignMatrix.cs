@@ -16,9 +16,12 @@ internal sealed class DesignMatrix
     /// </summary>
     private readonly List<(int[] Term, int[] Levels, RowExpression Value)> _columns = [];
 
+    private readonly ModelFormula _formula;
+
     public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
     {
         Variables = variables;
+        _formula = formula;
         List<int[]> spanned =
             formula.HasIntercept || hasBaseline
                 ?
@@ -83,6 +86,27 @@ internal sealed class DesignMatrix
         _columns
             .Where(c => c.Term is not [])
             .GroupBy(c => c.Term, (term, columns) => (NameOf(term), columns.Select(c => c.Value).ToArray()));
+
+    /// <summary>A column, and the same product with any of its categories replaced by the reference that it is compared with.</summary>
+    public RowExpression[] ContrastOf(int column)
+    {
+        var (term, levels, _) = _columns[column];
+        List<RowExpression[]> products = [Array.Empty<RowExpression>()];
+        foreach (var (at, level) in levels.Index())
+        {
+            var variable = Variables[term[at]];
+            bool hasReference = _columns.TrueForAll(other => other.Term != term || other.Levels[at] > 0);
+            RowExpression[] choices = level switch
+            {
+                -1 => [variable],
+                < -1 => [_formula.Splines[variable.Key].Columns[-2 - level]],
+                _ => [.. IndicatorsOf(variable).Where((_, other) => other == level || (other == 0 && hasReference))],
+            };
+            products = [.. products.SelectMany(_ => choices, (before, next) => (RowExpression[])[.. before, next])];
+        }
+
+        return [.. products.Select(Product)];
+    }
 
     /// <summary>Whether a column belongs to an interaction with a factor, whose cells need not all be estimable.</summary>
     public bool IsInteraction(RowExpression column) =>

@@ -42,17 +42,12 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     public override IEnumerable<RowExpression> Variables => [_outcome, .. Predictors];
 
-    /// <summary>Whether this is a propensity model. Its <see cref="Propensity"/> then counts the sites that inform it.</summary>
-    public bool IsOfTreatment { get; init; }
-
     /// <summary>The strata that a propensity model takes from the outcome model, unless its formula names some.</summary>
     public SiteStrata? AddedStrata { get; set; }
 
     public override RowExpression Outcome => _outcome;
 
     public override SiteStrata? Strata => Formula.Groups.Strata ?? AddedStrata;
-
-    protected override bool DropsAliasedColumns => IsOfTreatment && Strata is not null;
 
     /// <summary>The family that the key names, or else that of the outcome's type.</summary>
     /// <exception cref="ExpressionException">The outcome's type rules the family out.</exception>
@@ -191,6 +186,14 @@ internal sealed class GlmAnalysis : ModelAnalysis
             details,
             $"Deviance {NumberText.Trimmed(deviance, 6)} on {freedom} degrees of freedom; AIC {aic:0.0}."
         );
+    }
+
+    protected override bool IsInformative(Study study, StudyRows rows, int[] stratum)
+    {
+        double[] values = rows[_outcome];
+        return _family == RegressionFamily.Poisson
+            ? Array.Exists(stratum, row => values[row] != 0)
+            : RowGroups.Varies(row => values[row], stratum);
     }
 
     protected override Task RequireHiddenRowsAsync(Study study, DesignMatrix design) =>

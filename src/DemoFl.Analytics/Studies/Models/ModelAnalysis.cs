@@ -80,8 +80,8 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>The outcome or event, which the score multiplies with every column.</summary>
     public abstract RowExpression Outcome { get; }
 
-    /// <summary>Whether only the fitted values matter, so that a column which the others or the strata determine is dropped.</summary>
-    protected virtual bool DropsAliasedColumns => false;
+    /// <summary>Whether this is a propensity model. Its <see cref="Propensity"/> then counts the sites that inform it.</summary>
+    public bool IsOfTreatment { get; init; }
 
     /// <summary>The variables apart from the outcome.</summary>
     protected IEnumerable<RowExpression> Predictors => [.. Formula.Variables, .. Multipliers, .. Formula.Groups.Variables];
@@ -146,6 +146,11 @@ internal abstract class ModelAnalysis : Analysis
     {
         bool hasBaseline = Strata is not null;
         var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline);
+        if (study.ChecksSites && Strata is not null && !IsOfTreatment)
+        {
+            await study.InformingSites.RequireAsync(design, Strata, (rows, stratum) => IsInformative(study, rows, stratum));
+        }
+
         var outcome = Outcome.HasLevels ? Outcome with { Type = Tables.FieldType.YesNo } : Outcome;
         RowExpression[] columns = [.. design.Columns, .. outcome.IsIndicator ? [outcome] : (RowExpression[])[]];
         await IsolationTest.RequireAsync(study, columns, design.Variables.SelectMany(DesignMatrix.IndicatorsOf).Append(outcome), Strata);
@@ -169,6 +174,9 @@ internal abstract class ModelAnalysis : Analysis
         await study.DeclareWeightsAsync();
         return new DesignMatrix(Formula, await ScaledVariables.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }
+
+    /// <summary>Whether the outcomes of a stratum's rows can inform a slope.</summary>
+    protected abstract bool IsInformative(Study study, StudyRows rows, int[] stratum);
 
     /// <summary>A model's own rule of level strict, which is applied before its weights are logged.</summary>
     protected virtual Task RequireHiddenRowsAsync(Study study, DesignMatrix design) => Task.CompletedTask;
@@ -246,7 +254,8 @@ internal abstract class ModelAnalysis : Analysis
             return fits;
         }
 
-        bool MayDrop(RowExpression column) => DropsAliasedColumns || design.IsInteraction(column);
+        // A site's intercept absorbs its own properties, such as its region, and leaves the propensities right.
+        bool MayDrop(RowExpression column) => (IsOfTreatment && Strata is not null) || design.IsInteraction(column);
 
         NewtonFit Begin(int[] indices)
         {

@@ -14,7 +14,7 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 
     private static readonly Diagnostic Uninformative = StudyCodes.SiteAddsNothing.Of(
         "the outcome does not vary within this site's strata, so its rows add nothing to the estimates. The result still counts them, "
-            + "and the analyst is not told."
+            + "and the analyst is not told which site this is."
     );
 
     /// <summary>The schema's column named site, of any type; null if it has none.</summary>

@@ -94,7 +94,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
         if (Strata is not { Factors: [], Centre: null })
         {
             await Strata.CountAsync(study, design.Columns.Length, rows =>
-                stratum => Array.Exists(stratum, row => rows[outcome.Event][row] != 0)
+                stratum => outcome.HasEvent(rows, stratum)
             );
         }
 
@@ -103,6 +103,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
         );
         return (model with { Outcome = outcome.Event }, outcome, events);
     }
+
+    protected override bool IsInformative(Study study, StudyRows rows, int[] stratum) => _outcome.Oriented(study).HasEvent(rows, stratum);
 
     /// <summary>A coefficient that rests on one event shows the rank of its time, and so does whether the fit converges.</summary>
     protected override async Task RequireHiddenRowsAsync(Study study, DesignMatrix design)

@@ -6,10 +6,23 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>The log-rank test, stratified by site: each site sums observed minus expected events, and their covariance.</summary>
 internal static class LogRankTest
 {
+    public const string Name = "log-rank";
+
+    public static void WarnOfUndefined(Study study) =>
+        study.Diagnostics.Add(
+            StudyCodes.LogRankUndefined.Of("The log-rank test is undefined: some groups are never at risk together at one site.")
+        );
+
     public static async Task<TestResult> RunAsync(Study study, SurvivalOutcome outcome, RowExpression by)
     {
         // The last group follows from the others.
         int width = by.Levels.Length - 1;
+        var undefined = TestResult.ChiSquared(Name, double.NaN, width);
+        if (study.ChecksSites && !await study.InformingSites.AllowLogRankAsync(outcome, by))
+        {
+            return undefined;
+        }
+
         var sums = new LikelihoodSums(
             width,
             await study.SumAsync(LikelihoodSums.LengthOf(width), rows => SumsOf(rows, outcome, by).Values)
@@ -17,13 +30,11 @@ internal static class LogRankTest
         var (difference, covariance) = (CreateVector.Dense(sums.Score.ToArray()), CreateMatrix.DenseOfRowArrays(sums.Information));
         if (covariance.Evd().EigenValues.Min(value => value.Real) < 1e-8)
         {
-            study.Diagnostics.Add(
-                StudyCodes.LogRankUndefined.Of("The log-rank test is undefined: some groups are never at risk together at one site.")
-            );
-            return TestResult.ChiSquared("log-rank", double.NaN, width);
+            WarnOfUndefined(study);
+            return undefined;
         }
 
-        return TestResult.ChiSquared("log-rank", difference * covariance.Solve(difference), width);
+        return TestResult.ChiSquared(Name, difference * covariance.Solve(difference), width);
     }
 
     private static LikelihoodSums SumsOf(StudyRows rows, SurvivalOutcome outcome, RowExpression by)

@@ -32,6 +32,12 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         : rows[Start].Zip(rows[Time]).All(row => row.First < row.Second) ? TiedTimes.OfEntries(rows[Start], TiedTimes.OfExits(rows[Time]))
         : throw new NoAnswerException($"'{Start.Name}' is not always before '{Time.Name}'; exclude such rows with a filter");
 
+    public bool HasEvent(StudyRows rows, int[] stratum)
+    {
+        double[] events = rows[Event];
+        return Array.Exists(stratum, row => events[row] != 0);
+    }
+
     public Tabulation EventsOf(Tabulation cells) => cells.Where(Event, "event", happened => happened != 0);
 
     /// <inheritdoc cref="BinaryOutcome.Oriented" path="/summary"/>

@@ -95,6 +95,8 @@ expect_survival <- function(question, result, merged) {
   if (!is.null(rows$by) && is.null(question$propensity)) {
     test <- survdiff(Surv(time, event) ~ by + strata(site), rows)
     df <- length(groups) - 1
+    informs <- sapply(split(rows, rows$site), function(own) any(own$event == 1) & table(own$by) > 0 & table(own$by) < nrow(own))
+    expect("informingSites/log-rank", min(rowSums(informs)))
     expect_rows("tests", cohort, statistic = between(test$chisq, scale = 1), df = df, p = pchisq(test$chisq, df, lower.tail = FALSE))
   }
 }

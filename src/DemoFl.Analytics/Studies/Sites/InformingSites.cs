@@ -1,0 +1,127 @@
+using System.Text.Json.Nodes;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// Counts the sites that inform each comparison within sites, before its sums. The other sites add zeros, which hide nobody. No party
+/// learns which sites they are.
+/// </summary>
+internal sealed class InformingSites(Study study)
+{
+    /// <summary>The counts' field in a result.</summary>
+    public const string Field = "informingSites";
+
+    private readonly OrderedDictionary<string, long> _counts = [];
+
+    private int Asked => study.State.Parties.Length;
+
+    /// <summary>Counts the sites of each coefficient: the fewest of any of the cells that it contrasts.</summary>
+    /// <param name="design">The columns.</param>
+    /// <param name="strata">The groups within which rows are compared.</param>
+    /// <param name="isInformative">Whether the outcomes of a stratum's rows allow a comparison.</param>
+    /// <exception cref="StudyRefusal">No site informs a main effect, or at level strict too few inform a coefficient.</exception>
+    public async Task RequireAsync(DesignMatrix design, SiteStrata strata, Func<StudyRows, int[], bool> isInformative)
+    {
+        RowExpression[][] contrasts = [.. design.Columns.Select((_, column) => design.ContrastOf(column))];
+        var sites = await CountAsync([.. contrasts.SelectMany(cells => cells).DistinctBy(cell => cell.Key)], strata, isInformative);
+        foreach (var (column, cells) in design.Columns.Zip(contrasts))
+        {
+            if (sites[column.Key] > 0)
+            {
+                _counts[column.Name] = cells.Select(cell => sites[cell.Key]).Where(count => count > 0).Min();
+            }
+            else if (!design.IsInteraction(column))
+            {
+                throw strata.RefusalOfConstant(column.Name);
+            }
+        }
+
+        if (Shortfall() is { } finding)
+        {
+            if (study.IsStrict)
+            {
+                throw new StudyRefusal(
+                    $"{finding}, and level strict shows no estimate of fewer than {study.MinSites} sites (k-min); "
+                        + "leave the term out, merge categories, or ask in a plan"
+                );
+            }
+
+            await WarnAsync(finding);
+        }
+    }
+
+    /// <summary>Whether the log-rank test may be computed. The curves do not depend on it.</summary>
+    public async Task<bool> AllowLogRankAsync(SurvivalOutcome outcome, RowExpression by)
+    {
+        long fewest = (await CountAsync([.. DesignMatrix.IndicatorsOf(by)], SiteStrata.Sites, outcome.HasEvent)).Values.Min();
+        if (fewest == 0)
+        {
+            LogRankTest.WarnOfUndefined(study);
+            return false;
+        }
+
+        _counts[LogRankTest.Name] = fewest;
+        if (Shortfall() is not { } finding)
+        {
+            return true;
+        }
+
+        await WarnAsync(finding);
+        return !study.IsStrict;
+    }
+
+    /// <summary>In a plan, continues with too few sites only if each owner's approval has told of that.</summary>
+    public Task RequireConsentAsync(long sites) =>
+        study.State.Question.IsApproved && sites < study.MinSites
+            ? study.AskAsync(StudyRound.DryRun with { ShowsOwnEstimate = true })
+            : Task.CompletedTask;
+
+    public TaskResult AddTo(TaskResult result)
+    {
+        if (_counts.Count == 0)
+        {
+            return study is { Analysis.Strata: not null, Rules.OffersSiteChecks: true, ChecksSites: false }
+                ? result.With([], "A site's node is of an earlier release, so the sites that inform each estimate are not counted.")
+                : result;
+        }
+
+        result.Details[Field] = new JsonObject(_counts.Select(count => KeyValuePair.Create(count.Key, (JsonNode?)count.Value)));
+        string[] partial = [.. _counts.Where(count => count.Value < Asked).Select(count => $"{count.Value} for {count.Key}")];
+        string others = partial.Length < _counts.Count ? $"; all {Asked} for the others" : "";
+        return result.With([], $"Sites that inform each comparison: {(partial is [] ? $"all {Asked}" : string.Join(", ", partial) + others)}.");
+    }
+
+    private string? Shortfall()
+    {
+        var few = _counts.Where(count => count.Value < study.MinSites).GroupBy(count => count.Value, count => $"'{count.Key}'");
+        string[] clauses = [.. few.Select(names => $"only {names.Key} of the {Asked} sites can inform {Prose.List(names, limit: 5)}")];
+        return clauses is [] ? null : string.Join("; ", clauses);
+    }
+
+    private Task WarnAsync(string finding)
+    {
+        string consequence = study.IsStrict
+            ? "Level strict withholds that test; ask for it in a plan."
+            : "Report it as a result of those sites alone.";
+        study.Diagnostics.Add(
+            StudyCodes.FewSitesInform.Of($"{Prose.Capitalised(finding)}, because the others lack events or variation. {consequence}")
+        );
+        return RequireConsentAsync(_counts.Values.Min());
+    }
+
+    /// <summary>By each column's key, the sites at which it varies within an informative stratum.</summary>
+    private async Task<Dictionary<string, long>> CountAsync(
+        RowExpression[] columns,
+        SiteStrata strata,
+        Func<StudyRows, int[], bool> isInformative
+    )
+    {
+        var round = new StudyRound.Counts(columns.Length, IsExact: true, rows =>
+        {
+            int[][] compared = Array.FindAll(strata.Of(rows).Rows, stratum => isInformative(rows, stratum));
+            return columns.Select(rows.ReaderOf).Select(column => Array.Exists(compared, own => RowGroups.Varies(column, own)) ? 1L : 0);
+        });
+        return columns.Zip(await study.AskAsync(round), (column, sites) => (column.Key, (long)sites)).ToDictionary();
+    }
+}
