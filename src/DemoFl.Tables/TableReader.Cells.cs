@@ -16,6 +16,9 @@ public sealed partial class TableReader
     /// <summary>Whether a row with an empty cell in every column is read. An empty line or an empty row of a sheet is only layout.</summary>
     internal bool KeepsBlankRows { get; set; }
 
+    /// <summary>The line of a first row of data that looks like more column names, or null.</summary>
+    internal int? SecondHeadingLine { get; }
+
     /// <summary>Whether the file is text with semicolons between its cells.</summary>
     internal bool HasSemicolons => _source.Delimiter == ';';
 
@@ -97,6 +100,12 @@ public sealed partial class TableReader
         || (QuantityText.Read(TextOf(column)) is { } quantity && Parse(column, quantity, out value) == NumberParseResult.Number)
             ? value
         : double.NaN;
+
+    /// <summary>The cause of missing or repeated column names, if the header has two rows; otherwise null.</summary>
+    private InvalidDataException? SecondHeadingError() =>
+        SecondHeadingLine is { } line
+            ? new InvalidDataException($"{Path}:{line}: the header has two rows; join them into one, with a name of its own for each column.")
+            : null;
 
     private NumberParseResult ParseCell<T>(int column, out T value)
         where T : struct, INumberBase<T> =>

@@ -44,6 +44,7 @@ public sealed partial class TableReader : IDisposable
             ?? throw Malformed("the line could be a header or data; say header=yes or header=no");
         _row = rows[Math.Max(0, _heading.Rows - 1)];
         HeadingLine = _row.Line;
+        SecondHeadingLine = new HeadingFinder(rows).ContinuesBelow(_heading) ? rows[_heading.Rows].Line : null;
         for (int i = 0; i < _heading.Rows; i++)
         {
             _first.Dequeue();
@@ -104,7 +105,7 @@ public sealed partial class TableReader : IDisposable
             {
                 return found.Length == 1
                     ? found[0]
-                    : throw new InvalidDataException(
+                    : throw SecondHeadingError() ?? new InvalidDataException(
                         $"{Path}:{HeadingLine}: {found.Length} columns are called '{name}'; give each a name of its own."
                     );
             }
@@ -136,7 +137,8 @@ public sealed partial class TableReader : IDisposable
         {
             if (position < _row.Count && !_columns.MayHold(position, _row[position]))
             {
-                throw Malformed($"column {position + 1} has no name and has '{Shown(_row[position])}'; name the column or remove it");
+                throw SecondHeadingError()
+                    ?? Malformed($"column {position + 1} has no name and has '{Shown(_row[position])}'; name the column or remove it");
             }
         }
 

@@ -155,6 +155,13 @@ internal static class StudyCodes
         "Name the event, as in `status == \"dead\"`."
     );
 
+    public static readonly DiagnosticCode EventNamedCensoring = new(
+        "event-named-censoring",
+        Analyst,
+        "The event column is named like a censoring flag, such as `CNSR`, whose 1 usually means that there was no event.",
+        "Name the event, as in `Surv(AVAL, CNSR == 0)`."
+    );
+
     public static readonly DiagnosticCode Overdispersion = new(
         "overdispersion",
         Analyst,

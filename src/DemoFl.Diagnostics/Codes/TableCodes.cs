@@ -43,6 +43,13 @@ internal static class TableCodes
         Severity = DiagnosticSeverity.Note,
     };
 
+    public static readonly DiagnosticCode SecondHeaderRow = new(
+        "second-header-row",
+        Owner,
+        "The first row of data has words above columns of numbers, like a second row of the header.",
+        "Remove the row, or join the two. If it is data, set `keepFirstRow` in the mapping."
+    );
+
     public static readonly DiagnosticCode UnitsRowSkipped = new(
         "units-row-skipped",
         Owner,

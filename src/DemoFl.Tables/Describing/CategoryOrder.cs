@@ -60,7 +60,15 @@ internal static partial class CategoryOrder
         !MissingCodes.IsNone(category) && (MissingCodes.IsWord(category) || (MissingValue.Is(category) && category != "-"));
 
     private static string[]? ByMeaning(string[] categories) =>
-        EventWords.Of(categories) is { } happened ? [categories[1 - happened], categories[happened]] : CategoryScale.Ascending(categories);
+        (EventWords.Of(categories) ?? CheckedOf(categories)) is { } happened ? [categories[1 - happened], categories[happened]] : CategoryScale.Ascending(categories);
+
+    /// <summary>The index of the ticked state of a form's checkbox; null for other categories.</summary>
+    private static int? CheckedOf(string[] categories)
+    {
+        string[] words = Array.ConvertAll(categories, NameWords.Joined);
+        int ticked = Array.FindIndex(words, word => word is "checked" or "selected" or "ticked");
+        return words.Length == 2 && ticked >= 0 && words[1 - ticked] == $"un{words[ticked]}" ? ticked : null;
+    }
 
     /// <summary>Numbers within text compare by value: site 2 precedes site 10.</summary>
     private static string[] Alphabetical(IEnumerable<string> categories) =>

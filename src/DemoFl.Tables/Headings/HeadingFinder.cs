@@ -31,6 +31,21 @@ internal sealed class HeadingFinder(IReadOnlyList<Row> rows)
         };
     }
 
+    /// <summary>Whether the row below the header has no number, but different names above several columns of numbers.</summary>
+    public bool ContinuesBelow(Heading heading)
+    {
+        int row = heading.Rows;
+        if (heading.Names is null || row >= rows.Count)
+        {
+            return false;
+        }
+
+        int[] columns = [.. Enumerable.Range(0, rows[row].Count)];
+        var names = columns.Where(i => KindOf(row, i) == CellKind.Word && IsNameOfNumbers(row, i)).Select(i => CellText.Of(rows[row][i]));
+        return Array.TrueForAll(columns, i => KindOf(row, i) != CellKind.Number)
+            && names.Where(name => !MissingCodes.IsWord(name)).Distinct().Skip(1).Any();
+    }
+
     private Heading Named(int row) =>
         new(
             row + 1,

@@ -19,6 +19,8 @@ internal static class EventWords
             + "gesund negativ censuré témoin sain négatif censurado sano negativo"
     );
 
+    private static readonly string[] Censoring = "cens censor censored censoring censure censuré censura censurado zensiert".Split(' ');
+
     private static readonly string[] Negations = "no not non never without nicht kein keine ohne pas sans sin sem não senza geen".Split(
         ' '
     );
@@ -57,6 +59,14 @@ internal static class EventWords
             ?? Opposed(AnswerOf(first), AnswerOf(second))
             ?? BesideCensored(one, other)
             ?? Opposed(Negates(one, other) ? -1 : 1, Negates(other, one) ? -1 : 1);
+    }
+
+    /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR does.</summary>
+    public static bool NamesCensoring(string column)
+    {
+        string[] words = [.. NameWords.Of(column).Select(word => string.Concat(word.Where(char.IsLetter)))];
+        return !words.Intersect(Negations).Any()
+            && words.Any(word => Censoring.Contains(word) || word.EndsWith("cnsr", StringComparison.Ordinal));
     }
 
     private static int Larger(int one, int other) => one > other ? 0 : 1;

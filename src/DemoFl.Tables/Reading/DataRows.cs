@@ -72,6 +72,14 @@ internal sealed class DataRows(TableReader table, TableOptions? options, bool ke
             );
         }
 
+        if (_units is null && !keepsFirstRow && table.SecondHeadingLine is { } second)
+        {
+            yield return TableCodes.SecondHeaderRow.Of(
+                $"Line {second} looks like a second row of the header, but is read as data. Remove it, or join the two rows. "
+                    + "If it is data, put \"keepFirstRow\": true into the mapping."
+            );
+        }
+
         if (_totalLines.Count > 0)
         {
             string lines = string.Join(", ", _totalLines.Take(LinesShown)) + (_totalLines.Count > LinesShown ? ", ..." : "");

@@ -11,6 +11,7 @@ internal readonly record struct GroupMoments(long Count, double Mean, double Squ
 
     public static GroupMoments Pool(GroupMoments[] groups)
     {
+        groups = Array.FindAll(groups, group => group.Count > 0);
         long count = groups.Sum(group => group.Count);
         double mean = groups.Sum(group => group.Count * group.Mean) / count;
         return new GroupMoments(count, mean, groups.Sum(group => group.Squares + (group.Count * Math.Pow(group.Mean - mean, 2))));

@@ -58,7 +58,7 @@ internal sealed class TableOne : Analysis
         var by = await RareCategories.MergeAsync(study, _by);
         var groups = Tabulation.Of(by);
         var merged = new Queue<RowExpression?>(await RareCategories.MergeWithinAsync(study, [.. _columns.Where(c => c.HasLevels)], by));
-        var varying = new Queue<bool>(await study.HaveEnoughAsync([.. _columns.Where(c => !c.HasLevels).Select(groups.Varying)]));
+        var varying = new Queue<bool>(await AreShownAsync(study, groups, [.. _columns.Where(c => !c.HasLevels)]));
         var shown = Array.ConvertAll(_columns, c => c.HasLevels ? merged.Dequeue()
             : varying.Dequeue() ? c
             : null);
@@ -125,6 +125,26 @@ internal sealed class TableOne : Analysis
         return Propensity?.Weight is { } weight
             ? await WeightedBalance.AddAsync(study, table.ToResult(), by[0], [.. shown.OfType<RowExpression>()], weight)
             : table.ToResult();
+    }
+
+    /// <summary>Whether each number varies enough in every group that has it. Level strict uses only complete rows.</summary>
+    private static async Task<bool[]> AreShownAsync(Study study, Tabulation groups, RowExpression[] numbers)
+    {
+        Func<long, bool> isEnough = count => study.IsEnough(count);
+        Func<long, bool> isNone = count => count == 0;
+        bool[][] varies = await study.TestAsync([.. numbers.Select(number => (groups.Varying(number), isEnough))]);
+        bool[] shown = Array.ConvertAll(varies, cells => !cells.Contains(false));
+        if (study.ChecksSites && !study.IsStrict)
+        {
+            int[] partial = [.. Enumerable.Range(0, numbers.Length).Where(i => !shown[i] && varies[i].Contains(true))];
+            bool[][] lacks = await study.TestAsync([.. partial.Select(i => (groups.Where(numbers[i], "known", double.IsFinite), isNone))]);
+            foreach (var (i, empty) in partial.Zip(lacks))
+            {
+                shown[i] = varies[i].Zip(empty).All(group => group.First || group.Second);
+            }
+        }
+
+        return shown;
     }
 
     /// <summary>Counts the sites that have rows, but no value in a column. Level strict uses only complete rows.</summary>

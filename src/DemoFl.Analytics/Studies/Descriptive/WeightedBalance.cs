@@ -37,7 +37,7 @@ internal static class WeightedBalance
                         new object?[] { column.Name, null, group, m.Mean, m.StandardDeviation, null, smd }
                     )
                 );
-                var cells = parts[0].Select(m => $"{NumberText.Of(m.Mean)} ({NumberText.Of(m.StandardDeviation, 3)})");
+                var cells = parts[0].Select(m => m.Count == 0 ? "-" : $"{NumberText.Of(m.Mean)} ({NumberText.Of(m.StandardDeviation, 3)})");
                 printed.Add([$"{study.Labels.Of(column)}, mean (SD)", .. cells, difference]);
                 continue;
             }

@@ -20,9 +20,12 @@ internal static class ForestPlot
             return "";
         }
 
+        // The axis reaches at least to the first tick on each side of no effect.
+        double[] ticks = ratio is null ? LinearTicks(from, to) : RatioTicks(from, to);
+        from = Math.Min(from, ticks.Where(tick => tick < 0).DefaultIfEmpty().Max());
+        to = Math.Max(to, ticks.Where(tick => tick > 0).DefaultIfEmpty().Min());
         int bottom = RowHeight * (lines.Length + 1);
         var canvas = new SvgCanvas("Forest plot", bottom + 50);
-        var ticks = ratio is null ? NiceBinEdges.Between(from, to, 2) : RatioTicks(from, to);
         string measure = Prose.Capitalised(ratio ?? "coefficient");
         canvas.Axis(Left, Right, bottom, ticks.Where(t => t >= from && t <= to).Select(t => (X(t), Shown(t))), $"{measure} (95 % CI)");
         canvas.Line([(X(0), RowHeight / 2), (X(0), bottom)], width: 0.5);
@@ -55,12 +58,29 @@ internal static class ForestPlot
         string Text(double value) => NumberText.Of(Shown(value), 3);
     }
 
-    /// <summary>The logarithms of a few round ratios: evenly spaced near 1, otherwise powers of two or ten.</summary>
-    private static IEnumerable<double> RatioTicks(double from, double to)
+    /// <summary>Multiples of a round step, of which two to five fit into the range.</summary>
+    private static double[] LinearTicks(double from, double to)
     {
-        double step = to - from < 5 ? Math.Log(2) : Math.Log(10) * Math.Ceiling((to - from) / 10);
-        return to - from < 1.5
-            ? NiceBinEdges.Between(Math.Exp(from), Math.Exp(to), 2).Select(ratio => Math.Log(ratio))
-            : Enumerable.Range(-7, 15).Select(power => power * step);
+        double decade = Math.Pow(10, Math.Floor(Math.Log10((to - from) / 2)));
+        int factor = ((to - from) / 2 / decade) switch
+        {
+            >= 5 => 5,
+            >= 2 => 2,
+            _ => 1,
+        };
+        return Multiples(factor * decade);
     }
+
+    /// <summary>The logarithms of a few round ratios: evenly spaced near 1, otherwise powers of two or ten.</summary>
+    private static double[] RatioTicks(double from, double to)
+    {
+        if (to - from < 1)
+        {
+            return [.. LinearTicks(Math.Exp(from), Math.Exp(to)).Where(offset => offset > -1).Select(offset => Math.Log(1 + offset))];
+        }
+
+        return Multiples(to - from < 5 ? Math.Log(2) : Math.Log(10) * Math.Ceiling((to - from) / 10));
+    }
+
+    private static double[] Multiples(double step) => [.. Enumerable.Range(-7, 15).Select(multiple => multiple * step)];
 }

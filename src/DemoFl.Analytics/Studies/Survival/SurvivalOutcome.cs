@@ -41,7 +41,24 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
     public Tabulation EventsOf(Tabulation cells) => cells.Where(Event, "event", happened => happened != 0);
 
     /// <inheritdoc cref="BinaryOutcome.Oriented" path="/summary"/>
-    public SurvivalOutcome Oriented(Study study) => this with { Event = BinaryOutcome.Oriented(study, Event, followsWords: true) };
+    public SurvivalOutcome Oriented(Study study)
+    {
+        var happened = BinaryOutcome.Oriented(study, Event, followsWords: true);
+        bool isFlag = happened.Type != FieldType.Category || Synonyms.OfAnswer(happened.Levels[1]) is "yes" or "1";
+        if (isFlag && happened.Column is { } column && EventWords.NamesCensoring(column.Name))
+        {
+            string[] values = happened.Type == FieldType.Category ? [.. happened.Levels.Select(level => $"\"{level}\"")] : ["0", "1"];
+            study.Diagnostics.Add(
+                StudyCodes.EventNamedCensoring.Of(
+                    column.Name,
+                    $"'{column.Name}' is named like a censoring flag, but its {values[1]} counts as the event. If that means censored, "
+                        + $"write {Event.Name} == {values[0]}. Otherwise write {Event.Name} == {values[1]}."
+                )
+            );
+        }
+
+        return this with { Event = happened };
+    }
 
     /// <summary>The exact events of each cell; null at level strict for a cell with too few.</summary>
     /// <exception cref="StudyRefusal">All cells together have too few.</exception>

@@ -30,6 +30,9 @@ expect_number <- function(cohort, result, name, x, by) {
               mean = between(each(mean), scale = each(sd)), sd = each(sd), q1 = quartile(0.25), median = quartile(0.5), q3 = quartile(0.75),
               "grid step" = between(0 * is_shown, coarsest))
   if (is.null(by)) return()
+  by <- factor(by, levels(droplevels(known$by)))
+  if (nlevels(by) < 2) return()
+  groups <- groups[c("Overall", levels(by))]
   test <- if (nlevels(by) == 2) t.test(x ~ by) else oneway.test(x ~ by, var.equal = TRUE)
   expect_comparison(cohort, name, lapply(groups[-1], na.omit), function(a, b) abs(mean(a) - mean(b)) / sqrt((var(a) + var(b)) / 2), test)
 }

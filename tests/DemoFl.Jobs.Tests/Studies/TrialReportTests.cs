@@ -1,0 +1,60 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using DemoFl.Analytics.Studies;
+using DemoFl.Jobs.Tests.Truth;
+using DemoFl.Learning;
+
+namespace DemoFl.Jobs.Tests.Studies;
+
+public sealed partial class TrialReportTests
+{
+    [Theory]
+    [InlineData("CNSR", "CNSR", true)]
+    [InlineData("os_censored", "os_censored", true)]
+    [InlineData("CNSR", "CNSR == 0", false)]
+    [InlineData("not_censored", "not_censored", false)]
+    public void Cox_EventNamedLikeCensoring_WarnsUnlessItsValueIsNamed(string column, string happened, bool warns)
+    {
+        var question = Population.Question("cox", $"Surv(weeks, {happened}) ~ treated");
+        question = question with { Schema = question.Schema.Replace("died", column, StringComparison.Ordinal) };
+
+        var result = StudyEngine.Run(question, TruthTests.Alike.Draw(1)).Result!;
+
+        Assert.Equal(warns, result.Diagnostics.Any(found => found.Code == "event-named-censoring"));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void TableOne_OneArmLacksANumber_ShowsItUnlessAFewHaveIt(int controlsWithValues)
+    {
+        double[][][] sites = TruthTests.Alike.Draw(1);
+        var arms = sites.SelectMany(rows => rows).ToLookup(row => row[1]);
+        arms[0].Skip(controlsWithValues).ToList().ForEach(row => row[^1] = double.NaN);
+        var question = Population.Question("table-one", null, TruthTests.BySite) with { By = "treated", Columns = "score" };
+
+        var result = StudyEngine.Run(question, sites).Result!;
+
+        double mean = Math.Round(arms[1].Average(row => row[^1]), 8);
+        Assert.Equal(controlsWithValues == 0 ? [mean, double.NaN, mean] : [], result.Column("numbers", "mean").Select(m => Math.Round(m, 8)));
+        Assert.DoesNotContain("NaN", result.ToText() + result.ToJson("table-one").ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0.65, 0.95)]
+    [InlineData(0.8, 3.1)]
+    [InlineData(1.007, 1.026)]
+    [InlineData(3, 900)]
+    public void ForestPlot_AnyInterval_HasTicksOnBothSidesOfOne(double low, double high)
+    {
+        var estimate = new Coefficient("arm", Math.Log(low * high) / 2, 1, 1, 1, Math.Log(low), Math.Log(high));
+
+        string svg = ForestPlot.Of([new ModelLine("arm") { Column = 0 }], [estimate], "odds ratio");
+
+        var sides = Ticks().Matches(svg).Select(tick => Math.Sign(double.Parse(tick.Value, CultureInfo.InvariantCulture) - 1));
+        Assert.Equal([-1, 0, 1], sides.Distinct());
+    }
+
+    [GeneratedRegex("(?<=>)[0-9.]+(?=</text>)")]
+    private static partial Regex Ticks();
+}
