@@ -44,7 +44,7 @@ internal sealed class PlanEvaluation
             Findings = [DisclosurePreview.Untested(e)];
         }
 
-        Findings = [.. Findings, .. PlanWords.SiteDifferences(offer), .. PlanWords.OwnEstimates(offer)];
+        Findings = [.. Findings, .. PlanWords.SiteDifferences(offer), .. PlanWords.OwnEstimates(offer), .. PlanWords.OwnGroups(offer)];
 
         bool IsReadable(PlannedQuestion question) =>
             version.Problems is []

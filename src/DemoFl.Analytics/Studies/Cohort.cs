@@ -89,9 +89,10 @@ internal sealed class Cohort
             ("complete", question.Complete),
             ("step", question.Step),
             ("times", question.Times),
+            ("competing", question.Competing),
             ("schema", Hash256.Of(Encoding.UTF8.GetBytes(question.Schema)).ToString()),
         ];
-        return question is { Where: null, Derive: null, Step: null, Times: null }
+        return question is { Where: null, Derive: null, Step: null, Times: null, Competing: null }
             ? null
             : string.Concat(
                 terms.Where(term => term.Value is not null).Select(term => $"{term.Key}: {TextTable.Printable(term.Value!)}\n")

@@ -299,6 +299,11 @@ internal sealed class Study
         Rows = sizes.Rows;
         Sites = sizes.Sites;
         ChecksSites = sizes.ChecksSites;
+        if (!ChecksSites && State.Question is not { HazardRatio: false, Competing: null })
+        {
+            throw new StudyRefusal("a node of an earlier release knows neither hazard-ratio nor competing; upgrade it, or leave the key out");
+        }
+
         if (sizes.Sites < Math.Min(2, sites))
         {
             throw new StudyRefusal(

@@ -20,6 +20,11 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     public string? By { get; init; }
     public string? Step { get; init; }
     public string? Times { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HazardRatio { get; init; }
+
+    public string? Competing { get; init; }
+
     public string? PhTest { get; init; }
     public string? Propensity { get; init; }
     public string? MaxWeight { get; init; }
@@ -66,6 +71,8 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
             ("weights", Weights),
             ("step", Step),
             ("times", Times),
+            ("hazard-ratio", HazardRatio ? "true" : null),
+            ("competing", Competing),
             ("ph-test", PhTest),
             ("propensity", Propensity),
             ("max-weight", MaxWeight),

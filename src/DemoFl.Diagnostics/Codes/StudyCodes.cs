@@ -266,7 +266,7 @@ internal static class StudyCodes
         "log-rank-undefined",
         Analyst,
         "The log-rank test is undefined, because some groups are never at risk together at one site.",
-        "Compare groups that occur within the same sites."
+        "Compare groups that occur within the same sites, or set `hazard-ratio`."
     );
 
     public static readonly DiagnosticCode PhTestOmitted = new(

@@ -40,7 +40,7 @@ internal static class StudyDeclarations
             "survival",
             "survival",
             "Survival curves",
-            $"events and censored rows per interval, {Differences}, and log-rank sums",
+            $"events and censored rows per interval, with competing risks for each cause, {Differences}, and log-rank sums",
             "the curves and numbers at risk",
             "Intervals are merged to enough events, but the number of censored rows in one can be small."
         ),

@@ -105,6 +105,14 @@ public sealed class AuditorTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task Run_EstimatesThatBuildOnCurves_NeedApproval()
+    {
+        var auditor = new Auditor(new PlantedTable(seed: 1));
+
+        Assert.Equal(Finding.Nothing, await auditor.RunAsync(new("hazard ratio", ["a", "b"]), new("incidence", ["a", "b"])));
+    }
+
+    [Fact]
     public async Task Run_GroupsThatSingleOutNobody_AreAnswered()
     {
         var auditor = new Auditor(new PlantedTable(seed: 1, oddShare: 0));

@@ -19,7 +19,7 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
     public bool IsLinear => Kind is "table" or "formula" or "strata" or "mixed" or "cluster" or "target" or "statistics";
 
     /// <summary>Whether the analyst could aim it at a person, so that only an owner may allow it.</summary>
-    public bool NeedsApproval => Kind is "spline" or "propensity" or "score" or "folds";
+    public bool NeedsApproval => Kind is "spline" or "propensity" or "score" or "folds" or "hazard ratio" or "incidence";
 
     private string Model => $"regression | formula=load ~ {string.Join(" + ", Terms.DefaultIfEmpty("1"))}";
 
@@ -52,6 +52,7 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
             28 => new("cluster", terms, reading) { By = group },
             29 => new("cox", [by, .. others], reading) { By = stratum },
             30 => new(random.Next(3) == 0 ? "aimed entry" : "entry", [by, .. others], reading) { By = stratum },
+            31 when stratum is not null => new(random.Next(2) == 0 ? "hazard ratio" : "incidence", [by, stratum], reading),
             31 => new(random.Next(2) == 0 ? "spline" : "propensity", [by, .. others], reading),
             32 => new("filter", [], reading),
             33 when random.Next(2) == 0 => new(random.Next(2) == 0 ? "score" : "folds", terms, reading),
@@ -70,6 +71,8 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
             "spline" => $"{Model} + ns(age, [30, 50, 70, 97])",
             "propensity" => $"regression | formula=load ~ {Terms[0]} | propensity={Terms[0]} ~ {string.Join(" + ", Terms[1..])}",
             "survival" => $"survival | formula=Surv(load, {Terms[0]}) ~ {Terms[1]}",
+            "hazard ratio" => $"survival | formula=Surv(load, {Terms[0]}) ~ {Terms[1]} | hazard-ratio=true",
+            "incidence" => $"survival | formula=Surv(load, {Terms[0]}) ~ 1 | competing={Terms[1]}",
             "cox" => $"cox | formula=Surv(load, {Terms[0]}) {Hazards}",
             "entry" => $"cox | formula=Surv(weight, load, {Terms[0]}) {Hazards}",
             "aimed entry" => $"cox | formula=Surv(load, {PlantedTable.Between}, {Terms[0]}) {Hazards}",

@@ -40,6 +40,7 @@ public sealed class GroupedModelTests : FolderTests
     [InlineData("regression | formula=pain ~ arm + (1|patient) | where=week == 1", "has one row")]
     [InlineData("regression | formula=pain ~ arm + cluster(patient) | min-rows=100", "counting each 'patient' once")]
     [InlineData("regression | formula=pain ~ ns(week, [0, 7.5, 8.5, 9])", "use fewer knots")]
+    [InlineData("survival | formula=Surv(week, fell) ~ arm | hazard-ratio=true", "one row for each person")]
     [InlineData("cox | formula=Surv(week, pain / 10, fell) ~ arm", "is not always before")]
     public async Task Ask_WithoutEnoughToCompare_IsRefused(string question, string reason) =>
         Assert.Contains(reason, await Sites.RefusalAsync($"{question} | level=audited"), StringComparison.Ordinal);

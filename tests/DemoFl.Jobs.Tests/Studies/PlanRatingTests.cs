@@ -64,6 +64,14 @@ public sealed class PlanRatingTests : FolderTests
     }
 
     [Fact]
+    public void Request_UnstratifiedHazardRatio_SaysThatACurveCanBeTheSitesOwn() =>
+        Assert.Contains(
+            "If only your site has a group",
+            WorstOf("survival, formula: \"Surv(y, sex) ~ job\", hazard-ratio: true").Text,
+            StringComparison.Ordinal
+        );
+
+    [Fact]
     public void Check_KnotInAColumnWithoutBounds_IsNoFlaw() =>
         Assert.Empty(JobFactory.Make(Sites.ValuesOf(PlanWith("regression, formula: y ~ load + abs(load - 5000)"))).Description.Diagnostics);
 

@@ -49,6 +49,10 @@ public sealed class StudyReferenceTests : FolderTests
     [InlineData("regression | formula=score ~ (age + w + time + visits)^3 | where=age < 40", "10 rows for each")]
     [InlineData("cox | formula=Surv(time - 5, died) ~ arm", "negative values")]
     [InlineData("cox | formula=Surv(time, died) ~ I(died == 1)", "separates the outcome")]
+    [InlineData("survival | formula=Surv(time, died) ~ arm | hazard-ratio=true | step=5", "holds every time")]
+    [InlineData("survival | formula=Surv(time, died == 1 and arm == 'a') ~ arm | hazard-ratio=true", "'b' has no event")]
+    [InlineData("survival | formula=Surv(time, died) ~ arm | competing=age == 40", "too few events of 'age == 40'")]
+    [InlineData("survival | formula=Surv(time, died) ~ arm | competing=w", "values other than 0 and 1")]
     [InlineData("survival | formula=Surv(time, died + 1) ~ arm", "values other than 0 and 1")]
     public async Task Ask_WithoutAValidEstimate_IsRefused(string question, string reason) =>
         Assert.Contains(reason, await Trial.In(Folder).RefusalAsync($"{question} | level=audited"), StringComparison.Ordinal);
@@ -64,6 +68,7 @@ public sealed class StudyReferenceTests : FolderTests
     [InlineData("cox | formula=time ~ arm", "Surv(time, event)")]
     [InlineData("survival | formula=Surv(time, died) ~ age", "groups need categories")]
     [InlineData("survival | formula=Surv(time, died) ~ arm | weights=w", "does not apply")]
+    [InlineData("survival | formula=Surv(time, died) ~ 1 | hazard-ratio=true", "name a grouping variable")]
     [InlineData("statistics | where=age > 50", "does not apply")]
     [InlineData("table-one | where=id == '7'", "the key column")]
     public async Task Create_AMalformedQuestion_SaysWhy(string question, string reason)

@@ -55,6 +55,25 @@ public sealed partial class TrialReportTests
         Assert.Equal([-1, 0, 1], sides.Distinct());
     }
 
+    [Fact]
+    public void Incidence_AtStrict_HasEnoughOfEachCauseInEveryInterval()
+    {
+        double[][][] sites = TruthTests.Alike.Draw(1);
+        double[][] rows = [.. sites.SelectMany(own => own)];
+        rows.Where(row => row[4] == 1).Where((_, i) => i % 3 > 0).ToList().ForEach(row => (row[3], row[4]) = (1, 0));
+        var question = Population.Question("survival", "Surv(weeks - 1, died) ~ 1") with { Competing = "transplant" };
+
+        var result = StudyEngine.Run(question with { IsStrict = true, Derive = "since = weeks - 1", Step = "8" }, sites).Result!;
+
+        var points = result.Tables[0].Rows.Where(point => point[1] is "transplant").Skip(1).ToList();
+        Assert.NotEmpty(points);
+        Assert.All(points, point => Assert.InRange((long)point[4]!, 10, rows.Length));
+
+        // Nobody is censored so early, so the incidence is a plain share.
+        Assert.All(points, p => Assert.Equal(rows.Average(row => row[2] - 1 <= (double)p[2]! ? row[4] : 0), (double)p[5]!, 1e-12));
+        Assert.Contains(">transplant</text>", result.Figure, StringComparison.Ordinal);
+    }
+
     [GeneratedRegex("(?<=>)[0-9.]+(?=</text>)")]
     private static partial Regex Ticks();
 }

@@ -43,6 +43,17 @@ public sealed class TruthTests(ITestOutputHelper output)
         ["mild risks: pooled regression"] = Linear(MildRisks, "treated + severe") with { MayWarn = true },
         ["baseline risks: curve, pooled weights"] = Curve(Risks, BySeverity) with { MayWarn = true },
         ["baseline risks: curve, weights by site"] = Curve(Risks, BySite),
+        ["external controls: hazard ratio"] = new(
+            External,
+            Population.Question("survival", Deaths, BySeverity) with { HazardRatio = true },
+            External.MarginalLogRatio(withinSites: false)
+        ),
+        ["baseline risks: incidence, weights by site"] = new(
+            Risks,
+            Population.Question("survival", Deaths, BySite) with { Competing = "transplant", Times = "80" },
+            Risks.TreatedRisk(80, withTransplants: true),
+            "times"
+        ),
         ["follow-up: weighted curve"] = Curve(FollowUp, BySeverity) with { MayWarn = true },
     };
 

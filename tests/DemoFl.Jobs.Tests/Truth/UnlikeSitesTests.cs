@@ -59,6 +59,14 @@ public sealed class UnlikeSitesTests
         Assert.Equal("propensity-pooled", Assert.Single(mixed.Result!.Diagnostics).Code);
     }
 
+    [Fact]
+    public void NewEstimates_WithANodeOfRelease5_AreRefused()
+    {
+        var question = Question("survival", Deaths) with { Competing = "transplant" };
+
+        Assert.Contains("upgrade it", StudyEngine.Run(question, Alike.Draw(1), hasEarlierNode: true).Refusal, StringComparison.Ordinal);
+    }
+
     private static string[] CodesOf(StudyQuestion question, Population sites) =>
         [.. StudyEngine.Run(question, sites.Draw(1)).Result!.Diagnostics.Select(found => found.Code)];
 }

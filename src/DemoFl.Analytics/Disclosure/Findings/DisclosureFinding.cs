@@ -26,6 +26,9 @@ internal enum FindingKind
     FittedModel,
     CombinedColumns,
     SiteTotals,
+
+    /// <summary>An unstratified hazard ratio, whose groups may lie at one site each.</summary>
+    OwnGroup,
     RandomIntercept,
     ExactCurves,
 

@@ -115,6 +115,12 @@ internal static class FindingWords
                 "Two questions differ by your site alone, so all recipients can work out your site's own totals.",
                 "Approve if those totals may be known, or deny and ask for the same sites in every question."
             ),
+            FindingKind.OwnGroup => new(
+                Risk.Medium,
+                "A hazard ratio compares groups across sites. If only your site has a group, as with external controls, its curve is "
+                    + "your site's own, down to single events.",
+                "Approve if you would publish your site's own curve. Otherwise deny."
+            ),
             FindingKind.ExactCurves => new(
                 Risk.Medium,
                 $"A step of a survival curve can be one person. It shows their {columns}, without name or site. Anyone who knows that "

@@ -41,7 +41,7 @@ internal sealed record SiteStrata(RowExpression[] Factors)
     public StudyRefusal RefusalOfConstant(string column) =>
         new(
             $"'{column}' is constant within each {Name} that informs the model, so no site has both groups to compare; "
-                + "a regression without strata can estimate it, confounded by site"
+                + "to compare between sites, as with external controls, use the task survival with hazard-ratio, or a regression without strata"
         );
 
     public RowGroups Of(StudyRows rows) => RowGroups.By(rows.Count, Keys.Select(key => rows[key]));

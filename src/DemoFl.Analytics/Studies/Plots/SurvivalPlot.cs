@@ -10,7 +10,18 @@ internal static class SurvivalPlot
         RowHeight = 20,
         MaxLabel = 20;
 
-    public static string Of((string Label, SurvivalCurve Curve)[] groups, double[] ticks, string time, TestResult? test)
+    /// <param name="groups">Each group's curve of survival.</param>
+    /// <param name="ticks">The times on the axis.</param>
+    /// <param name="time">The axis's title.</param>
+    /// <param name="test">The log-rank test, or null.</param>
+    /// <param name="incidences">Curves of cumulative incidence to draw instead, or null.</param>
+    public static string Of(
+        (string Label, SurvivalCurve Curve)[] groups,
+        double[] ticks,
+        string time,
+        TestResult? test,
+        (string Label, SurvivalCurve Curve)[]? incidences = null
+    )
     {
         double end = groups.Max(group => group.Curve.Points[^1].Time);
         if (end == 0)
@@ -18,10 +29,11 @@ internal static class SurvivalPlot
             return "";
         }
 
-        var canvas = new SvgCanvas("Survival curves", Bottom + 80 + (RowHeight * groups.Length));
+        var lines = incidences ?? groups;
+        var canvas = new SvgCanvas(incidences is null ? "Survival curves" : "Cumulative incidence", Bottom + 80 + (RowHeight * groups.Length));
         canvas.Axis(Left, Right, Bottom, ticks.Select(tick => (X(tick), tick)), time);
         canvas.Line([(Left, Top), (Left, Bottom)]);
-        canvas.Upright(Left - 50, Y(0.5), "Survival probability");
+        canvas.Upright(Left - 50, Y(0.5), incidences is null ? "Survival probability" : "Cumulative incidence");
         foreach (double share in Enumerable.Range(0, 6).Select(fifth => fifth / 5.0))
         {
             canvas.Line([(Left - 5, Y(share)), (Left, Y(share))]);
@@ -29,11 +41,16 @@ internal static class SurvivalPlot
         }
 
         canvas.Text(0, Bottom + 58, "Number at risk", "start", isBold: true);
+        foreach (var (index, (_, curve)) in lines.Index())
+        {
+            canvas.Band([.. Steps(curve, p => p.High), .. Steps(curve, p => p.Low).Reverse()], SvgCanvas.ColourOf(index));
+            canvas.Line(Steps(curve, p => p.Survival), 2, SvgCanvas.ColourOf(index));
+        }
+
         foreach (var (index, (label, curve)) in groups.Index())
         {
-            var (colour, y) = (SvgCanvas.ColourOf(index), Bottom + 80 + (RowHeight * index));
-            canvas.Band([.. Steps(curve, p => p.High), .. Steps(curve, p => p.Low).Reverse()], colour);
-            canvas.Line(Steps(curve, p => p.Survival), 2, colour);
+            string colour = incidences is null ? SvgCanvas.ColourOf(index) : "currentColor";
+            int y = Bottom + 80 + (RowHeight * index);
             canvas.Text(0, y, SvgCanvas.Shortened(label, MaxLabel), "start", colour);
             foreach (var point in AtRisk(curve))
             {
@@ -41,14 +58,19 @@ internal static class SurvivalPlot
             }
         }
 
-        if (groups.Length > 1)
+        if (lines.Length > 1)
         {
             // Curves that stay high leave the lower left corner free, and those that fall early the upper right one.
             bool fallsEarly = groups.Any(g =>
                 g.Curve.Points.Exists(p => p.Time <= 0.35 * end && p.Survival < 0.1 + (0.07 * groups.Length))
             );
             var (x, top) = fallsEarly ? (Right - 230, Top + 10) : (Left + 20, Bottom - (RowHeight * (groups.Length + 1)));
-            foreach (var (index, (label, _)) in groups.Index())
+            if (incidences is not null)
+            {
+                (x, top) = (Left + 20, Top + 10);
+            }
+
+            foreach (var (index, (label, _)) in lines.Index())
             {
                 canvas.Line([(x, top + (RowHeight * index)), (x + 24, top + (RowHeight * index))], 2, SvgCanvas.ColourOf(index));
                 canvas.Text(x + 32, top + (RowHeight * index), SvgCanvas.Shortened(label, 2 * MaxLabel), "start");
@@ -71,7 +93,7 @@ internal static class SurvivalPlot
 
         IEnumerable<(double, double)> Steps(SurvivalCurve curve, Func<SurvivalPoint, double> value)
         {
-            double before = 1;
+            double before = curve.Before(0);
             foreach (
                 var point in curve.Points.Where((p, i) => i == 0 || i == curve.Points.Count - 1 || value(p) != value(curve.Points[i - 1]))
             )

@@ -57,7 +57,11 @@ internal sealed class InformingSites(Study study)
         long fewest = (await CountAsync([.. DesignMatrix.IndicatorsOf(by)], SiteStrata.Sites, outcome.HasEvent)).Values.Min();
         if (fewest == 0)
         {
-            LogRankTest.WarnOfUndefined(study);
+            if (!study.State.Question.HazardRatio)
+            {
+                LogRankTest.WarnOfUndefined(study);
+            }
+
             return false;
         }
 

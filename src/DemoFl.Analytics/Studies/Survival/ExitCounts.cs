@@ -33,13 +33,15 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     /// <summary>
     /// Curves whose intervals have enough events, for level strict. The few events at an edge are counted only with noise.
     /// </summary>
-    /// <param name="events">Each group's events; null if they are too few.</param>
+    /// <param name="causes">The kinds of event, each of which needs enough in every interval.</param>
     /// <param name="chosen">The edges to keep in preference to others.</param>
-    public async Task<SurvivalCurve[]> MergedCurvesAsync(long?[] events, double[] chosen)
+    public async Task<SurvivalCurve[]> MergedCurvesAsync(CountedCause[] causes, double[] chosen)
     {
-        var intervals = _groups.Select(group => outcome.EventsOf(IntervalsOf(group, grid.Edges)) with { MergedUpTo = study.MinRows });
-        long[][] noisy = await study.ScreenAsync([.. intervals]);
-        double[][] edges = [.. noisy.Zip(events, (counts, total) => total is null ? [] : Merged(counts, total.Value, chosen))];
+        var intervals = _groups.SelectMany(group =>
+            causes.Select(cause => cause.Outcome.EventsOf(IntervalsOf(group, grid.Edges)) with { MergedUpTo = study.MinRows })
+        );
+        var noisy = (await study.ScreenAsync([.. intervals])).Chunk(causes.Length);
+        double[][] edges = [.. noisy.Select((counts, group) => Merged(counts, Array.ConvertAll(causes, cause => cause.Events[group]), chosen))];
         var exits = Array.ConvertAll(await CountAsync(edges), ExitsIn);
         if (study.Rules.SeparatesExitsAtEdges)
         {
@@ -50,6 +52,43 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         }
 
         return [.. edges.Zip(exits, (kept, counts) => new SurvivalCurve(kept, counts, study.MinRows, isNoisy: true))];
+    }
+
+    /// <summary>One cause's events at each point of each group's curve. Those beyond its end are not counted.</summary>
+    public async Task<CauseEvents[][]> EventsAsync(SurvivalOutcome cause, SurvivalCurve[] curves, RowExpression? weight)
+    {
+        Tabulation[] tables = [.. curves.Select(TableOf)];
+        var events = new List<CauseEvents[]>();
+        foreach (var (table, counts) in tables.Zip(await study.CountAsync(tables)))
+        {
+            double[] sums = weight is null ? [] : await study.SumAsync(2 * counts.Length, rows => WeightsIn(table, rows, weight));
+            events.Add([.. counts.Select((n, i) => weight is null ? new CauseEvents(n, n, n) : new(n, sums[2 * i], sums[(2 * i) + 1]))]);
+        }
+
+        return [.. events];
+
+        // If 0 is no edge, the first point has no interval, and events at 0 belong to the second.
+        Tabulation TableOf(SurvivalCurve curve, int group)
+        {
+            double[] edges = [.. curve.Points.Select((point, i) => i < curve.FirstInterval ? -1 : point.Time)];
+            return cause.EventsOf(IntervalsOf(group, edges)).Only([.. edges.Select(_ => true), false]);
+        }
+    }
+
+    private static double[] WeightsIn(Tabulation table, StudyRows rows, RowExpression weight)
+    {
+        var cellOf = table.Classify(rows);
+        double[] sums = new double[2 * table.Labels.Length];
+        foreach (var (row, value) in rows[weight].Index())
+        {
+            if (cellOf(row) is >= 0 and int cell)
+            {
+                sums[2 * cell] += value;
+                sums[(2 * cell) + 1] += value * value;
+            }
+        }
+
+        return sums;
     }
 
     private static bool IsEdge(double[] edges, double time) => Rounding.Search(edges, time, TiedTimes.Tolerance) >= 0;
@@ -103,8 +142,13 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     /// <summary>
     /// Keeps the edges with enough events since the last kept one and up to the next: first the chosen ones, then others.
     /// </summary>
-    private double[] Merged(long[] noisy, long total, double[] chosen)
+    private double[] Merged(long[][] noisy, long?[] totals, double[] chosen)
     {
+        if (totals.Contains(null))
+        {
+            return [];
+        }
+
         var ends = Enumerable.Range(1, grid.Edges.Length);
         var preferred = Keep(ends.Where(end => Rounding.Search(chosen, grid.Edges[end - 1], TimeGrid.Error) >= 0), []);
         return [.. Keep(ends, preferred).Select(end => grid.Edges[end - 1])];
@@ -125,10 +169,10 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
             return kept;
         }
 
-        bool HasEnough(int first, int end) => study.IsEnough(noisy[first..end].Sum(), end - first);
+        bool HasEnough(int first, int end) => Array.TrueForAll(noisy, counts => study.IsEnough(counts[first..end].Sum(), end - first));
 
         // The total counts rows.
-        bool HasEnoughFrom(int end) => study.CountsPersons ? HasEnough(end, noisy.Length) : study.IsEnough(total - noisy[..end].Sum(), end);
+        bool HasEnoughFrom(int end) => study.CountsPersons ? HasEnough(end, noisy[0].Length) : noisy.Zip(totals).All(cause => study.IsEnough(cause.Second!.Value - cause.First[..end].Sum(), end));
     }
 
     private Task<long[][]> CountAsync(double[][] edges) =>

@@ -10,7 +10,8 @@ internal static class LogRankTest
 
     public static void WarnOfUndefined(Study study) =>
         study.Diagnostics.Add(
-            StudyCodes.LogRankUndefined.Of("The log-rank test is undefined: some groups are never at risk together at one site.")
+            StudyCodes.LogRankUndefined.Of("The log-rank test is undefined: some groups are never at risk together at one site. "
+                + "To compare between sites, set hazard-ratio.")
         );
 
     public static async Task<TestResult> RunAsync(Study study, SurvivalOutcome outcome, RowExpression by)

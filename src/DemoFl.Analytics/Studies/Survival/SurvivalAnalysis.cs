@@ -2,15 +2,18 @@ using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>Kaplan-Meier curves on a public time grid, and the log-rank test.</summary>
+/// <summary>Kaplan-Meier curves on a public time grid, or cumulative incidence under competing risks, and the log-rank test.</summary>
 internal sealed class SurvivalAnalysis : Analysis
 {
     public const string Name = "survival";
 
     private const int MaxTimes = 100;
+    private const int MaxCompeting = 5;
 
     private readonly SurvivalOutcome _outcome;
     private readonly RowExpression[] _by;
+    private readonly RowExpression[] _competing;
+    private readonly string? _reference;
     private readonly double? _step;
     private readonly double[] _times;
 
@@ -36,9 +39,16 @@ internal sealed class SurvivalAnalysis : Analysis
         {
             throw new ExpressionException(question.Times!, $"list at most {MaxTimes} times, none of them negative");
         }
+
+        _reference = _by.Select(formula.ReferenceOf).SingleOrDefault();
+        _competing = question.Competing is { } causes ? Array.ConvertAll(ListOf(causes), BinaryOutcome.Require) : [];
+        if (Objection() is { } objection)
+        {
+            throw new ExpressionException(question.Formula!, objection);
+        }
     }
 
-    public override IEnumerable<RowExpression> Variables => [_outcome.Time, _outcome.Event, .. _by];
+    public override IEnumerable<RowExpression> Variables => [_outcome.Time, _outcome.Event, .. _competing, .. _by];
 
     public override SurvivalOutcome Survival => _outcome;
 
@@ -46,32 +56,61 @@ internal sealed class SurvivalAnalysis : Analysis
 
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
-    /// <summary>Two sets, since no pooled test covers the groups and the event together.</summary>
+    /// <summary>Separate sets, since no pooled test covers the groups and the events together.</summary>
     public override IEnumerable<Products> Weights =>
-        [
-            new([_by], [.. Variables]),
-            new(
-                [
-                    [_outcome.Event],
-                ],
-                [.. Variables]
-            ),
-        ];
+        _competing.Prepend(_outcome.Event).Chunk(1).Prepend(_by).Select(term => new Products([term], [.. Variables]));
 
     /// <summary>A count needs one word, and not the six of a real number, so <see cref="TimeGrid"/> has room for more intervals.</summary>
     public override long MaxValues => (long)Exits.Cells * (TimeGrid.MaxCoarseIntervals + 1) * Tabulation.Of(_by).Labels.Length;
 
+    /// <summary>The last time that the analyst asks about.</summary>
+    private double Horizon => _times is [.., var last] && !Question.HazardRatio ? last : double.PositiveInfinity;
+
     public override async Task<TaskResult> RunAsync(Study study)
     {
-        var outcome = _outcome.Oriented(study);
-        var by = await RareCategories.MergeAsync(study, _by);
+        var outcomes = CompetingRisks.Exclusive([.. _competing.Prepend(_outcome.Event).Select(e => (_outcome with { Event = e }).Oriented(study))]);
+        var any = CompetingRisks.AnyOf(outcomes);
+        var groups = await RareCategories.MergeAsync(study, _by);
+        var by = groups.SingleOrDefault();
         await study.DeclareWeightsAsync();
-        long?[] events = await outcome.CountEventsAsync(study, Tabulation.Of(by));
-        var grid = await study.Rules.TimeGridOf(study, outcome.Time, _step, _times);
-        var counts = new ExitCounts(study, outcome, by.SingleOrDefault(), grid);
+        var causes = new CountedCause[outcomes.Length];
+        foreach (var (i, outcome) in outcomes.Index())
+        {
+            causes[i] = new CountedCause(outcome, await outcome.CountEventsAsync(study, Tabulation.Of(groups)));
+        }
+
+        var grid = await study.Rules.TimeGridOf(study, any.Time, _step, _times);
+        if (Question.HazardRatio)
+        {
+            CurveHazardRatio.Require(study, grid, any.Time);
+        }
+
+        var counts = new ExitCounts(study, any, by, grid);
         var curves = study.IsStrict
-            ? await counts.MergedCurvesAsync(events, study.Rules.KeepsChosenTimes ? _times : [])
+            ? await counts.MergedCurvesAsync(causes, study.Rules.KeepsChosenTimes ? _times : [])
             : await counts.CurvesAsync(Propensity?.Weight);
+        WarnOfShortCurves(study, curves, grid);
+        var test = by is null || Propensity is not null ? null : await LogRankTest.RunAsync(study, outcomes[0], by);
+        var confounding = new CurveConfounding(study, any, by, curves, Horizon);
+        if (_competing is not [])
+        {
+            for (int i = 0; i < causes.Length; i++)
+            {
+                var events = await counts.EventsAsync(outcomes[i], curves, Propensity?.Weight);
+                causes[i] = causes[i] with { AtPoints = events, Curves = [.. curves.Zip(events, CompetingRisks.IncidenceOf)] };
+            }
+
+            await confounding.WarnAsync([.. causes.Select(cause => (cause.Outcome.Event, cause.Curves))]);
+            return new IncidenceLayout(study, causes, by, curves, grid).ToResult(_times, test);
+        }
+
+        await confounding.WarnAsync((any.Event, curves));
+        var result = WithCompetingNote(new SurvivalLayout(study, any, by, curves, grid).ToResult(causes[0].Events, _times, test));
+        return Question.HazardRatio ? await new CurveHazardRatio(study, by!, _reference).AddAsync(result, curves) : result;
+    }
+
+    private static void WarnOfShortCurves(Study study, SurvivalCurve[] curves, TimeGrid grid)
+    {
         if (curves.Any(curve => curve.Points.Count == 1))
         {
             study.Diagnostics.Add(
@@ -84,14 +123,23 @@ internal sealed class SurvivalAnalysis : Analysis
                 StudyCodes.SurvivalCurveTruncated.Of($"The curves are cut off after {grid.Edges.Length:N0} intervals. Set a longer step.")
             );
         }
-
-        double horizon = _times.LastOrDefault(double.PositiveInfinity);
-        await new CurveConfounding(study, outcome, by.SingleOrDefault(), curves, horizon).WarnAsync((outcome.Event, curves));
-        var test = by is [] || Propensity is not null ? null : await LogRankTest.RunAsync(study, outcome, by[0]);
-        var result = new SurvivalLayout(study, outcome, by.SingleOrDefault(), curves, grid).ToResult(events, _times, test);
-        string competing =
-            $"Rows with any outcome but {outcome.Event.Name} count as censored. If one of those precludes the event (a competing risk), "
-            + "one minus the curve overstates the risk.";
-        return outcome.MayHaveCompetingEvents(Schema) ? result with { Notes = [competing, .. result.Notes] } : result;
     }
+
+    private TaskResult WithCompetingNote(TaskResult result)
+    {
+        string note =
+            $"Rows with any outcome but {_outcome.Event.Name} count as censored. If one of those precludes the event (a competing risk), "
+            + "one minus the curve overstates the risk. Name it in competing to get the cumulative incidence.";
+        return _outcome.MayHaveCompetingEvents(Schema) ? result with { Notes = [note, .. result.Notes] } : result;
+    }
+
+    private string? Objection() =>
+        Question switch
+        {
+            _ when _competing.Length > MaxCompeting => $"competing takes at most {MaxCompeting} events; join some in one condition",
+            { HazardRatio: false } => null,
+            { IsStrict: true } => "hazard-ratio needs exact curves; ask in a plan that the owners approve, or at level audited",
+            { Competing: not null } => "hazard-ratio and competing are both set; without competing, the ratio is the cause-specific one",
+            _ => _by is [] ? "hazard-ratio compares groups; name a grouping variable" : null,
+        };
 }

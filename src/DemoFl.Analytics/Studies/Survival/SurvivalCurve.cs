@@ -18,6 +18,11 @@ internal readonly record struct Exits(long CensoredBefore, long EventsBefore, lo
 /// <summary>The sums of the weights and of their squares, for each cell of <see cref="Exits"/>.</summary>
 internal readonly record struct ExitWeights(double[] Sums, double[] Squares)
 {
+    public const int CensoredBefore = 0;
+    public const int EventsBefore = 1;
+    public const int CensoredAtEnd = 2;
+    public const int EventsAtEnd = 3;
+
     public static ExitWeights Of(Exits n)
     {
         double[] counts = [n.CensoredBefore, n.EventsBefore, n.CensoredAtEnd, n.EventsAtEnd];
@@ -60,6 +65,8 @@ internal sealed class SurvivalCurve
     /// <summary>Whether the split of events between an interval's inside and its end is estimated.</summary>
     private readonly bool _isNoisy;
 
+    private readonly double _start = 1;
+
     /// <param name="edges">The intervals' ends.</param>
     /// <param name="exits">One per interval, and one more for the rows beyond the last edge.</param>
     /// <param name="minAtRisk">The curve ends before fewer rows than this are at risk.</param>
@@ -75,6 +82,7 @@ internal sealed class SurvivalCurve
         var (rows, remaining, squares) = (exits.Sum(n => n.All), weights.Sum(w => w.Sums.Sum()), weights.Sum(w => w.Squares.Sum()));
         var (survival, least, most, greenwood, influence) = (1.0, 1.0, 1.0, 0.0, 0.0);
         (_isNoisy, Points) = (isNoisy, edges is [0, ..] ? [] : [new SurvivalPoint(0, rows, default, 1, 0)]);
+        FirstInterval = Points.Count;
         foreach (var (edge, n, (w, w2)) in edges.Zip(exits, weights).Take(ShownIntervals(exits, minAtRisk)))
         {
             var (exposed, atRisk) = (remaining - (w[0] / 2), remaining - w[0] - w[1]);
@@ -100,11 +108,25 @@ internal sealed class SurvivalCurve
         IsExact = !isNoisy && Points.TrueForAll(point => point.Exits.Before == 0);
     }
 
+    /// <summary>A curve of cumulative incidence, at the times of a curve of all causes.</summary>
+    public SurvivalCurve(SurvivalCurve allCauses, List<SurvivalPoint> incidence)
+    {
+        _isNoisy = allCauses._isNoisy;
+        _start = 0;
+        Points = incidence;
+        Weights = allCauses.Weights;
+        FirstInterval = allCauses.FirstInterval;
+        IsExact = allCauses.IsExact;
+    }
+
     /// <summary>The first is at time 0.</summary>
     public List<SurvivalPoint> Points { get; }
 
     /// <summary>The weights of the rows that leave in each interval, also beyond the curve's end.</summary>
     public ExitWeights[] Weights { get; }
+
+    /// <summary>The index of the point at the first interval's end: 0 if time 0 is an edge, and otherwise 1.</summary>
+    public int FirstInterval { get; }
 
     public double TotalWeight => Weights.Sum(interval => interval.Sums.Sum());
 
@@ -118,7 +140,7 @@ internal sealed class SurvivalCurve
     public (double? Low, double? High) MedianInterval => (HalfOf(p => p.Low, isEarliest: true), HalfOf(p => p.High, isEarliest: false));
 
     /// <summary>The estimate before one of the <see cref="Points"/>.</summary>
-    public double Before(int point) => point > 0 ? Points[point - 1].Survival : 1;
+    public double Before(int point) => point > 0 ? Points[point - 1].Survival : _start;
 
     /// <summary>The estimate at any time; null beyond the curve's end, or inside an interval that rows leave at unknown times.</summary>
     public SurvivalPoint? At(double time)

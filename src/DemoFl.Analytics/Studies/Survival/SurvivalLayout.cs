@@ -22,12 +22,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
     /// <param name="test">The log-rank test, if there are groups.</param>
     public TaskResult ToResult(long?[] events, double[] chosen, TestResult? test)
     {
-        double[] ticks = Ticks();
-        var (times, printedTimes) = Times(curve =>
-            chosen is not [] ? chosen
-            : study.IsStrict ? curve.Points.Skip(1).Select(point => point.Time)
-            : ticks.Where(tick => tick > 0 && tick <= curve.Points[^1].Time)
-        );
+        var (times, printedTimes) = Times(curve => TimesOf(curve, chosen));
         var (groups, printedGroups) = Groups(events);
         string formula = study.State.Question.Formula!,
             happened = BinaryOutcome.EventOf(outcome.Event);
@@ -54,9 +49,31 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
                 ["step"] = TimeGrid.Multiples(grid.Step, 1)[0],
                 ["exact"] = IsExact,
             },
-            Figure = SurvivalPlot.Of(Array.ConvertAll(_groups, g => (g.Label, g.Curve)), ticks, study.Labels.Of(outcome.Time), test),
+            Figure = SurvivalPlot.Of(Array.ConvertAll(_groups, g => (g.Label, g.Curve)), Ticks(), study.Labels.Of(outcome.Time), test),
         };
     }
+
+    /// <summary>The times to report: the chosen ones, or else round ones, or at level strict all.</summary>
+    public IEnumerable<double> TimesOf(SurvivalCurve curve, double[] chosen)
+    {
+        if (chosen is not [])
+        {
+            return chosen;
+        }
+
+        return study.IsStrict
+            ? curve.Points.Skip(1).Select(point => point.Time)
+            : Ticks().Where(tick => tick > 0 && tick <= curve.Points[^1].Time);
+    }
+
+    /// <summary>A curve's estimate, standard error and interval at a time, for people.</summary>
+    public static string[] CellsAt(SurvivalCurve curve, double time) =>
+        curve.At(time) switch
+        {
+            null => [time > curve.Points[^1].Time ? "after the curve's end" : "inside an interval", "", ""],
+            { Error: double.NaN } => ["0.000", "undefined", "undefined"],
+            var p => [$"{p.Survival:0.000}", $"{p.Error:0.0000}", $"{p.Low:0.000} to {p.High:0.000}"],
+        };
 
     private static string Text(double? time) => ResultTable.TextOf(time);
 
@@ -103,13 +120,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
         {
             var p = curve.At(time);
             rows.Add([name, time, p?.AtRisk, p?.Survival, p?.Error, p?.Low, p?.High]);
-            string[] estimate = p switch
-            {
-                null => [time > curve.Points[^1].Time ? "after the curve's end" : "inside an interval", "", ""],
-                { Error: double.NaN } => ["0.000", "undefined", "undefined"],
-                _ => [$"{p.Survival:0.000}", $"{p.Error:0.0000}", $"{p.Low:0.000} to {p.High:0.000}"],
-            };
-            printed.Add([label, time, p?.AtRisk, .. estimate]);
+            printed.Add([label, time, p?.AtRisk, .. CellsAt(curve, time)]);
         }
 
         string[] columns = ["group", "time", "at risk", "survival", "std. error"];
@@ -126,7 +137,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
 
         yield return study.Analysis.Propensity is null
             ? "Greenwood errors and log-log intervals. At risk are the rows whose time is at least the one shown."
-            : "Log-log intervals. Counts are of rows, without weights. For a test, fit a Cox model with the same propensity.";
+            : "Log-log intervals. Counts are of rows, without weights. For a test, set hazard-ratio or fit a Cox model.";
         yield return IsExact
             ? "The estimate is exact: every time lies on the grid."
             : $"The grid has steps of {Text(grid.Step)}. A row censored between two of its times counts half "
@@ -138,7 +149,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
     }
 
     /// <summary>Four to ten evenly spaced round times at which the numbers at risk are known, such as whole years in months.</summary>
-    private double[] Ticks()
+    public double[] Ticks()
     {
         double end = curves.Max(curve => curve.Points[^1].Time);
         if (end == 0)

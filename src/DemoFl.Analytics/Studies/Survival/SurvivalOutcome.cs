@@ -75,7 +75,8 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         if (hasEnoughEvents.Contains(false))
         {
             string scope = !study.Rules.PoolsEventMinimum && cells.Variables is [var by] ? $" in a group of '{by.Name}'" : "";
-            throw new StudyRefusal($"too few events{scope} ({study.Minimum}); widen the filter");
+            string cause = study.State.Question.Competing is null ? "" : $" of '{Event.Name}'";
+            throw new StudyRefusal($"too few events{cause}{scope} ({study.Minimum}); widen the filter");
         }
 
         if (!enough[1][0])

@@ -50,6 +50,18 @@ internal static class StudyKeys
         "the times at which to report survival, such as 365,5*365; none for round ones",
         ','
     );
+    public static readonly JobSetting<bool> HazardRatio = QueryKey.Flag(
+        "hazard-ratio",
+        "an unstratified hazard ratio between the curves' groups, as for external controls"
+    );
+
+    public static readonly JobSetting<string> Competing = QueryKey.Text(
+        "competing",
+        "EVENT[,EVENT...]",
+        "events that preclude the formula's, as columns or conditions; the curves are then of cumulative incidence",
+        ','
+    );
+
     public static readonly JobSetting<string> PhTest = QueryKey.Choice(
         "ph-test",
         "the function of time for a test of proportional hazards",

@@ -35,6 +35,8 @@ internal abstract class StudyTask : QueryTask
             By = values.TextOf(StudyKeys.By),
             Step = values.TextOf(StudyKeys.Step),
             Times = values.TextOf(StudyKeys.Times),
+            HazardRatio = values.Get(StudyKeys.HazardRatio),
+            Competing = values.TextOf(StudyKeys.Competing),
             PhTest = values.TextOf(StudyKeys.PhTest),
             Propensity = values.TextOf(StudyKeys.Propensity),
             MaxWeight = values.TextOf(StudyKeys.MaxWeight),

@@ -217,6 +217,32 @@ weighed("survival", "formula=Surv(time, died) ~ arm", "times=5,12,24")
 at <- summary(survfit(Surv(time, died) ~ arm, known, weights = ipw, robust = TRUE, id = id, conf.type = "log-log"), times = c(5, 12, 24))
 line("times", "survival", at$surv)
 line("times", "std. error", at$std.err)
+
+# Hazard ratios until the first curve ends, and cumulative incidence with a competing event.
+until_first_end <- function(rows, by) {
+  end <- min(tapply(rows$time, by, function(time) sort(time, decreasing = TRUE)[10]))
+  line("", "hazardRatioUntil", end)
+  transform(rows, died = died * (time <= end), time = pmin(time, end))
+}
+weighed("survival", "formula=Surv(time, died) ~ arm", "hazard-ratio=true")
+cut_off <- until_first_end(known, known$arm)
+estimates(coxph(Surv(time, died) ~ arm, cut_off, weights = ipw, robust = TRUE, eps = 1e-11))
+job("survival", "formula=Surv(time - 1, died) ~ relevel(stage, ref = 'II')", "hazard-ratio=true", "times=2.5")
+cut_off <- until_first_end(transform(d, time = time - 1), d$stage)
+estimates(coxph(Surv(time, died) ~ relevel(factor(stage), "II"), cut_off, robust = TRUE, eps = 1e-11))
+incidence <- function(rows, weight) {
+  rows <- transform(rows, cause = factor(ifelse(died == 1, 1, 2 * (w == 1))), weight = weight)
+  at <- lapply(split(rows, rows$arm), function(own) {
+    summary(survfit(Surv(time, cause) ~ 1, own, weights = weight, id = id, conf.type = "log-log"), times = c(12, 24))
+  })
+  fields <- c(incidence = "pstate", "std. error" = "std.err", low = "lower")
+  for (column in names(fields)) line("times", column, sapply(at, function(own) own[[fields[[column]]]][, -1]))
+}
+job("survival", "formula=Surv(time, died) ~ arm", "competing=w == 1", "times=12,24")
+incidence(d, 1)
+weighed("survival", "formula=Surv(time, died) ~ arm", "competing=w == 1", "times=12,24")
+incidence(known, known$ipw)
+
 weighed("table-one", "by=arm", "columns=age")
 moments <- sapply(split(known, known$arm), function(g) {
   with(cov.wt(g["age"], g$ipw, method = "ML"), c(center, cov * nrow(g) / (nrow(g) - 1)))

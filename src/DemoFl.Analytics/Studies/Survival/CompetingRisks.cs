@@ -1,0 +1,109 @@
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>One kind of event, with its number in each group; null at level strict where that is too small.</summary>
+internal sealed record CountedCause(SurvivalOutcome Outcome, long?[] Events)
+{
+    /// <summary>With competing risks, each group's cumulative incidence.</summary>
+    public SurvivalCurve[] Curves { get; init; } = [];
+
+    /// <summary>With competing risks, the events at each point of those curves.</summary>
+    public CauseEvents[][] AtPoints { get; init; } = [];
+}
+
+/// <summary>The number of one cause's events in an interval, and the sums of their weights and of the weights' squares.</summary>
+internal readonly record struct CauseEvents(long Count, double Weight, double Squares);
+
+/// <summary>Aalen and Johansen's estimate of cumulative incidence, with errors by the infinitesimal jackknife as in R's survfit.</summary>
+internal static class CompetingRisks
+{
+    /// <summary>The causes, of which a row has only the first that applies to it.</summary>
+    public static SurvivalOutcome[] Exclusive(SurvivalOutcome[] causes) =>
+        [.. causes.Select((cause, i) => i == 0 ? cause : cause with { Event = Unless(cause.Event, AnyOf(causes[..i]).Event) })];
+
+    /// <summary>An event of any cause. A value other than 0 and 1 stays, so that the site refuses it.</summary>
+    public static SurvivalOutcome AnyOf(SurvivalOutcome[] causes) =>
+        causes[0] with
+        {
+            Event = causes.Select(cause => cause.Event).Aggregate((a, b) => Combined(a, "or", b, (x, y) => x != 0 ? x : y)),
+        };
+
+    /// <param name="all">The curve of events of any cause.</param>
+    /// <param name="events">This cause's events at each of its points.</param>
+    public static SurvivalCurve IncidenceOf(SurvivalCurve all, CauseEvents[] events)
+    {
+        var points = all.Points[..all.FirstInterval].ConvertAll(start => start with { Survival = 0 });
+        double remaining = all.TotalWeight;
+        double squares = all.Weights.Sum(interval => interval.Squares.Sum());
+        double survival = 1;
+        double incidence = 0;
+        Influence atRisk = default;
+        InfluenceSquares left = default;
+        foreach (var (point, own, (w, w2)) in all.Points.Skip(all.FirstInterval).Zip(events.Skip(all.FirstInterval), all.Weights))
+        {
+            // A row that is censored inside an interval counts half, as in the actuarial estimate.
+            double exposed = remaining - (w[ExitWeights.CensoredBefore] / 2);
+            double hazard = (w[ExitWeights.EventsBefore] + w[ExitWeights.EventsAtEnd]) / exposed;
+            double ownHazard = own.Weight / exposed;
+            double otherSquares = w2[ExitWeights.EventsBefore] + w2[ExitWeights.EventsAtEnd] - own.Squares;
+            left = left.After(hazard, ownHazard)
+                .Add(own.Squares, Next(exposure: 1, anyEvent: 1, ownEvent: 1))
+                .Add(otherSquares, Next(exposure: 1, anyEvent: 1, ownEvent: 0))
+                .Add(w2[ExitWeights.CensoredBefore], Next(exposure: 0.5, anyEvent: 0, ownEvent: 0))
+                .Add(w2[ExitWeights.CensoredAtEnd], Next(exposure: 1, anyEvent: 0, ownEvent: 0));
+            atRisk = Next(exposure: 1, anyEvent: 0, ownEvent: 0);
+            incidence += survival * ownHazard;
+            survival *= 1 - hazard;
+            remaining -= w.Sum();
+            squares -= w2.Sum();
+            double variance = incidence < 1 - 1e-12 ? Math.Max(0, left.Add(squares, atRisk).OfIncidence) : 0;
+            points.Add(new SurvivalPoint(point.Time, point.AtRisk, point.Exits, Math.Min(1, incidence), Math.Sqrt(variance)));
+
+            Influence Next(double exposure, int anyEvent, int ownEvent) =>
+                new(
+                    (atRisk.OnSurvival * (1 - hazard)) - (survival * (anyEvent - (exposure * hazard)) / exposed),
+                    atRisk.OnIncidence + (atRisk.OnSurvival * ownHazard) + (survival * (ownEvent - (exposure * ownHazard)) / exposed)
+                );
+        }
+
+        return new SurvivalCurve(all, points);
+    }
+
+    private static RowExpression Unless(RowExpression cause, RowExpression earlier) =>
+        Combined(cause, "unless", earlier, (own, other) => other != 0 ? 0 : own) with
+        {
+            Name = cause.Name,
+            Levels = cause.Levels,
+        };
+
+    private static RowExpression Combined(RowExpression a, string word, RowExpression b, Func<double, double, double> combine) =>
+        new(FieldType.Integer, row => combine(a.Evaluate(row), b.Evaluate(row)))
+        {
+            Name = $"{a.Name} {word} {b.Name}",
+            Key = $"cause {a.Key} {word} ({b.Key})",
+            Fields = a.Fields.Union(b.Fields),
+        };
+
+    /// <summary>The derivatives of the two estimates by a row's weight.</summary>
+    private readonly record struct Influence(double OnSurvival, double OnIncidence);
+
+    /// <summary>The weighted squares and cross products of the influences of the rows that have left.</summary>
+    private readonly record struct InfluenceSquares(double OfSurvival, double Mixed, double OfIncidence)
+    {
+        public InfluenceSquares Add(double squaredWeights, Influence of) =>
+            new(
+                OfSurvival + (squaredWeights * of.OnSurvival * of.OnSurvival),
+                Mixed + (squaredWeights * of.OnSurvival * of.OnIncidence),
+                OfIncidence + (squaredWeights * of.OnIncidence * of.OnIncidence)
+            );
+
+        public InfluenceSquares After(double hazard, double ownHazard) =>
+            new(
+                OfSurvival * (1 - hazard) * (1 - hazard),
+                (Mixed + (ownHazard * OfSurvival)) * (1 - hazard),
+                OfIncidence + (2 * ownHazard * Mixed) + (ownHazard * ownHazard * OfSurvival)
+            );
+    }
+}

@@ -1,0 +1,122 @@
+using System.Text.Json.Nodes;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>Presents cumulative incidence by group and cause, at the times of the curves of all causes.</summary>
+internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExpression? by, SurvivalCurve[] curves, TimeGrid grid)
+{
+    private const string Title = "Cumulative incidence";
+
+    private readonly SurvivalLayout _survival = new(study, causes[0].Outcome, by, curves, grid);
+
+    private bool IsExact => Array.TrueForAll(curves, curve => curve.IsExact);
+
+    private IEnumerable<Line> Lines =>
+        from index in Enumerable.Range(0, curves.Length)
+        from cause in causes
+        select new Line(index, by?.Levels[index] ?? "all", cause);
+
+    /// <param name="chosen">The times to report; none for round ones.</param>
+    /// <param name="test">The log-rank test of the first cause's hazard, if there is one.</param>
+    public TaskResult ToResult(double[] chosen, TestResult? test)
+    {
+        var (times, printedTimes) = Times(chosen);
+        var groups = Groups(line => line.Name);
+        string formula = study.State.Question.Formula!;
+        string[] events = Array.ConvertAll(causes, cause => BinaryOutcome.EventOf(cause.Outcome.Event));
+        string subheading = $"{formula} (event: {events[0]}; competing: {string.Join(", ", events[1..])})";
+        var tests = new ResultTable("tests", "Tests", TestResult.Columns, test is null ? [] : [test.Cells]);
+        return new TaskResult($"{Title}: {subheading}", [Points(), groups, tests, times])
+        {
+            Heading = $"{Title} under competing risks",
+            Subheading = subheading,
+            Methods =
+            [
+                $"Cumulative incidence was estimated by the Aalen-Johansen method{(IsExact ? "" : " on grouped times")}, "
+                    + "with log-log confidence intervals"
+                    + (test is null ? "" : ", and cause-specific hazards were compared by a log-rank test stratified by site"),
+            ],
+            Shown = [Groups(line => LabelOf(line.Group)), printedTimes],
+            Notes = [.. Notes(test)],
+            Details = new JsonObject
+            {
+                ["formula"] = formula,
+                ["outcomeEvent"] = events[0],
+                ["events"] = causes[0].Events.Contains(null) ? null : causes[0].Events.Sum(),
+                ["step"] = TimeGrid.Multiples(grid.Step, 1)[0],
+                ["exact"] = IsExact,
+            },
+            Figure = SurvivalPlot.Of(
+                [.. curves.Select((curve, group) => (LabelOf(group), curve))],
+                _survival.Ticks(),
+                study.Labels.Of(causes[0].Outcome.Time),
+                test: null,
+                [.. Lines.Select(line => (by is null ? line.CauseName : $"{LabelOf(line.Group)}: {line.CauseName}", line.Curve))]
+            ),
+        };
+    }
+
+    private string LabelOf(int group) => by is null ? "all" : study.Labels.Of(by, group);
+
+    private ResultTable Groups(Func<Line, string> nameOf) =>
+        new(
+            "groups",
+            "Groups",
+            ["group", "cause", "n", "events"],
+            [.. Lines.Select(line => new object?[] { nameOf(line), line.CauseName, line.Curve.Points[0].AtRisk, line.Cause.Events[line.Group] })]
+        );
+
+    private ResultTable Points()
+    {
+        var rows = Lines.SelectMany(line =>
+            line.Curve.Points.Zip(line.Cause.AtPoints[line.Group], (p, events) =>
+                new object?[] { line.Name, line.CauseName, p.Time, p.AtRisk, events.Count, p.Survival, p.Error, p.Low, p.High }
+            )
+        );
+        return new("incidence", Title, ["group", "cause", "time", "at risk", "events", "incidence", "std. error", "low", "high"], [.. rows]);
+    }
+
+    private (ResultTable ForPrograms, ResultTable Printed) Times(double[] chosen)
+    {
+        var rows = new List<object?[]>();
+        var printed = new List<object?[]>();
+        foreach (var line in Lines)
+        {
+            foreach (double time in _survival.TimesOf(line.Curve, chosen))
+            {
+                var p = line.Curve.At(time);
+                rows.Add([line.Name, line.CauseName, time, p?.AtRisk, p?.Survival, p?.Error, p?.Low, p?.High]);
+                printed.Add([LabelOf(line.Group), line.CauseName, time, p?.AtRisk, .. SurvivalLayout.CellsAt(line.Curve, time)]);
+            }
+        }
+
+        string[] columns = ["group", "cause", "time", "at risk", "incidence", "std. error"];
+        var table = new ResultTable("times", Title, [.. columns, "low", "high"], rows);
+        return (table, table with { Columns = [.. columns, "95 % CI"], Rows = printed });
+    }
+
+    private IEnumerable<string> Notes(TestResult? test)
+    {
+        if (test is not null)
+        {
+            yield return $"{test with { Name = $"Log-rank test of the hazard of {causes[0].Outcome.Event.Name}, stratified by site" }}";
+        }
+
+        yield return "Aalen-Johansen estimates with log-log intervals. A row with several events counts for the first cause. "
+            + "Counts are of rows, without weights.";
+        yield return IsExact
+            ? "The estimate is exact: every time lies on the grid."
+            : "A row that is censored inside an interval counts half there.";
+        yield return study.IsStrict
+            ? $"Intervals are merged to at least {study.MinRows} events of each cause, and a number at risk can be a few rows off."
+            : $"A curve ends before fewer than {study.MinRows} are at risk.";
+    }
+
+    private sealed record Line(int Group, string Name, CountedCause Cause)
+    {
+        public string CauseName => Cause.Outcome.Event.Name;
+
+        public SurvivalCurve Curve => Cause.Curves[Group];
+    }
+}
