@@ -52,7 +52,15 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     internal Action<string> Tell { get; init; } = _ => { };
 
     /// <summary>The owner's statement of which column identifies a person, read afresh.</summary>
-    internal PersonChoice Person => PersonFile.Read(Path, KeepsBook && System.IO.Path.Exists(Path) ? Book : null);
+    internal PersonChoice Person
+    {
+        get
+        {
+            string? book = KeepsBook && System.IO.Path.Exists(Path) ? Book : null;
+            var choice = PersonFile.Read(Path, book);
+            return choice.IsDecided || book is null ? choice : choice with { Ask = persons => PersonRequest.Submit(Approvals, persons) };
+        }
+    }
 
     /// <summary>The requests that wait for the owner, and the decisions.</summary>
     internal Approvals Approvals => Approvals.OfDataset(Book, OnRequest);

@@ -158,7 +158,7 @@ internal static class TableCodes
     public static readonly DiagnosticCode PersonColumnAssumed = new(
         "person-column-assumed",
         Owner,
-        "A repeated column is named like a person's identifier, so minimum counts and held-out rows go by it.",
+        "A repeated column has the name or structure of a person's identifier, so minimum counts and held-out rows go by it.",
         "Run `demofl data check` with `--person COLUMN`, or with `--person none` if each row is a different person."
     );
 

@@ -23,6 +23,7 @@ internal static class RequestKind
     public const string Filter = "filter";
     public const string Roster = "roster";
     public const string Sites = "sites";
+    public const string Person = "person";
 }
 
 /// <summary>Something that happens only if an owner approves.</summary>
@@ -40,7 +41,12 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
 
     /// <summary>The request as a noun phrase, without an analyst's words.</summary>
     [JsonIgnore]
-    public string Subject => Job?.Title ?? (Kind == RequestKind.Sites ? "a changed set of sites" : $"a {Kind}");
+    public string Subject => Kind switch
+        {
+            RequestKind.Sites => "a changed set of sites",
+            RequestKind.Person => "a column of persons",
+            _ => Job?.Title ?? $"a {Kind}",
+        };
 
     /// <summary>The last clause of a refusal.</summary>
     [JsonIgnore]

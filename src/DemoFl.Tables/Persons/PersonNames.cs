@@ -61,6 +61,10 @@ internal static class PersonNames
         .. Join(["case"], AnyEnding),
     ];
 
+    private static readonly string[] OfRows = ["id", "uuid", "recordid", .. Join(["case", "account"], AnyEnding)];
+
+    private static readonly string[] Lifelong = "sex gender sexe sexo sesso geschlecht dob birthdate dateofbirth birthyear yearofbirth".Split(' ');
+
     private static readonly char[] Digits = [.. "0123456789"];
 
     private static readonly string[] Things = (
@@ -86,6 +90,16 @@ internal static class PersonNames
 
     /// <summary>Whether the name means persons once the values are serial numbers, and not kinds such as 0 and 1.</summary>
     public static bool IsCertainForSerials(string column) => OfSerials.Contains(KeyOf(column));
+
+    /// <summary>Whether a unique column of this name may number visits, so that another column can still identify persons.</summary>
+    public static bool MayNumberRows(string column) => OfRows.Contains(KeyOf(column));
+
+    /// <summary>Whether the name is that of an attribute which all rows of a person share.</summary>
+    public static bool IsLifelong(string column) => Lifelong.Contains(KeyOf(column));
+
+    /// <summary>Whether the name is that of different persons who were chosen to be alike.</summary>
+    public static bool IsOfMatchedSets(string column) =>
+        NameWords.Of(column).Any(word => word is "pair" or "set" or "stratum" or "match" or "matched" or "subclass" or "twin");
 
     public static bool MayHoldNames(string column) => OfNames.Contains(KeyOf(column));
 

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace DemoFl.Tables;
 
 /// <summary>An owner's statement of which column identifies a person.</summary>
@@ -10,6 +8,9 @@ internal sealed record PersonChoice(string Column, bool IsDecided = true)
     public static readonly PersonChoice Undecided = new("", IsDecided: false);
 
     public static readonly PersonChoice EachRow = new("");
+
+    /// <summary>Asks the owner about a detected column whose name leaves doubt; null if nobody can be asked.</summary>
+    public Action<Persons>? Ask { get; init; }
 }
 
 /// <summary>
@@ -18,15 +19,10 @@ internal sealed record PersonChoice(string Column, bool IsDecided = true)
 /// </summary>
 internal sealed class PersonReader
 {
-    /// <summary>A column with no more distinct values than this holds categories, unless its name leaves no doubt.</summary>
-    private const int FewValues = 10;
-
-    private const ulong FnvOffset = 0xCBF29CE484222325;
-    private const ulong FnvPrime = 0x100000001B3;
-
     private readonly TableReader _table;
     private readonly PersonChoice _choice;
-    private readonly Candidate[] _candidates;
+    private readonly PersonColumn[] _candidates;
+    private readonly PersonSearch? _search;
     private (int Rows, Persons? Persons) _found;
     private IdentifierSurvey? _survey;
 
@@ -35,11 +31,12 @@ internal sealed class PersonReader
     {
         _table = table;
         _choice = choice;
-        _candidates = [.. ColumnsOf(table, choice).Select(column => new Candidate(column))];
+        _candidates = [.. ColumnsOf(table, choice).Select(column => new PersonColumn(table, column))];
+        _search = choice.IsDecided ? null : new PersonSearch(table);
     }
 
     /// <summary>Whether any column could identify persons. Otherwise the rows need not be read.</summary>
-    public bool HasCandidates => _candidates.Length > 0;
+    public bool HasCandidates => _candidates.Length > 0 || _search is { IsOpen: true };
 
     /// <summary>The number of rows taken.</summary>
     public int Rows { get; private set; }
@@ -73,9 +70,10 @@ internal sealed class PersonReader
     {
         Rows++;
         _survey?.Add();
+        _search?.Add();
         foreach (var candidate in _candidates)
         {
-            candidate.Add(_table);
+            candidate.Add();
         }
     }
 
@@ -94,14 +92,15 @@ internal sealed class PersonReader
     {
         foreach (var candidate in _candidates)
         {
-            var persons = new Persons(_table.Columns[candidate.Column], CollectionsMarshal.AsSpan(candidate.Keys));
-            if (_choice.IsDecided || candidate.Identifies(persons))
+            var persons = candidate.ToPersons();
+            bool numbersRows = persons.Count == persons.Rows && PersonNames.MayNumberRows(persons.Column);
+            if (_choice.IsDecided || (!numbersRows && candidate.Identifies(persons)))
             {
                 return persons;
             }
         }
 
-        return null;
+        return _search?.Find();
     }
 
     /// <summary>Finds the persons for a job, and tells the owner of what was assumed.</summary>
@@ -129,6 +128,10 @@ internal sealed class PersonReader
         if (!_choice.IsDecided)
         {
             TableRead.Warn(_table.Path, Proposal(persons.Column));
+            if (!PersonNames.IsCertain(persons.Column) && !PersonNames.IsCertainForSerials(persons.Column))
+            {
+                _choice.Ask?.Invoke(persons);
+            }
         }
 
         return persons;
@@ -158,62 +161,5 @@ internal sealed class PersonReader
         }
 
         return [column];
-    }
-
-    private sealed class Candidate(int column)
-    {
-        private int _missing;
-        private bool _hasDigits;
-        private bool _hasFractions;
-
-        /// <summary>Whether every value ends in three digits, as P0042 does. The decimals of 1.000 do not count.</summary>
-        private bool _areSerials = true;
-
-        public int Column => column;
-
-        public List<ulong> Keys { get; } = [];
-
-        public void Add(TableReader table)
-        {
-            var cell = table.ProblemOf(column) is null ? table.CellOf(column) : [];
-            if (MissingValue.Is(cell))
-            {
-                _missing++;
-                Keys.Add((ulong)Keys.Count);
-                return;
-            }
-
-            ulong hash = FnvOffset;
-            foreach (byte letter in cell)
-            {
-                hash = (hash ^ letter) * FnvPrime;
-            }
-
-            Keys.Add(hash);
-            _areSerials = _areSerials && cell.Length >= 3 && !cell[^3..].ContainsAnyExceptInRange((byte)'0', (byte)'9');
-            _areSerials = _areSerials && !cell.ContainsAny((byte)'.', (byte)',');
-            _hasDigits = _hasDigits || cell.ContainsAnyInRange((byte)'1', (byte)'9');
-            _hasFractions = _hasFractions || (cell.ContainsAny((byte)'.', (byte)',') && Math.Abs(table.PeekNumber(column) % 1) > 0);
-        }
-
-        /// <summary>Whether the values look like identifiers. One value without a digit, such as "redacted", does not.</summary>
-        public bool Identifies(Persons persons)
-        {
-            int values = persons.Count - _missing;
-            if (PersonNames.IsCertain(persons.Column))
-            {
-                return values > 1 || _hasDigits;
-            }
-
-            if (_areSerials && !_hasFractions && PersonNames.IsCertainForSerials(persons.Column))
-            {
-                // A constant pid or customer is more likely the project or firm of the whole table.
-                return values > 1 || (_hasDigits && PersonNames.MayHoldNames(persons.Column));
-            }
-
-            // A few namesakes do not make a table of visits.
-            bool areRepeatedNames = PersonNames.MayHoldNames(persons.Column) && persons.Rows - _missing >= 2 * values;
-            return values > FewValues && (_hasDigits || areRepeatedNames) && !_hasFractions;
-        }
     }
 }

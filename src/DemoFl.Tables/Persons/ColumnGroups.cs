@@ -1,0 +1,188 @@
+using System.Buffers.Text;
+
+namespace DemoFl.Tables;
+
+/// <summary>A cell as the search for persons compares it.</summary>
+/// <param name="Hash">Of its text; 0 if it is missing.</param>
+/// <param name="Number">Its value if it is a plain number; otherwise NaN.</param>
+/// <param name="IsWord">Whether it begins with something else than a digit, and is no number.</param>
+internal readonly record struct SampledCell(ulong Hash, double Number, bool IsWord)
+{
+    private const int LongestNumber = 32;
+
+    public bool IsMissing => Hash == 0;
+
+    public static SampledCell Of(TableReader table, int column)
+    {
+        var cell = table.ProblemOf(column) is null ? table.CellOf(column) : [];
+        if (MissingValue.Is(cell))
+        {
+            return new SampledCell(0, double.NaN, IsWord: false);
+        }
+
+        // The table's own parser learns decimal marks from what it reads, which this must not cause.
+        Span<byte> text = stackalloc byte[Math.Min(cell.Length, LongestNumber)];
+        cell[..text.Length].Replace(text, (byte)',', (byte)'.');
+        bool isNumber = Utf8Parser.TryParse(text, out double number, out int used) && used == cell.Length && double.IsFinite(number);
+        return new SampledCell(PersonColumn.HashOf(cell), isNumber ? number : double.NaN, !isNumber && !char.IsAsciiDigit((char)cell[0]));
+    }
+}
+
+/// <summary>
+/// Tests whether a column's values group rows as persons do: many small groups, within which several other columns are constant. It
+/// follows only the first groups, and keeps a few rows of each. Not thread-safe.
+/// </summary>
+internal sealed class ColumnGroups(TableReader table, int column)
+{
+    private const int MaxGroups = 300;
+    private const int MinGroups = 20;
+    private const int MinRepeated = 10;
+
+    /// <summary>The largest median size. Larger groups are categories or institutions.</summary>
+    private const int MaxRows = 100;
+
+    /// <summary>The differences within groups that chance must predict, before their absence means anything.</summary>
+    private const int MinEvidence = 8;
+
+    /// <summary>The share of the predicted differences that a constant column may have, as from typing errors or birthdays.</summary>
+    private const double Tolerance = 0.1;
+
+    /// <summary>The same for squared differences.</summary>
+    private const double SquaredTolerance = 0.02;
+
+    private readonly Dictionary<ulong, Group> _groups = [];
+    private bool _hasDates;
+
+    /// <summary>Whether enough has been seen to say that the column holds no persons.</summary>
+    public bool IsRuledOut => _hasDates || AreLarge || (_groups.Values.Sum(group => group.Sample.Count - 1) >= MaxGroups && !ArePersons());
+
+    private bool AreLarge => 2 * _groups.Values.Count(group => group.Rows > MaxRows) > Math.Max(1, _groups.Count);
+
+    /// <summary>Takes the table's current row.</summary>
+    /// <param name="key">The hash of its cell in this column.</param>
+    /// <param name="cells">Reads all its cells.</param>
+    public void Add(ulong key, Func<SampledCell[]> cells)
+    {
+        if (!_groups.TryGetValue(key, out var group))
+        {
+            if (_groups.Count == MaxGroups)
+            {
+                return;
+            }
+
+            group = new Group(table.TextOf(column));
+            _hasDates = (_hasDates || _groups.Count == 0) && DateText.Read(group.Text) is not null;
+            _groups.Add(key, group);
+        }
+
+        group.Rows++;
+        if (group.Rows is 1 or 2 or 4 or 16)
+        {
+            group.Sample.Add(cells());
+        }
+    }
+
+    public bool ArePersons()
+    {
+        if (_hasDates || AreLarge || _groups.Count < MinGroups || _groups.Values.Count(group => group.Rows > 1) < MinRepeated)
+        {
+            return false;
+        }
+
+        Group[] groups = [.. _groups.Values.OrderBy(g => g.Sample[0][column].Number).ThenBy(g => g.Text, StringComparer.Ordinal)];
+        var roles = Enumerable
+            .Range(0, groups[0].Sample[0].Length)
+            .Where(other => other != column)
+            .ToLookup(other => RoleOf(groups, other), other => table.Columns[other]);
+
+        // A postcode has constant columns too. Its rows differ in sex or birth, and a person's do not.
+        string name = table.Columns[column];
+        bool isOfThings = PersonNames.IsOfThings(name) && !roles[Role.Constant].Any(PersonNames.IsLifelong);
+        if (isOfThings || PersonNames.IsOfMatchedSets(name) || roles[Role.Varying].Any(PersonNames.IsLifelong))
+        {
+            return false;
+        }
+
+        // If nothing varies, the rows are mere copies.
+        int steady = roles[Role.Steady].Count();
+        return roles[Role.Constant].Any() && roles[Role.Constant].Count() + steady >= 2 && (steady > 0 || roles[Role.Varying].Any());
+    }
+
+    /// <summary>Compares a column's differences within groups, and between neighbouring groups, with those between any two.</summary>
+    private static Role RoleOf(Group[] groups, int other)
+    {
+        List<SampledCell> firsts = [];
+        var within = new Differences();
+        var neighbours = new Differences();
+        foreach (var sample in groups.Select(group => group.Sample).Where(sample => !sample[0][other].IsMissing))
+        {
+            for (int row = 1; row < sample.Count; row++)
+            {
+                within.Add(sample[0][other], sample[row][other]);
+            }
+
+            neighbours.Add(sample[0][other], firsts.LastOrDefault());
+            firsts.Add(sample[0][other]);
+        }
+
+        int[] counts = [.. firsts.CountBy(cell => cell.Hash).Select(value => value.Value)];
+        double unequal = 1 - counts.Sum(count => Math.Pow((double)count / firsts.Count, 2));
+        double mean = firsts.Sum(cell => cell.Number) / firsts.Count;
+        double squared = 2 * firsts.Sum(cell => Math.Pow(cell.Number - mean, 2)) / firsts.Count;
+        bool isConstant = within.Unequal <= Tolerance * unequal * within.Pairs;
+        bool isSteady = within.Squares <= SquaredTolerance * squared * within.Pairs;
+        if (!isConstant && !isSteady)
+        {
+            return within.Unequal >= MinEvidence ? Role.Varying : Role.Unknown;
+        }
+
+        // An age group follows the order of ages, and a code has one description. A person's attributes do neither.
+        bool followsOrder = 2 * neighbours.Unequal < unequal * neighbours.Pairs || 2 * neighbours.Squares < squared * neighbours.Pairs;
+        bool isLabel = counts.Length == firsts.Count && firsts.TrueForAll(cell => cell.IsWord);
+        if (followsOrder || isLabel || unequal * within.Pairs < MinEvidence)
+        {
+            return isConstant ? Role.Unknown : Role.Varying;
+        }
+
+        return isConstant ? Role.Constant : Role.Steady;
+    }
+
+    private enum Role
+    {
+        Unknown,
+        Varying,
+
+        /// <summary>A number that changes little within a group, such as an adult's weight.</summary>
+        Steady,
+        Constant,
+    }
+
+    private sealed class Differences
+    {
+        public int Pairs { get; private set; }
+
+        public int Unequal { get; private set; }
+
+        /// <summary>NaN unless all cells are numbers.</summary>
+        public double Squares { get; private set; }
+
+        public void Add(SampledCell cell, SampledCell other)
+        {
+            if (!other.IsMissing)
+            {
+                Pairs++;
+                Unequal += cell.Hash == other.Hash ? 0 : 1;
+                Squares += (cell.Number - other.Number) * (cell.Number - other.Number);
+            }
+        }
+    }
+
+    private sealed class Group(string text)
+    {
+        public string Text => text;
+
+        public int Rows { get; set; }
+
+        public List<SampledCell[]> Sample { get; } = [];
+    }
+}

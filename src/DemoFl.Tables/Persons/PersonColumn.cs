@@ -1,0 +1,73 @@
+using System.Runtime.InteropServices;
+
+namespace DemoFl.Tables;
+
+/// <summary>A column that may identify persons, with a hash of each row's cell. Not thread-safe.</summary>
+internal sealed class PersonColumn(TableReader table, int column)
+{
+    /// <summary>A column with no more distinct values than this holds categories, unless its name leaves no doubt.</summary>
+    private const int FewValues = 10;
+    private const ulong FnvOffset = 0xCBF29CE484222325;
+    private const ulong FnvPrime = 0x100000001B3;
+
+    private readonly List<ulong> _keys = [];
+    private int _missing;
+    private bool _hasDigits;
+    
+    /// <summary>Whether every value ends in three digits, as P0042 does. The decimals of 1.000 do not count.</summary>
+    private bool _areSerials = true;
+
+    public bool HasFractions { get; private set; }
+
+    public static ulong HashOf(ReadOnlySpan<byte> cell)
+    {
+        ulong result = FnvOffset;
+        foreach (byte letter in cell)
+        {
+            result = (result ^ letter) * FnvPrime;
+        }
+
+        return result;
+    }
+
+    public Persons ToPersons() => new(table.Columns[column], CollectionsMarshal.AsSpan(_keys));
+
+    /// <summary>Takes the table's current row, and returns its cell's hash; null if that is missing.</summary>
+    public ulong? Add()
+    {
+        var cell = table.ProblemOf(column) is null ? table.CellOf(column) : [];
+        if (MissingValue.Is(cell))
+        {
+            _missing++;
+            _keys.Add((ulong)_keys.Count);
+            return null;
+        }
+
+        _keys.Add(HashOf(cell));
+        _areSerials = _areSerials && cell.Length >= 3 && !cell[^3..].ContainsAnyExceptInRange((byte)'0', (byte)'9');
+        _areSerials = _areSerials && !cell.ContainsAny((byte)'.', (byte)',');
+        _hasDigits = _hasDigits || cell.ContainsAnyInRange((byte)'1', (byte)'9');
+        HasFractions = HasFractions || (cell.ContainsAny((byte)'.', (byte)',') && Math.Abs(SampledCell.Of(table, column).Number % 1) > 0);
+        return _keys[^1];
+    }
+
+    /// <summary>Whether the values look like identifiers. One value without a digit, such as "redacted", does not.</summary>
+    public bool Identifies(Persons persons)
+    {
+        int values = persons.Count - _missing;
+        if (PersonNames.IsCertain(persons.Column))
+        {
+            return values > 1 || _hasDigits;
+        }
+
+        if (_areSerials && !HasFractions && PersonNames.IsCertainForSerials(persons.Column))
+        {
+            // A constant pid or customer is more likely the project or firm of the whole table.
+            return values > 1 || (_hasDigits && PersonNames.MayHoldNames(persons.Column));
+        }
+
+        // A few namesakes do not make a table of visits.
+        bool areRepeatedNames = PersonNames.MayHoldNames(persons.Column) && persons.Rows - _missing >= 2 * values;
+        return values > FewValues && (_hasDigits || areRepeatedNames) && !HasFractions;
+    }
+}
