@@ -13,9 +13,7 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
     private bool IsExact => Array.TrueForAll(curves, curve => curve.IsExact);
 
     private IEnumerable<Line> Lines =>
-        from index in Enumerable.Range(0, curves.Length)
-        from cause in causes
-        select new Line(index, by?.Levels[index] ?? "all", cause);
+        Enumerable.Range(0, curves.Length).SelectMany(_ => causes, (group, cause) => new Line(group, by?.Levels[group] ?? "all", cause));
 
     /// <param name="chosen">The times to report; none for round ones.</param>
     /// <param name="test">The log-rank test of the first cause's hazard, if there is one.</param>
