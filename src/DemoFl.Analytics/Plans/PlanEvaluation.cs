@@ -82,9 +82,9 @@ internal sealed class PlanEvaluation
             }
 
             var rows = preview.RowsOf(study);
-            rows.Supplier = variable => study.SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows);
             while (study.Next is { } round && study.State.Sums.Length < RehearsedRounds)
             {
+                study.SupplyVariablesTo(rows);
                 long[] words = round.Answer(rows);
                 if (round.SignalsPersons)
                 {

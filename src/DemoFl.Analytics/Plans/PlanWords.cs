@@ -66,7 +66,7 @@ internal static class PlanWords
 
     private static bool ComparesWithinSites(Analysis analysis)
     {
-        if (analysis.Propensity is { NamesSites: true })
+        if (analysis is { Propensity.NamesSites: true } or ValidationAnalysis { Survival: not null })
         {
             return true;
         }

@@ -174,6 +174,9 @@ internal sealed class Study
         return variable;
     }
 
+    /// <summary>Lets a site's rows compute the variables of <see cref="Define"/>.</summary>
+    public void SupplyVariablesTo(StudyRows rows) => rows.Supplier = variable => SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows);
+
     /// <summary>Continues only if every owner has approved the question, which fails a rule.</summary>
     public Task RequireApprovalAsync(string reason) => AskAsync(StudyRound.DryRun with { Objection = reason });
 

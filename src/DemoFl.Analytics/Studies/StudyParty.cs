@@ -94,7 +94,8 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         };
         _snapshot = new Snapshot(question, log, table, selection);
         var rows = selection.Rows;
-        (rows.Supplier, rows.Runner) = (variable => study.SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows), Runner);
+        study.SupplyVariablesTo(rows);
+        rows.Runner = Runner;
         if (first is not null)
         {
             log.Earlier.Cancellation = cancellation;

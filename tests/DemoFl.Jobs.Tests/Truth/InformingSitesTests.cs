@@ -1,4 +1,4 @@
-using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Jobs.Tests.Prescribing;
 using DemoFl.Jobs.Tests.Studies;
 using DemoFl.Privacy;
 

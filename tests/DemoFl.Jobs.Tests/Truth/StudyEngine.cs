@@ -39,7 +39,7 @@ internal static class StudyEngine
 
     private static long[] Answer(Study study, StudyRows rows)
     {
-        rows.Supplier = variable => study.SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows);
+        study.SupplyVariablesTo(rows);
         long[] words = study.Next!.Answer(rows);
         if (study.Next.SignalsPersons)
         {

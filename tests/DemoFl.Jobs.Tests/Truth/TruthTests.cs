@@ -13,7 +13,7 @@ public sealed class TruthTests(ITestOutputHelper output)
     private const double Never = double.NegativeInfinity;
 
     internal static readonly Population Alike = new(-0.5, new(200), new(400), new(600));
-    internal static readonly Population Levels = new(0, new(500, 0.2, 1.1, 0), new(500, 0.8, -1.7, 0), new(500, 0.8, -1.7, 0));
+    internal static readonly Population Prescribing = new(0, new(500, 0.2, 1.1, 0), new(500, 0.8, -1.7, 0), new(500, 0.8, -1.7, 0));
     internal static readonly Population Slopes = new(0, new(400, Level: -1.5, Slope: 3, Risk: 1), new(400, Slope: 0), new(400, Slope: 0));
     internal static readonly Population OneArm = new(-0.5, new(300), new(300), new(300), new(300, Level: Never, Risk: 1));
     internal static readonly Population External = new(-0.5, new(300, 0.35, -Never), new(400, 0.6, Never), new(500, 0.6, Never));
@@ -32,7 +32,7 @@ public sealed class TruthTests(ITestOutputHelper output)
         ["like sites: weighted Cox"] = WeightedCox(Alike),
         ["like sites: pooled regression"] = Linear(Alike, "treated + severe"),
         ["like sites: weighted curve"] = Curve(Alike, BySeverity),
-        ["prescribing levels: weighted Cox"] = WeightedCox(Levels),
+        ["prescribing levels: weighted Cox"] = WeightedCox(Prescribing),
         ["mild levels: weighted Cox"] = WeightedCox(MildLevels),
         ["prescribing slopes: weighted Cox"] = WeightedCox(Slopes) with { MayWarn = true },
         ["mild slopes: weighted Cox"] = WeightedCox(MildSlopes) with { MayWarn = true },

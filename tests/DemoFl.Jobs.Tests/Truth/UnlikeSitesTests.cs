@@ -20,8 +20,8 @@ public sealed class UnlikeSitesTests
     {
         var table = Question("table-one", null, BySeverity) with { By = "treated", Columns = "severe" };
 
-        Assert.Equal(["unbalanced-within-sites"], CodesOf(table, Levels));
-        Assert.Empty(CodesOf(table with { Propensity = BySite }, Levels));
+        Assert.Equal(["unbalanced-within-sites"], CodesOf(table, Prescribing));
+        Assert.Empty(CodesOf(table with { Propensity = BySite }, Prescribing));
     }
 
     [Fact]
@@ -53,9 +53,9 @@ public sealed class UnlikeSitesTests
     [Fact]
     public void Weights_WithANodeOfRelease5_KeepItsRoundsAndWarn()
     {
-        var mixed = StudyEngine.Run(Question("cox", Deaths, BySeverity), Levels.Draw(1), hasEarlierNode: true);
+        var mixed = StudyEngine.Run(Question("cox", Deaths, BySeverity), Prescribing.Draw(1), hasEarlierNode: true);
 
-        Assert.Equal(StudyEngine.Run(mixed.State.Question, Levels.Draw(1), revision: 1).State.Sums, mixed.State.Sums);
+        Assert.Equal(StudyEngine.Run(mixed.State.Question, Prescribing.Draw(1), revision: 1).State.Sums, mixed.State.Sums);
         Assert.Equal("propensity-pooled", Assert.Single(mixed.Result!.Diagnostics).Code);
     }
 

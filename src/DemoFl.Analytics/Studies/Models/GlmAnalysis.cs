@@ -188,7 +188,9 @@ internal sealed class GlmAnalysis : ModelAnalysis
         );
     }
 
-    protected override bool IsInformative(Study study, StudyRows rows, int[] stratum)
+    protected override Func<StudyRows, int[], bool> InformativeStrata(Study study) => IsInformative;
+
+    private bool IsInformative(StudyRows rows, int[] stratum)
     {
         double[] values = rows[_outcome];
         return _family == RegressionFamily.Poisson

@@ -148,7 +148,7 @@ internal abstract class ModelAnalysis : Analysis
         var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline);
         if (study.ChecksSites && Strata is not null && !IsOfTreatment)
         {
-            await study.InformingSites.RequireAsync(design, Strata, (rows, stratum) => IsInformative(study, rows, stratum));
+            await study.InformingSites.RequireAsync(design, Strata, InformativeStrata(study));
         }
 
         var outcome = Outcome.HasLevels ? Outcome with { Type = Tables.FieldType.YesNo } : Outcome;
@@ -175,8 +175,8 @@ internal abstract class ModelAnalysis : Analysis
         return new DesignMatrix(Formula, await ScaledVariables.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }
 
-    /// <summary>Whether the outcomes of a stratum's rows can inform a slope.</summary>
-    protected abstract bool IsInformative(Study study, StudyRows rows, int[] stratum);
+    /// <summary>The test of whether the outcomes of a stratum's rows can inform a slope.</summary>
+    protected abstract Func<StudyRows, int[], bool> InformativeStrata(Study study);
 
     /// <summary>A model's own rule of level strict, which is applied before its weights are logged.</summary>
     protected virtual Task RequireHiddenRowsAsync(Study study, DesignMatrix design) => Task.CompletedTask;

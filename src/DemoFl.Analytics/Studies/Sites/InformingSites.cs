@@ -75,6 +75,17 @@ internal sealed class InformingSites(Study study)
         return !study.IsStrict;
     }
 
+    /// <summary>Counts the sites of a measure to which every site with an event adds. It is not asked for at level strict.</summary>
+    public async Task CountEventsAsync(string measure, SurvivalOutcome outcome)
+    {
+        var round = new StudyRound.Counts(1, IsExact: true, rows => [Array.Exists(rows[outcome.Event], value => value != 0) ? 1 : 0]);
+        _counts[measure] = (long)(await study.AskAsync(round))[0];
+        if (Shortfall() is { } finding)
+        {
+            await WarnAsync(finding);
+        }
+    }
+
     /// <summary>In a plan, continues with too few sites only if each owner's approval has told of that.</summary>
     public Task RequireConsentAsync(long sites) =>
         study.State.Question.IsApproved && sites < study.MinSites
@@ -108,6 +119,7 @@ internal sealed class InformingSites(Study study)
         string consequence = study.IsStrict
             ? "Level strict withholds that test; ask for it in a plan."
             : "Report it as a result of those sites alone.";
+        study.Diagnostics.RemoveAll(earlier => earlier.Is(StudyCodes.FewSitesInform));
         study.Diagnostics.Add(
             StudyCodes.FewSitesInform.Of($"{Prose.Capitalised(finding)}, because the others lack events or variation. {consequence}")
         );

@@ -104,7 +104,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
         return (model with { Outcome = outcome.Event }, outcome, events);
     }
 
-    protected override bool IsInformative(Study study, StudyRows rows, int[] stratum) => _outcome.Oriented(study).HasEvent(rows, stratum);
+    protected override Func<StudyRows, int[], bool> InformativeStrata(Study study) => _outcome.Oriented(study).HasEvent;
 
     /// <summary>A coefficient that rests on one event shows the rank of its time, and so does whether the fit converges.</summary>
     protected override async Task RequireHiddenRowsAsync(Study study, DesignMatrix design)

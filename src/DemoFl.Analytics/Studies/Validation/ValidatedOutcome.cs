@@ -103,6 +103,11 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
                 );
             }
 
+            if (study.ChecksSites)
+            {
+                await study.InformingSites.CountEventsAsync("C-index", Times);
+            }
+
             return events;
         }
 

@@ -103,6 +103,7 @@ expect_validate <- function(question, result, merged) {
   predicted <- s
   if (is.null(question$family)) {
     ranks <- concordance(survival_of(rows) ~ s + strata(rows$site), reverse = TRUE, timefix = FALSE)
+    expect("informingSites/C-index", length(unique(rows$site[rows$event == 1])))
     expect_share(cohort, result, "C-index", coef(ranks), sqrt(c(vcov(ranks))))
     if (question$is_calibrated) {
       expect_last(cohort, "calibration slope", coxph(survival_of(rows) ~ s + strata(rows$site), eps = 1e-11))
