@@ -92,6 +92,7 @@ nav:
       - develop/design.md
       - develop/rounds.md
       - develop/consensus.md
+      - develop/studies.md
       - develop/formats.md
       - develop/extending.md
       - develop/testing.md
