@@ -44,7 +44,7 @@ internal sealed class PlanEvaluation
             Findings = [DisclosurePreview.Untested(e)];
         }
 
-        Findings = [.. Findings, .. PlanWords.SiteDifferences(offer), .. PlanWords.OwnEstimates(offer), .. PlanWords.OwnGroups(offer)];
+        Findings = [.. Findings, .. PlanWords.SiteDifferences(offer), .. PlanWords.OwnEstimates(offer), .. OwnGroups()];
 
         bool IsReadable(PlannedQuestion question) =>
             version.Problems is []
@@ -70,6 +70,16 @@ internal sealed class PlanEvaluation
             select $"'{question.Name}': {failure}.",
         ];
 
+    /// <summary>Whether a site's rows all lie in one of the groups that a question compares.</summary>
+    private static bool HasOneGroup(Study study, StudyRows rows) =>
+        study.Analysis.Compared.Any(variable => variable.HasLevels && rows[variable].Distinct().Count() == 1);
+
+    private IEnumerable<DisclosureFinding> OwnGroups() =>
+        from question in _questions
+        let study = new Study(StudyState.Of(_plan.QuestionOf(question)))
+        where question.Keys.HazardRatio || (_preview is not null && HasOneGroup(study, _preview.RowsOf(study)))
+        select new DisclosureFinding(FindingKind.OwnGroup, [$"'{question.Name}'"], []);
+
     private string? Rehearse(PlannedQuestion question, DisclosurePreview preview)
     {
         var state = PlanState.Of(_plan) with { Parties = _plan.Sites, Revision = StudyState.CurrentRevision };
@@ -82,6 +92,12 @@ internal sealed class PlanEvaluation
             }
 
             var rows = preview.RowsOf(study);
+            if (question.Keys is { HazardRatio: true } or { Propensity: not null } && HasOneGroup(study, rows))
+            {
+                // With external controls, the other sites are meant to differ.
+                return null;
+            }
+
             while (study.Next is { } round && study.State.Sums.Length < RehearsedRounds)
             {
                 study.SupplyVariablesTo(rows);

@@ -61,9 +61,6 @@ internal static class PlanWords
         where ComparesWithinSites(Analysis.Of(offer.Plan.QuestionOf(planned)))
         select new DisclosureFinding(FindingKind.OwnEstimate, [$"'{planned.Name}'"], []) { Key = DisclosureKeys.OwnEstimate(planned.Name) };
 
-    public static IEnumerable<DisclosureFinding> OwnGroups(PlanOffer offer) =>
-        offer.Own.Where(planned => planned.Keys.HazardRatio).Select(planned => new DisclosureFinding(FindingKind.OwnGroup, [$"'{planned.Name}'"], []));
-
     private static bool ComparesWithinSites(Analysis analysis)
     {
         if (analysis is { Propensity.NamesSites: true } or ValidationAnalysis { Survival: not null })

@@ -1,4 +1,4 @@
-using DemoFl.Jobs.Tests.Prescribing;
+using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
 using DemoFl.Privacy;
 
@@ -63,6 +63,22 @@ public sealed class InformingSitesTests : FolderTests
         }
 
         Assert.Equal(informing, (long)(await sites.RunAsync(Plan)).Parts[0].Result.Details["informingSites"]!["job[T.cook]"]!);
+    }
+
+    [Fact]
+    public async Task Plan_ExternalControls_TellsTheOwnerAndForeseesNoFailure()
+    {
+        const string Head = "sites: [north, east, south, west]\nquestions:\n  arms: ";
+        const string External = Head + "{task: survival, formula: 'Surv(y, age > 40) ~ sex', propensity: sex ~ age, hazard-ratio: true}";
+        var sites = new PlannedSites(Folder);
+        OnlyFirstHas(sites.Hospitals, ",m,").Rows[0].RemoveAll(row => row.Contains(",f,", StringComparison.Ordinal));
+
+        var pooled = sites.Request(Head + "{task: regression, formula: y ~ sex}", 0);
+        sites.Decide(External);
+
+        Assert.Contains("If only your site has a group", pooled.Summary!.Worst.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("fail", sites.Request(External, 0).Summary!.Also, StringComparison.Ordinal);
+        Assert.Contains("Sites with rows: 3 for f, 1 for m", (await sites.RunAsync(External)).ToText(), StringComparison.Ordinal);
     }
 
     private static Hospitals OnlyFirstHas(Hospitals sites, string cells)

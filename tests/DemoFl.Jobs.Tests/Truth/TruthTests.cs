@@ -85,7 +85,7 @@ public sealed class TruthTests(ITestOutputHelper output)
     private static Design Curve(Population sites, string propensity) =>
         new(sites, Population.Question("survival", Deaths, propensity) with { Times = "80" }, 1 - sites.TreatedRisk(80, false), "times");
 
-    /// <summary>The draws that miss the truth without a warning, and those that are warned of or refused.</summary>
+    /// <summary>The draws that miss the truth without a warning, and those that are warned of.</summary>
     private (int Silent, int Flagged) Count(string name, int revision)
     {
         var design = Designs[name];
@@ -109,7 +109,8 @@ public sealed class TruthTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"{name}, revision {revision}: {covered} covered, {warned} warned, {refused} refused, {silent} missed in silence");
-        return (silent, warned + refused);
+        Assert.Equal(0, refused);
+        return (silent, warned);
     }
 
     private sealed record Design(Population Sites, StudyQuestion Question, double Truth, string Table = "coefficients")

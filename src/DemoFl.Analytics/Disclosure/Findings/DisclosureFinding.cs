@@ -27,7 +27,7 @@ internal enum FindingKind
     CombinedColumns,
     SiteTotals,
 
-    /// <summary>An unstratified hazard ratio, whose groups may lie at one site each.</summary>
+    /// <summary>A comparison across sites, whose groups may lie at one site each.</summary>
     OwnGroup,
     RandomIntercept,
     ExactCurves,

@@ -117,9 +117,9 @@ internal static class FindingWords
             ),
             FindingKind.OwnGroup => new(
                 Risk.Medium,
-                "A hazard ratio compares groups across sites. If only your site has a group, as with external controls, its curve is "
-                    + "your site's own, down to single events.",
-                "Approve if you would publish your site's own curve. Otherwise deny."
+                "A question compares groups across sites. If only your site has a group, as with external controls, its figures are "
+                    + "your site's own. A curve shows single events.",
+                "Approve if you would publish your site's own figures. Otherwise deny."
             ),
             FindingKind.ExactCurves => new(
                 Risk.Medium,

@@ -28,7 +28,7 @@ internal static class WeightedBalance
 
             double smd = column.HasLevels
                 ? Inference.Smd([.. by.Levels.Select((_, group) => Array.ConvertAll(parts, level => level[group].Mean))])
-                : Inference.Smd(parts[0]);
+                : SmdOfPresent(parts[0]);
             string difference = double.IsFinite(smd) ? $"{smd:0.000}" : "undefined";
             if (!column.HasLevels)
             {
@@ -72,4 +72,7 @@ internal static class WeightedBalance
             Notes = [.. table.Notes, "The first table and its tests are not weighted."],
         };
     }
+
+    private static double SmdOfPresent(GroupMoments[] groups) =>
+        Array.FindAll(groups, group => group.Count > 0) is { Length: > 1 } present ? Inference.Smd(present) : double.NaN;
 }

@@ -81,6 +81,9 @@ internal sealed record SiteStrata(RowExpression[] Factors)
     public async Task<long> CountAsync(Study study, int width, Func<StudyRows, Func<int[], bool>> isInformative)
     {
         int needed = Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * width);
+        
+        // In a plan, InformingSites asks for the owners' consent to fewer.
+        int minSites = study is { ChecksSites: true, State.Question.IsApproved: true } ? 1 : study.MinSites;
         var round = new StudyRound.Counts(3, IsExact: true, rows =>
         {
             int[][] all = Of(rows).Rows;
@@ -93,7 +96,7 @@ internal sealed record SiteStrata(RowExpression[] Factors)
             }
 
             return [all.Length, Math.Sign(compared), compared];
-        }) { Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= needed ? 1 : 0], OwnFinding = rows => rows.Count == 0 || Of(rows).Rows.Any(isInformative(rows)) ? null : Uninformative };
+        }) { Redact = n => [n[0], n[1] >= minSites ? 1 : 0, n[2] >= needed ? 1 : 0], OwnFinding = rows => rows.Count == 0 || Of(rows).Rows.Any(isInformative(rows)) ? null : Uninformative };
         return await study.AskAsync(round) switch
         {
             [_, 0, _] => throw new StudyRefusal(

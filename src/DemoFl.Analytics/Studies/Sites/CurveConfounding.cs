@@ -91,7 +91,7 @@ internal sealed class CurveConfounding(Study study, SurvivalOutcome outcome, Row
         foreach (var (group, curve) in curves.Index())
         {
             double[] edges = [.. curve.Points.Select(point => point.Time).Where(time => time <= horizon).SkipLast(skipsEnd ? 1 : 0)];
-            int interval = 0;
+            int interval = curve.FirstInterval;
             double cumulative = 0;
 
             // Rows are sorted by descending time.

@@ -16,7 +16,7 @@ internal sealed class InformingSites(Study study)
 
     private int Asked => study.State.Parties.Length;
 
-    /// <summary>Counts the sites of each coefficient: the fewest of any of the cells that it contrasts.</summary>
+    /// <summary>Counts the sites of each coefficient: those that have all the cells which it contrasts.</summary>
     /// <param name="design">The columns.</param>
     /// <param name="strata">The groups within which rows are compared.</param>
     /// <param name="isInformative">Whether the outcomes of a stratum's rows allow a comparison.</param>
@@ -24,16 +24,23 @@ internal sealed class InformingSites(Study study)
     public async Task RequireAsync(DesignMatrix design, SiteStrata strata, Func<StudyRows, int[], bool> isInformative)
     {
         RowExpression[][] contrasts = [.. design.Columns.Select((_, column) => design.ContrastOf(column))];
-        var sites = await CountAsync([.. contrasts.SelectMany(cells => cells).DistinctBy(cell => cell.Key)], strata, isInformative);
-        foreach (var (column, cells) in design.Columns.Zip(contrasts))
+        var mainEffects = Array.FindAll(design.Columns, column => !design.IsInteraction(column));
+        var round = RoundOf([.. contrasts, .. mainEffects.Chunk(1)], strata, isInformative) with
         {
-            if (sites[column.Key] > 0)
+            Redact = counts => [.. counts.Select((count, i) => i < contrasts.Length ? count : Math.Sign(count))],
+        };
+        double[] sites = await study.AskAsync(round);
+        if (Array.IndexOf(sites[contrasts.Length..], 0.0) is >= 0 and int constant)
+        {
+            throw strata.RefusalOfConstant(mainEffects[constant].Name);
+        }
+
+        foreach (var (column, count) in design.Columns.Zip(sites))
+        {
+            // An interaction may have an empty cell, and then no coefficient, except at level strict.
+            if (count > 0 || study.IsStrict || !design.IsInteraction(column))
             {
-                _counts[column.Name] = cells.Select(cell => sites[cell.Key]).Where(count => count > 0).Min();
-            }
-            else if (!design.IsInteraction(column))
-            {
-                throw strata.RefusalOfConstant(column.Name);
+                _counts[column.Name] = (long)count;
             }
         }
 
@@ -54,7 +61,11 @@ internal sealed class InformingSites(Study study)
     /// <summary>Whether the log-rank test may be computed. The curves do not depend on it.</summary>
     public async Task<bool> AllowLogRankAsync(SurvivalOutcome outcome, RowExpression by)
     {
-        long fewest = (await CountAsync([.. DesignMatrix.IndicatorsOf(by)], SiteStrata.Sites, outcome.HasEvent)).Values.Min();
+        var round = RoundOf([.. DesignMatrix.IndicatorsOf(by).Chunk(1)], SiteStrata.Sites, outcome.HasEvent) with
+        {
+            Redact = counts => Array.ConvertAll(counts, _ => counts.Min()),
+        };
+        long fewest = (long)(await study.AskAsync(round))[0];
         if (fewest == 0)
         {
             if (!study.State.Question.HazardRatio)
@@ -126,18 +137,12 @@ internal sealed class InformingSites(Study study)
         return RequireConsentAsync(_counts.Values.Min());
     }
 
-    /// <summary>By each column's key, the sites at which it varies within an informative stratum.</summary>
-    private async Task<Dictionary<string, long>> CountAsync(
-        RowExpression[] columns,
-        SiteStrata strata,
-        Func<StudyRows, int[], bool> isInformative
-    )
-    {
-        var round = new StudyRound.Counts(columns.Length, IsExact: true, rows =>
+    /// <summary>For each set of columns, the sites at which every one varies within an informative stratum.</summary>
+    private static StudyRound.Counts RoundOf(RowExpression[][] sets, SiteStrata strata, Func<StudyRows, int[], bool> isInformative) =>
+        new(sets.Length, IsExact: true, rows =>
         {
             int[][] compared = Array.FindAll(strata.Of(rows).Rows, stratum => isInformative(rows, stratum));
-            return columns.Select(rows.ReaderOf).Select(column => Array.Exists(compared, own => RowGroups.Varies(column, own)) ? 1L : 0);
+            bool Varies(Func<int, double> column) => Array.Exists(compared, stratum => RowGroups.Varies(column, stratum));
+            return sets.Select(columns => columns.Select(rows.ReaderOf).All(Varies) ? 1L : 0);
         });
-        return columns.Zip(await study.AskAsync(round), (column, sites) => (column.Key, (long)sites)).ToDictionary();
-    }
 }

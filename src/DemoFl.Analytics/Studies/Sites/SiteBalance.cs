@@ -9,6 +9,9 @@ namespace DemoFl.Analytics.Studies;
 /// </summary>
 internal static class SiteBalance
 {
+    /// <summary>A smaller standardised difference is not reported, however many rows show it.</summary>
+    private const double Negligible = 0.05;
+
     /// <param name="model">The propensity model.</param>
     /// <param name="logOdds">Its linear predictor.</param>
     /// <param name="fitted">Its strata, or null.</param>
@@ -37,9 +40,12 @@ internal static class SiteBalance
             );
         }
 
+        double[] Flags(double[] sums) => [.. sums.Chunk(2).Select(sum => IsUnbalanced(sum[0], (int)sum[1]) ? 1.0 : 0)];
+
         // With an intercept for each site, the differences add up to 0, which takes a degree of freedom.
-        double[] Flags(double[] sums) =>
-            [.. sums.Chunk(2).Select(s => SiteDifferences.IsSignificant(s[0], (int)s[1] - (fitted is null ? 0 : 1), columns.Length) ? 1.0 : 0)];
+        bool IsUnbalanced(double squares, int differences) =>
+            SiteDifferences.IsSignificant(squares, differences - (fitted is null ? 0 : 1), columns.Length)
+            && 2 * Math.Sqrt((squares - differences) / study.Rows) > Negligible;
 
         double[] SumsOf(StudyRows rows)
         {

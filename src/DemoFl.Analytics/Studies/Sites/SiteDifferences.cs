@@ -5,7 +5,8 @@ internal sealed record Residuals(int Count, Func<StudyRows, IEnumerable<double[]
 
 /// <summary>
 /// Finds confounding by site, which needs sites to differ both in an exposure and in the outcome. Each is tested by the sum of the sites'
-/// squared standardised totals of residuals. All sites add to it, and only rounded sums are stored.
+/// squared standardised totals of residuals. Only the verdicts are stored: of three sites, each could solve such a sum
+/// for the others' means.
 /// </summary>
 internal static class SiteDifferences
 {
@@ -25,11 +26,34 @@ internal static class SiteDifferences
             return [];
         }
 
-        double[] ofExposures = await StatisticsAsync(study, exposures);
-        double ofOutcome = ofExposures.Max() > 0 ? (await StatisticsAsync(study, outcomes)).Max() : 0;
+        int variables = exposures.Count + outcomes.Count;
+        double[] pooled = await AskAsync(study, variables, rows => All(rows).Select(values => Observed(rows, values)), sums => sums.Select(Rounded));
+        double[] verdicts = await AskAsync(study, variables, rows => All(rows).Zip(pooled, (values, of) => Square(rows, values, of)), Verdicts);
+        return [.. Enumerable.Range(0, exposures.Count).Where(i => verdicts[i] == 1)];
 
-        // By Cauchy and Schwarz, the root is about the largest bias that such differences can cause.
-        return [.. Enumerable.Range(0, exposures.Count).Where(i => Math.Sqrt(ofExposures[i] * ofOutcome / study.Rows) > NegligibleBias)];
+        IEnumerable<double[]> All(StudyRows rows) => exposures.Of(rows).Concat(outcomes.Of(rows));
+
+        double Observed(StudyRows rows, double[] values) => SquaresOf(values, Enumerable.Range(0, rows.Count), UnitsOf(study, rows));
+
+        double Square(StudyRows rows, double[] values, double pooledVariance)
+        {
+            // A small site without events observes almost no variance.
+            double variance = Math.Max(Observed(rows, values), pooledVariance * rows.Count / study.Rows);
+            return variance > 0 ? Math.Pow(values.Sum(), 2) / variance : 0;
+        }
+
+        IEnumerable<double> Verdicts(double[] statistics)
+        {
+            int freedom = (int)study.Sites - 1;
+            double ofOutcome = statistics[exposures.Count..].Max();
+            foreach (var (i, ofExposure) in statistics.Index())
+            {
+                // By Cauchy and Schwarz, the root is about the largest bias that such differences can cause.
+                bool matters = i < exposures.Count && Math.Sqrt(ofExposure * ofOutcome / study.Rows) > NegligibleBias;
+                bool bothDiffer = IsSignificant(ofExposure, freedom, exposures.Count) && IsSignificant(ofOutcome, freedom, outcomes.Count);
+                yield return matters && bothDiffer ? 1 : 0;
+            }
+        }
     }
 
     /// <summary>A chi-squared test at 1 %, with Bonferroni's correction for a number of tests.</summary>
@@ -46,39 +70,15 @@ internal static class SiteDifferences
             ? rows.Sum(row => residuals[row] * residuals[row])
             : rows.AggregateBy(row => units[row], 0.0, (sum, row) => sum + residuals[row]).Sum(unit => unit.Value * unit.Value);
 
-    /// <summary>Each variable's chi-squared statistic, or 0 if chance explains it.</summary>
-    private static async Task<double[]> StatisticsAsync(Study study, Residuals residuals)
+    private static async Task<double[]> AskAsync(
+        Study study,
+        int values,
+        Func<StudyRows, IEnumerable<double>> termsOf,
+        Func<double[], IEnumerable<double>> redact
+    )
     {
-        double[] pooled = await AskAsync(1, (rows, values, _) => [Observed(rows, values)], sums => sums[0]);
-        return await AskAsync(3, Terms, Statistic);
-
-        double Observed(StudyRows rows, double[] values) => SquaresOf(values, Enumerable.Range(0, rows.Count), UnitsOf(study, rows));
-
-        double[] Terms(StudyRows rows, double[] values, int variable)
-        {
-            // A small site without events observes almost no variance.
-            double variance = Math.Max(Observed(rows, values), pooled[variable] * rows.Count / study.Rows);
-            double total = values.Sum();
-            return [variance > 0 ? total * total / variance : 0, total, variance];
-        }
-
-        double Statistic(double[] sums)
-        {
-            double statistic = sums[0] - (sums[1] * sums[1] / sums[2]);
-            return IsSignificant(statistic, (int)study.Sites - 1, residuals.Count) ? statistic : 0;
-        }
-
-        async Task<double[]> AskAsync(int width, Func<StudyRows, double[], int, double[]> termsOf, Func<double[], double> reduce)
-        {
-            var round = new StudyRound.Reals(width * residuals.Count, rows =>
-                [.. residuals.Of(rows).SelectMany((values, variable) => termsOf(rows, values, variable))]
-            )
-            {
-                Redact = sums => [.. sums.Chunk(width).Select(reduce).Select(Rounded)],
-            };
-            double[] stored = await study.AskAsync(round);
-            return stored.Length == residuals.Count ? stored : throw new StudyRefusal("a site sent an invalid answer; ask again");
-        }
+        double[] stored = await study.AskAsync(new StudyRound.Reals(values, rows => [.. termsOf(rows)]) { Redact = sums => [.. redact(sums)] });
+        return stored.Length == values ? stored : throw new StudyRefusal("a site sent an invalid answer; ask again");
     }
 
     private static double Rounded(double value) =>

@@ -58,7 +58,12 @@ internal sealed class SurvivalAnalysis : Analysis
 
     /// <summary>Separate sets, since no pooled test covers the groups and the events together.</summary>
     public override IEnumerable<Products> Weights =>
-        _competing.Prepend(_outcome.Event).Chunk(1).Prepend(_by).Select(term => new Products([term], [.. Variables]));
+        Events.Chunk(1).Prepend(_by).Concat(Overlaps).Select(term => new Products([term], [.. Variables]));
+
+    private IEnumerable<RowExpression> Events => _competing.Prepend(_outcome.Event);
+
+    /// <summary>A cause counts only rows without an earlier one, so beside its own curve it shows the rows that have both.</summary>
+    private IEnumerable<RowExpression[]> Overlaps => _competing.Select((_, i) => Events.Take(i + 2).ToArray());
 
     /// <summary>A count needs one word, and not the six of a real number, so <see cref="TimeGrid"/> has room for more intervals.</summary>
     public override long MaxValues => (long)Exits.Cells * (TimeGrid.MaxCoarseIntervals + 1) * Tabulation.Of(_by).Labels.Length;
@@ -68,7 +73,7 @@ internal sealed class SurvivalAnalysis : Analysis
 
     public override async Task<TaskResult> RunAsync(Study study)
     {
-        var outcomes = CompetingRisks.Exclusive([.. _competing.Prepend(_outcome.Event).Select(e => (_outcome with { Event = e }).Oriented(study))]);
+        var outcomes = CompetingRisks.Exclusive([.. Events.Select(e => (_outcome with { Event = e }).Oriented(study))]);
         var any = CompetingRisks.AnyOf(outcomes);
         var groups = await RareCategories.MergeAsync(study, _by);
         var by = groups.SingleOrDefault();

@@ -110,7 +110,7 @@ expect_model <- function(question, cohort, result, ratio) {
   full <- fit_columns(design$x, cohort$rows, question)
   check(full$converged, "R finds no finite maximum of the likelihood")
   shown <- expect_coefficients(cohort, result, design, full, ratio, if (is.null(ratio)) df.residual(full$fit) else Inf)
-  expect_informing_sites(question, cohort, design)
+  expect_informing_sites(question, cohort, result, design)
   is_refitted <- has_likelihood_tests(question)
   without <- c(list("all terms" = design$term > 0), if (is_refitted && ncol(design$x) <= 20) lapply(design$droppable, `==`, design$term))
   reduced <- lapply(without, function(dropped) fit_columns(design$x[, !dropped, drop = FALSE], cohort$rows, question))

@@ -20,12 +20,14 @@ is_informative <- function(rows, question) {
 within_strata <- function(x, rows, question) (x - apply(x, 2, ave, strata_of(rows))) * is_informative(rows, question)
 
 # A site whose own design has full rank informs every coefficient, and one at which a column is constant does not inform that one.
-expect_informing_sites <- function(question, cohort, design) {
+expect_informing_sites <- function(question, cohort, result, design) {
   if (!has_baseline(question)) return()
   sites <- split.data.frame(within_strata(design$x, cohort$rows, question), cohort$rows$site)
   ranks <- sapply(sites, function(x) qr(x)$rank)
   varying <- Reduce(`+`, lapply(sites, function(x) colSums(abs(x)) > 1e-9))
-  for (name in names(which(varying > 0))) expect(paste0("informingSites/", name), max(1, sum(ranks == ncol(design$x))), varying[[name]])
+  paths <- paste0("informingSites/", colnames(design$x))
+  complete <- sum(ranks == ncol(design$x))
+  for (j in which(complete > 0 | design$order == 1 | paths %in% names(result))) expect(paths[j], complete, varying[[j]])
 }
 
 # The hypotheses are made orthonormal, which keeps the digits of a year and its square.

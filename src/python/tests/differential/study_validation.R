@@ -98,7 +98,7 @@ expect_validate <- function(question, result, merged) {
   s <- signif(if (is.null(question$folds)) rows$score else held_out_scores(question, cohort), 13)
   y <- outcome_of(rows)
   expect("family", if (is.null(question$family)) "cox" else question$family)
-  if (!is.null(question$folds)) expect_informing_sites(question, cohort, design_of(question, cohort))
+  if (!is.null(question$folds)) expect_informing_sites(question, cohort, result, design_of(question, cohort))
   expect("bins", 1, min(500, nrow(rows) / MIN_ROWS))
   predicted <- s
   if (is.null(question$family)) {
