@@ -23,8 +23,7 @@ internal sealed record PersonFile(string Column)
         string?[] books = [book, Path.Exists(table) ? OwnerTableSource.BookOf(table, parts: 1, part: 0) : null];
         string? newest = books.OfType<string>().Select(PathOf).Where(File.Exists).MaxBy(File.GetLastWriteTimeUtc);
         var stored = newest is null ? null : JsonLines.ReadWhole(newest, StudyJson.Default.PersonFile);
-        var decisions = books.OfType<string>().Distinct().Select(PersonRequest.ChoiceIn);
-        return stored is null ? decisions.FirstOrDefault(choice => choice.IsDecided, PersonChoice.Undecided) : new PersonChoice(stored.Column);
+        return stored is null ? PersonRequest.ChoiceIn(books.OfType<string>().Distinct()) : new PersonChoice(stored.Column);
     }
 
     public void Write(string book)

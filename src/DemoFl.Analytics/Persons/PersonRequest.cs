@@ -6,23 +6,20 @@ namespace DemoFl.Learning;
 
 /// <summary>
 /// Asks an owner whether a detected column identifies persons. The node counts by it meanwhile, so no job waits and no analyst hears of
-/// it. A dataset has one such request, whose version is the column.
+/// it. A denial rules out only that column.
 /// </summary>
 internal static class PersonRequest
 {
-    private static readonly OwnerRequest Blank = new(RequestKind.Person, "the column of persons\n", "The column that identifies a person");
-
     public static void Submit(Approvals approvals, Persons persons)
     {
         var finding = new RequestFinding(
             Risk.Unrated,
             $"Does '{RequestWords.Clipped(persons.Column, words: 4)}' identify a person? Its values repeat as those of persons do, so your "
                 + "node counts by it until you decide.",
-            "Approve if it does. Deny only if each row is a different person: minimum counts then go by rows."
+            "Approve if it does. Deny only if it does not: minimum counts then go by rows, or by another such column."
         );
-        var request = Blank with
+        var request = new OwnerRequest(RequestKind.Person, persons.Column, "The column that identifies a person")
         {
-            Version = persons.Column,
             Author = "your node",
             Purpose = "Protect persons who have several rows",
             Summary = new(finding, $"{persons.Rows:N0} rows of {persons.Count:N0} persons", [persons.Column], "Nothing is sent to anyone."),
@@ -31,30 +28,24 @@ internal static class PersonRequest
         IfAccessible(() => approvals.Submit(request));
     }
 
-    /// <summary>The owner's decision in the requests beside a disclosure log.</summary>
-    public static PersonChoice ChoiceIn(string book) =>
-        Find(book) switch
-        {
-            { State: RequestState.Approved } approved => new PersonChoice(approved.Version),
-            { State: RequestState.Denied } => PersonChoice.EachRow,
-            _ => PersonChoice.Undecided,
-        };
-
-    /// <summary>Removes the request, which a <see cref="PersonFile"/> has answered.</summary>
-    public static void Withdraw(string book)
+    /// <summary>The owner's decisions in the requests beside these disclosure logs.</summary>
+    public static PersonChoice ChoiceIn(IEnumerable<string> books)
     {
-        if (Find(book) is not null)
+        List<OwnerRequest> requests = [];
+        foreach (string book in books)
         {
-            IfAccessible(() => Approvals.OfDataset(book).RemoveAll(request => request.Kind == RequestKind.Person));
+            IfAccessible(() => requests.AddRange(Approvals.OfDataset(book).OfKind(RequestKind.Person)));
         }
+
+        var columns = requests.ToLookup(request => request.State, request => request.Terms);
+        return columns[RequestState.Approved].LastOrDefault() is { } confirmed
+            ? new PersonChoice(confirmed)
+            : PersonChoice.Undecided with { Denied = [.. columns[RequestState.Denied]] };
     }
 
-    private static OwnerRequest? Find(string book)
-    {
-        OwnerRequest? found = null;
-        IfAccessible(() => found = Approvals.OfDataset(book).Find(Blank));
-        return found;
-    }
+    /// <summary>Removes the requests, which a <see cref="PersonFile"/> has answered.</summary>
+    public static void Withdraw(string book) =>
+        IfAccessible(() => Approvals.OfDataset(book).RemoveAll(request => request.Kind == RequestKind.Person));
 
     private static void IfAccessible(Action use)
     {
@@ -62,7 +53,7 @@ internal static class PersonRequest
         {
             use();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             // Without a decision the detected column counts, and the owner's warning names the other way to decide.
         }

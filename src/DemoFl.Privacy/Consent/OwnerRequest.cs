@@ -44,7 +44,7 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     public string Subject => Kind switch
         {
             RequestKind.Sites => "a changed set of sites",
-            RequestKind.Person => "a column of persons",
+            RequestKind.Person => "a person identifier column",
             _ => Job?.Title ?? $"a {Kind}",
         };
 

@@ -54,7 +54,7 @@ internal sealed class ColumnGroups(TableReader table, int column)
     private bool _hasDates;
 
     /// <summary>Whether enough has been seen to say that the column holds no persons.</summary>
-    public bool IsRuledOut => _hasDates || AreLarge || (_groups.Values.Sum(group => group.Sample.Count - 1) >= MaxGroups && !ArePersons());
+    public bool IsRuledOut => _groups.Count == 0 || _hasDates || AreLarge || (_groups.Values.Sum(group => group.Sample.Count - 1) >= MaxGroups && !ArePersons());
 
     private bool AreLarge => 2 * _groups.Values.Count(group => group.Rows > MaxRows) > Math.Max(1, _groups.Count);
 
@@ -95,17 +95,23 @@ internal sealed class ColumnGroups(TableReader table, int column)
             .Where(other => other != column)
             .ToLookup(other => RoleOf(groups, other), other => table.Columns[other]);
 
-        // A postcode has constant columns too. Its rows differ in sex or birth, and a person's do not.
+        // A postcode has constant columns too. Its rows differ in sex, birth or age, and a person's do not.
         string name = table.Columns[column];
-        bool isOfThings = PersonNames.IsOfThings(name) && !roles[Role.Constant].Any(PersonNames.IsLifelong);
-        if (isOfThings || PersonNames.IsOfMatchedSets(name) || roles[Role.Varying].Any(PersonNames.IsLifelong))
+        string[] varying = [.. roles[Role.Varying], .. roles[Role.Unrelated]];
+        bool isDoubtful = PersonNames.IsOfThings(name) || roles[Role.Unrelated].Any(PersonNames.IsAge);
+        if (isDoubtful && !roles[Role.Constant].Any(PersonNames.IsLifelong))
+        {
+            return false;
+        }
+
+        if (PersonNames.IsOfMatchedSets(name) || varying.Any(PersonNames.IsLifelong))
         {
             return false;
         }
 
         // If nothing varies, the rows are mere copies.
         int steady = roles[Role.Steady].Count();
-        return roles[Role.Constant].Any() && roles[Role.Constant].Count() + steady >= 2 && (steady > 0 || roles[Role.Varying].Any());
+        return roles[Role.Constant].Any() && roles[Role.Constant].Count() + steady >= 2 && (steady > 0 || varying is not []);
     }
 
     /// <summary>Compares a column's differences within groups, and between neighbouring groups, with those between any two.</summary>
@@ -133,7 +139,8 @@ internal sealed class ColumnGroups(TableReader table, int column)
         bool isSteady = within.Squares <= SquaredTolerance * squared * within.Pairs;
         if (!isConstant && !isSteady)
         {
-            return within.Unequal >= MinEvidence ? Role.Varying : Role.Unknown;
+            var role = 2 * within.Squares > squared * within.Pairs ? Role.Unrelated : Role.Varying;
+            return within.Unequal >= MinEvidence ? role : Role.Unknown;
         }
 
         // An age group follows the order of ages, and a code has one description. A person's attributes do neither.
@@ -151,6 +158,9 @@ internal sealed class ColumnGroups(TableReader table, int column)
     {
         Unknown,
         Varying,
+
+        /// <summary>A number that varies about as much within groups as between them.</summary>
+        Unrelated,
 
         /// <summary>A number that changes little within a group, such as an adult's weight.</summary>
         Steady,

@@ -63,13 +63,14 @@ internal static class PersonNames
 
     private static readonly string[] OfRows = ["id", "uuid", "recordid", .. Join(["case", "account"], AnyEnding)];
 
-    private static readonly string[] Lifelong = "sex gender sexe sexo sesso geschlecht dob birthdate dateofbirth birthyear yearofbirth".Split(' ');
+    private static readonly string[] Lifelong = "sex gender male female sexe sexo sesso geschlecht dob birthdate dateofbirth birthyear yearofbirth".Split(' ');
 
     private static readonly char[] Digits = [.. "0123456789"];
 
     private static readonly string[] Things = (
         "area branch center centre city clinic county department district facility hospital location postal postcode region room school "
         + "site station store unit ward zip article batch device item lot machine model part product sensor sku stock "
+        + "lsoa plz postalcode practice tract zipcode "
         + "atc category class concept cpt diag diagnosis drg drug dx gene icd loinc procedure type "
         + "cluster family group household pair set stratum campaign course flight invoice order ticket transaction "
         + "doctor nurse physician provider supplier surgeon teacher vendor date day month period quarter time week year"
@@ -100,6 +101,8 @@ internal static class PersonNames
     /// <summary>Whether the name is that of different persons who were chosen to be alike.</summary>
     public static bool IsOfMatchedSets(string column) =>
         NameWords.Of(column).Any(word => word is "pair" or "set" or "stratum" or "match" or "matched" or "subclass" or "twin");
+
+    public static bool IsAge(string column) => NameWords.Of(column) is ["age" or "alter" or "edad", ..];
 
     public static bool MayHoldNames(string column) => OfNames.Contains(KeyOf(column));
 

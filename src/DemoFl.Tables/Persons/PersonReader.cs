@@ -9,6 +9,9 @@ internal sealed record PersonChoice(string Column, bool IsDecided = true)
 
     public static readonly PersonChoice EachRow = new("");
 
+    /// <summary>The detected columns of which the owner has said that they identify no person.</summary>
+    public string[] Denied { get; init; } = [];
+
     /// <summary>Asks the owner about a detected column whose name leaves doubt; null if nobody can be asked.</summary>
     public Action<Persons>? Ask { get; init; }
 }
@@ -32,7 +35,7 @@ internal sealed class PersonReader
         _table = table;
         _choice = choice;
         _candidates = [.. ColumnsOf(table, choice).Select(column => new PersonColumn(table, column))];
-        _search = choice.IsDecided ? null : new PersonSearch(table);
+        _search = choice.IsDecided ? null : new PersonSearch(table, choice.Denied);
     }
 
     /// <summary>Whether any column could identify persons. Otherwise the rows need not be read.</summary>
@@ -50,7 +53,7 @@ internal sealed class PersonReader
         }
 
         // A unique column named patient shows that rows are persons, whereas one named id may number visits.
-        Diagnostic[] proposals = [.. _survey?.Notes() ?? []];
+        Diagnostic[] proposals = [.. _survey?.Notes().Where(note => !_choice.Denied.Contains(note.Subject)) ?? []];
         return proposals is not [] && Choose() is { } unique && PersonNames.IsCertainForSerials(unique.Column) ? [] : proposals;
     }
 
@@ -141,7 +144,7 @@ internal sealed class PersonReader
     {
         if (!choice.IsDecided)
         {
-            return PersonNames.Among(table.Columns);
+            return PersonNames.Among(table.Columns).Where(column => !choice.Denied.Contains(table.Columns[column]));
         }
 
         if (choice == PersonChoice.EachRow)

@@ -19,11 +19,12 @@ internal sealed class PersonSearch
     private SampledCell[]? _cells;
     private int _rows;
 
-    public PersonSearch(TableReader table)
+    public PersonSearch(TableReader table, string[] denied)
     {
         _table = table;
         _columns = [.. Enumerable.Range(0, Math.Min(table.Columns.Count, MaxColumns))];
-        _open = [.. _columns.Select(column => (new PersonColumn(table, column), new ColumnGroups(table, column)))];
+        var allowed = _columns.Where(column => !denied.Contains(table.Columns[column]));
+        _open = [.. allowed.Select(column => (new PersonColumn(table, column), new ColumnGroups(table, column)))];
         _readCells = ReadCells;
     }
 

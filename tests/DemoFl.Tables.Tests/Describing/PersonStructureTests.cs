@@ -36,6 +36,7 @@ public sealed class PersonStructureTests : FolderTests
     [InlineData("postcode=postcode poverty rural age lab", 600)]
     [InlineData("postcode poverty rural age sex=sex lab", 600)]
     [InlineData("patient_id=serial postcode poverty rural lab", 600)]
+    [InlineData("postcode poverty rural age=age lab", 600)]
     [InlineData("illness wording chapter age lab", 600)]
     [InlineData("day weekday rain age lab", 600)]
     [InlineData("income age sex blood weight lab", 9_000)]
@@ -51,6 +52,9 @@ public sealed class PersonStructureTests : FolderTests
 
     [Fact]
     public void Find_ARowNumberBesideANamedColumn_GoesByThatName() => Check("id=row *donor_id=code lab", 60, 8);
+
+    [Fact]
+    public void Find_TheOwnerDeniesACoarserColumn_GoesOnToThePersons() => Check("postcode poverty rural *serial age lab", 400, 8, "v1");
 
     /// <summary>A number that looks random, and depends only on a thing and its property.</summary>
     private static int Draw(int thing, int property, int count)
@@ -105,7 +109,7 @@ public sealed class PersonStructureTests : FolderTests
     }
 
     /// <summary>Reads the table sorted by person, and sorted by visit.</summary>
-    private void Check(string layout, int persons, int visits)
+    private void Check(string layout, int persons, int visits, params string[] denied)
     {
         string[] columns = layout.Split(' ');
         string[][] parts = Array.ConvertAll(columns, column => column.TrimStart('*').Split('='));
@@ -115,7 +119,7 @@ public sealed class PersonStructureTests : FolderTests
         {
             var cells = rows.Select((of, row) => parts.Select(part => FormattableString.Invariant($"{CellOf(part[^1], of.Person, of.Visit, row)}")));
             using var table = TableReader.Open(Folder.Write("t.csv", string.Join('\n', cells.Prepend(names).Select(row => string.Join(',', row)))));
-            var reader = new PersonReader(table, PersonChoice.Undecided);
+            var reader = new PersonReader(table, PersonChoice.Undecided with { Denied = denied });
             while (table.Read())
             {
                 reader.Add();
