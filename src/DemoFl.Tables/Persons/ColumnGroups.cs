@@ -93,6 +93,7 @@ internal sealed class ColumnGroups(TableReader table, int column)
         var roles = Enumerable
             .Range(0, groups[0].Sample[0].Length)
             .Where(other => other != column)
+            .DistinctBy(other => PatternOf(groups, other))
             .ToLookup(other => RoleOf(groups, other), other => table.Columns[other]);
 
         // A postcode has constant columns too. Its rows differ in sex, birth or age, and a person's do not.
@@ -112,6 +113,21 @@ internal sealed class ColumnGroups(TableReader table, int column)
         // If nothing varies, the rows are mere copies.
         int steady = roles[Role.Steady].Count();
         return roles[Role.Constant].Any() && roles[Role.Constant].Count() + steady >= 2 && (steady > 0 || varying is not []);
+    }
+
+    /// <summary>Equal for two columns that divide the sampled rows alike, such as a code and its label. They count as one.</summary>
+    private string PatternOf(Group[] groups, int other)
+    {
+        var values = new Dictionary<ulong, int>();
+        var pattern = new List<int>();
+        foreach (var cells in groups.SelectMany(group => group.Sample))
+        {
+            values.TryAdd(cells[other].Hash, values.Count);
+            pattern.Add(values[cells[other].Hash]);
+        }
+
+        // Attributes that differ for every person, such as a date of birth and an income, divide the rows alike by chance.
+        return values.Count >= groups.Length ? table.Columns[other] : string.Join(',', pattern);
     }
 
     /// <summary>Compares a column's differences within groups, and between neighbouring groups, with those between any two.</summary>

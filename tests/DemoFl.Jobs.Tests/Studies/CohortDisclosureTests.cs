@@ -154,7 +154,7 @@ public sealed class CohortDisclosureTests : FolderTests
     {
         var result = await Sites.AskAsync("survival | formula=Surv(time, died) ~ 1 | step=1 | level=audited");
 
-        Assert.Single(Stored[^1].Skip(Exits.Cells / 2 * result.Tables[0].Rows.Count), count => count > 0);
+        Assert.Single(Stored.MaxBy(sums => sums.Length)!.Skip(Exits.Cells / 2 * result.Tables[0].Rows.Count), count => count > 0);
     }
 
     [Fact]

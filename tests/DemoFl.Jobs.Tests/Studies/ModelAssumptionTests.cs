@@ -102,7 +102,7 @@ public sealed class ModelAssumptionTests : FolderTests
 
     [Theory]
     [InlineData("weights=40 + entered | robust=true")]
-    [InlineData("propensity=smoker ~ entered")]
+    [InlineData("propensity=smoker ~ status")]
     public async Task Cox_WithWeights_ShowsNoTestOfProportionalHazards(string weights)
     {
         var result = await AskAsync($"{Tested} | {weights}");

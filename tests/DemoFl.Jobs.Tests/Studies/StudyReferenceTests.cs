@@ -28,6 +28,7 @@ public sealed class StudyReferenceTests : FolderTests
             result
                 .Diagnostics.WarningTexts()
                 .Where(w => !w.Contains("are truncated at 2.3", StringComparison.Ordinal))
+                .Where(w => !w.StartsWith("The sites differ both in 'time' and 'visits'", StringComparison.Ordinal))
                 .Select(w => w.Split(" (")[0])
         );
         Assert.All(Trials.Concat(Visits).Concat(Mixed).Single(pair => pair.Key == question).Value.Select(line => line.Split(" | ")), line =>

@@ -98,7 +98,8 @@ public sealed class TruthTests(ITestOutputHelper output)
                 continue;
             }
 
-            int row = result.Tables.Single(t => t.Name == design.Table).Rows.ToList().FindIndex(r => r[0] is "treated[T.true]" or "true");
+            var rows = result.Tables.Single(table => table.Name == design.Table).Rows.ToList();
+            int row = design.Table == "times" ? rows.Count / 2 : rows.FindIndex(r => $"{r[0]}".StartsWith("treated", StringComparison.Ordinal));
             bool covers = result.Column(design.Table, "low")[row] <= design.Truth && design.Truth <= result.Column(design.Table, "high")[row];
 
             // The warning about earlier rules is newer than they are.

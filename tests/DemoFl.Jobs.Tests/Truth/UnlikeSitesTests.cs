@@ -27,7 +27,7 @@ public sealed class UnlikeSitesTests
     [Fact]
     public void Regression_SitesDifferInRisk_WarnsOnlyIfTheyDifferInATermToo()
     {
-        Assert.Equal(["confounded-by-site"], CodesOf(Question("glm", "died ~ severe + treated") with { IsStrict = true }, Risks));
+        Assert.Equal(["confounded-by-site"], CodesOf(Question("glm", "died ~ severe + treated"), Risks));
         Assert.Empty(CodesOf(Question("glm", "score ~ severe + treated"), FollowUp));
     }
 

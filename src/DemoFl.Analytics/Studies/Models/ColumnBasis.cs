@@ -47,7 +47,8 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
             return false;
         }
 
-        foreach (int i in aliased.Where(i => aliased.Length == all.Length || !mayDrop(Columns[i])))
+        bool strataLeaveNothing = Within is not null && aliased.Length == all.Length;
+        foreach (int i in aliased.Where(i => strataLeaveNothing || !mayDrop(Columns[i])))
         {
             var others = all[..i].Where(j => Math.Abs(transform[i][j]) * Math.Sqrt(_squares[j]) > 1e-4 * Math.Sqrt(_squares[i]));
             throw Within is not null && !others.Any()
