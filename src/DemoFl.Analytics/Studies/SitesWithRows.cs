@@ -34,7 +34,8 @@ internal static class SitesWithRows
         {
             study.Diagnostics.Add(
                 StudyCodes.SitesWithoutRows.Of(
-                    $"Only {finding}. Elsewhere, every row fails the filter or lacks a value that the question needs{study.Cohort.OneArmRemark}."
+                    $"Only {finding}. Elsewhere, every row fails the filter or lacks a value that the question needs"
+                        + $"{study.Cohort.OneArmRemark}."
                 )
             );
         }

@@ -108,7 +108,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
         return (model with { Family = _family.ToString().ToLowerInvariant(), Outcome = outcome }, outcome);
     }
 
-    /// <summary>A site's linear predictor, with its own intercepts. It is infinite in a stratum whose outcomes are all at a bound.</summary>
+    /// <summary>A site's linear predictor, with its own intercepts. It is infinite in a stratum with only one outcome.</summary>
     public double[] PredictorOf(StudyRows rows, FittedModel model)
     {
         var own = RowsOf(rows, model.Outcome, model.Fit);

@@ -41,7 +41,8 @@ internal sealed record SiteStrata(RowExpression[] Factors)
     public StudyRefusal RefusalOfConstant(string column) =>
         new(
             $"'{column}' is constant within each {Name} that informs the model, so no site has both groups to compare; "
-                + "to compare between sites, as with external controls, use the task survival with hazard-ratio, or a regression without strata"
+                + "to compare between sites, as with external controls, use the task survival with hazard-ratio, "
+                + "or a regression without strata"
         );
 
     public RowGroups Of(StudyRows rows) => RowGroups.By(rows.Count, Keys.Select(key => rows[key]));

@@ -32,7 +32,7 @@ internal sealed class CurveConfounding(Study study, SurvivalOutcome outcome, Row
         {
             study.Diagnostics.Add(
                 StudyCodes.ConfoundedBySite.Of(
-                    $"The sites differ both in '{by!.Name}' and in their risks, so the site can confound the difference between the curves. "
+                    $"The sites differ both in '{by!.Name}' and in their risks, so the site can confound the comparison. "
                         + "If sites have both groups, use the task cox, or a propensity model with strata(site)."
                 )
             );

@@ -115,7 +115,8 @@ internal sealed class InformingSites(Study study)
         result.Details[Field] = new JsonObject(_counts.Select(count => KeyValuePair.Create(count.Key, (JsonNode?)count.Value)));
         string[] partial = [.. _counts.Where(count => count.Value < Asked).Select(count => $"{count.Value} for {count.Key}")];
         string others = partial.Length < _counts.Count ? $"; all {Asked} for the others" : "";
-        return result.With([], $"Sites that inform each comparison: {(partial is [] ? $"all {Asked}" : string.Join(", ", partial) + others)}.");
+        string counts = partial is [] ? $"all {Asked}" : string.Join(", ", partial) + others;
+        return result.With([], $"Sites that inform each comparison: {counts}.");
     }
 
     private string? Shortfall()

@@ -35,7 +35,8 @@ internal static class SiteBalance
                 : "Sites prescribe by different rules, so adjust for these columns in the formula of a regression or Cox model.";
             study.Diagnostics.Add(
                 StudyCodes.UnbalancedWithinSites.Of(
-                    $"The propensity weights do not balance {Prose.List(names, limit: 5)} within sites, which can create or hide an effect. {remedy}"
+                    $"The propensity weights do not balance {Prose.List(names, limit: 5)} within sites, "
+                        + $"which can create or hide an effect. {remedy}"
                 )
             );
         }

@@ -17,7 +17,7 @@ internal static class SiteDifferences
 
     private const int StepsPerDoubling = 16;
 
-    /// <summary>The indices of the exposures that the site may confound. Repeated rows without groups have a warning of their own.</summary>
+    /// <summary>The indices of the exposures that the site may confound. Repeated rows without groups have their own warning.</summary>
     public static async Task<int[]> ConfoundedAsync(Study study, Residuals exposures, Residuals outcomes)
     {
         bool ignoresRepeats = study.HasRepeats && study.Cohort.Unit is null;

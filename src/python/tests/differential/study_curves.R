@@ -2,7 +2,8 @@
 library(survival)
 folder <- commandArgs(TRUE)
 tables <- list(
-  rotterdam = with(rotterdam, data.frame(time = rtime, event = recur, other = death * (dtime == rtime), arm = hormon, age, owner = pid %% 3)),
+  rotterdam = with(rotterdam, data.frame(time = rtime, event = recur, other = death * (dtime == rtime), arm = hormon, age,
+                                         owner = pid %% 3)),
   mgus2 = with(mgus2, data.frame(time = ptime, event = pstat, other = death, arm = as.integer(sex == "M"), age, owner = id %% 3)))
 times <- list(rotterdam = c(365, 1825, 3000), mgus2 = c(12, 120, 240))
 expected <- NULL
@@ -20,7 +21,7 @@ for (table in names(tables)) {
     state("hazard ratio", "coefficients:std. error", sqrt(vcov(fit)))
     for (own in split(rows, rows$arm)) {
       cause <- factor(ifelse(own$event == 1, 1, 2 * own$other), 0:2)
-      at <- summary(survfit(Surv(time, cause) ~ 1, own, w, id = seq_along(w)), times = times[[table]])
+      at <- summary(survfit(Surv(time, cause) ~ 1, own, w, id = seq_along(w), conf.type = "none"), times = times[[table]])
       state("incidence", "times:incidence", at$pstate[, -1])
       state("incidence", "times:std. error", at$std.err[, -1])
     }
