@@ -94,6 +94,7 @@ nav:
       - develop/parties.md
       - develop/contributors.md
       - develop/consensus.md
+      - develop/studies.md
       - develop/formats.md
       - develop/extending.md
       - develop/testing.md

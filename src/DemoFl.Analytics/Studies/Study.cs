@@ -75,6 +75,12 @@ internal sealed class Study
     /// <summary>The cohort's rows at all sites.</summary>
     public long Rows { get; set; }
 
+    /// <summary>The sites that have any of them.</summary>
+    public long Sites { get; private set; }
+
+    /// <summary>Whether every node knows the rounds that allow for unlike sites. It is known once the rows are counted.</summary>
+    public bool ChecksSites { get; private set; }
+
     public PersonFindings PersonFindings => State.Sums is [[var findings], ..] ? (PersonFindings)(int)findings : PersonFindings.None;
 
     /// <summary>The cohort's persons at all sites, once <see cref="RepeatedRows"/> has counted them.</summary>
@@ -88,6 +94,8 @@ internal sealed class Study
 
     /// <summary>The rows that pass the filter, and lack a required value.</summary>
     public RowCount Missing { get; private set; }
+
+    public InformingSites InformingSites => field ??= new(this);
 
     public List<Diagnostic> Diagnostics { get; } = [];
 
@@ -168,6 +176,9 @@ internal sealed class Study
         SiteVariables[variable.Key] = compute;
         return variable;
     }
+
+    /// <summary>Lets a site's rows compute the variables of <see cref="Define"/>.</summary>
+    public void SupplyVariablesTo(StudyRows rows) => rows.Supplier = variable => SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows);
 
     /// <summary>Continues only if every owner has approved the question, which fails a rule.</summary>
     public Task RequireApprovalAsync(string reason) => AskAsync(StudyRound.DryRun with { Objection = reason });
@@ -253,11 +264,7 @@ internal sealed class Study
             return new TaskCompletionSource<double[]>().Task;
         }
 
-        return
-            State.Sums[_replayed++] is { } sums
-            && (sums.Length == round.Values || (round is StudyRound.Reals reals && (sums is [] || reals.Redact is not null)))
-            ? Task.FromResult(sums)
-            : throw StudyState.Invalid();
+        return State.Sums[_replayed++] is { } sums && round.Fits(sums) ? Task.FromResult(sums) : throw StudyState.Invalid();
     }
 
     /// <summary>The state's sums with the aggregate of the next round.</summary>
@@ -287,16 +294,27 @@ internal sealed class Study
 
         if (await HaveEnoughAsync(Tabulation.Of()) is [false])
         {
-            throw new StudyRefusal($"too few rows pass the filter and are complete ({Minimum}); widen the filter or use fewer columns");
+            throw new StudyRefusal(
+                $"too few rows pass the filter and are complete ({Minimum}); widen the filter or use fewer columns{Cohort.OneArmRemark}"
+            );
         }
 
         var sizes = await CohortSizes.OfAsync(this);
         var missing = new RowCount(sizes.Missing, !IsStrict);
         int sites = State.Parties.Length;
         Rows = sizes.Rows;
+        Sites = sizes.Sites;
+        ChecksSites = sizes.ChecksSites;
+        if (!ChecksSites && State.Question is not { HazardRatio: false, Competing: null })
+        {
+            throw new StudyRefusal("a node of an earlier release knows neither hazard-ratio nor competing; upgrade it, or leave the key out");
+        }
+
         if (sizes.Sites < Math.Min(2, sites))
         {
-            throw new StudyRefusal("all rows are at one site, whose own numbers the answer would show; widen the filter");
+            throw new StudyRefusal(
+                $"all rows are at one site, whose own numbers the answer would show; widen the filter{Cohort.OneArmRemark}"
+            );
         }
 
         SitesWithRows.Check(this, sizes.Sites);
@@ -305,8 +323,8 @@ internal sealed class Study
         EmptyFollowUp.Warn(this, sizes.WithoutFollowUp);
         await RepeatedRows.CountAsync(this);
         await UndefinedRows.WarnAsync(this);
-        string[] weighting = Analysis.Propensity is { } propensity ? [await propensity.FitAsync(this)] : [];
-        var result = RepeatedRows.AddTo(await Analysis.RunAsync(this), this);
+        string[] weighting = Analysis.Propensity is { } propensity ? await propensity.FitAsync(this) : [];
+        var result = InformingSites.AddTo(RepeatedRows.AddTo(await Analysis.RunAsync(this), this));
         result.Details[SitesWithRows.Field] = sizes.Sites;
         return WithProvenance(result with { Notes = [.. weighting, .. result.Notes] }, missing, sites);
     }

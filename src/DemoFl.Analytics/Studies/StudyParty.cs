@@ -18,6 +18,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
     /// <summary>Whether the caller has checked that its questions are those of an approved plan.</summary>
     public bool IsForPlan { get; init; }
 
+    /// <summary>Throws unless the plan's approval has told the owner that an estimate may be the site's own.</summary>
+    public Action? RequireOwnEstimates { get; init; }
+
     /// <summary>Runs the trained model of a validation.</summary>
     public ModelRunner? Runner { get; init; }
 
@@ -91,7 +94,8 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         };
         _snapshot = new Snapshot(question, log, table, selection);
         var rows = selection.Rows;
-        (rows.Supplier, rows.Runner) = (variable => study.SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows), Runner);
+        study.SupplyVariablesTo(rows);
+        rows.Runner = Runner;
         log.Earlier.Cancellation = cancellation;
         if (first is not null)
         {
@@ -106,6 +110,11 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         }
 
         rows.Cancellation = cancellation;
+        if (round.ShowsOwnEstimate)
+        {
+            RequireOwnEstimates?.Invoke();
+        }
+
         if (round.OwnFinding?.Invoke(rows) is { } finding)
         {
             var inQuestion = finding with { Subject = $"{question}", Text = $"in '{question}', {finding.Text}" };

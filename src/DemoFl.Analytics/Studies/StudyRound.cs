@@ -20,14 +20,23 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// <summary>For a round of zeros that ends a validation: the figures that each site shows to its owner alone. Otherwise null.</summary>
     public Func<StudyRows, Privacy.OwnFigure[]>? OwnFigures { get; init; }
 
+    /// <summary>For a round of zeros in a plan: whether the sums that follow are those of fewer than k sites.</summary>
+    public bool ShowsOwnEstimate { get; init; }
+
     /// <summary>Finds a sentence about a site's rows for its owner alone, or null.</summary>
     public Func<StudyRows, Diagnostic?>? OwnFinding { get; init; }
 
     /// <summary>Whether the first word carries a <see cref="PersonSignal"/>.</summary>
     public bool SignalsPersons { get; init; }
 
+    /// <summary>Whether the coordinator may append values to the sum that it stores.</summary>
+    public bool MayStoreMore { get; init; }
+
     /// <summary>The length of an answer in 64-bit words.</summary>
     public abstract int Words { get; }
+
+    /// <summary>Whether a stored sum can be this round's.</summary>
+    public virtual bool Fits(double[] stored) => stored.Length == Values || (MayStoreMore && stored.Length > Values);
 
     public abstract long[] Answer(StudyRows rows);
 
@@ -57,6 +66,8 @@ internal abstract record StudyRound(int Values, bool IsExact)
         public Func<double[], double[]>? Redact { get; init; }
 
         public override int Words => 1 + (Values * ExactSum.Words);
+
+        public override bool Fits(double[] stored) => base.Fits(stored) || stored is [] || Redact is not null;
 
         public override long[] Answer(StudyRows rows)
         {

@@ -33,6 +33,13 @@ internal static class StudyCodes
         "Widen the filter, leave out the column that a site lacks, or report the smaller number of sites."
     );
 
+    public static readonly DiagnosticCode FewSitesInform = new(
+        "few-sites-inform",
+        Analyst,
+        "Fewer than `k-min` sites have the events and variation that a comparison within sites needs, so it is their own result.",
+        "Report the smaller number of sites, merge categories, or add sites."
+    );
+
     public static readonly DiagnosticCode SitesWithoutValues = new(
         "sites-without-values",
         Analyst,
@@ -148,6 +155,13 @@ internal static class StudyCodes
         "Name the event, as in `status == \"dead\"`."
     );
 
+    public static readonly DiagnosticCode EventNamedCensoring = new(
+        "event-named-censoring",
+        Analyst,
+        "The event column is named like a censoring flag, such as `CNSR`, whose 1 usually means that there was no event.",
+        "Name the event, as in `Surv(AVAL, CNSR == 0)`."
+    );
+
     public static readonly DiagnosticCode Overdispersion = new(
         "overdispersion",
         Analyst,
@@ -192,11 +206,39 @@ internal static class StudyCodes
         "Check the grouping column, or leave the random intercept out."
     );
 
+    public static readonly DiagnosticCode ConfoundedBySite = new(
+        "confounded-by-site",
+        Analyst,
+        "The sites differ both in an exposure and in the outcome, so a pooled estimate also compares sites.",
+        "Add `strata(site)` to a regression, or to the propensity model of curves."
+    );
+
+    public static readonly DiagnosticCode UnbalancedWithinSites = new(
+        "unbalanced-within-sites",
+        Analyst,
+        "Propensity weights leave the arms unlike within sites, even if the pooled rows are balanced.",
+        "Add `strata(site)` to the propensity model. If it has that, adjust for the named columns in the outcome model."
+    );
+
+    public static readonly DiagnosticCode PropensityPooled = new(
+        "propensity-pooled",
+        Analyst,
+        "A node or the stored run is of an earlier release, so a model that compares within sites has weights that ignore the site.",
+        "Upgrade every node, and ask again."
+    );
+
     public static readonly DiagnosticCode PropensityWeightsTruncated = new(
         "propensity-weights-truncated",
         Analyst,
         "Some propensity weights are truncated, because the treatment groups overlap poorly.",
         "Check the groups' balance in a weighted Table 1."
+    );
+
+    public static readonly DiagnosticCode FollowUpDiffers = new(
+        "follow-up-differs",
+        Analyst,
+        "The sites differ both in their follow-up and in their risks, which biases the later parts of pooled curves.",
+        "Set `times` to those that all sites reach."
     );
 
     public static readonly DiagnosticCode FollowUpEmpty = new(
@@ -224,7 +266,7 @@ internal static class StudyCodes
         "log-rank-undefined",
         Analyst,
         "The log-rank test is undefined, because some groups are never at risk together at one site.",
-        "Compare groups that occur within the same sites."
+        "Compare groups that occur within the same sites, or set `hazard-ratio`."
     );
 
     public static readonly DiagnosticCode PhTestOmitted = new(
@@ -267,7 +309,7 @@ internal static class StudyCodes
         "site-adds-nothing",
         Owner,
         "The outcome does not vary within a site's strata, so its rows add nothing to the estimates. The result still counts them, and "
-            + "the analyst is not told.",
+            + "the analyst is not told which site it is.",
         "Check the outcome's column and its mapping. If they are right, decide whether to tell the analyst."
     );
 

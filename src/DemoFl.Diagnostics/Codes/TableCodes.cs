@@ -43,6 +43,13 @@ internal static class TableCodes
         Severity = DiagnosticSeverity.Note,
     };
 
+    public static readonly DiagnosticCode SecondHeaderRow = new(
+        "second-header-row",
+        Owner,
+        "The first row of data has words above columns of numbers, like a second row of the header.",
+        "Remove the row, or join the two. If it is data, set `keepFirstRow` in the mapping."
+    );
+
     public static readonly DiagnosticCode UnitsRowSkipped = new(
         "units-row-skipped",
         Owner,
@@ -151,7 +158,7 @@ internal static class TableCodes
     public static readonly DiagnosticCode PersonColumnAssumed = new(
         "person-column-assumed",
         Owner,
-        "A repeated column is named like a person's identifier, so minimum counts and held-out rows go by it.",
+        "A repeated column has the name or structure of a person's identifier, so minimum counts and held-out rows go by it.",
         "Run `demofl data check` with `--person COLUMN`, or with `--person none` if each row is a different person."
     );
 

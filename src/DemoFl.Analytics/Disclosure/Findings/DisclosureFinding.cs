@@ -26,8 +26,14 @@ internal enum FindingKind
     FittedModel,
     CombinedColumns,
     SiteTotals,
+
+    /// <summary>A comparison across sites, whose groups may lie at one site each.</summary>
+    OwnGroup,
     RandomIntercept,
     ExactCurves,
+
+    /// <summary>A comparison within sites, to which the other sites may add nothing.</summary>
+    OwnEstimate,
 }
 
 /// <summary>Something that questions would reveal about an owner's rows.</summary>

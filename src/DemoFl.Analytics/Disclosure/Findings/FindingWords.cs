@@ -115,11 +115,23 @@ internal static class FindingWords
                 "Two questions differ by your site alone, so all recipients can work out your site's own totals.",
                 "Approve if those totals may be known, or deny and ask for the same sites in every question."
             ),
+            FindingKind.OwnGroup => new(
+                Risk.Medium,
+                "A question compares groups across sites. If only your site has a group, as with external controls, its figures are "
+                    + "your site's own. A curve shows single events.",
+                "Approve if you would publish your site's own figures. Otherwise deny."
+            ),
             FindingKind.ExactCurves => new(
                 Risk.Medium,
                 $"A step of a survival curve can be one person. It shows their {columns}, without name or site. Anyone who knows that "
                     + "person's time can find them.",
                 "Approve if you would publish such curves. Otherwise deny, and ask for a Cox model."
+            ),
+            FindingKind.OwnEstimate => new(
+                Risk.Medium,
+                "A question compares patients within each site. If sites lack events or a group, the answers can show your site's own "
+                    + "figures. Your node cannot rule that out.",
+                "Approve if your site's own estimate may be known. Otherwise deny."
             ),
             _ => new(
                 Risk.Medium,

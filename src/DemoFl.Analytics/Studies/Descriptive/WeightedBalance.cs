@@ -28,7 +28,7 @@ internal static class WeightedBalance
 
             double smd = column.HasLevels
                 ? Inference.Smd([.. by.Levels.Select((_, group) => Array.ConvertAll(parts, level => level[group].Mean))])
-                : Inference.Smd(parts[0]);
+                : SmdOfPresent(parts[0]);
             string difference = double.IsFinite(smd) ? $"{smd:0.000}" : "undefined";
             if (!column.HasLevels)
             {
@@ -37,7 +37,7 @@ internal static class WeightedBalance
                         new object?[] { column.Name, null, group, m.Mean, m.StandardDeviation, null, smd }
                     )
                 );
-                var cells = parts[0].Select(m => $"{NumberText.Of(m.Mean)} ({NumberText.Of(m.StandardDeviation, 3)})");
+                var cells = parts[0].Select(m => m.Count == 0 ? "-" : $"{NumberText.Of(m.Mean)} ({NumberText.Of(m.StandardDeviation, 3)})");
                 printed.Add([$"{study.Labels.Of(column)}, mean (SD)", .. cells, difference]);
                 continue;
             }
@@ -72,4 +72,7 @@ internal static class WeightedBalance
             Notes = [.. table.Notes, "The first table and its tests are not weighted."],
         };
     }
+
+    private static double SmdOfPresent(GroupMoments[] groups) =>
+        Array.FindAll(groups, group => group.Count > 0) is { Length: > 1 } present ? Inference.Smd(present) : double.NaN;
 }

@@ -78,10 +78,10 @@ internal abstract class ModelAnalysis : Analysis
     public ModelFormula Formula { get; }
 
     /// <summary>The outcome or event, which the score multiplies with every column.</summary>
-    protected abstract RowExpression Outcome { get; }
+    public abstract RowExpression Outcome { get; }
 
-    /// <summary>The groups with an intercept or baseline of their own; null if the model has one intercept for all sites.</summary>
-    protected abstract SiteStrata? Strata { get; }
+    /// <summary>Whether this is a propensity model. Its <see cref="Propensity"/> then counts the sites that inform it.</summary>
+    public bool IsOfTreatment { get; init; }
 
     /// <summary>The variables apart from the outcome.</summary>
     protected IEnumerable<RowExpression> Predictors => [.. Formula.Variables, .. Multipliers, .. Formula.Groups.Variables];
@@ -146,6 +146,11 @@ internal abstract class ModelAnalysis : Analysis
     {
         bool hasBaseline = Strata is not null;
         var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline);
+        if (study.ChecksSites && Strata is not null && !IsOfTreatment)
+        {
+            await study.InformingSites.RequireAsync(design, Strata, InformativeStrata(study));
+        }
+
         var outcome = Outcome.HasLevels ? Outcome with { Type = Tables.FieldType.YesNo } : Outcome;
         RowExpression[] columns = [.. design.Columns, .. outcome.IsIndicator ? [outcome] : (RowExpression[])[]];
         await IsolationTest.RequireAsync(study, columns, design.Variables.SelectMany(DesignMatrix.IndicatorsOf).Append(outcome), Strata);
@@ -169,6 +174,9 @@ internal abstract class ModelAnalysis : Analysis
         await study.DeclareWeightsAsync();
         return new DesignMatrix(Formula, await ScaledVariables.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }
+
+    /// <summary>The test of whether the outcomes of a stratum's rows can inform a slope.</summary>
+    protected abstract Func<StudyRows, int[], bool> InformativeStrata(Study study);
 
     /// <summary>A model's own rule of level strict, which is applied before its weights are logged.</summary>
     protected virtual Task RequireHiddenRowsAsync(Study study, DesignMatrix design) => Task.CompletedTask;
@@ -246,12 +254,15 @@ internal abstract class ModelAnalysis : Analysis
             return fits;
         }
 
+        // A site's intercept absorbs its own properties, such as its region, and leaves the propensities right.
+        bool MayDrop(RowExpression column) => (IsOfTreatment && Strata is not null) || design.IsInteraction(column);
+
         NewtonFit Begin(int[] indices)
         {
             var columns = Array.ConvertAll(indices, i => design.Columns[i]);
             return new(columns, Array.ConvertAll(indices, i => i == 0 && design.HasIntercept ? intercept : 0))
             {
-                Basis = study.Rules.UsesColumnBasis ? new ColumnBasis(columns, design.IsInteraction) { Within = Strata?.Name } : null,
+                Basis = study.Rules.UsesColumnBasis ? new ColumnBasis(columns, MayDrop) { Within = Strata?.Name } : null,
             };
         }
     }

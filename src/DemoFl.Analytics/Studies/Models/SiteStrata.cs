@@ -9,9 +9,12 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 {
     public const string Unadjusted = "Not adjusted for site. If sites differ in outcome and exposure, add strata(site) to a formula.";
 
+    /// <summary>One stratum for each site.</summary>
+    public static readonly SiteStrata Sites = new([]);
+
     private static readonly Diagnostic Uninformative = StudyCodes.SiteAddsNothing.Of(
         "the outcome does not vary within this site's strata, so its rows add nothing to the estimates. The result still counts them, "
-            + "and the analyst is not told."
+            + "and the analyst is not told which site this is."
     );
 
     /// <summary>The schema's column named site, of any type; null if it has none.</summary>
@@ -33,6 +36,14 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 
     /// <summary>The variables whose values together name a stratum within a site.</summary>
     public IEnumerable<RowExpression> Keys => Factors.Append(Centre).OfType<RowExpression>();
+
+    /// <summary>The refusal for a column that varies only between strata.</summary>
+    public StudyRefusal RefusalOfConstant(string column) =>
+        new(
+            $"'{column}' is constant within each {Name} that informs the model, so no site has both groups to compare; "
+                + "to compare between sites, as with external controls, use the task survival with hazard-ratio, "
+                + "or a regression without strata"
+        );
 
     public RowGroups Of(StudyRows rows) => RowGroups.By(rows.Count, Keys.Select(key => rows[key]));
 
@@ -71,6 +82,9 @@ internal sealed record SiteStrata(RowExpression[] Factors)
     public async Task<long> CountAsync(Study study, int width, Func<StudyRows, Func<int[], bool>> isInformative)
     {
         int needed = Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * width);
+        
+        // In a plan, InformingSites asks for the owners' consent to fewer.
+        int minSites = study is { ChecksSites: true, State.Question.IsApproved: true } ? 1 : study.MinSites;
         var round = new StudyRound.Counts(3, IsExact: true, rows =>
         {
             int[][] all = Of(rows).Rows;
@@ -83,7 +97,7 @@ internal sealed record SiteStrata(RowExpression[] Factors)
             }
 
             return [all.Length, Math.Sign(compared), compared];
-        }) { Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= needed ? 1 : 0], OwnFinding = rows => rows.Count == 0 || Of(rows).Rows.Any(isInformative(rows)) ? null : Uninformative };
+        }) { Redact = n => [n[0], n[1] >= minSites ? 1 : 0, n[2] >= needed ? 1 : 0], OwnFinding = rows => rows.Count == 0 || Of(rows).Rows.Any(isInformative(rows)) ? null : Uninformative };
         return await study.AskAsync(round) switch
         {
             [_, 0, _] => throw new StudyRefusal(

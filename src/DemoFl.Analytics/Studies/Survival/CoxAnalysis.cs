@@ -30,9 +30,9 @@ internal sealed class CoxAnalysis : ModelAnalysis
     /// <summary>Risks are compared only within a site's risk sets.</summary>
     public override bool PoolsWeights => false;
 
-    protected override RowExpression Outcome => _outcome.Event;
+    public override RowExpression Outcome => _outcome.Event;
 
-    protected override SiteStrata Strata => Formula.Groups.Strata ?? new SiteStrata([]);
+    public override SiteStrata Strata => Formula.Groups.Strata ?? SiteStrata.Sites;
 
     protected override bool AdjustsForClusters => false;
 
@@ -94,7 +94,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
         if (Strata is not { Factors: [], Centre: null })
         {
             await Strata.CountAsync(study, design.Columns.Length, rows =>
-                stratum => Array.Exists(stratum, row => rows[outcome.Event][row] != 0)
+                stratum => outcome.HasEvent(rows, stratum)
             );
         }
 
@@ -103,6 +103,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
         );
         return (model with { Outcome = outcome.Event }, outcome, events);
     }
+
+    protected override Func<StudyRows, int[], bool> InformativeStrata(Study study) => _outcome.Oriented(study).HasEvent;
 
     /// <summary>A coefficient that rests on one event shows the rank of its time, and so does whether the fit converges.</summary>
     protected override async Task RequireHiddenRowsAsync(Study study, DesignMatrix design)

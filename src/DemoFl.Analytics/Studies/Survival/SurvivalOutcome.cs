@@ -32,10 +32,33 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         : rows[Start].Zip(rows[Time]).All(row => row.First < row.Second) ? TiedTimes.OfEntries(rows[Start], TiedTimes.OfExits(rows[Time]))
         : throw new NoAnswerException($"'{Start.Name}' is not always before '{Time.Name}'; exclude such rows with a filter");
 
+    public bool HasEvent(StudyRows rows, int[] stratum)
+    {
+        double[] events = rows[Event];
+        return Array.Exists(stratum, row => events[row] != 0);
+    }
+
     public Tabulation EventsOf(Tabulation cells) => cells.Where(Event, "event", happened => happened != 0);
 
     /// <inheritdoc cref="BinaryOutcome.Oriented" path="/summary"/>
-    public SurvivalOutcome Oriented(Study study) => this with { Event = BinaryOutcome.Oriented(study, Event, followsWords: true) };
+    public SurvivalOutcome Oriented(Study study)
+    {
+        var happened = BinaryOutcome.Oriented(study, Event, followsWords: true);
+        bool isFlag = happened.Type != FieldType.Category || Synonyms.OfAnswer(happened.Levels[1]) is "yes" or "1";
+        if (isFlag && happened.Column is { } column && EventWords.NamesCensoring(column.Name))
+        {
+            string[] values = happened.Type == FieldType.Category ? [.. happened.Levels.Select(level => $"\"{level}\"")] : ["0", "1"];
+            study.Diagnostics.Add(
+                StudyCodes.EventNamedCensoring.Of(
+                    column.Name,
+                    $"'{column.Name}' is named like a censoring flag, but its {values[1]} counts as the event. If that means censored, "
+                        + $"write {Event.Name} == {values[0]}. Otherwise write {Event.Name} == {values[1]}."
+                )
+            );
+        }
+
+        return this with { Event = happened };
+    }
 
     /// <summary>The exact events of each cell; null at level strict for a cell with too few.</summary>
     /// <exception cref="StudyRefusal">All cells together have too few.</exception>
@@ -52,7 +75,8 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         if (hasEnoughEvents.Contains(false))
         {
             string scope = !study.Rules.PoolsEventMinimum && cells.Variables is [var by] ? $" in a group of '{by.Name}'" : "";
-            throw new StudyRefusal($"too few events{scope} ({study.Minimum}); widen the filter");
+            string cause = study.State.Question.Competing is null ? "" : $" of '{Event.Name}'";
+            throw new StudyRefusal($"too few events{cause}{scope} ({study.Minimum}); widen the filter");
         }
 
         if (!enough[1][0])

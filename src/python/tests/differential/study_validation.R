@@ -98,10 +98,12 @@ expect_validate <- function(question, result, merged) {
   s <- signif(if (is.null(question$folds)) rows$score else held_out_scores(question, cohort), 13)
   y <- outcome_of(rows)
   expect("family", if (is.null(question$family)) "cox" else question$family)
+  if (!is.null(question$folds)) expect_informing_sites(question, cohort, result, design_of(question, cohort))
   expect("bins", 1, min(500, nrow(rows) / MIN_ROWS))
   predicted <- s
   if (is.null(question$family)) {
     ranks <- concordance(survival_of(rows) ~ s + strata(rows$site), reverse = TRUE, timefix = FALSE)
+    expect("informingSites/C-index", length(unique(rows$site[rows$event == 1])))
     expect_share(cohort, result, "C-index", coef(ranks), sqrt(c(vcov(ranks))))
     if (question$is_calibrated) {
       expect_last(cohort, "calibration slope", coxph(survival_of(rows) ~ s + strata(rows$site), eps = 1e-11))

@@ -1,0 +1,149 @@
+using System.Text.Json.Nodes;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// Counts the sites that inform each comparison within sites, before its sums. The other sites add zeros, which hide nobody. No party
+/// learns which sites they are.
+/// </summary>
+internal sealed class InformingSites(Study study)
+{
+    /// <summary>The counts' field in a result.</summary>
+    public const string Field = "informingSites";
+
+    private readonly OrderedDictionary<string, long> _counts = [];
+
+    private int Asked => study.State.Parties.Length;
+
+    /// <summary>Counts the sites of each coefficient: those that have all the cells which it contrasts.</summary>
+    /// <param name="design">The columns.</param>
+    /// <param name="strata">The groups within which rows are compared.</param>
+    /// <param name="isInformative">Whether the outcomes of a stratum's rows allow a comparison.</param>
+    /// <exception cref="StudyRefusal">No site informs a main effect, or at level strict too few inform a coefficient.</exception>
+    public async Task RequireAsync(DesignMatrix design, SiteStrata strata, Func<StudyRows, int[], bool> isInformative)
+    {
+        RowExpression[][] contrasts = [.. design.Columns.Select((_, column) => design.ContrastOf(column))];
+        var mainEffects = Array.FindAll(design.Columns, column => !design.IsInteraction(column));
+        var round = RoundOf([.. contrasts, .. mainEffects.Chunk(1)], strata, isInformative) with
+        {
+            Redact = counts => [.. counts.Select((count, i) => i < contrasts.Length ? count : Math.Sign(count))],
+        };
+        double[] sites = await study.AskAsync(round);
+        if (Array.IndexOf(sites[contrasts.Length..], 0.0) is >= 0 and int constant)
+        {
+            throw strata.RefusalOfConstant(mainEffects[constant].Name);
+        }
+
+        foreach (var (column, count) in design.Columns.Zip(sites))
+        {
+            // An interaction may have an empty cell, and then no coefficient, except at level strict.
+            if (count > 0 || study.IsStrict || !design.IsInteraction(column))
+            {
+                _counts[column.Name] = (long)count;
+            }
+        }
+
+        if (Shortfall() is { } finding)
+        {
+            if (study.IsStrict)
+            {
+                throw new StudyRefusal(
+                    $"{finding}, and level strict shows no estimate of fewer than {study.MinSites} sites (k-min); "
+                        + "leave the term out, merge categories, or ask in a plan"
+                );
+            }
+
+            await WarnAsync(finding);
+        }
+    }
+
+    /// <summary>Whether the log-rank test may be computed. The curves do not depend on it.</summary>
+    public async Task<bool> AllowLogRankAsync(SurvivalOutcome outcome, RowExpression by)
+    {
+        var round = RoundOf([.. DesignMatrix.IndicatorsOf(by).Chunk(1)], SiteStrata.Sites, outcome.HasEvent) with
+        {
+            Redact = counts => Array.ConvertAll(counts, _ => counts.Min()),
+        };
+        long fewest = (long)(await study.AskAsync(round))[0];
+        if (fewest == 0)
+        {
+            if (!study.State.Question.HazardRatio)
+            {
+                LogRankTest.WarnOfUndefined(study);
+            }
+
+            return false;
+        }
+
+        _counts[LogRankTest.Name] = fewest;
+        if (Shortfall() is not { } finding)
+        {
+            return true;
+        }
+
+        await WarnAsync(finding);
+        return !study.IsStrict;
+    }
+
+    /// <summary>Counts the sites of a measure to which every site with an event adds. It is not asked for at level strict.</summary>
+    public async Task CountEventsAsync(string measure, SurvivalOutcome outcome)
+    {
+        var round = new StudyRound.Counts(1, IsExact: true, rows => [Array.Exists(rows[outcome.Event], value => value != 0) ? 1 : 0]);
+        _counts[measure] = (long)(await study.AskAsync(round))[0];
+        if (Shortfall() is { } finding)
+        {
+            await WarnAsync(finding);
+        }
+    }
+
+    /// <summary>In a plan, continues with too few sites only if each owner's approval has told of that.</summary>
+    public Task RequireConsentAsync(long sites) =>
+        study.State.Question.IsApproved && sites < study.MinSites
+            ? study.AskAsync(StudyRound.DryRun with { ShowsOwnEstimate = true })
+            : Task.CompletedTask;
+
+    public TaskResult AddTo(TaskResult result)
+    {
+        if (_counts.Count == 0)
+        {
+            return study is { Analysis.Strata: not null, Rules.OffersSiteChecks: true, ChecksSites: false }
+                ? result.With([], "A site's node is of an earlier release, so the sites that inform each estimate are not counted.")
+                : result;
+        }
+
+        result.Details[Field] = new JsonObject(_counts.Select(count => KeyValuePair.Create(count.Key, (JsonNode?)count.Value)));
+        string[] partial = [.. _counts.Where(count => count.Value < Asked).Select(count => $"{count.Value} for {count.Key}")];
+        string others = partial.Length < _counts.Count ? $"; all {Asked} for the others" : "";
+        string counts = partial is [] ? $"all {Asked}" : string.Join(", ", partial) + others;
+        return result.With([], $"Sites that inform each comparison: {counts}.");
+    }
+
+    private string? Shortfall()
+    {
+        var few = _counts.Where(count => count.Value < study.MinSites).GroupBy(count => count.Value, count => $"'{count.Key}'");
+        string[] clauses = [.. few.Select(names => $"only {names.Key} of the {Asked} sites can inform {Prose.List(names, limit: 5)}")];
+        return clauses is [] ? null : string.Join("; ", clauses);
+    }
+
+    private Task WarnAsync(string finding)
+    {
+        string consequence = study.IsStrict
+            ? "Level strict withholds that test; ask for it in a plan."
+            : "Report it as a result of those sites alone.";
+        study.Diagnostics.RemoveAll(earlier => earlier.Is(StudyCodes.FewSitesInform));
+        study.Diagnostics.Add(
+            StudyCodes.FewSitesInform.Of($"{Prose.Capitalised(finding)}, because the others lack events or variation. {consequence}")
+        );
+        return RequireConsentAsync(_counts.Values.Min());
+    }
+
+    /// <summary>For each set of columns, the sites at which every one varies within an informative stratum.</summary>
+    private static StudyRound.Counts RoundOf(RowExpression[][] sets, SiteStrata strata, Func<StudyRows, int[], bool> isInformative) =>
+        new(sets.Length, IsExact: true, rows =>
+        {
+            int[][] compared = Array.FindAll(strata.Of(rows).Rows, stratum => isInformative(rows, stratum));
+            bool Varies(Func<int, double> column) => Array.Exists(compared, stratum => RowGroups.Varies(column, stratum));
+            return sets.Select(columns => columns.Select(rows.ReaderOf).All(Varies) ? 1L : 0);
+        });
+}
