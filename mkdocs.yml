@@ -93,5 +93,6 @@ nav:
       - develop/rounds.md
       - develop/consensus.md
       - develop/formats.md
+      - develop/trainers.md
       - develop/extending.md
       - develop/testing.md

@@ -42,6 +42,18 @@ public sealed class WarningTests : FolderTests
         Assert.DoesNotMatch($"{Unchanged}|{IgnoresKey}", result.Files["report.json"]);
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task Run_TrainingFigures_HaveANoteUnlessThePartiesValidate(bool validates, int notes)
+    {
+        var parties = validates ? Parties() : Names.Select(name => new Party(name, (weights, plan) => Step(weights, plan, 1)));
+
+        var result = await Federation.RunAsync(parties, JobOf(2), new() { FailOnWarning = true }, null, InTime);
+
+        Assert.Equal(notes, result.Diagnostics.Count(diagnostic => diagnostic.Code == "training-figures-only"));
+    }
+
     [Fact]
     public async Task Run_RealFailure_IsNotDueToWarnings()
     {

@@ -1,3 +1,5 @@
+using DemoFl.Learning;
+
 namespace DemoFl.Coordinator.Checks;
 
 /// <summary>Detects settings that do not suit the model or the federation.</summary>
@@ -30,6 +32,14 @@ internal static class SettingChecks
             );
         }
 
+        if (round.IsLast && HasOnlyLocalFigures(job, round))
+        {
+            yield return TrainingCodes.TrainingFiguresOnly.Of(
+                "the training figures describe each party's own model during its round, and do not measure the global model. "
+                    + "Give the trainers validation data for that"
+            );
+        }
+
         if (round.Trained == 1 && spec.Training.Server.Method != ServerMethod.None && job.Parameters.Buffers.Doubtful is [_, ..] names)
         {
             yield return TrainingCodes.BuffersUndeclared.Of(
@@ -39,4 +49,11 @@ internal static class SettingChecks
             );
         }
     }
+
+    /// <summary>A trainer that is a solver marks all its tensors as buffers, and its figures are those of the global model.</summary>
+    private static bool HasOnlyLocalFigures(Job job, CheckedRound round) =>
+        round.Spec.Training.Model == TrainingPlan.ExternalModel
+        && round.Step.Totals.Source == MetricSource.Training
+        && round.After.History is { CanValidate: false }
+        && job.Parameters.Buffers.Names.Count < job.Parameters.Tensors.Count;
 }

@@ -69,6 +69,23 @@ internal static class TrainerCodes
         "Load the same base model at every party, or turn the check of frozen weights off."
     );
 
+    public static readonly DiagnosticCode ClassesDiffer = new(
+        "classes-differ",
+        Owner,
+        "A trainer has a class that the start file lacks. Under an epsilon, a class with another number also only warns.",
+        "Give every party, and the trainer that writes the start file, the same class names in the same order."
+    );
+
+    public static readonly DiagnosticCode ClassesUnchecked = new(
+        "classes-unchecked",
+        Owner,
+        "A trainer's classes have names, but the start file has none to compare them with.",
+        "Write the start file with a trainer that has the dataset or `classes=`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode StateNotAveraged = new(
         "state-not-averaged",
         Owner,

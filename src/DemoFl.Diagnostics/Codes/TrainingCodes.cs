@@ -35,6 +35,16 @@ internal static partial class TrainingCodes
         "Set `best-by` to `min:NAME` if lower is better."
     );
 
+    public static readonly DiagnosticCode TrainingFiguresOnly = new(
+        "training-figures-only",
+        Analyst,
+        "The trainers report only figures of their own models during local training. The global model can be much worse.",
+        "Give the trainers validation data."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode StopAccuracyAmbiguous = new(
         "stop-accuracy-ambiguous",
         Analyst,

@@ -9,6 +9,7 @@ from typing import Any, ContextManager, Iterator, Mapping, MutableMapping, Optio
 import numpy as np
 
 from . import safetensors
+from ._classes import Classes, compare, with_classes
 from .trainer import Job, Parameters, Plan, Shape
 
 
@@ -46,17 +47,19 @@ class Exchange(Protocol):
 class ArrayExchange:
     """An :class:`Exchange` for a dict of arrays, which any framework can fill."""
 
-    def __init__(self, arrays: MutableMapping[str, Any]) -> None:
+    def __init__(self, arrays: MutableMapping[str, Any], classes: Classes) -> None:
         # Replacing the entries of a state_dict() would leave its module untouched.
         if not arrays or not all(isinstance(array, (np.ndarray, np.generic)) and array.dtype.kind in "fiub" for array in arrays.values()):
             raise TypeError("the dict must hold NumPy arrays of real numbers; for PyTorch, pass the module instead of its state_dict()")
         self._arrays = arrays
+        self._classes = classes
 
     def describe(self, job: Job) -> Mapping[str, Shape]:
+        compare(self._classes, job)
         return {name: np.shape(array) for name, array in self._arrays.items()}
 
     def save_start(self, path: str) -> None:
-        safetensors.save(path, self._arrays)
+        safetensors.save(path, self._arrays, metadata=with_classes({}, self._classes))
 
     def keep_state(self, path: Optional[str], resume: bool) -> None:
         """All arrays are averaged."""

@@ -13,6 +13,7 @@ import contextlib
 import sys
 from typing import Any, Callable, FrozenSet, Iterable, Iterator, Mapping, MutableMapping, Optional, Sequence, Tuple, Union
 
+from ._classes import numbered
 from ._exchange import ArrayExchange, Exchange
 from ._figures import count_of, figures_of, update_of
 from ._ignored_keys import read_by
@@ -61,7 +62,7 @@ class LocalRound:
 def rounds(
     model: Any, *, evaluate: Optional[Callable[[], Mapping[str, Any]]] = None, local: Union[str, type, Sequence[Union[str, type]]] = (),
     local_path: Optional[str] = None, shared: Union[str, type, Sequence[Union[str, type]]] = (), check_frozen: bool = True,
-    ignore_warnings: Iterable[str] = (),
+    ignore_warnings: Iterable[str] = (), classes: Any = None,
 ) -> Iterator[LocalRound]:
     """Yields once for each training round, with the global model loaded into ``model``. Ends when the job does.
 
@@ -72,6 +73,8 @@ def rounds(
         ``examples`` and ``loss``.
     local, local_path, shared, check_frozen
         For a PyTorch module, as in :class:`~demofl.pytorch.PyTorchTrainer`.
+    classes
+        The class names in the order of their numbers, such as ``dataset.classes``. They are compared with those of the start file.
     ignore_warnings
         The codes of warnings that you expect about this script.
 
@@ -83,10 +86,11 @@ def rounds(
     if isinstance(model, MutableMapping):
         if local or local_path or shared:
             raise ValueError("local=, local_path= and shared= need a PyTorch module; leave local arrays out of the dict")
-        return _serve(ArrayExchange(model), evaluate, Channel.inherited(), ignored)
+        return _serve(ArrayExchange(model, numbered(classes)), evaluate, Channel.inherited(), ignored)
     if "torch" in sys.modules and isinstance(model, sys.modules["torch"].nn.Module):
         from ._torch.exchange import ModuleExchange
-        return _serve(ModuleExchange(model, local, local_path, shared, check_frozen), evaluate, Channel.inherited(), ignored)
+        exchange = ModuleExchange(model, local, local_path, shared, check_frozen, numbered(classes))
+        return _serve(exchange, evaluate, Channel.inherited(), ignored)
     raise TypeError(f"rounds() takes a PyTorch module or a dict of NumPy arrays, not a {type(model).__name__}")
 
 

@@ -56,7 +56,7 @@ class LightningTrainer(PyTorchTrainer):
         self, model: torch.nn.Module, dataset: Data, *, holdout: Optional[Data] = None, metrics: Sequence[str] = (),
         steps: Optional[int] = None, max_grad_norm: Optional[float] = None, local: Patterns = (), local_path: Optional[str] = None,
         shared: Patterns = (), collate_fn: Optional[Collate] = None, sample_count: Optional[int] = None, restart_schedulers: bool = False,
-        check_frozen: bool = True, **options: Any,
+        check_frozen: bool = True, classes: Any = None, **options: Any,
     ) -> None:
         names = [metrics] if isinstance(metrics, str) else list(metrics)
         check_metric_names(names)
@@ -69,7 +69,7 @@ class LightningTrainer(PyTorchTrainer):
                 raise TypeError(f"{name}= is an argument of neither LightningTrainer nor Lightning's Trainer")
         super().__init__(
             model, dataset, None, holdout=holdout, steps=steps, max_grad_norm=max_grad_norm, local=local, local_path=local_path,
-            shared=shared, collate_fn=collate_fn, sample_count=sample_count, check_frozen=check_frozen)
+            shared=shared, collate_fn=collate_fn, sample_count=sample_count, check_frozen=check_frozen, classes=classes)
 
     def describe(self, job: Job) -> Dict[str, Shape]:
         """Also refuses differential privacy per record, which needs each example's gradient."""

@@ -122,6 +122,7 @@ def run(
     evaluator = keys["evaluate"] if callable(keys.get("evaluate")) else None
     if evaluator is not None:
         keys["evaluate"] = False
+        issued.ignored |= {"training-figures-only"}  # the server does not know of this evaluation
     if isinstance(parties, numbers.Integral):
         keys["parties"], parties = parties, None
     named = _named(parties)

@@ -7,11 +7,12 @@ from typing import Any, Callable, Collection, ContextManager, Dict, Iterable, Ma
 import torch
 from torch.utils.data import DataLoader, Dataset
 
-from . import scaling
+from . import _classes, scaling
 from ._hooks import Lifetime
 from ._job_states import JobStates
 from ._records import diagnostic_of
 from ._torch import originals
+from ._torch.classes import classes_of
 from ._torch.data import Collate, Source
 from ._torch.forward import DefaultForward, Forward
 from ._torch.local import LocalState
@@ -94,6 +95,10 @@ class PyTorchTrainer:
         Frozen or integer tensors that :meth:`save_start` also writes, named as in ``local``, which takes precedence.
     check_frozen
         With False, :meth:`save_start` writes no fingerprint of the frozen weights, and the trainer accepts a job with other ones.
+    classes
+        The class names in the order of their numbers, or a dict of numbers by name. By default they are the dataset's ``class_to_idx``,
+        ``classes`` or Hugging Face ``ClassLabel``, unless the output layer is ``local``. :meth:`save_start` writes them, so the server
+        learns them. A trainer refuses a job that numbers a class differently, and warns of a class that the job lacks. False omits both.
     collate_fn
         Makes a batch from a list of examples, as in a ``DataLoader``.
     forward
@@ -122,7 +127,7 @@ class PyTorchTrainer:
         metrics: Optional[Mapping[str, Metric]] = None, schedule: Optional[Callable[[Plan], float]] = None, local: Patterns = (),
         local_path: Optional[str] = None, shared: Patterns = (), collate_fn: Optional[Collate] = None, forward: Optional[Forward] = None,
         reduction: Optional[str] = None, sample_count: Optional[int] = None, steps: Optional[int] = None,
-        max_grad_norm: Optional[float] = None, scheduler: Optional[Scheduler] = None, check_frozen: bool = True,
+        max_grad_norm: Optional[float] = None, scheduler: Optional[Scheduler] = None, check_frozen: bool = True, classes: Any = None,
     ) -> None:
         self._notices = Notices()  # found once, and true of every job
         if hasattr(model, "training_step") and not self._calls_training_step:
@@ -140,6 +145,7 @@ class PyTorchTrainer:
         self._patterns = [given if isinstance(given, (str, type)) else list(given) for given in (local, shared)]
         selection = Selection(model, *self._patterns)
         selection.require_supported()
+        self._classes = classes_of(classes, {"dataset": dataset, "holdout": holdout}, selection)
         self._local = LocalState(selection.state, selection.local, local_path)
         self._state_lifetime = Lifetime.MODEL if local_path is None else Lifetime.FILE
         self._checks_frozen = check_frozen
@@ -160,6 +166,7 @@ class PyTorchTrainer:
 
     def describe(self, job: Job) -> Dict[str, Shape]:
         """The job's tensors, or those of :meth:`save_start` if it lists none. Raises :class:`~demofl.JobRefused` unless they fit."""
+        _classes.compare(self._classes, job)
         with self._modes.training():
             selection = self._selection()
             shapes = dict(job.tensors) or {name: selection.state.shape(name) for name in selection.default()}
@@ -247,7 +254,7 @@ class PyTorchTrainer:
             if not selection.default():
                 raise ValueError("the module has no tensor to average: all are frozen or local")
             selection.warn_of_omissions(selection.default(), of_frozen=False)
-            selection.save_start(path, self._checks_frozen)
+            selection.save_start(path, self._checks_frozen, self._classes)
 
     def load_result(self, parameters: Parameters) -> None:
         """Puts the federation's model and this party's local tensors into the module. :func:`demofl.run` ends with this call."""
@@ -286,7 +293,8 @@ class PyTorchTrainer:
     def _start_metadata(self, arrays: Parameters) -> Dict[str, str]:
         """For a start file that is written from the user's arrays."""
         with self._modes.training():
-            return self._selection().start_metadata(spelling(arrays, self.model)) if self._checks_frozen else {}
+            metadata = self._selection().start_metadata(spelling(arrays, self.model)) if self._checks_frozen else {}
+        return _classes.with_classes(metadata, self._classes)
 
     def _checksums(self, names: Iterable[str]) -> Dict[str, int]:
         """Tells later whether the module still holds a run's result."""

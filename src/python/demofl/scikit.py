@@ -8,7 +8,7 @@ import numpy as np
 from sklearn.base import clone
 from sklearn.exceptions import ConvergenceWarning
 
-from . import safetensors
+from . import _classes, safetensors
 from ._frames import collected
 from ._scikit import averaged, estimators, fingerprint, local
 from ._scikit.data import Examples, class_weights, column_tensors, columns_of, positions
@@ -44,6 +44,7 @@ class SklearnTrainer:
 
     classes
         For a classifier, all classes of the federation, the same at every party. A party need not have examples of each.
+        The start file names them, and a trainer refuses a job in which one of its classes has another position.
     holdout
         Validation data, ``(features, labels)``. With it loss and accuracy are measured there, and the trainer answers evaluation rounds.
     """
@@ -73,6 +74,7 @@ class SklearnTrainer:
     def describe(self, job: Job) -> Dict[str, Shape]:
         """The model's tensors and the solver's. Refuses other columns, and job keys under which the result would be wrong."""
         self._keys = job.keys
+        _classes.compare(_classes.numbered(self._classes), job)
         fingerprint.compare(self._original, job)
         tensors = job.tensors or column_tensors(self._data.columns)
         try:
@@ -136,6 +138,7 @@ class SklearnTrainer:
             state[_SHARES] += 1 / len(state[_SHARES])
         metadata = {f"job.{key}": str(value) for key, value in self.job_defaults().items()}
         metadata["frozen_fingerprint"] = fingerprint.text_of(self._original)
+        metadata = _classes.with_classes(metadata, _classes.numbered(self._classes))
         safetensors.save(path, {**self._start, **state}, buffers=[*state, *(self._start if self._is_convex else ())], metadata=metadata)
 
     def job_defaults(self) -> Dict[str, Any]:
@@ -156,6 +159,10 @@ class SklearnTrainer:
                 warn("estimator-not-converged", "", shortfall, ConvergenceWarning)
         if self._data.has_feature_names:
             self.estimator.feature_names_in_ = np.array(self._data.columns, dtype=object)
+
+    def _start_metadata(self, arrays: Parameters) -> Dict[str, str]:
+        """For a start file that is written from the user's arrays."""
+        return _classes.with_classes({}, _classes.numbered(self._classes))
 
     def _take_keys(self, keys: Iterable[str]) -> None:
         """Gets the job keys that the caller of :func:`demofl.run` has named. A job file, such as a run's own copy, may list defaults."""

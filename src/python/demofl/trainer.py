@@ -46,7 +46,7 @@ class Job:
     """The job keys that the job sets explicitly, such as ``lr`` or ``weight-decay``. None from an older node or server."""
 
     frozen_fingerprint: str = field(default="", repr=False)
-    """The start file's fingerprint of the frozen weights that it leaves out; empty if it has none."""
+    """The start file's fingerprint of its class names and of the frozen weights that it leaves out; empty if it has none."""
 
 
 @dataclass(frozen=True)

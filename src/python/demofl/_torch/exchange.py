@@ -8,6 +8,7 @@ from typing import Iterator, Mapping, Optional
 
 import torch
 
+from .._classes import Classes, compare
 from ..trainer import Job, Parameters, Plan, Shape
 from .local import LocalState
 from .loop_checks import LoopChecks
@@ -22,7 +23,11 @@ class ModuleExchange:
     Tensors are read and written in training mode, because some LoRA layers merge their adapters into the base in ``eval()``.
     """
 
-    def __init__(self, model: torch.nn.Module, local: Patterns, local_path: Optional[str], shared: Patterns, check_frozen: bool) -> None:
+    def __init__(
+        self, model: torch.nn.Module, local: Patterns, local_path: Optional[str], shared: Patterns, check_frozen: bool,
+        classes: Optional[Classes] = None,
+    ) -> None:
+        self._classes = classes or {}
         self._checks_frozen = check_frozen
         self._model, self._modes = model, Modes(model)
         self._checks = LoopChecks(model)
@@ -34,6 +39,7 @@ class ModuleExchange:
                 raise ValueError("the module has no tensor to average: all are frozen or local")
 
     def describe(self, job: Job) -> Mapping[str, Shape]:
+        compare(self._classes, job)
         with self._selection() as selection:
             shapes = job.tensors or {name: selection.state.shape(name) for name in selection.default()}
             selection.check_job(own := spelling(shapes, self._model))
@@ -43,7 +49,7 @@ class ModuleExchange:
 
     def save_start(self, path: str) -> None:
         with self._selection() as selection:
-            selection.save_start(path, self._checks_frozen)
+            selection.save_start(path, self._checks_frozen, self._classes)
 
     def keep_state(self, path: Optional[str], resume: bool) -> None:
         with self._modes.training():

@@ -9,6 +9,7 @@ from typing import Collection, Dict, Iterator, List, Mapping, Sequence, Set, Uni
 import torch
 
 from .. import safetensors
+from .._classes import Classes, with_classes
 from .._vectors import uncompiled
 from .._warnings import warn_without_raising
 from ..trainer import Job, Parameters, Shape
@@ -41,11 +42,12 @@ class Selection:
         """The tensors of a new start file. A tied weight has its first name."""
         return [name for name in self._candidates() if self._is_trained(name) or self._is_optional_default(name)]
 
-    def save_start(self, path: str, checks_frozen: bool) -> None:
+    def save_start(self, path: str, checks_frozen: bool, classes: Classes) -> None:
         """Writes the tensors of :meth:`default`, says which of them are buffers, and adds the fingerprint of the frozen parameters."""
         names = self.default()
         buffers = [name for name in names if name not in self.state.parameters]
-        safetensors.save(path, self.state.read(names), buffers=buffers, metadata=self.start_metadata(names) if checks_frozen else {})
+        metadata = with_classes(self.start_metadata(names) if checks_frozen else {}, classes)
+        safetensors.save(path, self.state.read(names), buffers=buffers, metadata=metadata)
 
     def start_metadata(self, names: Collection[str]) -> Dict[str, str]:
         """The fingerprint of the parameters that a start file with these tensors leaves out."""

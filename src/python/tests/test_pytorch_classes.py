@@ -1,0 +1,73 @@
+"""Parties agree on the numbers of their classes."""
+
+from types import SimpleNamespace
+
+import pytest
+from own_loop import script
+from test_pytorch_jobs import fingerprint_of
+from torch_reference import PAIRS, X, Y, data, normed, trainer_of
+
+import demofl
+from demofl import safetensors
+from demofl._warnings import sent_to
+
+
+def named(names, **attributes):
+    dataset = data.TensorDataset(X, Y)
+    vars(dataset).update(attributes, **({"class_to_idx": {name: number for number, name in enumerate(names)}} if names else {}))
+    return dataset
+
+
+def outcome(writer, reader, folder, **fields):
+    """The refusal or the codes of a trainer that gets another's start file."""
+    text = fingerprint_of(writer, folder)
+    writer.save_start(folder / "shapes")
+    shapes = {name: array.shape for name, array in safetensors.load(folder / "shapes").items()}
+    notices = []
+    with sent_to(notices.append):
+        try:
+            reader.describe(demofl.Job("a", "external", shapes, frozen_fingerprint=text, **fields))
+        except demofl.JobRefused as refusal:
+            return str(refusal).partition(":")[0]
+    return " ".join(notice.diagnostic.code for notice in notices)
+
+
+@pytest.mark.parametrize("dataset, options, expected", [
+    (named("abc"), {}, ""), (named("ab"), {}, ""), (PAIRS, {}, ""), (named("bc"), {"classes": False}, ""),
+    (named("bc", target_transform=lambda number: number + 1), {}, ""), (named("", classes=list("bbcc")), {}, ""),
+    (named("abd"), {}, "classes-differ"), (named("bc"), {}, "the classes differ"), (PAIRS, {"classes": ["b", "a"]}, "the classes differ"),
+    (data.DataLoader(data.Subset(named("bc") + named("b"), [0])), {}, "the classes differ"),
+    (named("", features={"label": SimpleNamespace(names=["c", "b"])}), {}, "the classes differ")])
+def test_another_number_is_refused_and_another_name_warns(dataset, options, expected, tmp_path):
+    assert outcome(trainer_of(normed(), named("abc")), trainer_of(normed(), dataset, **options), tmp_path) == expected
+
+
+def test_an_epsilon_a_file_without_names_and_a_long_list_refuse_nothing(tmp_path):
+    first, second = (trainer_of(normed(), named(names)) for names in ("ab", "ba"))
+    assert outcome(first, second, tmp_path, averaging_keys=("epsilon",)) == "classes-differ"
+    assert outcome(trainer_of(normed()), second, tmp_path) == "classes-unchecked"
+    first, second = (trainer_of(normed(), classes=range(start, 20_000)) for start in (1, 2))
+    assert (outcome(first, first, tmp_path), outcome(first, second, tmp_path)) == ("", "classes-differ")
+
+
+def test_only_a_personal_head_keeps_the_names_private(tmp_path):
+    assert fingerprint_of(trainer_of(normed(), named("ab"), local="2"), tmp_path) == ""
+    assert '"a":0' in fingerprint_of(trainer_of(normed(), named("ab"), local="1"), tmp_path)
+
+
+@pytest.mark.parametrize("options", [{"holdout": named("b")}, {"classes": ["b", "a"]}])
+def test_a_party_that_contradicts_itself_is_refused(options):
+    with pytest.raises(ValueError, match="the classes differ"):
+        trainer_of(normed(), named("ab"), **options)
+
+
+def test_a_script_writes_and_compares_its_classes(tmp_path):
+    with script(tmp_path, "list(rounds(model, classes=['b', 'a']))") as own:
+        other = trainer_of(normed(), named("ab"))
+        assert outcome(own, other, tmp_path) == outcome(other, own, tmp_path) == "the classes differ"
+
+
+def test_estimators_compare_their_classes(tmp_path):
+    estimator = pytest.importorskip("sklearn.linear_model").SGDClassifier()
+    first, same, other = (demofl.scikit.SklearnTrainer(estimator, X.numpy(), [1] * 12, names) for names in ([0, 1], [1., 0.], [1, 2]))
+    assert (outcome(first, same, tmp_path), outcome(first, other, tmp_path)) == ("", "the classes differ")
