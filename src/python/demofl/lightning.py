@@ -47,6 +47,9 @@ class LightningTrainer(PyTorchTrainer):
     of all optimisers, and ``max_grad_norm`` needs automatic optimisation. Lightning's logger, checkpoints and progress bar are off by
     default, and it loads no checkpoint by itself. The loss scale of ``16-mixed`` continues from round to round within a job.
 
+    Each round gets new copies of the ``callbacks`` that steer training, such as early stopping, weight averaging, and your own that change
+    weights, gradients or learning rates. Callbacks that only record stay your own objects, and keep their records.
+
     The other arguments, and the tensors that are averaged, are those of :class:`~demofl.pytorch.PyTorchTrainer`.
     """
 

@@ -242,12 +242,12 @@ class PyTorchTrainer:
         """Writes a job's ``start:`` file: trainable parameters (tied ones once), buffers that training may change, and ``shared``.
 
         These tensors are averaged as float32, and integers are then rounded. A buffer that contains inf or NaN is left out, as is extra
-        state that is not a tensor. A sparse or quantised tensor must be ``local``, and is neither saved nor rolled back. A tensor that is
+        state that is not a tensor. A sparse or ``torch.qint8`` tensor must be ``local``, and is neither saved nor rolled back. One that is
         lazy or on the meta device is refused, and so is a job that lacks a trainable tensor that is not ``local``.
 
         The file also has a fingerprint of the frozen weights: four random projections of a sample from each, which tolerate rounding to 16
         bits. A trainer with other weights refuses the job, or under an epsilon only warns its owner. Buffers, local tensors, and tensors
-        with fewer than 32 values are not compared.
+        with fewer than 32 values are not compared. Of a frozen layer that is quantised, as in QLoRA, the codes and scales are compared.
         """
         with self._modes.training():
             selection = self._selection()
@@ -373,7 +373,7 @@ def load(model: torch.nn.Module, parameters: Parameters, *, strict: bool = True)
     """Puts arrays, such as a checkpoint's by :func:`demofl.safetensors.load`, into the module's tensors of the same names.
 
     Tensors that a start file omits, such as frozen ones, may be missing and keep their values. With ``strict=False`` any tensor may.
-    Names match with and without the ``_orig_mod.`` of ``torch.compile``.
+    Names match with and without the ``_orig_mod.`` of ``torch.compile`` and the ``module.`` of data-parallel wrappers.
     """
     selection, parameters = Selection(model), spelling(parameters, model)
     selection.check_result({name: array.shape for name, array in parameters.items()}, strict)

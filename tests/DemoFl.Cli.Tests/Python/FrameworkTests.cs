@@ -31,7 +31,7 @@ public sealed class FrameworkTests
     public Task Flower_ItsOwnTests_Pass() => PassAsync("tests/test_flower.py");
 
     [FrameworkFact("pytest", "lightning")]
-    public Task Lightning_ItsOwnTests_Pass() => PassAsync("tests/test_lightning.py");
+    public Task Lightning_ItsOwnTests_Pass() => PassAsync("tests/test_lightning.py", "tests/test_lightning_rounds.py");
 
     [FrameworkFact("pytest", "torch", "pandas", "distributed")]
     public Task Dask_ItsOwnTests_Pass() => PassAsync("tests/test_dask.py");
@@ -44,8 +44,8 @@ public sealed class FrameworkTests
 
     private static Task<string> RunAsync(params string[] arguments) => Interpreter.RunInAsync(Program, arguments).SucceededAsync();
 
-    private static async Task PassAsync(string file) =>
-        Assert.DoesNotMatch(@"\d skipped", await RunAsync("-m", "pytest", "-q", "-p", "no:cacheprovider", InPackage(file)));
+    private static async Task PassAsync(params string[] files) =>
+        Assert.DoesNotMatch(@"\d skipped", await RunAsync(["-m", "pytest", "-q", "-p", "no:cacheprovider", .. files.Select(InPackage)]));
 
     private class FrameworkFactAttribute : FactAttribute
     {

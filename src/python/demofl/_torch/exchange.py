@@ -73,14 +73,14 @@ class ModuleExchange:
     @contextmanager
     def training(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
         with self._local.training(plan), self._load(parameters).guard_absent(spelling(parameters, self._model)):
-            with self._checks.random_numbers(plan), self._checks.optimizers(plan):
+            with self._checks.random_numbers(plan), self._checks.optimizers(plan), _one_autocast(self._model):
                 yield
 
     @contextmanager
     def evaluation(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
         with self._local.evaluation(plan.index):
             self._load(parameters)
-            with self._modes.evaluation():
+            with self._modes.evaluation(), _one_autocast(self._model):
                 yield
 
     def trained(self, received: Parameters) -> Parameters:
@@ -97,3 +97,16 @@ class ModuleExchange:
     def _selection(self) -> Iterator[Selection]:
         with self._modes.training():
             yield Selection(self._model, *self._patterns)
+
+
+@contextmanager
+def _one_autocast(model: torch.nn.Module) -> Iterator[None]:
+    """With mixed precision, each new Hugging Face Trainer or Accelerator wraps ``forward`` again, until the stack overflows."""
+    wrapped = [vars(layer) for layer in model.modules() if {"forward", "_original_forward"} <= vars(layer).keys()]
+    before = [(attributes["forward"], attributes["_original_forward"]) for attributes in wrapped]
+    try:
+        yield
+    finally:
+        for attributes, (forward, original) in zip(wrapped, before):
+            if "_original_forward" in attributes:
+                attributes.update(forward=forward, _original_forward=original)

@@ -51,20 +51,21 @@ def is_comparable(tensor: torch.Tensor) -> bool:
     return real_view(tensor).is_floating_point() and tensor.element_size() >= 2 and tensor.numel() >= _MIN_VALUES
 
 
-def text_of(tensors: Mapping[str, torch.Tensor]) -> str:
+def is_comparable_code(name: str, tensor: torch.Tensor) -> bool:
+    """For a quantised layer's tensor. The ``quant_state`` of bitsandbytes is a text of settings, in which equal bases may differ."""
+    return tensor.numel() >= _MIN_VALUES and ".quant_state." not in name
+
+
+def text_of(tensors: Mapping[str, torch.Tensor], quantised: Mapping[str, torch.Tensor] = {}) -> str:
     """The fingerprint for a start file; empty if no tensor is comparable."""
-    names = [name for name, tensor in tensors.items() if is_comparable(tensor)]
-    if not names:
-        return ""
-    sketches = {}
-    for name in sorted(names, key=lambda name: -tensors[name].numel())[:_MAX_TENSORS]:
-        sample = _sample_of(tensors[name])
-        projections = [float(f"{value:.7g}") for value in _project(sample.double().numpy())]
-        sketches[uncompiled(name)] = Sketch(list(tensors[name].shape), _is_rounded(sample), projections)
-    return json.dumps({"version": _VERSION, "tensors": sketches}, separators=(",", ":"))
+    sections = {"tensors": _sketches_of({name: tensor for name, tensor in tensors.items() if is_comparable(tensor)})}
+    codes = {name: tensor for name, tensor in quantised.items() if is_comparable_code(name, tensor)}
+    if codes:
+        sections["quantised"] = _sketches_of(codes)
+    return json.dumps({"version": _VERSION, **sections}, separators=(",", ":")) if any(sections.values()) else ""
 
 
-def parse(text: str) -> Dict[str, Sketch]:
+def parse(text: str, section: str = "tensors") -> Dict[str, Sketch]:
     """The sketches by tensor name. A later version counts as no fingerprint. Raises ValueError if the text is malformed."""
     if not text:
         return {}
@@ -74,9 +75,18 @@ def parse(text: str) -> Dict[str, Sketch]:
             return {}
         return {
             name: Sketch(list(shape), bool(is_rounded), np.array(projections, float).reshape(_PROJECTIONS).tolist())
-            for name, (shape, is_rounded, projections) in content["tensors"].items()}
+            for name, (shape, is_rounded, projections) in content.get(section, {}).items()}
     except (ValueError, TypeError, KeyError, AttributeError) as error:
         raise ValueError("the start file's fingerprint of frozen weights is malformed; write the file again with save_start()") from error
+
+
+def _sketches_of(tensors: Mapping[str, torch.Tensor]) -> Dict[str, Sketch]:
+    sketches = {}
+    for name in sorted(tensors, key=lambda name: -tensors[name].numel())[:_MAX_TENSORS]:
+        sample = _sample_of(tensors[name])
+        projections = [float(f"{value:.7g}") for value in _project(sample.double().numpy())]
+        sketches[uncompiled(name)] = Sketch(list(tensors[name].shape), _is_rounded(sample), projections)
+    return sketches
 
 
 def _sample_of(tensor: torch.Tensor) -> torch.Tensor:

@@ -16,12 +16,13 @@ from .._ignored_keys import TrackedPlan
 from ..trainer import Evaluation, Job, Plan
 from .batch_checks import CheckedBatches
 from .data import Batch, Epoch, Source, shuffler_of, trains_batch_norm
+from .lightning_callbacks import Callbacks
 from .lightning_settings import OptimizerSettings, require_monitored_metrics
 from .loss_scale import LossScale, gradient_scale
 from .steps import Proximal, Steps
 from .weighted_loss import WeightedLoss
 
-_QUIET = {"logger": False, "enable_checkpointing": False, "enable_progress_bar": False, "enable_model_summary": False}
+_QUIET = {"logger": False, "enable_progress_bar": False, "enable_model_summary": False}
 
 
 class LightningLoop:
@@ -34,6 +35,7 @@ class LightningLoop:
         self._package = bases[-1].partition(".core.")[0]
         self._model, self._metrics, self._options = model, metrics, dict(options)
         self._restart_schedulers = restart_schedulers
+        self._callbacks = Callbacks(_listed(options.get("callbacks")), model)
         self._run = ""
         self.loss_scale = LossScale()
         devices = options.get("devices", 1)
@@ -52,20 +54,21 @@ class LightningLoop:
         self._run = job.run
 
     def train(self, data: Source, shared: Iterable[torch.Tensor], plan: Plan, steps: Steps) -> Tuple[Evaluation, int]:
-        """The loss of the last epoch, or of all ``steps``, and the sample count."""
+        """The loss of the last epoch that ran, or of all ``steps``, and the sample count."""
         order, proximal = shuffler_of(plan), Proximal(shared, plan.proximal)
         length = data.batch_count(plan.batch_size, trains_batch_norm(self._model))
         batches = CheckedBatches(data, plan, steps.count)
         feed = _feed(lambda: batches.epoch(order), length, plan)
-        losses = _Losses()
+        by_epoch: Dict[int, _Losses] = collections.defaultdict(_Losses)
         settings = OptimizerSettings(plan)
 
         def after_batch(trainer: Any, module: Any, output: Any, *_: Any) -> None:
             size, loss = feed.sizes.popleft(), _loss_of(output)
             if loss is not None and module.automatic_optimization:
                 loss *= trainer.accumulate_grad_batches  # Lightning has divided by it
-            if steps.count is not None or trainer.current_epoch == plan.epochs - 1:
-                losses.add(_first(trainer.callback_metrics, "train_loss", "loss") if loss is None else loss, size)
+            epoch = trainer.current_epoch if steps.count is None else 0
+            if epoch < plan.epochs:  # weight averaging adds an epoch without steps, for batch norms
+                by_epoch[epoch].add(_first(trainer.callback_metrics, "train_loss", "loss") if loss is None else loss, size)
 
         def before_step(trainer: Any, module: Any, optimizer: torch.optim.Optimizer) -> None:
             if plan.proximal:
@@ -87,6 +90,7 @@ class LightningLoop:
         settings.warn_of_ignored(trainer.plan.fields_read)
         if not self._restart_schedulers:
             settings.warn_of_restart(trainer.plan.fields_read)
+        losses = by_epoch[max(by_epoch, default=0)]
         return figures_of(losses.examples, {"loss": losses.mean}), data.sample_count(feed.examples)
 
     def evaluate(self, data: Source, plan: Plan) -> Evaluation:
@@ -118,10 +122,13 @@ class LightningLoop:
 
     @contextlib.contextmanager
     def _trainer(self, plan: Plan, hooks: Mapping[str, Any], **settings: Any) -> Iterator[Any]:
-        callbacks = [self.package.callbacks.LambdaCallback(**hooks), *_listed(self._options.get("callbacks"))]
-        options = {**_QUIET, "accelerator": "cpu", "devices": 1, **self._options, **settings, "callbacks": callbacks}
-        options["plugins"] = self._plugins()
-        with _without_notes():
+        # A tensor that the module caches in inference mode could never be used in training.
+        defaults = {**_QUIET, "accelerator": "cpu", "devices": 1, "inference_mode": False}
+        known = self.package.callbacks
+        with _without_notes(), self._callbacks.for_call(known) as callbacks:
+            defaults["enable_checkpointing"] = any(isinstance(callback, known.Checkpoint) for callback in callbacks)
+            options = {**defaults, **self._options, **settings, "callbacks": [known.LambdaCallback(**hooks), *callbacks]}
+            options["plugins"] = self._plugins()
             trainer = self.package.Trainer(num_sanity_val_steps=0, **options)
             _require_one_device(trainer.num_devices * trainer.num_nodes)
             # Under Slurm, Lightning would load any hpc_ckpt_*.ckpt in its folder over the global model. No option prevents that.

@@ -32,7 +32,8 @@ class LocalState:
     def __init__(self, state: ModuleState, local: Collection[str], path: Optional[str]) -> None:
         self._model, self._path, self.has_own_path = state.model, path, path is not None
         self._names = [
-            name for name, tensor in state.tensors.items() if name in local or not (is_continuous(tensor) or name in state.parameters)]
+            name for name, tensor in state.tensors.items()
+            if name not in state.quantised and (name in local or not (is_continuous(tensor) or name in state.parameters))]
         self._owners = {state.owner(name) for name in [*self._names, *state.extra]}
         # A batch norm's count matters only to a cumulative average.
         self._telling = [
@@ -223,6 +224,9 @@ class LocalState:
             index, before, tensors = saved["index"], spelling(saved["before"], self._model), spelling(saved["tensors"], self._model)
         except (pickle.UnpicklingError, EOFError, OSError, RuntimeError, LookupError, TypeError) as error:
             raise ValueError(f"'{path}' is not a readable file of local tensors; {advice}") from error
+        for name in state.quantised:  # files of earlier releases have copies of them
+            before.pop(name, None)
+            tensors.pop(name, None)
         different = {(name, state.tensors[name].shape) for name in self._names} ^ {(name, value.shape) for name, value in tensors.items()}
         if different:
             raise ValueError(f"'{path}' does not fit the module at {listed(sorted(dict(different)))}; {advice}")

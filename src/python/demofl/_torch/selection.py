@@ -15,7 +15,7 @@ from .._warnings import warn_without_raising
 from ..trainer import Job, Parameters, Shape
 from . import fingerprint, originals
 from .modes import frozen_modules
-from .state import ModuleState, checksum, is_continuous, listed, paths_of, real_view, spelling
+from .state import ModuleState, checksum, is_continuous, listed, paths_of, real_view, spelling, unwrapped
 
 Patterns = Union[str, type, Sequence[Union[str, type]]]
 """Names of tensors or submodules, with shell wildcards, or module classes."""
@@ -52,7 +52,9 @@ class Selection:
     def start_metadata(self, names: Collection[str]) -> Dict[str, str]:
         """The fingerprint of the parameters that a start file with these tensors leaves out."""
         values = self._owners_values()
-        text = fingerprint.text_of({name: values[name] for name in self.absent(names) if name in self.state.parameters})
+        codes = self._codes(names)
+        frozen = {name: values[name] for name in self.absent(names) if name in self.state.parameters and name not in codes}
+        text = fingerprint.text_of(frozen, codes)
         return {"frozen_fingerprint": text} if text else {}
 
     def load(self, arrays: Parameters) -> None:
@@ -82,7 +84,10 @@ class Selection:
     def check_omissions(self, job: Job, names: Collection[str], checks_frozen: bool) -> None:
         """Raises ValueError if the frozen weights are not those of the job's start file. Warns of what else the job leaves out."""
         sketches = spelling(fingerprint.parse(job.frozen_fingerprint), self.state.model) if checks_frozen else {}
+        of_codes = spelling(fingerprint.parse(job.frozen_fingerprint, "quantised"), self.state.model) if checks_frozen else {}
+        codes = self._codes(names)
         different = self._different(sketches, names)
+        different += [name for name, sketch in of_codes.items() if name in codes and not sketch.matches(codes[name])]
         if different:
             others = f" and {len(different) - 1} more" if len(different) > 1 else ""  # a node quotes only 500 characters
             text = (
@@ -92,7 +97,14 @@ class Selection:
                 raise ValueError(text)
             # The weights may derive from the owner's data, so neither a refusal nor the run's report may tell of them.
             warn_without_raising("frozen-weights-differ", different[0], f"In run {job.run}, {text}.")
-        self.warn_of_omissions(names, of_frozen=checks_frozen and not sketches)
+        expected = [name for name in of_codes if self.local.isdisjoint(paths_of(name))]
+        if (sketches or of_codes) and (codes or expected) and codes.keys().isdisjoint(expected):
+            name = [*codes, *expected][0]
+            warn_without_raising(
+                "frozen-weights-unchecked", name,
+                f"frozen weights such as '{name}' are not compared, because the start file's fingerprint is not of the same quantisation; "
+                "quantise the base alike everywhere and write a new start file, or pass check_frozen=False")
+        self.warn_of_omissions(names, of_frozen=checks_frozen and not (sketches or of_codes))
 
     def warn_of_omissions(self, names: Collection[str], of_frozen: bool) -> None:
         """Warns of what a job with these tensors leaves out."""
@@ -118,7 +130,10 @@ class Selection:
     @contextmanager
     def guard_absent(self, names: Collection[str]) -> Iterator[None]:
         """Raises ValueError if the block changes a tensor that is neither averaged nor local: the parties' models would drift apart."""
-        before = {name: checksum(self.state.tensors[name]) for name in self.absent(names) if is_continuous(self.state.tensors[name])}
+        state = self.state
+        # A quantised layer may convert its frozen bias to the dtype of its input.
+        guarded = [name for name in self.absent(names) if not (name in state.quantised and name in state.parameters)]
+        before = {name: checksum(state.tensors[name]) for name in guarded if is_continuous(state.tensors[name])}
         yield
         after = Selection(self.state.model)
         changed = [name for name in before if checksum(after.state.tensors[name]) != before[name]]
@@ -130,6 +145,12 @@ class Selection:
 
     def _owners_values(self) -> Dict[str, torch.Tensor]:
         return {**self.state.tensors, **originals.of(self.state)}
+
+    def _codes(self, names: Collection[str]) -> Dict[str, torch.Tensor]:
+        """The comparable tensors of quantised layers that a job with these tensors leaves out."""
+        return {
+            name: tensor for name, tensor in self.state.quantised.items()
+            if name not in names and name not in self.local and fingerprint.is_comparable_code(name, tensor)}
 
     def _different(self, sketches: Mapping[str, fingerprint.Sketch], names: Collection[str]) -> List[str]:
         """Leaves out short, local and quantised tensors, whatever the start file says."""
@@ -169,7 +190,7 @@ class Selection:
     def _is_optional_default(self, name: str) -> bool:
         tensor = self.state.tensors[name]
         constant = name in self.state.parameters or self._is_running_statistic(name) or self.state.owner(name) in self._frozen
-        wanted = name in self._shared or (is_continuous(tensor) and not constant)
+        wanted = name in self._shared or (is_continuous(tensor) and not constant and name not in self.state.quantised)
         return wanted and bool(real_view(tensor).float().isfinite().all())
 
     def _is_running_statistic(self, name: str) -> bool:
@@ -177,12 +198,13 @@ class Selection:
 
     def _match(self, option: str, patterns: Patterns) -> Set[str]:
         state, matched = self.state, set()
-        names = [*state.tensors, *state.unsupported, *state.objects]
+        names = [*state.tensors, *state.unsupported, *state.objects, *sorted(state.quantised.keys() - state.tensors.keys())]
         for pattern in [patterns] if isinstance(patterns, (str, type)) else patterns:
             if isinstance(pattern, type):
                 found = [name for name in names if any(isinstance(state.modules.get(path), pattern) for path in paths_of(name))]
             elif isinstance(pattern, str):
                 found = [name for name in names if any(fnmatchcase(path, pattern) for path in paths_of(name) + paths_of(uncompiled(name)))]
+                found = found or [name for name in names if any(fnmatchcase(path, pattern) for path in paths_of(unwrapped(name)))]
             else:
                 raise TypeError(f"{option}= takes names and module classes, not a {type(pattern).__name__}")
             if not found:

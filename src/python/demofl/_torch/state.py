@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from typing import Any, Dict, Hashable, Iterable, Iterator, List, Mapping, Tuple, TypeVar
+from typing import Any, Dict, Hashable, Iterable, Iterator, List, Mapping, Set, Tuple, TypeVar
 
 import numpy as np
 import torch
@@ -13,6 +13,7 @@ from ..trainer import Parameters, Shape
 
 EXTRA_STATE = "_extra_state"
 _MAX_LISTED = 8
+_WRAPPERS = ("_orig_mod", "module")
 _Value = TypeVar("_Value")
 
 
@@ -31,6 +32,9 @@ class ModuleState:
         self.objects: List[str] = []
         """Names of the values in extra state that are not tensors."""
         self.modules = dict(model.named_modules(remove_duplicate=False))
+        self.quantised: Dict[str, torch.Tensor] = {}
+        """The constants of frozen, quantised layers. Those that ``state_dict()`` computes are not in ``tensors``."""
+        quantised_layers = {path for path, layer in self.modules.items() if _is_quantised(layer)}
         again = model.state_dict()
         for name, value in model.state_dict().items():
             if name.rpartition(".")[2] == EXTRA_STATE:
@@ -39,10 +43,12 @@ class ModuleState:
                 self.unsupported[name] = "quantised" if "_packed_params" in name else "not a tensor"
             elif not _is_dense(value):
                 self.unsupported[name] = "quantised" if value.is_quantized else "sparse"
-            elif value.data_ptr() != again[name].data_ptr():
-                self.unsupported[name] = "a copy made by state_dict()"
-            else:
+            elif value.data_ptr() == again[name].data_ptr():
                 self.tensors[name] = value
+            elif self.owner_path(name) in quantised_layers:
+                self.quantised[name] = value
+            else:
+                self.unsupported[name] = "a copy made by state_dict()"
         groups: Dict[Hashable, List[str]] = {}
         for name, tensor in self.tensors.items():
             groups.setdefault(_memory(tensor), []).append(name)
@@ -50,6 +56,8 @@ class ModuleState:
         """All names of a tensor, by each of them. A tied weight has several."""
         self.parameters = {
             name: parameter for parameter in model.parameters() if _is_dense(parameter) for name in groups.get(_memory(parameter), [])}
+        if quantised_layers:
+            self._add_quantised(quantised_layers)
 
     def owner(self, name: str) -> torch.nn.Module:
         """The innermost submodule that has this entry."""
@@ -96,6 +104,13 @@ class ModuleState:
         change = np.subtract(result, loaded, out=np.zeros_like(result), where=result != loaded)
         return np.asarray(received + change, dtype=np.float32)
 
+    def _add_quantised(self, layers: Set[str]) -> None:
+        for name, tensor in self.tensors.items():
+            is_trained = name in self.parameters and self.parameters[name].requires_grad
+            if not is_trained and self.owner_path(name) in layers:
+                is_packed = hasattr(self.parameters.get(name), "quant_state")  # bitsandbytes can keep its bytes in any dtype
+                self.quantised[name] = tensor.view(torch.uint8) if is_packed else tensor
+
     def _add_extra(self, name: str, value: Any) -> None:
         self.extra[name] = copy.deepcopy(value)
         for path, leaf in _leaves(name, self.extra[name]):
@@ -106,10 +121,28 @@ class ModuleState:
 
 
 def spelling(values: Mapping[str, _Value], model: torch.nn.Module) -> Dict[str, _Value]:
-    """The values in their order, under the module's names. The module or the names may have come from ``torch.compile``."""
+    """The values in their order, under the module's names. Either may have come from ``torch.compile`` or a data-parallel wrapper."""
     names = list(model.state_dict(keep_vars=True))
     own = {**{uncompiled(name): name for name in names}, **{name: name for name in names}}
-    return {own.get(name, own.get(uncompiled(name), name)): value for name, value in values.items()}
+    by_bare_name: Dict[str, List[str]] = {}
+    for name in names:
+        by_bare_name.setdefault(unwrapped(name), []).append(name)
+
+    def spelt(given: str) -> str:
+        path, extra, leaf = given.partition(EXTRA_STATE)
+        entry = path + extra
+        alike = by_bare_name.get(unwrapped(entry), [])
+        fallback = alike[0] if len(alike) == 1 else entry  # a layer of the user's may be called "module" too
+        return own.get(entry, own.get(uncompiled(entry), fallback)) + leaf
+
+    renamed = {spelt(name): value for name, value in values.items()}
+    return renamed if len(renamed) == len(values) else dict(values)
+
+
+def unwrapped(name: str) -> str:
+    """A tensor's name without the parts that ``torch.compile``, ``DataParallel`` and ``DistributedDataParallel`` add."""
+    *path, leaf = name.split(".")
+    return ".".join([part for part in path if part not in _WRAPPERS] + [leaf])
 
 
 def paths_of(name: str) -> List[str]:
@@ -152,6 +185,15 @@ def _require_values(model: torch.nn.Module) -> None:
             raise ValueError(f"tensor '{name}' is lazy and has no shape yet; run one batch through the module first")
         if tensor.is_meta:
             raise ValueError(f"tensor '{name}' is on the meta device and has no values; load the module's weights first")
+
+
+def _is_quantised(layer: torch.nn.Module) -> bool:
+    """Whether the layer's weight is a matrix of integer codes, as with bitsandbytes, GPTQ or AWQ."""
+    for name, tensor in [*layer._parameters.items(), *layer._buffers.items()]:
+        if name in ("weight", "qweight", "weight_packed") and tensor is not None and tensor.dim() > 1:
+            if not is_continuous(tensor) or getattr(tensor, "quant_state", None) is not None:
+                return True
+    return False
 
 
 def _is_dense(tensor: torch.Tensor) -> bool:
