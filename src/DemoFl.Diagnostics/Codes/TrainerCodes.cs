@@ -143,6 +143,13 @@ internal static class TrainerCodes
         "Shuffle the data anew for each pass."
     );
 
+    public static readonly DiagnosticCode RankExamplesAmbiguous = new(
+        "rank-examples-ambiguous",
+        Owner,
+        "The ranks of a script report the same number of examples, and no sampler tells whether it is the site's or each rank's.",
+        "Pass `per_rank=True` or `per_rank=False` to `rounds()`."
+    );
+
     public static readonly DiagnosticCode SeedRepeats = new(
         "seed-repeats",
         Owner,

@@ -181,6 +181,7 @@ CODES = {
     "query-sums-remain": ("warning", "operator"),
     "question-failed": ("warning", "analyst"),
     "question-will-fail": ("warning", "analyst"),
+    "rank-examples-ambiguous": ("warning", "owner"),
     "rare-categories-recoded": ("note", "owner"),
     "reading-singles-out": ("warning", "owner"),
     "reference-changed": ("warning", "analyst"),

@@ -3,13 +3,20 @@
 from __future__ import annotations
 
 import math
-from typing import Any, Mapping
+from typing import Any, Mapping, NamedTuple
 
 import numpy as np
 
 from ._failures import NoExamples, NotFinite
 from ._summary import check_metric_names, sum_and_count
 from .trainer import Evaluation, Update
+
+
+class Report(NamedTuple):
+    """A script's account of one round."""
+
+    examples: int
+    figures: Evaluation
 
 
 def count_of(examples: Any, least: int = 1) -> int:

@@ -2,88 +2,20 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
-import multiprocessing
 import os
-import pickle
-import select
-import socket
-import subprocess
-import sys
 import threading
 from typing import Any, Callable, FrozenSet, Mapping, Optional, Sequence, Union
 
+from ._channel import CANCEL, FINISH, RESTART
 from ._hooks import Lifetime
-from ._warnings import Notices, deliver
+from ._script_process import ScriptProcess, command_of
+from ._warnings import deliver
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
-
-CANCEL, FINISH, RESTART = "cancel", "finish", "restart"
-_SOCKET_VARIABLE = "DEMOFL_SCRIPT_SOCKET"
-_POLL_SECONDS = 0.1
-_GRACE_SECONDS = 5
 
 
 class ScriptError(RuntimeError):
     """A training script ended early or failed. Its traceback is on standard error."""
-
-
-class Channel:
-    """Pickled messages over a socket pair. It has no address, so only the script and its parent can use it."""
-
-    def __init__(self, end: socket.socket) -> None:
-        end.setblocking(True)  # regardless of socket.setdefaulttimeout()
-        self._socket, self._reader = end, end.makefile("rb", buffering=1)  # no read-ahead, which poll() would miss
-        self.notices = Notices()
-        """The script's warnings, which travel with its next reply."""
-
-    @staticmethod
-    def inherited() -> Channel:
-        """The script's end. It can be taken once."""
-        handle = os.environ.pop(_SOCKET_VARIABLE, None)
-        if handle is None and multiprocessing.current_process().name != "MainProcess":
-            raise RuntimeError(
-                "a worker process, such as a DataLoader's, has imported this script and reached rounds(); "
-                'put the loop over rounds() under if __name__ == "__main__":')
-        if handle is None:
-            raise RuntimeError(
-                "this script is not part of a federation; call rounds() once, and start the script by passing "
-                f"demofl.client.Script({sys.argv[0]!r}) to demofl.run() or demofl.join()")
-        if sys.platform == "win32":
-            return Channel(socket.fromshare(sys.stdin.buffer.read()))
-        os.set_inheritable(int(handle), False)
-        return Channel(socket.socket(fileno=int(handle)))
-
-    def send(self, message: Any) -> None:
-        """Does nothing once the other side has left; the next :meth:`receive` reports that."""
-        with contextlib.suppress(ConnectionError), self._socket.makefile("wb") as writer:
-            pickle.dump(message, writer, protocol=5)  # streams arrays without copying them
-
-    def reply(self, answer: Any) -> None:
-        """Sends the script's answer to a request."""
-        self.send((answer, self.notices))
-        self.notices.clear()
-
-    def receive(self) -> Any:
-        """The next message, or None once the other side has left."""
-        try:
-            return pickle.load(self._reader)
-        except (EOFError, ConnectionError, pickle.UnpicklingError):
-            return None
-
-    def poll(self, seconds: float = 0) -> bool:
-        """Whether a message, or the end of the stream, arrives in time."""
-        return bool(select.select([self._socket], [], [], seconds)[0])
-
-    def shutdown(self) -> None:
-        """Ends the stream for both sides, even if forked workers hold copies of the socket."""
-        with contextlib.suppress(OSError):
-            self._socket.shutdown(socket.SHUT_RDWR)
-
-    def close(self) -> None:
-        self.shutdown()
-        self._reader.close()
-        self._socket.close()
 
 
 class Script:
@@ -93,31 +25,46 @@ class Script:
     reaches its loop. On exit it ends the loop and waits for the rest of the script; after an exception it terminates the script.
     ``demofl.run`` and ``demofl.join`` enter and exit it themselves.
 
+    ``launcher`` takes the place of ``python``, as in ``"torchrun --standalone --nproc-per-node 2"`` or ``"accelerate launch"``. One of its
+    ranks must run on this machine.
+
     On a node that stays, the script is started again for each further job, so that its optimiser and other variables start afresh.
+    A script or a rank that crashes fails its round. For the next one the script is started again, with its local tensors.
     """
 
     _state_lifetime = Lifetime.PROCESS
 
-    def __init__(self, path: Union[str, os.PathLike], *arguments: object, env: Optional[Mapping[str, str]] = None) -> None:
+    def __init__(
+        self, path: Union[str, os.PathLike], *arguments: object, env: Optional[Mapping[str, str]] = None,
+        launcher: Union[str, Sequence[object]] = (),
+    ) -> None:
         if not os.path.isfile(path):
             raise FileNotFoundError(f"there is no script '{path}'; give its path, then each of its arguments separately")
         self._name = os.fspath(path)
         self._arguments = [os.path.abspath(path), *map(str, arguments)]
         self._env = dict(env or {})
-        self._turn = threading.Lock()
+        self._launcher = command_of(launcher)
+        self._turn = threading.RLock()
+        self._starting = threading.Lock()  # so that no restart follows the exit
         self._running = self._failed = False
         self.evaluates = False
         self._ignored: FrozenSet[str] = frozenset()
         self._job: Optional[Job] = None
-        self._next_state: Optional[bytes] = None  # for the process of the next job, until its first round starts that
-        self._has_worked = False
+        self._state: Optional[bytes] = None  # after the last round, for the next process
+        self._state_path: Optional[str] = None
+        self._has_worked = self._needs_restart = False
 
     def __enter__(self) -> Script:
         if self._running:
             raise ValueError(f"{self._name} is already running; make one Script for each party")
-        self._start()
+        self._job = None
+        self._state = None
+        self._state_path = None
+        self._needs_restart = False
+        self._process = ScriptProcess(self._launcher, self._arguments, self._env)
+        self._running = True
         try:
-            self.evaluates, self._ignored = self._reply("before it reached demofl.client.rounds()")
+            self._await_loop()
         except BaseException:
             self._stop(patiently=False)
             raise
@@ -131,6 +78,8 @@ class Script:
     def describe(self, job: Job) -> Mapping[str, Shape]:
         """The shapes of the script's model."""
         self._job = job
+        if self._has_crashed():
+            self._restart()
         return self._call("describe", job)
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
@@ -148,7 +97,9 @@ class Script:
     def keep_state(self, path: Optional[str], resume: bool) -> None:
         """Keeps the local tensors and integer buffers of the script's module in a file, unless it has a ``local_path``."""
         if path is not None:  # the script ends with its run
-            self._call("keep_state", os.path.abspath(path), resume)
+            self._state_path = os.path.abspath(path)
+            self._call("keep_state", self._state_path, resume)
+            self._state = None
 
     def load_result(self, parameters: Parameters) -> None:
         """Loads the final model into the script's, unless the script has failed in a round."""
@@ -160,91 +111,95 @@ class Script:
 
     def _job_state(self) -> Optional[bytes]:
         """Pickled, because this process may lack PyTorch."""
-        return None if self._failed else self._next_state or self._call("export_state")
+        if self._state is None and not self._failed:
+            self._state = self._call("export_state")
+        return self._state
 
     def _load_job_state(self, state: bytes) -> None:
         """Leaves the restart to the first round, because loading the data may take longer than a node waits for ``describe``."""
-        if self._has_worked:
-            self._next_state = state
+        self._state = state
+        if self._has_worked or self._has_crashed():
+            self._needs_restart = True
         else:
             self._call("adopt_state", state)
 
-    def _restart(self, state: bytes) -> None:
-        self._channel.send((RESTART, ()))
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            self._process.wait(_GRACE_SECONDS)
-        self._stop(patiently=False)
-        self.__enter__()
-        self._call("adopt_state", state)
-        self._call("describe", self._job)
+    def _has_crashed(self) -> bool:
+        """A script that exits with code 0 has chosen to leave."""
+        return self._running and self._process.exit_code(0) not in (None, 0)
 
-    def _start(self) -> None:
-        ours, theirs = socket.socketpair()
-        with theirs:
-            environment = {**os.environ, **self._env, _SOCKET_VARIABLE: str(theirs.fileno())}
-            if sys.platform == "win32":
-                self._process = _start_on_windows(self._arguments, environment, theirs)
-            else:
-                # In a session of its own, so that Ctrl-C reaches only the parent, which stops everything in order.
-                self._process = subprocess.Popen(
-                    [sys.executable, *self._arguments], env=environment, stdin=subprocess.DEVNULL, pass_fds=[theirs.fileno()],
-                    start_new_session=True)
-        self._channel, self._running, self._failed = Channel(ours), True, False
-        self._next_state = None
-        self._has_worked = False
+    def _await_loop(self) -> None:
+        self._failed = self._has_worked = False
+        self.evaluates, self._ignored = self._reply("before it reached demofl.client.rounds()")
+
+    def _restart(self) -> None:
+        with self._turn:
+            self._require_running()
+            self._needs_restart = True  # no round may train in a process that has refused the job
+            self._process.send((RESTART, ()))
+            self._process.exit_code()
+            self._process.stop()
+            with self._starting:
+                self._require_running()
+                ended, self._process = self._process, ScriptProcess(self._launcher, self._arguments, self._env)
+            ended.close()
+            self._await_loop()
+            if self._state_path is not None:
+                self._call("keep_state", self._state_path, True)
+            if self._state is not None:
+                self._call("adopt_state", self._state)
+            if self._job is not None:
+                self._call("describe", self._job)
+            self._needs_restart = False
 
     def _stop(self, patiently: bool) -> int:
+        with self._starting:
+            self._running = False
         try:
-            if patiently:
-                self._channel.send((FINISH, ()))
-                self._process.wait()
+            if patiently and self._process.send((FINISH, ())):
+                self._process.exit_code(None)
+            else:
+                self._failed = True
         finally:
-            self._process.terminate()
-            try:
-                self._process.wait(_GRACE_SECONDS)
-            except subprocess.TimeoutExpired:
-                self._process.kill()
-            self._channel.shutdown()
+            code = self._process.stop()
             with self._turn:
-                self._channel.close()
-                self._running = False
-        return self._process.wait()
+                self._process.close()
+        return code
 
     def _round(self, method: str, parameters: Parameters, plan: Plan) -> Any:
-        if self._next_state is not None and self._running:
-            state = self._next_state
+        with self._turn:
+            if self._needs_restart or self._has_crashed():
+                self._restart()
+            self._has_worked = True
             try:
-                self._restart(state)
-            except BaseException:
-                self._next_state = state  # the next round must not train in a process that has refused the job
-                raise
-        self._has_worked = True
-        try:
-            return self._call(method, parameters, dataclasses.replace(plan, cancelled=_never), cancelled=plan.cancelled)
-        finally:
-            plan.check()  # a cancelled round may end without a report
+                answer = self._call(method, parameters, dataclasses.replace(plan, cancelled=_never), cancelled=plan.cancelled)
+                if method == "train" and self._running:
+                    self._state = self._call("export_state")
+                return answer
+            finally:
+                plan.check()  # a cancelled round may end without a report
+
+    def _require_running(self) -> None:
+        if not self._running:
+            raise ScriptError(f"{self._name} is not running; use the Script in a with block")
 
     def _call(self, method: str, *arguments: Any, cancelled: Optional[Callable[[], bool]] = None) -> Any:
         with self._turn:
-            if not self._running:
-                raise ScriptError(f"{self._name} is not running; use the Script in a with block")
-            self._channel.send((method, arguments))
+            self._require_running()
+            self._process.send((method, arguments))
             return self._reply("before the job ended", cancelled)
 
     def _reply(self, when: str, cancelled: Optional[Callable[[], bool]] = None) -> Any:
-        while not self._channel.poll(_POLL_SECONDS):
-            if self._process.poll() is not None:
-                self._channel.shutdown()
-            elif cancelled is not None and cancelled():
-                self._channel.send((CANCEL, ()))
+        while not self._process.poll():
+            if cancelled is not None and cancelled():
+                self._process.send((CANCEL, ()))
                 cancelled = None
-        message = self._channel.receive()
+        message = self._process.receive()
         if message is None:
             self._failed = True
-            try:
-                ending = f"exited with code {self._process.wait(_GRACE_SECONDS)}"
-            except subprocess.TimeoutExpired:
-                ending = "left its loop"
+            code = self._process.exit_code()
+            if self._launcher:
+                code = self._process.stop()
+            ending = "left its loop" if code is None else f"exited with code {code}"
             raise ScriptError(f"{self._name} {ending} {when}; see its output")
         reply, notices = message
         for notice in notices:
@@ -252,21 +207,6 @@ class Script:
         if isinstance(reply, Exception):
             raise reply
         return reply
-
-
-def _start_on_windows(arguments: Sequence[str], environment: Mapping[str, str], end: Any) -> subprocess.Popen:
-    """Windows shares a socket with one process id, so the child must be the interpreter itself."""
-    # A virtual environment's python.exe only launches the base interpreter. Bypass it, as multiprocessing does (bpo-35797).
-    interpreter = getattr(sys, "_base_executable", sys.executable)
-    if interpreter != sys.executable:
-        environment = {**environment, "__PYVENV_LAUNCHER__": sys.executable}
-    # In a group of its own, so that Ctrl-C reaches only the parent.
-    process = subprocess.Popen(
-        [interpreter, *arguments], env=environment, stdin=subprocess.PIPE, creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0))
-    assert process.stdin is not None
-    with process.stdin as handover:
-        handover.write(end.share(process.pid))
-    return process
 
 
 def _never() -> bool:

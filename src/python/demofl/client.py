@@ -11,19 +11,22 @@ from __future__ import annotations
 
 import contextlib
 import sys
-from typing import Any, Callable, FrozenSet, Iterable, Iterator, Mapping, MutableMapping, Optional, Sequence, Tuple, Union
+from typing import TYPE_CHECKING, Any, Callable, FrozenSet, Iterable, Iterator, Mapping, MutableMapping, Optional, Sequence, Union
 
+from ._channel import CANCEL, FINISH, RESTART, Channel, is_one_of_several_ranks
 from ._classes import numbered
 from ._exchange import ArrayExchange, Exchange
-from ._figures import count_of, figures_of, update_of
+from ._figures import Report, count_of, figures_of, update_of
 from ._ignored_keys import read_by
 from ._records import known_codes
-from ._script import CANCEL, FINISH, RESTART, Channel
 from ._script import Script as Script  # noqa: F401
 from ._script import ScriptError as ScriptError
 from ._seeding import seeded
 from ._warnings import sent_to
-from .trainer import Evaluation, JobRefused, Parameters, Plan, TrainingCancelled
+from .trainer import JobRefused, Parameters, Plan, TrainingCancelled
+
+if TYPE_CHECKING:
+    from ._torch.rank_channel import RankChannel
 
 
 class LocalRound:
@@ -35,12 +38,15 @@ class LocalRound:
     def __init__(self, plan: Plan, cancelled: Callable[[], bool]) -> None:
         self.plan = plan
         self._cancelled = cancelled
-        self._report: Optional[Tuple[int, Evaluation]] = None
+        self._report: Optional[Report] = None
         self._refusal: Optional[ValueError] = None
 
     @property
     def cancelled(self) -> bool:
-        """Whether the round has closed without this party. The script may then skip to the next round without a report."""
+        """Whether the round has closed without this party. The script may then skip to the next round without a report.
+
+        With several ranks, all must read it at the same points, and all get the same answer.
+        """
         return self._cancelled()
 
     def report(self, examples: int, *, loss: Optional[float] = None, accuracy: Optional[float] = None, **metrics: Any) -> None:
@@ -53,7 +59,7 @@ class LocalRound:
             raise RuntimeError("report() was called twice in one round; call it once, after the last epoch")
         try:
             count = count_of(examples)
-            self._report = count, figures_of(count, {"loss": loss, "accuracy": accuracy, **metrics})
+            self._report = Report(count, figures_of(count, {"loss": loss, "accuracy": accuracy, **metrics}))
         except ValueError as error:
             self._refusal = error
             raise
@@ -62,7 +68,7 @@ class LocalRound:
 def rounds(
     model: Any, *, evaluate: Optional[Callable[[], Mapping[str, Any]]] = None, local: Union[str, type, Sequence[Union[str, type]]] = (),
     local_path: Optional[str] = None, shared: Union[str, type, Sequence[Union[str, type]]] = (), check_frozen: bool = True,
-    ignore_warnings: Iterable[str] = (), classes: Any = None,
+    ignore_warnings: Iterable[str] = (), classes: Any = None, per_rank: Optional[bool] = None,
 ) -> Iterator[LocalRound]:
     """Yields once for each training round, with the global model loaded into ``model``. Ends when the job does.
 
@@ -75,27 +81,42 @@ def rounds(
         For a PyTorch module, as in :class:`~demofl.pytorch.PyTorchTrainer`.
     classes
         The class names in the order of their numbers, such as ``dataset.classes``. They are compared with those of the start file.
+    per_rank
+        With several ranks: True if each reports its own ``examples``, which are added, and False if each reports the whole site's. By
+        default, numbers that differ are added, and so is the length of a ``DistributedSampler``, while its dataset's length counts once.
+        Any other number counts once, with a warning. Means are averaged over the ranks, and ``(sum, count)`` pairs are added.
     ignore_warnings
         The codes of warnings that you expect about this script.
 
     With a dict, read its arrays at the start of each round, and store the trained ones in it. ``evaluate`` finds a module in ``eval()``.
     When the loop ends, ``model`` holds the final model; under ``demofl.join`` only with ``keep_model=True``, and if the job has ended.
     A streamed dataset restarts in each round, so shuffle it with a new seed, as in ``dataset.shuffle(seed=arguments.seed)``.
+
+    Under a :class:`Script` with a launcher, every rank calls this with its module, which may use DDP or FSDP2. The call initialises
+    ``torch.distributed`` unless the script has done so. Each rank after the first adds ``.rankN`` to ``local_path``.
     """
     ignored = known_codes(ignore_warnings)
     if isinstance(model, MutableMapping):
         if local or local_path or shared:
             raise ValueError("local=, local_path= and shared= need a PyTorch module; leave local arrays out of the dict")
+        if is_one_of_several_ranks():
+            raise TypeError("a script with several ranks needs a PyTorch module; pass that to rounds(), or start one process")
         return _serve(ArrayExchange(model, numbered(classes)), evaluate, Channel.inherited(), ignored)
     if "torch" in sys.modules and isinstance(model, sys.modules["torch"].nn.Module):
         from ._torch.exchange import ModuleExchange
+        if is_one_of_several_ranks():
+            from ._torch.rank_channel import RankChannel, RankExchange
+            from ._torch.ranks import Ranks
+            ranks = Ranks()
+            part = RankExchange(model, local, ranks.own_file(local_path), shared, check_frozen, numbered(classes))
+            return _serve(part, evaluate, RankChannel(ranks, part, per_rank), ignored)
         exchange = ModuleExchange(model, local, local_path, shared, check_frozen, numbered(classes))
         return _serve(exchange, evaluate, Channel.inherited(), ignored)
     raise TypeError(f"rounds() takes a PyTorch module or a dict of NumPy arrays, not a {type(model).__name__}")
 
 
 def _serve(
-    model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]], channel: Channel, ignored: FrozenSet[str],
+    model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]], channel: Union[Channel, RankChannel], ignored: FrozenSet[str],
 ) -> Iterator[LocalRound]:
     with contextlib.closing(channel), sent_to(channel.notices.add):
         channel.reply((evaluate is not None, ignored))
@@ -109,37 +130,42 @@ def _serve(
                 yield from _train(model, channel, *arguments)
             elif method == "evaluate" and evaluate is not None:
                 with seeded(arguments[1]), model.evaluation(*arguments):
-                    channel.reply(_evaluation(evaluate()))
+                    own = _evaluation(evaluate())
+                    channel.reply((channel.report_of(own, "evaluation") or own).figures)
             elif method != CANCEL:
                 channel.reply(_answer(model, method, *arguments))
+            del request, arguments  # or two models would be held while the next one arrives
     # The rest of the script would take a half-trained model for the result.
     raise SystemExit("demofl: the process that started this script has ended")
 
 
-def _train(model: Exchange, channel: Channel, parameters: Parameters, plan: Plan) -> Iterator[LocalRound]:
+def _train(model: Exchange, channel: Union[Channel, RankChannel], parameters: Parameters, plan: Plan) -> Iterator[LocalRound]:
     current = LocalRound(plan, channel.poll)
     try:
         with seeded(plan), model.training(parameters, plan), read_by("the script's loop", plan) as tracked:
             current.plan = tracked
+            channel.begin_round()
             yield current
+            report = channel.report_of(current._report, "training")
             if current.cancelled:
                 raise TrainingCancelled(f"round {plan.round} is over")
-            if current._report is None:
+            if report is None:
                 raise ScriptError("the script's loop did not call report(); end each round with round.report(examples, loss=...)")
-        channel.reply(update_of(model.trained(parameters), *current._report))
+        channel.reply(update_of(model.trained(parameters), *report))
     except (ScriptError, TrainingCancelled, ValueError) as error:
         channel.reply(error)
     except GeneratorExit:  # the script has left its loop
-        if current._report is None and current._refusal is not None:
+        if current._report is None and current._refusal is not None and isinstance(channel, Channel):
             channel.reply(current._refusal)
         raise
 
 
-def _evaluation(result: Any) -> Evaluation:
+def _evaluation(result: Any) -> Report:
     if not isinstance(result, Mapping) or result.get("examples") is None or (result.get("loss") is None and result["examples"] != 0):
         raise TypeError('evaluate= must return a dict such as {"examples": 200, "loss": 0.3}')
     means = dict(result)
-    return figures_of(count_of(means.pop("examples"), least=0), means)
+    count = count_of(means.pop("examples"), least=0)
+    return Report(count, figures_of(count, means))
 
 
 def _answer(model: Exchange, method: str, *arguments: Any) -> Any:

@@ -41,7 +41,7 @@ class LightningTrainer(PyTorchTrainer):
         The module's schedulers are meant to restart in each round, so that gives no warning.
     options
         Other arguments of Lightning's ``Trainer``, such as ``accumulate_grad_batches``, ``precision``, ``callbacks`` or ``accelerator``,
-        which is ``"cpu"`` by default. More than one device is refused.
+        which is ``"cpu"`` by default. For more than one device, fit in a :class:`~demofl.client.Script` with a launcher.
 
     The training loss is the one that ``training_step`` returns, or else its logged ``train_loss`` or ``loss``. ``steps`` counts the steps
     of all optimisers, and ``max_grad_norm`` needs automatic optimisation. Lightning's logger, checkpoints and progress bar are off by

@@ -24,6 +24,7 @@ from ._torch.optimizers import OptimizerFactory as OptimizerFactory
 from ._torch.optimizers import factory_of
 from ._torch.private import ClippedGradients, poisson_sample, require_separable
 from ._torch.selection import Patterns, Selection
+from ._torch.shards import region_of
 from ._torch.state import ModuleState, array_of, checksum, is_continuous, spelling
 from ._torch.steps import Scheduler, Steps
 from ._warnings import Notice, Notices, deliver, sent_to, warn_without_raising
@@ -254,7 +255,7 @@ class PyTorchTrainer:
             if not selection.default():
                 raise ValueError("the module has no tensor to average: all are frozen or local")
             selection.warn_of_omissions(selection.default(), of_frozen=False)
-            selection.save_start(path, self._checks_frozen, self._classes)
+            selection.start(self._checks_frozen, self._classes).save(path)
 
     def load_result(self, parameters: Parameters) -> None:
         """Puts the federation's model and this party's local tensors into the module. :func:`demofl.run` ends with this call."""
@@ -366,6 +367,8 @@ def tensors_of(model: torch.nn.Module) -> Parameters:
     """Copies of all the module's floating point and complex tensors as float32 arrays, by name, also frozen and tied ones."""
     selection = Selection(model)
     selection.require_supported()
+    if selection.state.sharded:
+        raise ValueError("the module is sharded, so this rank has only a part of it; read the model from the run's result")
     return selection.state.read(name for name, tensor in selection.state.tensors.items() if is_continuous(tensor))
 
 
@@ -377,4 +380,5 @@ def load(model: torch.nn.Module, parameters: Parameters, *, strict: bool = True)
     """
     selection, parameters = Selection(model), spelling(parameters, model)
     selection.check_result({name: array.shape for name, array in parameters.items()}, strict)
-    selection.state.write(parameters)
+    sharded = selection.state.sharded
+    selection.state.write({name: array[region_of(sharded[name])] if name in sharded else array for name, array in parameters.items()})

@@ -49,7 +49,7 @@ class ModuleExchange:
 
     def save_start(self, path: str) -> None:
         with self._selection() as selection:
-            selection.save_start(path, self._checks_frozen, self._classes)
+            selection.start(self._checks_frozen, self._classes).save(path)
 
     def keep_state(self, path: Optional[str], resume: bool) -> None:
         with self._modes.training():

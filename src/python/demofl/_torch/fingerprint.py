@@ -12,6 +12,7 @@ import numpy as np
 import torch
 
 from .._vectors import uncompiled
+from .shards import is_sharded, values_at
 from .state import real_view
 
 # The first four constants define the stored format.
@@ -90,9 +91,11 @@ def _sketches_of(tensors: Mapping[str, torch.Tensor]) -> Dict[str, Sketch]:
 
 
 def _sample_of(tensor: torch.Tensor) -> torch.Tensor:
-    values = real_view(tensor.detach()).reshape(-1)
-    if len(values) > _SAMPLE:
-        values = values[torch.arange(_SAMPLE, device="cpu") * _STRIDE % len(values)]
+    whole = real_view(tensor.detach())
+    positions = torch.arange(min(whole.numel(), _SAMPLE), device="cpu")
+    if whole.numel() > _SAMPLE:
+        positions = positions * _STRIDE % whole.numel()
+    values = values_at(whole, positions) if is_sharded(whole) else whole.reshape(-1)[positions]
     return values.to("cpu", torch.float32).nan_to_num(0, 0, 0)
 
 

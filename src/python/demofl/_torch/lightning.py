@@ -203,7 +203,7 @@ def _require_one_device(count: int) -> None:
     if count > 1:
         raise ValueError(
             f"devices= and num_nodes= select {count} devices, and a party trains on one, because Lightning would start a copy of the "
-            "party's process for each; pass devices=1, or a GPU's index as in devices=[1]")
+            "party's process for each; pass devices=1 or a GPU's index as in devices=[1], or fit in a demofl.client.Script with launcher=")
 
 
 def _feed(batches: Callable[[], Iterable[Batch]], length: Optional[int], plan: Plan) -> _Feed:

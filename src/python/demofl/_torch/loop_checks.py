@@ -12,6 +12,7 @@ import torch
 
 from .._warnings import warn, warn_if_repeated
 from ..trainer import Plan
+from .shards import local_part
 from .state import checksum
 
 
@@ -61,7 +62,8 @@ class LoopChecks:
             if issubclass(type(value), torch.optim.Optimizer):
                 states = vars(value).get("state", {})
                 first: dict = next((states[parameter] for parameter in self._model.parameters() if parameter in states), {})
-                tensors += [item for item in first.values() if type(item) is torch.Tensor and item.layout == torch.strided]
+                parts = map(local_part, first.values())
+                tensors += [item for item in parts if type(item) is torch.Tensor and item.layout == torch.strided]
         return tensors
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
-from typing import Collection, Dict, Iterator, List, Mapping, Sequence, Set, Union
+from typing import Collection, Dict, Iterator, List, Mapping, NamedTuple, Sequence, Set, Union
 
 import torch
 
@@ -19,6 +19,17 @@ from .state import ModuleState, checksum, is_continuous, listed, paths_of, real_
 
 Patterns = Union[str, type, Sequence[Union[str, type]]]
 """Names of tensors or submodules, with shell wildcards, or module classes."""
+
+
+class Start(NamedTuple):
+    """The content of a start file."""
+
+    arrays: Parameters
+    buffers: List[str]
+    metadata: Dict[str, str]
+
+    def save(self, path: str) -> None:
+        safetensors.save(path, self.arrays, buffers=self.buffers, metadata=self.metadata)
 
 
 class Selection:
@@ -42,12 +53,12 @@ class Selection:
         """The tensors of a new start file. A tied weight has its first name."""
         return [name for name in self._candidates() if self._is_trained(name) or self._is_optional_default(name)]
 
-    def save_start(self, path: str, checks_frozen: bool, classes: Classes) -> None:
-        """Writes the tensors of :meth:`default`, says which of them are buffers, and adds the fingerprint of the frozen parameters."""
+    def start(self, checks_frozen: bool, classes: Classes) -> Start:
+        """The tensors of :meth:`default`, with the fingerprint of the frozen parameters and the classes."""
         names = self.default()
         buffers = [name for name in names if name not in self.state.parameters]
         metadata = with_classes(self.start_metadata(names) if checks_frozen else {}, classes)
-        safetensors.save(path, self.state.read(names), buffers=buffers, metadata=metadata)
+        return Start(self.state.read(names), buffers, metadata)
 
     def start_metadata(self, names: Collection[str]) -> Dict[str, str]:
         """The fingerprint of the parameters that a start file with these tensors leaves out."""
@@ -59,7 +70,7 @@ class Selection:
 
     def load(self, arrays: Parameters) -> None:
         """Loads a job's model. Tensors that it leaves out get the owner's values back, if an earlier job has overwritten them."""
-        self.check_job({name: array.shape for name, array in arrays.items()})
+        self.check_job({name: self.state.whole_shape(name, array) for name, array in arrays.items()})
         state = self.state
         shared = {name: array for name, array in arrays.items() if name not in self.local}
         # Integer buffers belong to the local state.
@@ -144,7 +155,11 @@ class Selection:
                 "name them in local=, or in shared= and write a new start file")
 
     def _owners_values(self) -> Dict[str, torch.Tensor]:
-        return {**self.state.tensors, **originals.of(self.state)}
+        values = {**self.state.tensors, **originals.of(self.state)}
+        for name, whole in self.state.sharded.items():
+            values[name] = type(whole).from_local(
+                values[name], whole.device_mesh, whole.placements, run_check=False, shape=whole.shape, stride=whole.stride())
+        return values
 
     def _codes(self, names: Collection[str]) -> Dict[str, torch.Tensor]:
         """The comparable tensors of quantised layers that a job with these tensors leaves out."""
@@ -180,7 +195,7 @@ class Selection:
 
     def _candidates(self) -> List[str]:
         state = self.state
-        return [name for name in state.tensors if state.aliases[name][0] == name and name not in self.local and state.tensors[name].numel()]
+        return [name for name in state.tensors if state.aliases[name][0] == name and name not in self.local and all(state.shape(name))]
 
     def _is_trained(self, name: str) -> bool:
         if name in self.state.parameters:

@@ -10,6 +10,7 @@ import torch
 
 from .._vectors import uncompiled
 from ..trainer import Parameters, Shape
+from .shards import is_sharded, local_part
 
 EXTRA_STATE = "_extra_state"
 _MAX_LISTED = 8
@@ -24,7 +25,9 @@ class ModuleState:
         _require_values(model)
         self.model = model
         self.tensors: Dict[str, torch.Tensor] = {}
-        """Dense tensors, including those in extra state."""
+        """Dense tensors, including those in extra state. Of a sharded tensor, this rank's part."""
+        self.sharded: Dict[str, Any] = {}
+        """The DTensors themselves."""
         self.unsupported: Dict[str, str] = {}
         """The reason why an entry cannot be averaged, by its name."""
         self.extra: Dict[str, Any] = {}
@@ -35,12 +38,15 @@ class ModuleState:
         self.quantised: Dict[str, torch.Tensor] = {}
         """The constants of frozen, quantised layers. Those that ``state_dict()`` computes are not in ``tensors``."""
         quantised_layers = {path for path, layer in self.modules.items() if _is_quantised(layer)}
-        again = model.state_dict()
+        again = model.state_dict(keep_vars=True)
         for name, value in model.state_dict().items():
             if name.rpartition(".")[2] == EXTRA_STATE:
                 self._add_extra(name, value)
             elif not torch.is_tensor(value):
                 self.unsupported[name] = "quantised" if "_packed_params" in name else "not a tensor"
+            elif is_sharded(value):
+                self.sharded[name] = again[name]
+                self.tensors[name] = local_part(value)
             elif not _is_dense(value):
                 self.unsupported[name] = "quantised" if value.is_quantized else "sparse"
             elif value.data_ptr() == again[name].data_ptr():
@@ -51,7 +57,7 @@ class ModuleState:
                 self.unsupported[name] = "a copy made by state_dict()"
         groups: Dict[Hashable, List[str]] = {}
         for name, tensor in self.tensors.items():
-            groups.setdefault(_memory(tensor), []).append(name)
+            groups.setdefault(_memory(self.sharded.get(name, tensor)), []).append(name)
         self.aliases = {name: group for group in groups.values() for name in group}
         """All names of a tensor, by each of them. A tied weight has several."""
         self.parameters = {
@@ -69,7 +75,11 @@ class ModuleState:
 
     def shape(self, name: str) -> Shape:
         """The shape in a job. A complex tensor has a last dimension of 2: the real and imaginary parts."""
-        return tuple(real_view(self.tensors[name]).shape)
+        return tuple(real_view(self.sharded.get(name, self.tensors[name])).shape)
+
+    def whole_shape(self, name: str, array: np.ndarray) -> Shape:
+        """The shape in the job of an array, which for a sharded tensor is this rank's part."""
+        return self.shape(name) if name in self.sharded and array.shape == self.tensors[name].shape else array.shape
 
     def read(self, names: Iterable[str]) -> Parameters:
         """Float32 copies."""
@@ -201,6 +211,8 @@ def _is_dense(tensor: torch.Tensor) -> bool:
 
 
 def _memory(tensor: torch.Tensor) -> Hashable:
+    if is_sharded(tensor):  # a rank's part may be empty, and then has no address
+        return id(tensor)
     return tensor.device, tensor.data_ptr() or id(tensor), tensor.dtype, tensor.shape, tensor.stride()
 
 
