@@ -27,7 +27,14 @@ storage: {}
 data: {}
 # A site's trainer container, with at least an image. It also gets /data, and runs as user 1654.
 # For `trainer: unix:trainer.sock` in node.yaml, it listens on unix:/run/trainer/trainer.sock.
+# Its home is /tmp, and its /dev/shm counts towards its memory.
 trainer: {}
+# The trainer's NVIDIA GPUs. Name other devices in trainer.resources.limits.
+gpus: 0
+# The size of the largest start file, at 4 bytes for each averaged parameter. The pod's memory, its scratch space and its claim for one job
+# follow from it, unless `container`, `trainer` or `storage` set them. Add a frozen base, activations and further ranks in trainer.resources.
+# Kubernetes cannot change an installed claim's template, so in an upgrade also give its present size in `storage`.
+modelMegabytes: 0
 
 # A server's Service, which has the ports of the roster. The roster's host name must lead to it.
 # For the type NodePort, those ports must be in the cluster's range, which is usually 30000 to 32767.

@@ -30,6 +30,9 @@
 {{- else if and .Values.data (not (pick $kit.config "data" "dataset" "trainer")) }}
   {{- fail "node.yaml does not use the data volume. Add a line such as `data: data.csv`, or remove the value `data`." }}
 {{- end }}
+{{- if and .Values.gpus (not .Values.trainer) }}
+  {{- fail "Only a trainer uses GPUs. Set trainer.image, or remove the value `gpus`." }}
+{{- end }}
 {{- if and .Values.folder (not (regexMatch `^\w[\w.-]*(/\w[\w.-]*)*/?$` .Values.folder)) }}
   {{- fail "folder must be a path below /var/lib/demofl, without that prefix. Write it as in --set folder=runs/restored." }}
 {{- end }}

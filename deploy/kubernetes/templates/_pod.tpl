@@ -85,6 +85,9 @@ volumes:
   - { name: trainer, emptyDir: {} }
   - { name: trainer-tmp, emptyDir: {} }
   {{- end }}
+  {{- if include "demofl.needsSharedMemory" . }}
+  - { name: demofl-shm, emptyDir: { medium: Memory } }
+  {{- end }}
 keys:
   - { name: secret, mountPath: /run/secrets/demofl, readOnly: true }
   - { name: {{ $isServer | ternary "keys" "demofl-state" }}, mountPath: /run/demofl-keys }
@@ -107,6 +110,9 @@ main:
 trainer:
   - { name: trainer, mountPath: /run/trainer }
   - { name: trainer-tmp, mountPath: /tmp }
+  {{- if include "demofl.needsSharedMemory" . }}
+  - { name: demofl-shm, mountPath: /dev/shm }
+  {{- end }}
   {{- if .Values.data }}
   - { name: data, mountPath: /data, readOnly: true }
   {{- end }}

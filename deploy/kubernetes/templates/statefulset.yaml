@@ -18,6 +18,15 @@
     {{- $_ = set .httpGet "scheme" "HTTPS" }}
   {{- end }}
 {{- end }}
+{{- if .Values.modelMegabytes }}
+  {{- $sizes := include "demofl.sizes" . | fromYaml }}
+  {{- $_ = mergeOverwrite $main.resources $sizes.container }}
+  {{- $_ = mergeOverwrite (first $base.spec.volumeClaimTemplates).spec.resources $sizes.claim }}
+{{- end }}
+{{- /* The node answers its probes once its trainer has loaded, for which it gets an hour. */}}
+{{- if .Values.trainer }}
+  {{- $_ = set $main.startupProbe "failureThreshold" 720 }}
+{{- end }}
 {{- include "demofl.merge" (list $main .Values.container) }}
 
 {{- /* Kubernetes mounts a Secret readable for a group, and DemoFl refuses such a key. */}}
@@ -29,7 +38,8 @@
 
 {{- /* As a sidecar, the trainer starts before the node and stops after it. It sees no keys. */}}
 {{- with .Values.trainer }}
-  {{- $trainer := dict "name" "trainer" "restartPolicy" "Always" "securityContext" (deepCopy $main.securityContext) }}
+  {{- $trainer := include "demofl.trainer" $ | fromYaml }}
+  {{- $_ = set $trainer "securityContext" (deepCopy $main.securityContext) }}
   {{- $_ = set $trainer "volumeMounts" $storage.trainer }}
   {{- include "demofl.merge" (list $trainer .) }}
   {{- $first = append $first $trainer }}

@@ -21,6 +21,16 @@ internal static class NodeCodes
         "Lower the learning rate, and check the data for missing or extreme values."
     );
 
+    public static readonly DiagnosticCode TrainerAwaited = new(
+        "trainer-awaited",
+        Owner,
+        "A node that stays is waiting for its trainer, which may still be loading. It joins its server once the trainer answers.",
+        "If the trainer is already running, correct `--trainer`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode MetricsMissing = new(
         "metrics-missing",
         Owner,

@@ -23,6 +23,9 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     /// <inheritdoc cref="NodeHost.OwnTrainers"/>
     public IReadOnlyDictionary<string, IInProcessTrainer>? OwnTrainers { get; init; }
 
+    /// <summary>Whether a trainer may take any time to load its model and data.</summary>
+    public bool AwaitsTrainers { get; init; }
+
     /// <summary>The unnamed dataset, or else the first by name.</summary>
     public NodeDataset First => _datasets.Values.First();
 
@@ -115,6 +118,13 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         try
         {
             await _trainers[^1].RequireReadyAsync(TrainerPatience, cancellation);
+            return _trainers[^1];
+        }
+        catch (TrainerException) when (AwaitsTrainers)
+        {
+            string text = $"Waiting for the trainer at {address}. If it is already running, correct --trainer.";
+            DiagnosticSink.Report(NodeCodes.TrainerAwaited.Of(spec, text));
+            await _trainers[^1].RequireReadyAsync(TimeSpan.MaxValue, cancellation);
             return _trainers[^1];
         }
         catch (TrainerException e)

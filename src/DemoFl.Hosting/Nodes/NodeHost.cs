@@ -117,6 +117,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         {
             OtherTrainers = [.. Beside.Select(party => party.Data)],
             OwnTrainers = OwnTrainers,
+            AwaitsTrainers = Stays,
         };
         var keys = new List<IdentityKey>();
         try

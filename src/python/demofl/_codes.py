@@ -268,6 +268,7 @@ CODES = {
     "totals-read-as-data": ("warning", "owner"),
     "totals-skipped": ("warning", "owner"),
     "trainer-address-shared": ("warning", "owner"),
+    "trainer-awaited": ("note", "owner"),
     "trainer-data-changes": ("warning", "owner"),
     "trainer-ignores-key": ("warning", "owner"),
     "trainer-method-unused": ("warning", "owner"),

@@ -81,6 +81,7 @@ public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
     [InlineData("north", $"{ChartKits.Spare} --set data.emptyDir.medium=Memory", "names a policy")]
     [InlineData("north", $"{ChartKits.Site} --set trainer.image=mine", "does not use the trainer")]
     [InlineData("north", $"{ChartKits.Site} --set env[0].name=HTTPS_PROXY", "would block the proxy")]
+    [InlineData("north", $"{ChartKits.Site} --set gpus=1", "Only a trainer")]
     [InlineData("north", $"{ChartKits.Site} --set backup.claim=backups", "Only a server")]
     [InlineData("north", $"{ChartKits.Site} --set folder=runs/restored", "Only a server")]
     [InlineData("s1", $"{ChartKits.Server},files.key=keys/s1.key", "holds a private key")]
@@ -147,6 +148,10 @@ public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
     [HelmTheory]
     [InlineData("s1", $"{ChartKits.Server} --set service.type=NodePort", "nodePort: 7071")]
     [InlineData("s1", $"{FullServer},container.image=mine -s templates/backup.yaml", "image: \"mine\"")]
+    [InlineData("north", $"{TrainerSite},gpus=2", "nvidia.com/gpu: 2")]
+    [InlineData("north", $"{TrainerSite},modelMegabytes=1000", "memory: 9024Mi")]
+    [InlineData("north", TrainerSite, "mountPath: /dev/shm")]
+    [InlineData("s1", $"{ChartKits.Server} --set modelMegabytes=1000", "storage: 18120Mi")]
     [InlineData("north", "--set-file config=gateway.yaml -s templates/network-policy.yaml", "port: 8443")]
     public async Task Chart_AValue_ReachesEveryObjectThatNeedsIt(string name, string options, string expected)
     {
