@@ -35,16 +35,20 @@ internal sealed class BatchLoop
     }
 
     /// <summary>Returns the figures of the last epoch.</summary>
-    public RoundSummary Train(RoundPlan plan)
+    public RoundSummary Train(RoundPlan plan, IReadOnlyList<string> local)
     {
         Parameter[] trainable =
         [
             .. _module.parameters().Where(parameter => parameter.requires_grad).DistinctBy(parameter => parameter.Handle),
         ];
-        Tensor[] received = plan.Proximal == 0 ? [] : [.. trainable.Select(parameter => parameter.detach().clone())];
+        var personal = ModuleTensor.AllOf(_module, local).Where(own => own.IsLocal).Select(own => own.Value.Handle);
+        Parameter[] shared = [.. trainable.ExceptBy(personal, parameter => parameter.Handle)];
+        Tensor[] received = plan.Proximal == 0 ? [] : [.. shared.Select(parameter => parameter.detach().clone())];
         using var optimizer = _optimizer(trainable, plan);
         OptimizerChecks.Check(optimizer, plan);
-        bool trainsBatchNorm = ModuleModes.Layers(_module).Any(layer => layer is BatchNorm { training: true });
+        bool trainsBatchNorm = ModuleModes
+            .Layers(_module)
+            .Any(layer => layer.Module.training && (layer.Module is BatchNorm || ModuleModes.IsScriptedNorm(layer.Module)));
         var random = new Random(plan.Seed);
         var tally = NewTally();
         long[] rows = Rows();
@@ -76,7 +80,7 @@ internal sealed class BatchLoop
         {
             optimizer.zero_grad();
             var objective = Run(batch, tally, plan);
-            foreach (var (parameter, start) in trainable.Zip(received))
+            foreach (var (parameter, start) in shared.Zip(received))
             {
                 objective += (parameter - start).square().sum() * (plan.Proximal / 2);
             }

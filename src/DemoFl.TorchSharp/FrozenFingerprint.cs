@@ -37,6 +37,10 @@ internal static class FrozenFingerprint
         return sketches.Count == 0 ? null : new JsonObject { ["version"] = Version, ["tensors"] = sketches }.ToJsonString();
     }
 
+    /// <summary>Whether a fingerprint covers no tensor. It may still have class names.</summary>
+    public static bool IsEmpty(string fingerprint) =>
+        fingerprint is "" || JsonNode.Parse(fingerprint)?["tensors"] is JsonObject { Count: 0 };
+
     /// <summary>The fingerprint's tensors that a module lacks or has with other values. A later version counts as no fingerprint.</summary>
     public static IEnumerable<string> Different(string fingerprint, ModuleTensor[] module)
     {
@@ -49,7 +53,7 @@ internal static class FrozenFingerprint
         var byName = ModuleTensor.ByName(module);
         return content!["tensors"]!
             .AsObject()
-            .Where(sketch => !byName.TryGetValue(sketch.Key, out var own) || (Covers(own) && !Matches(sketch.Value!, own)))
+            .Where(sketch => !byName.TryGetValue(sketch.Key, out var own) || (!own.IsLocal && Covers(own) && !Matches(sketch.Value!, own)))
             .Select(sketch => sketch.Key);
     }
 

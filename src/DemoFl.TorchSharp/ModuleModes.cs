@@ -2,32 +2,36 @@ namespace DemoFl.Sdk;
 
 /// <summary>
 /// Switches a module's mode. The layers that the owner has put in <c>eval()</c> stay so in training: frozen modules, and single layers
-/// whose parent is in training mode.
+/// whose parent is in training mode. Layers are known by their paths, because a scripted module makes new objects for them in each call.
 /// </summary>
 internal sealed class ModuleModes(nn.Module model)
 {
-    private HashSet<nn.Module> _inEval = InEval(model);
+    private HashSet<string> _inEval = InEval(model);
 
     /// <summary>A module and all its submodules, parents first.</summary>
-    public static IEnumerable<nn.Module> Layers(nn.Module module) => module.children().SelectMany(Layers).Prepend(module);
+    public static IEnumerable<(string Path, nn.Module Module)> Layers(nn.Module module, string path = "") =>
+        Children(module, path).SelectMany(child => Layers(child.Module, child.Path)).Prepend((path, module));
 
     /// <summary>The submodules whose parameters are all frozen. One without parameters, such as dropout, follows its parent.</summary>
-    public static IEnumerable<nn.Module> Frozen(nn.Module module, bool isInFrozen = false)
+    public static IEnumerable<(string Path, nn.Module Module)> Frozen(nn.Module module, string path = "", bool isInFrozen = false)
     {
         bool isFrozen = module.parameters().Any() ? !module.parameters().Any(parameter => parameter.requires_grad) : isInFrozen;
-        var inner = module.children().SelectMany(child => Frozen(child, isFrozen));
-        return isFrozen ? inner.Prepend(module) : inner;
+        var inner = Children(module, path).SelectMany(child => Frozen(child.Module, child.Path, isFrozen));
+        return isFrozen ? inner.Prepend((path, module)) : inner;
     }
+
+    /// <summary>Whether a layer is a scripted normalisation with running statistics. Its class is not known.</summary>
+    public static bool IsScriptedNorm(nn.Module layer) => layer is jit.ScriptModule && layer.has_buffer("running_var");
 
     /// <summary>Runs the work in training or evaluation mode, and restores every layer's mode.</summary>
     public T In<T>(bool training, Func<T> work)
     {
-        var before = Layers(model).Where(layer => !layer.training).ToHashSet();
+        var before = Layers(model).Where(layer => !layer.Module.training).Select(layer => layer.Path).ToHashSet();
 
         // model.eval() between jobs says nothing about single layers.
         _inEval = IsTraining(model) ? InEval(model) : _inEval;
         model.train(training);
-        Apply([.. _inEval, .. Layers(model).Where(layer => !training || !layer.training)]);
+        Apply([.. _inEval, .. Layers(model).Where(layer => !training || !layer.Module.training).Select(layer => layer.Path)]);
         try
         {
             return work();
@@ -41,17 +45,23 @@ internal sealed class ModuleModes(nn.Module model)
     /// <summary>A container passes <c>eval()</c> to its layers, and may not record it itself.</summary>
     private static bool IsTraining(nn.Module module) => module.training && (!module.children().Any() || module.children().Any(IsTraining));
 
-    private static HashSet<nn.Module> InEval(nn.Module model)
+    private static IEnumerable<(string Path, nn.Module Module)> Children(nn.Module module, string path) =>
+        module.named_children().Select(child => (path is "" ? child.name : $"{path}.{child.name}", child.module));
+
+    private static HashSet<string> InEval(nn.Module model)
     {
-        var single = Layers(model).Where(IsTraining).SelectMany(parent => parent.children()).Where(child => !child.children().Any());
-        return [.. Frozen(model).Concat(single).Where(layer => !IsTraining(layer))];
+        var single = Layers(model)
+            .Where(parent => IsTraining(parent.Module))
+            .SelectMany(parent => Children(parent.Module, parent.Path))
+            .Where(child => !child.Module.children().Any());
+        return [.. Frozen(model).Concat(single).Where(layer => !IsTraining(layer.Module)).Select(layer => layer.Path)];
     }
 
-    private void Apply(HashSet<nn.Module> inEval)
+    private void Apply(HashSet<string> inEval)
     {
-        foreach (var layer in Layers(model))
+        foreach (var (path, layer) in Layers(model))
         {
-            layer.train(!inEval.Contains(layer));
+            layer.train(!inEval.Contains(path));
         }
     }
 }

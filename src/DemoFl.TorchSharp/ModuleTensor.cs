@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using DemoFl.Learning;
 
 namespace DemoFl.Sdk;
@@ -17,15 +18,21 @@ internal sealed record ModuleTensor(string[] Names, Tensor Value)
     /// <summary>Whether a start model has it: a trained tensor, or a finite floating-point buffer that training may change.</summary>
     public bool IsShared { get; private init; }
 
-    /// <summary>Whether it is an integer buffer, of which each party has its own.</summary>
-    public bool IsCounter => !IsParameter && !Value.is_floating_point();
+    /// <summary>Whether <see cref="TorchParty.Local"/> names it.</summary>
+    public bool IsLocal { get; private init; }
+
+    /// <summary>Whether each party has its own, which continues from round to round: a local tensor or an integer buffer.</summary>
+    public bool IsKept => IsLocal || (!IsParameter && !Value.is_floating_point());
+
+    /// <summary>Whether it keeps its values, and reports no change, even if a job lists it.</summary>
+    public bool IgnoresJob => IsLocal || PretrainedEmbeddings.IsFrozen(Value);
 
     /// <summary>Call this again after running the module, which may replace its buffers.</summary>
-    public static ModuleTensor[] AllOf(nn.Module module)
+    public static ModuleTensor[] AllOf(nn.Module module, IReadOnlyList<string> local)
     {
         var parameters = module.parameters().Select(parameter => parameter.Handle).ToHashSet();
-        var frozen = ModuleModes.Frozen(module).ToHashSet();
-        var owners = module.named_modules().ToLookup(named => named.name, named => named.module);
+        var frozen = ModuleModes.Frozen(module).Select(layer => layer.Path).ToHashSet();
+        var owners = ModuleModes.Layers(module).ToLookup(layer => layer.Path, layer => layer.Module);
         var entries = module.state_dict().Where(entry => entry.Value is { IsInvalid: false } && entry.Value.numel() > 0);
         return
         [
@@ -39,20 +46,26 @@ internal sealed record ModuleTensor(string[] Names, Tensor Value)
                 throw new NotSupportedException($"The tensor '{names[0]}' is complex or sparse. Use dense, real tensors.");
             }
 
-            string[] path = names[0].Split('.');
-            var owner = owners[string.Join('.', path[..^1])].FirstOrDefault() ?? module;
+            string path = string.Join('.', names[0].Split('.')[..^1]);
+            var owner = owners[path].FirstOrDefault() ?? module;
             bool isParameter = parameters.Contains(value.Handle);
-            bool isStatistic = owner is TorchSharp.Modules.NormBase && value.is_floating_point();
+            bool isStatistic = (owner is TorchSharp.Modules.NormBase || ModuleModes.IsScriptedNorm(owner)) && value.is_floating_point();
             bool isTrained = isParameter ? value.requires_grad : isStatistic && owner.training;
-            bool mayChange = !isParameter && !isStatistic && value.is_floating_point() && !frozen.Contains(owner);
+            bool mayChange = !isParameter && !isStatistic && value.is_floating_point() && !frozen.Contains(path);
+            bool isLocal = local.Any(pattern => names.Any(name => Matches(pattern, name)));
             return new ModuleTensor(names, value)
             {
                 IsParameter = isParameter,
-                IsTrained = isTrained,
-                IsShared = isTrained || (mayChange && value.isfinite().all().ToBoolean()),
+                IsLocal = isLocal,
+                IsTrained = isTrained && !isLocal,
+                IsShared = !isLocal && (isTrained || (mayChange && value.isfinite().all().ToBoolean())),
             };
         }
     }
+
+    /// <summary>Whether a pattern with wildcards names a tensor, or a submodule that has it.</summary>
+    public static bool Matches(string pattern, string name) =>
+        FileSystemName.MatchesSimpleExpression($"{pattern}.*", $"{name}.", ignoreCase: false);
 
     /// <summary>The reason why a model does not fit a module or lacks a tensor that it trains, or null.</summary>
     public static string? Mismatch(ModuleTensor[] module, IReadOnlyList<TensorShape> model)
@@ -82,7 +95,7 @@ internal sealed record ModuleTensor(string[] Names, Tensor Value)
     public static ModuleTensor[] Absent(ModuleTensor[] module, IEnumerable<string> names)
     {
         var listed = names.ToHashSet();
-        return [.. module.Where(own => !listed.Overlaps(own.Names))];
+        return [.. module.Where(own => !own.IsLocal && !listed.Overlaps(own.Names))];
     }
 
     public static float[] FloatsOf(Tensor values) =>

@@ -17,10 +17,24 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
     private static readonly ConditionalWeakTable<nn.Module, Dictionary<string, long>> Results = [];
 
     private readonly ModuleModes _modes = new(module);
+    private readonly KeptTensors _kept = new();
+    private bool _isSampled;
 
-    /// <summary>The party's integer buffers after its last two rounds of <see cref="_run"/>. The last round may be repeated.</summary>
-    private readonly SortedList<int, Dictionary<string, long[]>> _counters = [];
-    private string _run = "";
+    public IReadOnlyList<string> Local
+    {
+        get;
+        set
+        {
+            ArgumentNullException.ThrowIfNull(value);
+            var names = module.state_dict().Keys;
+            if (value.FirstOrDefault(pattern => !names.Any(name => ModuleTensor.Matches(pattern, name))) is { } unknown)
+            {
+                throw new ArgumentException($"The local name '{unknown}' matches no tensor. Use a name of state_dict().", nameof(value));
+            }
+
+            field = [.. value];
+        }
+    } = [];
 
     public bool ChecksFrozen { get; set; } = true;
 
@@ -34,7 +48,8 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         });
 
     /// <summary>A trainer without data, which only reads and loads weights.</summary>
-    public static ModuleTrainer Without(nn.Module module) => new(module, train: null, evaluate: null);
+    public static ModuleTrainer Without(nn.Module module, IReadOnlyList<string> local) =>
+        new(module, train: null, evaluate: null) { Local = local };
 
     public override ModelWeights Start() => Use(training: true, tensors =>
         {
@@ -59,18 +74,21 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
 
     public override string? Objection(OfferedJob job) =>
         Use(training: true, tensors =>
-            ModuleTensor.Mismatch(tensors, job.Tensors) ?? (ChecksFrozen ? FrozenObjection(tensors, job) : null)
-        );
+        {
+            _isSampled = job.IsSampled;
+            ReportListed(tensors, job);
+            return ModuleTensor.Mismatch(tensors, job.Tensors) ?? (ChecksFrozen ? FrozenObjection(tensors, job) : null);
+        });
 
     public override RoundSummary Train(ModelWeights weights, RoundPlan plan) => Lend(weights, plan, training: true, tensors =>
         {
             var constant = ModuleTensor
                 .Absent(tensors, weights.Names)
-                .Where(own => !own.IsCounter)
+                .Where(own => !own.IsKept)
                 .ToDictionary(own => own.Name, own => own.Checksum());
             module.zero_grad();
             var summary = plan.IsRepeatable ? Seeded(plan) : train!(plan);
-            var after = ModuleTensor.ByName(ModuleTensor.AllOf(module));
+            var after = ModuleTensor.ByName(ModuleTensor.AllOf(module, Local));
             if (constant.Keys.FirstOrDefault(name => after[name].Checksum() != constant[name]) is { } changed)
             {
                 throw new InvalidOperationException(
@@ -78,19 +96,12 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
                 );
             }
 
-            foreach (string name in weights.Names.ToArray())
+            foreach (string name in weights.Names.Where(name => !after[name].IgnoresJob).ToArray())
             {
                 weights[name] = after[name].Trained(weights[name]);
             }
 
-            _counters[plan.Round] = after
-                .Where(named => named.Value.IsCounter)
-                .ToDictionary(named => named.Key, named => IntegersOf(named.Value.Value));
-            if (_counters.Count > 2)
-            {
-                _counters.RemoveAt(0);
-            }
-
+            Keep(after.Values.DistinctBy(own => own.Name), plan);
             return summary;
         });
 
@@ -117,12 +128,29 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
             return model;
         });
 
-    private static long[] IntegersOf(Tensor values) => values.detach().cpu().to_type(ScalarType.Int64).reshape(-1).data<long>().ToArray();
+    private static void ReportListed(ModuleTensor[] tensors, OfferedJob job)
+    {
+        var names = job.Tensors.Select(shape => shape.Name).ToHashSet();
+        ModuleTensor[] listed = [.. tensors.Where(own => names.Overlaps(own.Names))];
+        string[] buffers = [.. listed.Where(own => own is { IsShared: true, IsTrained: false }).Select(own => $"'{own.Name}'")];
+        if (buffers.Length > 0)
+        {
+            string text = $"The job averages the buffers {string.Join(", ", buffers)}. Name a party's own tensors in TorchParty.Local.";
+            DiagnosticSink.Report(TrainerCodes.BuffersAveraged.Of(text));
+        }
+
+        if (listed.FirstOrDefault(own => own.IsLocal) is { } local)
+        {
+            string text = $"'{local.Name}' is local, but the job lists it. Give every party and TorchParty.WeightsOf the same local names.";
+            DiagnosticSink.Report(TrainerCodes.LocalTensorsListed.Of(local.Name, text));
+        }
+    }
 
     private static string? FrozenObjection(ModuleTensor[] tensors, OfferedJob job)
     {
         string[] averaged = [.. job.Tensors.Select(shape => shape.Name)];
-        if (job.FrozenFingerprint is "" && ModuleTensor.Absent(tensors, averaged).FirstOrDefault(FrozenFingerprint.Covers) is { } frozen)
+        bool isUnchecked = FrozenFingerprint.IsEmpty(job.FrozenFingerprint);
+        if (isUnchecked && ModuleTensor.Absent(tensors, averaged).FirstOrDefault(FrozenFingerprint.Covers) is { } frozen)
         {
             DiagnosticSink.Report(
                 TrainerCodes.FrozenWeightsUnchecked.Of(
@@ -150,6 +178,18 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         return null;
     }
 
+    private void Keep(IEnumerable<ModuleTensor> tensors, RoundPlan plan)
+    {
+        ModuleTensor[] kept = [.. tensors.Where(own => own.IsKept)];
+        if (plan.Round > 1 && _kept.IsEmpty && !_isSampled && kept.Any(own => own.IsLocal && own.Value.requires_grad))
+        {
+            string text = $"{plan.Party} first trains in round {plan.Round}, so its local tensors start from the module's values.";
+            DiagnosticSink.Report(TrainerCodes.LocalStateMissing.Of(plan.Party, text));
+        }
+
+        _kept.Keep(plan.Round, kept);
+    }
+
     private RoundSummary Seeded(RoundPlan plan)
     {
         lock (Seeding)
@@ -173,23 +213,20 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         lock (module)
         {
             using var scope = NewDisposeScope();
-            return _modes.In(training, () => work(ModuleTensor.AllOf(module)));
+            PretrainedEmbeddings.Register(module);
+            return _modes.In(training, () => work(ModuleTensor.AllOf(module, Local)));
         }
     }
 
     private RoundSummary Lend(ModelWeights weights, RoundPlan plan, bool training, Func<ModuleTensor[], RoundSummary> work) =>
         Use(training, tensors =>
         {
-            if (_run != plan.Run)
-            {
-                _run = plan.Run;
-                _counters.Clear();
-            }
+            _kept.SwitchTo(plan.Run);
 
             // A frozen base can fill the machine, so it is copied only if the job overwrites it.
             var overwritten = weights.Names.ToHashSet();
             var originals = tensors
-                .Where(own => !own.IsParameter || overwritten.Overlaps(own.Names))
+                .Where(own => !own.IsParameter || own.IsLocal || overwritten.Overlaps(own.Names))
                 .ToDictionary(own => own.Name, own => own.Value.detach().clone());
             try
             {
@@ -199,23 +236,23 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
             finally
             {
                 module.zero_grad();
-                foreach (var own in ModuleTensor.AllOf(module).Where(own => originals.ContainsKey(own.Name)))
+                foreach (var own in ModuleTensor.AllOf(module, Local).Where(own => originals.ContainsKey(own.Name)))
                 {
                     own.Write(originals[own.Name]);
                 }
             }
         });
 
-    /// <summary>Loads a model, and the party's integer buffers as they were after so many rounds.</summary>
+    /// <summary>Loads a model, and the party's own tensors as they were after so many rounds.</summary>
     private void Write(ModuleTensor[] tensors, ModelWeights model, int rounds)
     {
         var byName = ModuleTensor.ByName(tensors);
-        foreach (var (name, values) in _counters.LastOrDefault(kept => kept.Key <= rounds).Value ?? [])
+        foreach (var (name, values) in _kept.After(rounds))
         {
-            byName[name].Write(tensor(values).reshape(byName[name].Value.shape));
+            byName[name].Write(values);
         }
 
-        foreach (string name in model.Names)
+        foreach (string name in model.Names.Where(name => !byName[name].IgnoresJob))
         {
             byName[name].Write(model[name]);
         }

@@ -25,12 +25,17 @@ public sealed class TorchParty : Party
         (Tensor Inputs, Tensor Targets)? validation = null,
         Func<IEnumerable<Parameter>, RoundPlan, optim.Optimizer>? optimizer = null
     )
-        : this(
-            name,
+        : base(name, table: null)
+    {
+        ArgumentNullException.ThrowIfNull(module);
+        var training = new BatchLoop(module, inputs, targets, loss, optimizer);
+        _trainer = new ModuleTrainer(
             module,
-            new BatchLoop(module, inputs, targets, loss, optimizer).Train,
+            plan => training.Train(plan, Local),
             validation is var (rows, answers) ? new BatchLoop(module, rows, answers, loss, optimizer).Evaluate : null
-        ) { }
+        );
+        Trainer = _trainer;
+    }
 
     /// <summary>
     /// Trains and evaluates with your own loops. During a call, the module has the round's weights and the right mode, and a
@@ -52,10 +57,29 @@ public sealed class TorchParty : Party
         init => _trainer.ChecksFrozen = value;
     }
 
+    /// <summary>
+    /// Tensors that never leave this party: names of tensors or submodules, with the wildcards * and ?. They continue from round to round,
+    /// in memory, and the module gets them with the final model. A module that parties share gets only one party's.
+    /// </summary>
+    /// <exception cref="ArgumentException">A name matches no tensor.</exception>
+    public IReadOnlyList<string> Local
+    {
+        get => _trainer.Local;
+        init => _trainer.Local = value;
+    }
+
     /// <summary>A module's averaged tensors and a fingerprint of its frozen ones, for <see cref="JobOptions.Start"/>.</summary>
-    public static ModelWeights WeightsOf(nn.Module module) => ModuleTrainer.Without(module).Start();
+    public static ModelWeights WeightsOf(nn.Module module) => WeightsOf(module, []);
+
+    /// <summary>The start model for parties with these <see cref="Local"/> tensors.</summary>
+    public static ModelWeights WeightsOf(nn.Module module, IReadOnlyList<string> local) => ModuleTrainer.Without(module, local).Start();
 
     /// <summary>Puts a result's model into a module. Frozen tensors that it lacks keep their values.</summary>
     /// <exception cref="ArgumentException">The model does not fit the module.</exception>
-    public static void Load(nn.Module module, ModelWeights model) => ModuleTrainer.Without(module).Load(model);
+    public static void Load(nn.Module module, ModelWeights model) => Load(module, model, []);
+
+    /// <summary>Puts a result's model into a module, whose <see cref="Local"/> tensors keep their values.</summary>
+    /// <exception cref="ArgumentException">The model does not fit the module.</exception>
+    public static void Load(nn.Module module, ModelWeights model, IReadOnlyList<string> local) =>
+        ModuleTrainer.Without(module, local).Load(model);
 }

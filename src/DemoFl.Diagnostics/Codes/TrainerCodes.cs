@@ -93,6 +93,16 @@ internal static class TrainerCodes
         "Make them tensors of `state_dict()`, or name them in `local=`."
     );
 
+    public static readonly DiagnosticCode BuffersAveraged = new(
+        "buffers-averaged",
+        Owner,
+        "TorchSharp registers a module's tensor fields as buffers, so they are in the start model and are averaged.",
+        "Name those that hold a party's own values in `TorchParty.Local`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode LocalTensorsListed = new(
         "local-tensors-listed",
         Owner,

@@ -6,7 +6,8 @@ namespace DemoFl.Sdk;
 /// <param name="Tensors">The tensors that it averages.</param>
 /// <param name="FrozenFingerprint">The start file's fingerprint of the weights that it leaves out, or empty.</param>
 /// <param name="HasEpsilon">Whether the server must not learn of anything that may derive from the owner's data.</param>
-internal sealed record OfferedJob(TensorShape[] Tensors, string FrozenFingerprint, bool HasEpsilon);
+/// <param name="IsSampled">Whether only some parties train in each round.</param>
+internal sealed record OfferedJob(TensorShape[] Tensors, string FrozenFingerprint, bool HasEpsilon, bool IsSampled);
 
 /// <summary>The user's side of a party that trains.</summary>
 internal abstract class PartyTrainer

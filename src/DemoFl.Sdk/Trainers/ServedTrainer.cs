@@ -9,6 +9,7 @@ namespace DemoFl.Sdk;
 /// <summary>Answers a node's calls with a party's trainer, and warns of the slips that only this side can see.</summary>
 internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers host) : IInProcessTrainer
 {
+    private const string FractionKey = "fraction";
     private const string EvaluationStage = "evaluation";
 
     private JobChecks _checks = new("");
@@ -22,7 +23,8 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
             return new TrainerDescription { Objection = "a C# trainer cannot clip each example's gradient; set unit to owner in the job" };
         }
 
-        var job = new OfferedJob(ShapesOf(request.Tensors), request.FrozenFingerprint, HasEpsilon(request));
+        bool isSampled = request.AveragingKeys.Contains(FractionKey);
+        var job = new OfferedJob(ShapesOf(request.Tensors), request.FrozenFingerprint, HasEpsilon(request), isSampled);
         try
         {
             string? objection = await host.InTurnAsync(name, () => trainer.Objection(job), cancellation);

@@ -21,6 +21,7 @@ CODES = {
     "best-by-direction": ("warning", "analyst"),
     "bounds-drafted": ("warning", "analyst"),
     "budget-attribute-reset": ("warning", "owner"),
+    "buffers-averaged": ("note", "owner"),
     "buffers-noised": ("warning", "analyst"),
     "buffers-undeclared": ("warning", "analyst"),
     "ca-not-renewable": ("warning", "operator"),

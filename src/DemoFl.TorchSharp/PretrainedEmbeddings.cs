@@ -1,0 +1,51 @@
+using System.Runtime.CompilerServices;
+using TorchSharp.Modules;
+
+namespace DemoFl.Sdk;
+
+/// <summary>
+/// Corrects the layers of <c>Embedding_from_pretrained</c> and <c>EmbeddingBag_from_pretrained</c>, which compute with the given weight
+/// but register a random one.
+/// </summary>
+internal static class PretrainedEmbeddings
+{
+    private static readonly ConditionalWeakTable<Tensor, object?> Corrected = [];
+
+    /// <summary>Registers each layer's real weight, so that it is trained and averaged, or compared if it is frozen.</summary>
+    public static void Register(nn.Module module)
+    {
+        foreach (var (_, layer) in ModuleModes.Layers(module))
+        {
+            if (layer is Embedding embedding && Unregistered(layer, embedding.weight) is { } weight)
+            {
+                embedding.weight = weight;
+            }
+            else if (layer is EmbeddingBag bag && Unregistered(layer, bag.weight) is { } weightOfBag)
+            {
+                bag.weight = weightOfBag;
+            }
+        }
+    }
+
+    /// <summary>A model of an earlier release has the random weight under this tensor's name, which must not replace it.</summary>
+    public static bool IsFrozen(Tensor weight) => Corrected.TryGetValue(weight, out _) && !weight.requires_grad;
+
+    private static Parameter? Unregistered(nn.Module layer, Parameter? used)
+    {
+        if (used is null || layer.get_parameter("weight") is not { } registered)
+        {
+            return null;
+        }
+
+        // One row may be padding, and comparing all would copy a large table.
+        if (used[-1].allclose(registered[-1], 0, 0, equal_nan: true) && used[0].allclose(registered[0], 0, 0, equal_nan: true))
+        {
+            return null;
+        }
+
+        used.DetachFromDisposeScope();
+        used.requires_grad &= registered.requires_grad;
+        Corrected.Add(used, null);
+        return used;
+    }
+}
