@@ -175,5 +175,5 @@ def _answer(model: Exchange, method: str, *arguments: Any) -> Any:
         if method == "evaluate":
             raise ValueError("the script has no validation data; pass evaluate= to rounds()")
         return getattr(model, method)(*arguments)
-    except (ValueError, OSError) as error:
+    except (ValueError, OSError, JobRefused) as error:
         return JobRefused(str(error)) if method == "describe" else error

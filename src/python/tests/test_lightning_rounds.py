@@ -56,7 +56,8 @@ def test_a_checkpoint_is_saved_in_every_round(tmp_path):
     trainer = LightningTrainer(module(nn.Linear(3, 2)), PAIRS, callbacks=callbacks.ModelCheckpoint(tmp_path, save_top_k=-1))
     for index in (1, 2):
         train(trainer, round=index, epochs=1)
-    assert len(list(tmp_path.iterdir())) == 2
+        [saved] = tmp_path.iterdir()
+        saved.unlink()
 
 
 def test_a_tensor_that_validation_has_cached_can_train():
