@@ -74,6 +74,11 @@ class Ranks:
         """Unless all ranks are known to leave, this waits only briefly, so that a traceback is printed before the others exit."""
         self._has_left.set()
         self._heartbeat.join(None if is_agreed else 4 * _BEAT_SECONDS)
+        if not self._heartbeat.is_alive() and distributed.is_initialized():
+            # A group's thread that frees its last tensor while the interpreter exits aborts the process.
+            distributed.destroy_process_group(self._group)
+            distributed.destroy_process_group(self._beats)
+            del self._group, self._beats
 
     def _gather(self, value: Any) -> List[Any]:
         values = [None] * self.count
