@@ -62,7 +62,7 @@ def compare(own: Classes, job: Job) -> None:
     elif (name := renumbered(own, expected)) is not None:
         text = f"the classes differ: {name!r} is number {own[name]} at this party, and {expected[name]} in the start file"
         if "epsilon" not in job.averaging_keys:
-            raise JobRefused(f"{text}; {_REMEDY}")
+            raise JobRefused(f"{text}; {_REMEDY}. If your PyTorch code renumbers the labels, pass classes=False")
         _warn(text)  # a refusal would tell the server which classes the owner's data has
     elif unknown := [name for name in own if name not in expected]:
         _warn(f"{unknown[0]!r} is not among the start file's classes, so its number may mean another class at other parties")
