@@ -254,6 +254,14 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
 
         foreach (string name in model.Names.Where(name => !byName[name].IgnoresJob))
         {
+            if (PretrainedEmbeddings.WouldLose(byName[name].Value, model[name]))
+            {
+                throw new FederationException(
+                    $"The model has random values for the pretrained embedding '{name}', which an earlier release never trained. "
+                        + "Create the layer with freeze: true to use this model, or make a new start model."
+                );
+            }
+
             byName[name].Write(model[name]);
         }
     }

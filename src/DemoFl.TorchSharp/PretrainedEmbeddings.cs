@@ -30,6 +30,21 @@ internal static class PretrainedEmbeddings
     /// <summary>A model of an earlier release has the random weight under this tensor's name, which must not replace it.</summary>
     public static bool IsFrozen(Tensor weight) => Corrected.TryGetValue(weight, out _) && !weight.requires_grad;
 
+    /// <summary>Whether values are standard normal and unrelated to a pretrained weight, as that random weight is.</summary>
+    public static bool WouldLose(Tensor weight, float[] values)
+    {
+        if (!Corrected.TryGetValue(weight, out _))
+        {
+            return false;
+        }
+
+        var given = tensor(values);
+        var own = weight.detach().cpu().@float().reshape(-1);
+        double cosine = (given.dot(own) / (given.norm() * own.norm())).ToDouble();
+        double chance = Math.Min(0.5, 4 / Math.Sqrt(values.Length));
+        return Math.Abs(cosine) < chance && Math.Abs(given.std().ToDouble() - 1) < chance;
+    }
+
     private static Parameter? Unregistered(nn.Module layer, Parameter? used)
     {
         if (used is null || layer.get_parameter("weight") is not { } registered)

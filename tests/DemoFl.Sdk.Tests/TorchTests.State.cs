@@ -57,6 +57,9 @@ public sealed partial class TorchTests
 
         await FailureAsync(RunAsync(i => new(Names[i], Frozen(i), tokens, tokens, Loss), new()), "the frozen weights '0.weight' differ");
 
+        var random = TorchParty.WeightsOf(nn.Embedding(200, 2));
+        Assert.Throws<FederationException>(() => TorchParty.Load(nn.Embedding_from_pretrained(ones(200, 2), freeze: false), random));
+
         var frozen = Frozen(7);
         var earlier = TorchParty.WeightsOf(frozen);
         earlier.Add("0.weight", new float[40], [20, 2]);
