@@ -65,3 +65,16 @@ def test_a_tensor_that_validation_has_cached_can_train():
         return Classifier.forward(self, rows) * vars(self).setdefault("table", torch.ones(2))
 
     assert train(LightningTrainer(module(nn.Linear(3, 2), forward=forward), PAIRS, holdout=PAIRS)).held_out
+
+
+def test_validation_measures_the_global_model_and_not_a_callbacks_average():
+    class Swap(callbacks.Callback):
+        shadow = torch.zeros(2, 3)
+
+        def on_validation_start(self, trainer, model):
+            model.net.weight.data, self.shadow = self.shadow, model.net.weight.data
+
+        on_validation_end = on_validation_start
+
+    plain, swapped = (LightningTrainer(module(nn.Linear(3, 2)), PAIRS, holdout=PAIRS, callbacks=given) for given in ([], [Swap()]))
+    assert swapped.evaluate(start_of(plain), plan()) == plain.evaluate(start_of(plain), plan())

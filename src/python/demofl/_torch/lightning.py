@@ -107,9 +107,12 @@ class LightningLoop:
             in_batch.clear()
 
         hooks = {"on_validation_batch_end": after_batch}
-        with self._trainer(plan, hooks) as trainer, weighted.within(self._model), _recording_losses(self._model, in_batch):
+        left_out = set(self._callbacks.swapping)
+        with self._trainer(plan, hooks, validates=True) as trainer, weighted.within(self._model), _recording_losses(self._model, in_batch):
             trainer.validate(self._model, feed, verbose=False)
             logged = dict(trainer.callback_metrics)
+        if self._callbacks.swapping != left_out:  # these figures are of a callback's weights
+            return self.evaluate(data, plan)
         loss = weighted.mean()
         if loss is None or in_batch:  # a loss that is logged after the last batch is the module's own total
             loss = _first(logged, "val_loss", "loss")
@@ -121,11 +124,11 @@ class LightningLoop:
         return figures_of(feed.examples, {**means, "accuracy": _first(logged, "val_acc", "val_accuracy", "accuracy")})
 
     @contextlib.contextmanager
-    def _trainer(self, plan: Plan, hooks: Mapping[str, Any], **settings: Any) -> Iterator[Any]:
+    def _trainer(self, plan: Plan, hooks: Mapping[str, Any], validates: bool = False, **settings: Any) -> Iterator[Any]:
         # A tensor that the module caches in inference mode could never be used in training.
         defaults = {**_QUIET, "accelerator": "cpu", "devices": 1, "inference_mode": False}
         known = self.package.callbacks
-        with _without_notes(), self._callbacks.for_call(known) as callbacks:
+        with _without_notes(), self._callbacks.for_call(known, validates) as callbacks:
             defaults["enable_checkpointing"] = any(isinstance(callback, known.Checkpoint) for callback in callbacks)
             options = {**defaults, **self._options, **settings, "callbacks": [known.LambdaCallback(**hooks), *callbacks]}
             options["plugins"] = self._plugins()
