@@ -72,15 +72,15 @@ internal static class TrainerCodes
     public static readonly DiagnosticCode ClassesDiffer = new(
         "classes-differ",
         Owner,
-        "A trainer has a class that the start file lacks. Under an epsilon, a class with another number also only warns.",
+        "A trainer's classes are not the start file's. It trains anyway, because the labels may still agree, or under an epsilon.",
         "Give every party, and the trainer that writes the start file, the same class names in the same order."
     );
 
     public static readonly DiagnosticCode ClassesUnchecked = new(
         "classes-unchecked",
         Owner,
-        "A trainer's classes have names, but the start file has none to compare them with.",
-        "Write the start file with a trainer that has the dataset or `classes=`."
+        "Only one of the trainer and the start file names its classes, so they are not compared.",
+        "Give `classes=` to every trainer, including the one that writes the start file."
     )
     {
         Severity = DiagnosticSeverity.Note,
@@ -158,6 +158,13 @@ internal static class TrainerCodes
         Owner,
         "The ranks of a script report the same number of examples, and no sampler tells whether it is the site's or each rank's.",
         "Pass `per_rank=True` or `per_rank=False` to `rounds()`."
+    );
+
+    public static readonly DiagnosticCode ScriptRestarted = new(
+        "script-restarted",
+        Owner,
+        "A script has crashed and was started again. It has its local tensors back, but all its other variables start afresh.",
+        "Create optimisers and schedules inside the loop, and give a random split of the data a fixed seed."
     );
 
     public static readonly DiagnosticCode SeedRepeats = new(

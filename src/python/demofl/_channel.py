@@ -13,6 +13,7 @@ from typing import Any, Optional
 
 from ._figures import Report
 from ._warnings import Notices
+from .trainer import Plan
 
 CANCEL, FINISH, RESTART = "cancel", "finish", "restart"
 SOCKET_VARIABLE = "DEMOFL_SCRIPT_SOCKET"
@@ -51,6 +52,10 @@ class Channel:
         end = socket.socket(socket.AF_UNIX)
         end.connect(os.environ[ADDRESS_VARIABLE])
         return Channel(end)
+
+    def for_seeding(self, plan: Plan) -> Plan:
+        """The plan whose seed this process's generators get in a repeatable run."""
+        return plan
 
     def begin_round(self) -> None:
         """Precedes the user's code. A single process has no other to wait for."""

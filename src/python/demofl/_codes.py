@@ -225,6 +225,7 @@ CODES = {
     "schema-read-as-before": ("warning", "analyst"),
     "score-reversed": ("warning", "analyst"),
     "scratch-in-memory": ("warning", "operator"),
+    "script-restarted": ("warning", "owner"),
     "seed-repeats": ("warning", "owner"),
     "selection-ignores-evaluate": ("warning", "analyst"),
     "server-call-failed": ("warning", "operator"),

@@ -10,7 +10,7 @@ from typing import Any, Callable, FrozenSet, Mapping, Optional, Sequence, Union
 from ._channel import CANCEL, FINISH, RESTART
 from ._hooks import Lifetime
 from ._script_process import ScriptProcess, command_of
-from ._warnings import deliver
+from ._warnings import deliver, warn_without_raising
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
 
@@ -134,6 +134,11 @@ class Script:
     def _restart(self) -> None:
         with self._turn:
             self._require_running()
+            if not self._needs_restart:
+                warn_without_raising(
+                    "script-restarted", self._name,
+                    f"{self._name} is started again after a crash. Apart from local tensors, all that it has made outside its loop starts "
+                    "afresh, such as an optimiser, a privacy accountant or an unseeded split of the data.")
             self._needs_restart = True  # no round may train in a process that has refused the job
             self._process.send((RESTART, ()))
             self._process.exit_code()

@@ -14,7 +14,7 @@ import sys
 from typing import TYPE_CHECKING, Any, Callable, FrozenSet, Iterable, Iterator, Mapping, MutableMapping, Optional, Sequence, Union
 
 from ._channel import CANCEL, FINISH, RESTART, Channel, is_one_of_several_ranks
-from ._classes import numbered
+from ._classes import given
 from ._exchange import ArrayExchange, Exchange
 from ._figures import Report, count_of, figures_of, update_of
 from ._ignored_keys import read_by
@@ -81,6 +81,7 @@ def rounds(
         For a PyTorch module, as in :class:`~demofl.pytorch.PyTorchTrainer`.
     classes
         The class names in the order of their numbers, such as ``dataset.classes``. They are compared with those of the start file.
+        By default, the PyTorch datasets that exist at this call are searched for them, and a difference only warns. False omits the check.
     per_rank
         With several ranks: True if each reports its own ``examples``, which are added, and False if each reports the whole site's. By
         default, numbers that differ are added, and so is the length of a ``DistributedSampler``, while its dataset's length counts once.
@@ -101,16 +102,16 @@ def rounds(
             raise ValueError("local=, local_path= and shared= need a PyTorch module; leave local arrays out of the dict")
         if is_one_of_several_ranks():
             raise TypeError("a script with several ranks needs a PyTorch module; pass that to rounds(), or start one process")
-        return _serve(ArrayExchange(model, numbered(classes)), evaluate, Channel.inherited(), ignored)
+        return _serve(ArrayExchange(model, given(classes)), evaluate, Channel.inherited(), ignored)
     if "torch" in sys.modules and isinstance(model, sys.modules["torch"].nn.Module):
         from ._torch.exchange import ModuleExchange
         if is_one_of_several_ranks():
             from ._torch.rank_channel import RankChannel, RankExchange
             from ._torch.ranks import Ranks
             ranks = Ranks()
-            part = RankExchange(model, local, ranks.own_file(local_path), shared, check_frozen, numbered(classes))
+            part = RankExchange(model, local, ranks.own_file(local_path), shared, check_frozen, classes)
             return _serve(part, evaluate, RankChannel(ranks, part, per_rank), ignored)
-        exchange = ModuleExchange(model, local, local_path, shared, check_frozen, numbered(classes))
+        exchange = ModuleExchange(model, local, local_path, shared, check_frozen, classes)
         return _serve(exchange, evaluate, Channel.inherited(), ignored)
     raise TypeError(f"rounds() takes a PyTorch module or a dict of NumPy arrays, not a {type(model).__name__}")
 
@@ -129,9 +130,7 @@ def _serve(
             if method == "train":
                 yield from _train(model, channel, *arguments)
             elif method == "evaluate" and evaluate is not None:
-                with seeded(arguments[1]), model.evaluation(*arguments):
-                    own = _evaluation(evaluate())
-                    channel.reply((channel.report_of(own, "evaluation") or own).figures)
+                _validate(model, evaluate, channel, *arguments)
             elif method != CANCEL:
                 channel.reply(_answer(model, method, *arguments))
             del request, arguments  # or two models would be held while the next one arrives
@@ -142,7 +141,7 @@ def _serve(
 def _train(model: Exchange, channel: Union[Channel, RankChannel], parameters: Parameters, plan: Plan) -> Iterator[LocalRound]:
     current = LocalRound(plan, channel.poll)
     try:
-        with seeded(plan), model.training(parameters, plan), read_by("the script's loop", plan) as tracked:
+        with seeded(channel.for_seeding(plan)), model.training(parameters, plan), read_by("the script's loop", plan) as tracked:
             current.plan = tracked
             channel.begin_round()
             yield current
@@ -158,6 +157,17 @@ def _train(model: Exchange, channel: Union[Channel, RankChannel], parameters: Pa
         if current._report is None and current._refusal is not None and isinstance(channel, Channel):
             channel.reply(current._refusal)
         raise
+
+
+def _validate(
+    model: Exchange, evaluate: Callable[[], Mapping[str, Any]], channel: Union[Channel, RankChannel], parameters: Parameters, plan: Plan,
+) -> None:
+    with seeded(channel.for_seeding(plan)), model.evaluation(parameters, plan):
+        own = _evaluation(evaluate())
+    try:
+        channel.reply((channel.report_of(own, "evaluation") or own).figures)
+    except ScriptError as error:
+        channel.reply(error)
 
 
 def _evaluation(result: Any) -> Report:

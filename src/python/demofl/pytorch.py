@@ -98,8 +98,9 @@ class PyTorchTrainer:
         With False, :meth:`save_start` writes no fingerprint of the frozen weights, and the trainer accepts a job with other ones.
     classes
         The class names in the order of their numbers, or a dict of numbers by name. By default they are the dataset's ``class_to_idx``,
-        ``classes`` or Hugging Face ``ClassLabel``, unless the output layer is ``local``. :meth:`save_start` writes them, so the server
-        learns them. A trainer refuses a job that numbers a class differently, and warns of a class that the job lacks. False omits both.
+        ``classes`` or Hugging Face ``ClassLabel``, unless the output layer is ``local``. :meth:`save_start` writes them for the server
+        and all parties, or only their hash if the output layer has another size. A trainer refuses a job that numbers a class differently,
+        and warns of other differences. With False, nothing is written or compared.
     collate_fn
         Makes a batch from a list of examples, as in a ``DataLoader``.
     forward

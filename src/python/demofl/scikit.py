@@ -74,7 +74,7 @@ class SklearnTrainer:
     def describe(self, job: Job) -> Dict[str, Shape]:
         """The model's tensors and the solver's. Refuses other columns, and job keys under which the result would be wrong."""
         self._keys = job.keys
-        _classes.compare(_classes.numbered(self._classes), job)
+        _classes.compare(_classes.given(self._classes), job)
         fingerprint.compare(self._original, job)
         tensors = job.tensors or column_tensors(self._data.columns)
         try:
@@ -138,7 +138,7 @@ class SklearnTrainer:
             state[_SHARES] += 1 / len(state[_SHARES])
         metadata = {f"job.{key}": str(value) for key, value in self.job_defaults().items()}
         metadata["frozen_fingerprint"] = fingerprint.text_of(self._original)
-        metadata = _classes.with_classes(metadata, _classes.numbered(self._classes))
+        metadata = _classes.with_classes(metadata, _classes.given(self._classes))
         safetensors.save(path, {**self._start, **state}, buffers=[*state, *(self._start if self._is_convex else ())], metadata=metadata)
 
     def job_defaults(self) -> Dict[str, Any]:
@@ -162,7 +162,7 @@ class SklearnTrainer:
 
     def _start_metadata(self, arrays: Parameters) -> Dict[str, str]:
         """For a start file that is written from the user's arrays."""
-        return _classes.with_classes({}, _classes.numbered(self._classes))
+        return _classes.with_classes({}, _classes.given(self._classes))
 
     def _take_keys(self, keys: Iterable[str]) -> None:
         """Gets the job keys that the caller of :func:`demofl.run` has named. A job file, such as a run's own copy, may list defaults."""

@@ -23,6 +23,7 @@ torch.distributed.init_process_group("gloo", store, rank=rank, world_size=2)
 model = torch.nn.Linear(3, 2)
 model.register_buffer("rounds", torch.tensor(0))
 model = torch.nn.parallel.DistributedDataParallel(model)
+sampler = torch.utils.data.DistributedSampler(x)
 for round in demofl.client.rounds(model, per_rank=True, evaluate=lambda: {"examples": 1 + 2 * rank, "loss": rank}):
     slip = round.plan.config.get("slip")
     model.module.rounds += 1
@@ -43,7 +44,7 @@ if rank == 0:
 
 
 @pytest.mark.skipif(sys.platform != "linux" or not torch.distributed.is_available(), reason="needs Linux and torch.distributed")
-def test_two_ranks_equal_a_plain_loop_also_after_a_cancellation_and_a_crash(tmp_path, monkeypatch):
+def test_two_ranks_equal_a_plain_loop_also_after_a_cancellation_and_a_crash(tmp_path, monkeypatch, warned):
     variables = {"PYTHONPATH": os.path.dirname(demofl.__path__[0]), "GLOO_SOCKET_IFNAME": "lo", "OMP_NUM_THREADS": "1"}
     monkeypatch.chdir(tmp_path)
     (tmp_path / "train.py").write_text(SOURCE)
@@ -52,6 +53,7 @@ def test_two_ranks_equal_a_plain_loop_also_after_a_cancellation_and_a_crash(tmp_
     start = pytorch.tensors_of(model)
 
     with Script("train.py", launcher=[sys.executable], env=variables) as site:
+        offered = site._job_state()
         first = site.train(start, plan())
         assert site.evaluate(start, plan()) == demofl.Evaluation(3, 0, 4)
         with pytest.raises(demofl.TrainingCancelled):
@@ -62,8 +64,11 @@ def test_two_ranks_equal_a_plain_loop_also_after_a_cancellation_and_a_crash(tmp_
             site.train(start, plan(round=2, config={"slip": "crash"}))
         assert processes_in(tmp_path) == []
         second = site.train(start, plan(round=2))
+        site._load_job_state(offered)
+        of_next_job = site.train(start, plan())
 
-    for index, update in enumerate([first, second], 1):
+    assert "started again" in warned() and "shuffles alike" in warned()
+    for index, update in [(1, first), (2, second), (1, of_next_job)]:
         assert_matches(update.parameters, plain_loop(model))
         assert (update.sample_count, update.loss_sum, update.metrics) == (12, 6, {"rounds": (2 * index, 2)})
 

@@ -45,7 +45,7 @@ def based(kind, seed=1):
     if kind == "float":
         return nn.Sequential(nn.Linear(3, 64).requires_grad_(False), nn.Linear(64, 2))
     layers = pytest.importorskip("bitsandbytes", minversion="0.49").nn
-    base = layers.LinearNF4(64, 64) if kind == "nf4" else layers.Linear8bitLt(64, 64, has_fp16_weights=False)
+    base = layers.LinearNF4(64, 64, compress_statistics=False) if kind == "nf4" else layers.Linear8bitLt(64, 64, has_fp16_weights=False)
     return nn.Sequential(nn.Linear(3, 64), base.requires_grad_(False).to("cpu"), nn.Linear(64, 2))
 
 

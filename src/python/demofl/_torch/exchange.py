@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import pickle
 from contextlib import contextmanager
-from typing import Iterator, Mapping, Optional
+from typing import Any, Iterator, Mapping, Optional
 
 import torch
 
-from .._classes import Classes, compare
+from .. import _classes
 from ..trainer import Job, Parameters, Plan, Shape
+from .classes import classes_in_process
 from .local import LocalState
 from .loop_checks import LoopChecks
 from .modes import Modes
@@ -25,21 +26,21 @@ class ModuleExchange:
 
     def __init__(
         self, model: torch.nn.Module, local: Patterns, local_path: Optional[str], shared: Patterns, check_frozen: bool,
-        classes: Optional[Classes] = None,
+        classes: Any = False,
     ) -> None:
-        self._classes = classes or {}
         self._checks_frozen = check_frozen
         self._model, self._modes = model, Modes(model)
         self._checks = LoopChecks(model)
         self._patterns = [given if isinstance(given, (str, type)) else list(given) for given in (local, shared)]
         with self._selection() as selection:
             selection.require_supported()
+            self._classes = classes_in_process(selection) if classes is None else _classes.given(classes)
             self._local = LocalState(selection.state, selection.local, local_path)
             if not selection.default():
                 raise ValueError("the module has no tensor to average: all are frozen or local")
 
     def describe(self, job: Job) -> Mapping[str, Shape]:
-        compare(self._classes, job)
+        _classes.compare(self._classes, job)
         with self._selection() as selection:
             shapes = job.tensors or {name: selection.state.shape(name) for name in selection.default()}
             selection.check_job(own := spelling(shapes, self._model))

@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from typing import Iterator, List, Optional, Tuple
 
 import torch
+from torch.utils.data import DistributedSampler
 
 from .._warnings import warn, warn_if_repeated
 from ..trainer import Plan
@@ -23,6 +24,7 @@ class LoopChecks:
         self._model = model
         self._last_round: Optional[Tuple[str, int]] = None
         self._reseeds = False
+        self._sampler_checks = 3  # each searches the whole heap
 
     @contextmanager
     def random_numbers(self, plan: Plan) -> Iterator[None]:
@@ -34,6 +36,7 @@ class LoopChecks:
         # Hugging Face's Trainer sets its seed, which the script may have set already.
         if torch.initial_seed() != seed or (after != before and "transformers.trainer" in sys.modules):
             self._reseeds = True
+        self._check_samplers(plan)
         has_drawn = after != _state_of(torch.Generator().manual_seed(torch.initial_seed()))
         if self._reseeds and has_drawn:
             warn_if_repeated(
@@ -54,6 +57,19 @@ class LoopChecks:
                 "optimizer-state-stale", "",
                 "A round was repeated, and the script's optimiser kept its state from the attempt that did not count. "
                 "Create the optimiser inside the loop.")
+
+    def _check_samplers(self, plan: Plan) -> None:
+        """A DistributedSampler shuffles by its own seed and epoch, which Lightning and the usual loop count from 0 in each round."""
+        if self._sampler_checks == 0 or not (torch.distributed.is_available() and torch.distributed.is_initialized()):
+            return
+        self._sampler_checks -= 1
+        samplers = [vars(value) for value in gc.get_objects() if issubclass(type(value), DistributedSampler)]
+        seeds = {(sampler.get("seed"), sampler.get("epoch")) for sampler in samplers if sampler.get("shuffle")}
+        if seeds:
+            warn_if_repeated(
+                "seed-repeats", "DistributedSampler",
+                "The script's DistributedSampler shuffles alike in every round. Give the loader one with seed=round.plan.index.",
+                plan, seeds)
 
     def _optimizer_tensors(self) -> List[torch.Tensor]:
         """One parameter's state in each of the model's optimisers. PyTorch 1 has no hook that would find them."""

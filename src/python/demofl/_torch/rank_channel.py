@@ -8,12 +8,13 @@ import pickle
 from typing import Any, Dict, List, Mapping, NamedTuple, Optional
 
 import numpy as np
+import torch
 
 from .._channel import ADDRESS_VARIABLE, FINISH, RESTART, Channel, not_in_federation
 from .._figures import Report
 from .._script import ScriptError
 from .._warnings import Notices
-from ..trainer import Parameters, Shape, Update
+from ..trainer import Parameters, Plan, Shape, Update
 from .exchange import ModuleExchange
 from .rank_reports import RankReports
 from .ranks import Ranks
@@ -71,6 +72,7 @@ class RankChannel:
             raise not_in_federation()
         self._head = are_near.index(True)
         self._parent = Channel.connected() if ranks.own == self._head else None
+        self._has_own_seed = len(set(ranks.share("seeds", torch.initial_seed()))) > 1
         self._method = ""
         self._arguments: List[Any] = []
         self._whole: Parameters = {}
@@ -92,6 +94,10 @@ class RankChannel:
             arguments[0] = self._own_state(arguments[0])
         self._arguments = arguments
         return request
+
+    def for_seeding(self, plan: Plan) -> Plan:
+        """Ranks that drew different random numbers before the loop still do."""
+        return dataclasses.replace(plan, seed=plan.seed + self._ranks.own) if self._has_own_seed else plan
 
     def begin_round(self) -> None:
         """Raises if any rank has failed to load the model, because the others would wait for its gradients."""
@@ -151,7 +157,7 @@ class RankChannel:
             except OSError as error:
                 return error
         if self._method == "export_state":
-            return pickle.dumps(self._ranks.share("state", answer))
+            return pickle.dumps(self._ranks.collect(answer, self._head))
         return answer
 
     def _have_drifted(self, received: Parameters, trained: Mapping[str, np.ndarray]) -> bool:

@@ -42,6 +42,8 @@ class RankReports:
             self._found[stage] = True
         elif stage not in self._found:
             readings = set().union(*self._ranks.share("samplers", _readings_of(min(counts), self._ranks.count)))
+            if readings == {True} and False in self._found.values():
+                readings.add(False)  # the other stage counts the site's examples, so this may be its sampler by chance
             self._found[stage] = readings == {True}
             if len(readings) != 1:
                 warn_without_raising(

@@ -27,8 +27,11 @@ class Ranks:
     """All ranks must make the same calls in the same order. A rank exits once another has died or has left alone."""
 
     def __init__(self) -> None:
+        if sys.platform == "linux" and os.environ.get("LOCAL_WORLD_SIZE", "") == os.environ.get("WORLD_SIZE"):
+            os.environ.setdefault("GLOO_SOCKET_IFNAME", "lo")
         if not distributed.is_initialized():
-            distributed.init_process_group("nccl" if torch.cuda.is_available() else "gloo")
+            with_gpus = "nccl" if torch.__version__.startswith("1.") else "cpu:gloo,cuda:nccl"
+            distributed.init_process_group(with_gpus if torch.cuda.is_available() else "gloo")
         self.own: int = distributed.get_rank()
         self.count: int = distributed.get_world_size()
         self._group = distributed.new_group(backend="gloo", timeout=_BETWEEN_JOBS)
@@ -37,7 +40,13 @@ class Ranks:
         self._heartbeat = threading.Thread(target=self._beat, daemon=True, name="demofl ranks")
 
     def own_file(self, path: Optional[str]) -> Optional[str]:
-        return path if path is None or self.own == 0 else f"{path}.rank{self.own}"
+        """This rank's file of local tensors. Replicas that start from different values would never meet."""
+        if path is None:
+            return None
+        own = path if self.own == 0 else f"{path}.rank{self.own}"
+        if len(set(self.share("files", os.path.exists(own)))) > 1:
+            raise ValueError(f"only some ranks have a file of local tensors; under DDP, copy '{path}' to '{path}.rank1' and so on")
+        return own
 
     def share(self, step: str, value: Any) -> List[Any]:
         """Every rank's value. Raises the error of a rank that has failed before this step."""
@@ -55,6 +64,12 @@ class Ranks:
             entries = self._gather((_REPLY, own))
             if all(step == _REPLY for step, _ in entries):
                 return next((error for _, error in entries if error is not None), None)
+
+    def collect(self, value: Any, rank: int) -> Any:
+        """Every rank's value at that rank, and None at the others."""
+        values = [None] * self.count if rank == self.own else None
+        distributed.gather_object(value, values, rank, self._group)
+        return values
 
     def send(self, array: np.ndarray, rank: int) -> None:
         if array.size:

@@ -190,6 +190,8 @@ def listed(names: Iterable[str]) -> str:
 
 
 def _require_values(model: torch.nn.Module) -> None:
+    for kind in {type(layer).__name__ for layer in model.modules()} & {"FullyShardedDataParallel", "DeepSpeedEngine"}:
+        raise ValueError(f"a {kind} keeps its weights where DemoFl cannot load them; use DDP, or FSDP2's fully_shard")
     for name, tensor in [*model.named_parameters(), *model.named_buffers()]:
         if torch.nn.parameter.is_lazy(tensor):
             raise ValueError(f"tensor '{name}' is lazy and has no shape yet; run one batch through the module first")
