@@ -27,7 +27,7 @@ storage: {}
 data: {}
 # A site's trainer container, with at least an image. It also gets /data, and runs as user 1654.
 # For `trainer: unix:trainer.sock` in node.yaml, it listens on unix:/run/trainer/trainer.sock.
-# Its home is /tmp, and its /dev/shm counts towards its memory.
+# Its HOME is /tmp. If the image has packages or weights in another home, set HOME in trainer.env. Its /dev/shm counts towards its memory.
 trainer: {}
 # The trainer's NVIDIA GPUs. Name other devices in trainer.resources.limits.
 gpus: 0
