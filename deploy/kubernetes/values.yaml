@@ -32,7 +32,7 @@ trainer: {}
 # The trainer's NVIDIA GPUs. Name other devices in trainer.resources.limits.
 gpus: 0
 # The size of the largest start file, at 4 bytes for each averaged parameter. The pod's memory, its scratch space and its claim for one job
-# follow from it, unless `container`, `trainer` or `storage` set them. Add a frozen base, activations and further ranks in trainer.resources.
+# follow from it, unless `container`, `trainer` or `storage` set them. Add a frozen base, activations and more ranks in trainer.resources.
 # Kubernetes cannot change an installed claim's template, so in an upgrade also give its present size in `storage`.
 modelMegabytes: 0
 

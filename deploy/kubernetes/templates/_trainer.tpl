@@ -1,6 +1,6 @@
 {{/*
-The trainer's container before the user's fields, as YAML. PyTorch looks up a user name and writes caches into the home folder, and user 1654
-has neither in a trainer's image. Variables that the user sets are left out, because Kubernetes refuses duplicates.
+The trainer's container before the user's fields, as YAML. PyTorch looks up a user name and writes caches into the home folder, and
+user 1654 has neither in a trainer's image. Variables that the user sets are left out, because Kubernetes refuses duplicates.
 */}}
 {{- define "demofl.trainer" -}}
 {{- $variables := dict "HOME" "/tmp" "USER" "demofl" }}

@@ -79,7 +79,7 @@ class LightningLoop:
         # The trainer validates apart from fit, which would otherwise warn that it has no data for validation_step.
         validates = type(self._model).validation_step is not self.package.LightningModule.validation_step
         self._model.zero_grad(set_to_none=True)
-        with self._trainer(plan, hooks, limit_val_batches=0, gradient_clip_val=steps.max_grad_norm, **limits) as trainer:
+        with self._trainer(plan, hooks, False, limit_val_batches=0, gradient_clip_val=steps.max_grad_norm, **limits) as trainer:
             try:
                 with self.loss_scale.continued(trainer.scaler, plan.index):
                     trainer.fit(self._model, feed, [] if validates else None)
@@ -124,9 +124,9 @@ class LightningLoop:
         return figures_of(feed.examples, {**means, "accuracy": _first(logged, "val_acc", "val_accuracy", "accuracy")})
 
     @contextlib.contextmanager
-    def _trainer(self, plan: Plan, hooks: Mapping[str, Any], validates: bool = False, **settings: Any) -> Iterator[Any]:
+    def _trainer(self, plan: Plan, hooks: Mapping[str, Any], validates: bool, **settings: Any) -> Iterator[Any]:
         # A tensor that the module caches in inference mode could never be used in training.
-        defaults = {**_QUIET, "accelerator": "cpu", "devices": 1, "inference_mode": False}
+        defaults: Dict[str, Any] = {**_QUIET, "accelerator": "cpu", "devices": 1, "inference_mode": False}
         known = self.package.callbacks
         with _without_notes(), self._callbacks.for_call(known, validates) as callbacks:
             defaults["enable_checkpointing"] = any(isinstance(callback, known.Checkpoint) for callback in callbacks)
