@@ -45,8 +45,9 @@ def draws(seed):
         print("This Python or machine cannot run:", *missing)
     factors = {name: [value for value in values if value not in missing] for name, values in FACTORS.items()}
     sites = [site for site in ("pytorch", "lightning", "script", "ddp") if site not in missing]
-    refused = [{**USUAL, "site": site, "launcher": "torchrun" if site in RANKED else "none", "classes": "shifted"} for site in sites]
-    return [{**draw, "seed": 1000 * seed + number} for number, draw in enumerate(covering(factors, _is_meaningful, seed) + refused)]
+    shifted = {**USUAL, "classes": "shifted"}
+    own = [{**shifted, "site": site, "launcher": "torchrun" if site in RANKED else "none", "writer": 1} for site in sites] + [shifted]
+    return [{**draw, "seed": 1000 * seed + number} for number, draw in enumerate(covering(factors, _is_meaningful, seed) + own)]
 
 
 def quick():
@@ -59,10 +60,11 @@ def check(draw):
     except demofl.Error as error:
         assert draw["classes"] == "shifted" and "the classes differ" in str(error), f"the run ends: {error}"
         return "refused"
-    assert draw["classes"] != "shifted", "a site numbers its classes differently, and trains"
+    # The start file of a site that lacks a class has only a hash of its names, which gives a warning.
+    assert draw["classes"] != "shifted" or draw["writer"] == 0, "a site numbers its classes differently, and trains"
     compare(draw, result)
     codes = [found.code for found in result.diagnostics if found.severity == "warning" and not found.ignored]
-    assert codes == (["classes-differ"] if draw["classes"] == "renamed" else []), f"the run warns: {result.warnings}"
+    assert codes == (["classes-differ"] if draw["classes"] != "same" else []), f"the run warns: {result.warnings}"
     return "warned" if codes else "equal"
 
 
