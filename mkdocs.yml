@@ -96,5 +96,6 @@ nav:
       - develop/consensus.md
       - develop/studies.md
       - develop/formats.md
+      - develop/trainers.md
       - develop/extending.md
       - develop/testing.md

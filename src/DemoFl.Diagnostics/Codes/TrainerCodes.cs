@@ -69,12 +69,39 @@ internal static class TrainerCodes
         "Load the same base model at every party, or turn the check of frozen weights off."
     );
 
+    public static readonly DiagnosticCode ClassesDiffer = new(
+        "classes-differ",
+        Owner,
+        "A trainer's classes are not the start file's. It trains anyway, because the labels may still agree, or under an epsilon.",
+        "Give every party, and the trainer that writes the start file, the same class names in the same order."
+    );
+
+    public static readonly DiagnosticCode ClassesUnchecked = new(
+        "classes-unchecked",
+        Owner,
+        "Only one of the trainer and the start file names its classes, so they are not compared.",
+        "Give `classes=` to every trainer, including the one that writes the start file."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode StateNotAveraged = new(
         "state-not-averaged",
         Owner,
         "A module has trainable parameters or extra state that are not tensors of its `state_dict()`, so they stay with their party.",
         "Make them tensors of `state_dict()`, or name them in `local=`."
     );
+
+    public static readonly DiagnosticCode BuffersAveraged = new(
+        "buffers-averaged",
+        Owner,
+        "TorchSharp registers a module's tensor fields as buffers, so they are in the start model and are averaged.",
+        "Name those that hold a party's own values in `TorchParty.Local`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
 
     public static readonly DiagnosticCode LocalTensorsListed = new(
         "local-tensors-listed",
@@ -124,6 +151,20 @@ internal static class TrainerCodes
         Owner,
         "With `steps=` and unshuffled data, every round trains on the same first batches and never on the rest.",
         "Shuffle the data anew for each pass."
+    );
+
+    public static readonly DiagnosticCode RankExamplesAmbiguous = new(
+        "rank-examples-ambiguous",
+        Owner,
+        "The ranks of a script report the same number of examples, and no sampler tells whether it is the site's or each rank's.",
+        "Pass `per_rank=True` or `per_rank=False` to `rounds()`."
+    );
+
+    public static readonly DiagnosticCode ScriptRestarted = new(
+        "script-restarted",
+        Owner,
+        "A script has crashed and was started again. It has its local tensors back, but all its other variables start afresh.",
+        "Create optimisers and schedules inside the loop, and give a random split of the data a fixed seed."
     );
 
     public static readonly DiagnosticCode SeedRepeats = new(

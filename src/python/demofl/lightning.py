@@ -41,11 +41,14 @@ class LightningTrainer(PyTorchTrainer):
         The module's schedulers are meant to restart in each round, so that gives no warning.
     options
         Other arguments of Lightning's ``Trainer``, such as ``accumulate_grad_batches``, ``precision``, ``callbacks`` or ``accelerator``,
-        which is ``"cpu"`` by default. More than one device is refused.
+        which is ``"cpu"`` by default. For more than one device, fit in a :class:`~demofl.client.Script` with a launcher.
 
     The training loss is the one that ``training_step`` returns, or else its logged ``train_loss`` or ``loss``. ``steps`` counts the steps
     of all optimisers, and ``max_grad_norm`` needs automatic optimisation. Lightning's logger, checkpoints and progress bar are off by
     default, and it loads no checkpoint by itself. The loss scale of ``16-mixed`` continues from round to round within a job.
+
+    Each round gets new copies of the ``callbacks`` that steer training, such as early stopping, weight averaging, and your own that change
+    weights, gradients or learning rates. Callbacks that only record stay your own objects, and keep their records.
 
     The other arguments, and the tensors that are averaged, are those of :class:`~demofl.pytorch.PyTorchTrainer`.
     """
@@ -56,7 +59,7 @@ class LightningTrainer(PyTorchTrainer):
         self, model: torch.nn.Module, dataset: Data, *, holdout: Optional[Data] = None, metrics: Sequence[str] = (),
         steps: Optional[int] = None, max_grad_norm: Optional[float] = None, local: Patterns = (), local_path: Optional[str] = None,
         shared: Patterns = (), collate_fn: Optional[Collate] = None, sample_count: Optional[int] = None, restart_schedulers: bool = False,
-        check_frozen: bool = True, **options: Any,
+        check_frozen: bool = True, classes: Any = None, **options: Any,
     ) -> None:
         names = [metrics] if isinstance(metrics, str) else list(metrics)
         check_metric_names(names)
@@ -69,7 +72,7 @@ class LightningTrainer(PyTorchTrainer):
                 raise TypeError(f"{name}= is an argument of neither LightningTrainer nor Lightning's Trainer")
         super().__init__(
             model, dataset, None, holdout=holdout, steps=steps, max_grad_norm=max_grad_norm, local=local, local_path=local_path,
-            shared=shared, collate_fn=collate_fn, sample_count=sample_count, check_frozen=check_frozen)
+            shared=shared, collate_fn=collate_fn, sample_count=sample_count, check_frozen=check_frozen, classes=classes)
 
     def describe(self, job: Job) -> Dict[str, Shape]:
         """Also refuses differential privacy per record, which needs each example's gradient."""

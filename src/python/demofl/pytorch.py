@@ -7,11 +7,12 @@ from typing import Any, Callable, Collection, ContextManager, Dict, Iterable, Ma
 import torch
 from torch.utils.data import DataLoader, Dataset
 
-from . import scaling
+from . import _classes, scaling
 from ._hooks import Lifetime
 from ._job_states import JobStates
 from ._records import diagnostic_of
 from ._torch import originals
+from ._torch.classes import classes_of
 from ._torch.data import Collate, Source
 from ._torch.forward import DefaultForward, Forward
 from ._torch.local import LocalState
@@ -23,6 +24,7 @@ from ._torch.optimizers import OptimizerFactory as OptimizerFactory
 from ._torch.optimizers import factory_of
 from ._torch.private import ClippedGradients, poisson_sample, require_separable
 from ._torch.selection import Patterns, Selection
+from ._torch.shards import region_of
 from ._torch.state import ModuleState, array_of, checksum, is_continuous, spelling
 from ._torch.steps import Scheduler, Steps
 from ._warnings import Notice, Notices, deliver, sent_to, warn_without_raising
@@ -94,6 +96,11 @@ class PyTorchTrainer:
         Frozen or integer tensors that :meth:`save_start` also writes, named as in ``local``, which takes precedence.
     check_frozen
         With False, :meth:`save_start` writes no fingerprint of the frozen weights, and the trainer accepts a job with other ones.
+    classes
+        The class names in the order of their numbers, or a dict of numbers by name. By default they are the dataset's ``class_to_idx``,
+        ``classes`` or Hugging Face ``ClassLabel``, unless the output layer is ``local``. :meth:`save_start` writes them for the server
+        and all parties, or only their hash if the output layer has another size. A trainer refuses a job that numbers a class differently,
+        and warns of other differences. With False, nothing is written or compared.
     collate_fn
         Makes a batch from a list of examples, as in a ``DataLoader``.
     forward
@@ -122,7 +129,7 @@ class PyTorchTrainer:
         metrics: Optional[Mapping[str, Metric]] = None, schedule: Optional[Callable[[Plan], float]] = None, local: Patterns = (),
         local_path: Optional[str] = None, shared: Patterns = (), collate_fn: Optional[Collate] = None, forward: Optional[Forward] = None,
         reduction: Optional[str] = None, sample_count: Optional[int] = None, steps: Optional[int] = None,
-        max_grad_norm: Optional[float] = None, scheduler: Optional[Scheduler] = None, check_frozen: bool = True,
+        max_grad_norm: Optional[float] = None, scheduler: Optional[Scheduler] = None, check_frozen: bool = True, classes: Any = None,
     ) -> None:
         self._notices = Notices()  # found once, and true of every job
         if hasattr(model, "training_step") and not self._calls_training_step:
@@ -140,6 +147,7 @@ class PyTorchTrainer:
         self._patterns = [given if isinstance(given, (str, type)) else list(given) for given in (local, shared)]
         selection = Selection(model, *self._patterns)
         selection.require_supported()
+        self._classes = classes_of(classes, {"dataset": dataset, "holdout": holdout}, selection)
         self._local = LocalState(selection.state, selection.local, local_path)
         self._state_lifetime = Lifetime.MODEL if local_path is None else Lifetime.FILE
         self._checks_frozen = check_frozen
@@ -160,6 +168,7 @@ class PyTorchTrainer:
 
     def describe(self, job: Job) -> Dict[str, Shape]:
         """The job's tensors, or those of :meth:`save_start` if it lists none. Raises :class:`~demofl.JobRefused` unless they fit."""
+        _classes.compare(self._classes, job)
         with self._modes.training():
             selection = self._selection()
             shapes = dict(job.tensors) or {name: selection.state.shape(name) for name in selection.default()}
@@ -235,19 +244,19 @@ class PyTorchTrainer:
         """Writes a job's ``start:`` file: trainable parameters (tied ones once), buffers that training may change, and ``shared``.
 
         These tensors are averaged as float32, and integers are then rounded. A buffer that contains inf or NaN is left out, as is extra
-        state that is not a tensor. A sparse or quantised tensor must be ``local``, and is neither saved nor rolled back. A tensor that is
+        state that is not a tensor. A sparse or ``torch.qint8`` tensor must be ``local``, and is neither saved nor rolled back. One that is
         lazy or on the meta device is refused, and so is a job that lacks a trainable tensor that is not ``local``.
 
         The file also has a fingerprint of the frozen weights: four random projections of a sample from each, which tolerate rounding to 16
         bits. A trainer with other weights refuses the job, or under an epsilon only warns its owner. Buffers, local tensors, and tensors
-        with fewer than 32 values are not compared.
+        with fewer than 32 values are not compared. Of a frozen layer that is quantised, as in QLoRA, the codes and scales are compared.
         """
         with self._modes.training():
             selection = self._selection()
             if not selection.default():
                 raise ValueError("the module has no tensor to average: all are frozen or local")
             selection.warn_of_omissions(selection.default(), of_frozen=False)
-            selection.save_start(path, self._checks_frozen)
+            selection.start(self._checks_frozen, self._classes).save(path)
 
     def load_result(self, parameters: Parameters) -> None:
         """Puts the federation's model and this party's local tensors into the module. :func:`demofl.run` ends with this call."""
@@ -286,7 +295,8 @@ class PyTorchTrainer:
     def _start_metadata(self, arrays: Parameters) -> Dict[str, str]:
         """For a start file that is written from the user's arrays."""
         with self._modes.training():
-            return self._selection().start_metadata(spelling(arrays, self.model)) if self._checks_frozen else {}
+            metadata = self._selection().start_metadata(spelling(arrays, self.model)) if self._checks_frozen else {}
+        return _classes.with_classes(metadata, self._classes)
 
     def _checksums(self, names: Iterable[str]) -> Dict[str, int]:
         """Tells later whether the module still holds a run's result."""
@@ -358,6 +368,8 @@ def tensors_of(model: torch.nn.Module) -> Parameters:
     """Copies of all the module's floating point and complex tensors as float32 arrays, by name, also frozen and tied ones."""
     selection = Selection(model)
     selection.require_supported()
+    if selection.state.sharded:
+        raise ValueError("the module is sharded, so this rank has only a part of it; read the model from the run's result")
     return selection.state.read(name for name, tensor in selection.state.tensors.items() if is_continuous(tensor))
 
 
@@ -365,8 +377,9 @@ def load(model: torch.nn.Module, parameters: Parameters, *, strict: bool = True)
     """Puts arrays, such as a checkpoint's by :func:`demofl.safetensors.load`, into the module's tensors of the same names.
 
     Tensors that a start file omits, such as frozen ones, may be missing and keep their values. With ``strict=False`` any tensor may.
-    Names match with and without the ``_orig_mod.`` of ``torch.compile``.
+    Names match with and without the ``_orig_mod.`` of ``torch.compile`` and the ``module.`` of data-parallel wrappers.
     """
     selection, parameters = Selection(model), spelling(parameters, model)
     selection.check_result({name: array.shape for name, array in parameters.items()}, strict)
-    selection.state.write(parameters)
+    sharded = selection.state.sharded
+    selection.state.write({name: array[region_of(sharded[name])] if name in sharded else array for name, array in parameters.items()})

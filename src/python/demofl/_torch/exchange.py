@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import pickle
 from contextlib import contextmanager
-from typing import Iterator, Mapping, Optional
+from typing import Any, Iterator, Mapping, Optional
 
 import torch
 
+from .. import _classes
 from ..trainer import Job, Parameters, Plan, Shape
+from .classes import classes_in_process
 from .local import LocalState
 from .loop_checks import LoopChecks
 from .modes import Modes
@@ -22,18 +24,23 @@ class ModuleExchange:
     Tensors are read and written in training mode, because some LoRA layers merge their adapters into the base in ``eval()``.
     """
 
-    def __init__(self, model: torch.nn.Module, local: Patterns, local_path: Optional[str], shared: Patterns, check_frozen: bool) -> None:
+    def __init__(
+        self, model: torch.nn.Module, local: Patterns, local_path: Optional[str], shared: Patterns, check_frozen: bool,
+        classes: Any = False,
+    ) -> None:
         self._checks_frozen = check_frozen
         self._model, self._modes = model, Modes(model)
         self._checks = LoopChecks(model)
         self._patterns = [given if isinstance(given, (str, type)) else list(given) for given in (local, shared)]
         with self._selection() as selection:
             selection.require_supported()
+            self._classes = classes_in_process(selection) if classes is None else _classes.given(classes)
             self._local = LocalState(selection.state, selection.local, local_path)
             if not selection.default():
                 raise ValueError("the module has no tensor to average: all are frozen or local")
 
     def describe(self, job: Job) -> Mapping[str, Shape]:
+        _classes.compare(self._classes, job)
         with self._selection() as selection:
             shapes = job.tensors or {name: selection.state.shape(name) for name in selection.default()}
             selection.check_job(own := spelling(shapes, self._model))
@@ -43,7 +50,7 @@ class ModuleExchange:
 
     def save_start(self, path: str) -> None:
         with self._selection() as selection:
-            selection.save_start(path, self._checks_frozen)
+            selection.start(self._checks_frozen, self._classes).save(path)
 
     def keep_state(self, path: Optional[str], resume: bool) -> None:
         with self._modes.training():
@@ -67,14 +74,14 @@ class ModuleExchange:
     @contextmanager
     def training(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
         with self._local.training(plan), self._load(parameters).guard_absent(spelling(parameters, self._model)):
-            with self._checks.random_numbers(plan), self._checks.optimizers(plan):
+            with self._checks.random_numbers(plan), self._checks.optimizers(plan), _one_autocast(self._model):
                 yield
 
     @contextmanager
     def evaluation(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
         with self._local.evaluation(plan.index):
             self._load(parameters)
-            with self._modes.evaluation():
+            with self._modes.evaluation(), _one_autocast(self._model):
                 yield
 
     def trained(self, received: Parameters) -> Parameters:
@@ -91,3 +98,16 @@ class ModuleExchange:
     def _selection(self) -> Iterator[Selection]:
         with self._modes.training():
             yield Selection(self._model, *self._patterns)
+
+
+@contextmanager
+def _one_autocast(model: torch.nn.Module) -> Iterator[None]:
+    """With mixed precision, each new Hugging Face Trainer or Accelerator wraps ``forward`` again, until the stack overflows."""
+    wrapped = [vars(layer) for layer in model.modules() if {"forward", "_original_forward"} <= vars(layer).keys()]
+    before = [(attributes["forward"], attributes["_original_forward"]) for attributes in wrapped]
+    try:
+        yield
+    finally:
+        for attributes, (forward, original) in zip(wrapped, before):
+            if "_original_forward" in attributes:
+                attributes.update(forward=forward, _original_forward=original)

@@ -16,12 +16,13 @@ from .._ignored_keys import TrackedPlan
 from ..trainer import Evaluation, Job, Plan
 from .batch_checks import CheckedBatches
 from .data import Batch, Epoch, Source, shuffler_of, trains_batch_norm
+from .lightning_callbacks import Callbacks
 from .lightning_settings import OptimizerSettings, require_monitored_metrics
 from .loss_scale import LossScale, gradient_scale
 from .steps import Proximal, Steps
 from .weighted_loss import WeightedLoss
 
-_QUIET = {"logger": False, "enable_checkpointing": False, "enable_progress_bar": False, "enable_model_summary": False}
+_QUIET = {"logger": False, "enable_progress_bar": False, "enable_model_summary": False}
 
 
 class LightningLoop:
@@ -34,6 +35,7 @@ class LightningLoop:
         self._package = bases[-1].partition(".core.")[0]
         self._model, self._metrics, self._options = model, metrics, dict(options)
         self._restart_schedulers = restart_schedulers
+        self._callbacks = Callbacks(_listed(options.get("callbacks")), model)
         self._run = ""
         self.loss_scale = LossScale()
         devices = options.get("devices", 1)
@@ -52,20 +54,21 @@ class LightningLoop:
         self._run = job.run
 
     def train(self, data: Source, shared: Iterable[torch.Tensor], plan: Plan, steps: Steps) -> Tuple[Evaluation, int]:
-        """The loss of the last epoch, or of all ``steps``, and the sample count."""
+        """The loss of the last epoch that ran, or of all ``steps``, and the sample count."""
         order, proximal = shuffler_of(plan), Proximal(shared, plan.proximal)
         length = data.batch_count(plan.batch_size, trains_batch_norm(self._model))
         batches = CheckedBatches(data, plan, steps.count)
         feed = _feed(lambda: batches.epoch(order), length, plan)
-        losses = _Losses()
+        by_epoch: Dict[int, _Losses] = collections.defaultdict(_Losses)
         settings = OptimizerSettings(plan)
 
         def after_batch(trainer: Any, module: Any, output: Any, *_: Any) -> None:
             size, loss = feed.sizes.popleft(), _loss_of(output)
             if loss is not None and module.automatic_optimization:
                 loss *= trainer.accumulate_grad_batches  # Lightning has divided by it
-            if steps.count is not None or trainer.current_epoch == plan.epochs - 1:
-                losses.add(_first(trainer.callback_metrics, "train_loss", "loss") if loss is None else loss, size)
+            epoch = trainer.current_epoch if steps.count is None else 0
+            if epoch < plan.epochs:  # weight averaging adds an epoch without steps, for batch norms
+                by_epoch[epoch].add(_first(trainer.callback_metrics, "train_loss", "loss") if loss is None else loss, size)
 
         def before_step(trainer: Any, module: Any, optimizer: torch.optim.Optimizer) -> None:
             if plan.proximal:
@@ -76,7 +79,7 @@ class LightningLoop:
         # The trainer validates apart from fit, which would otherwise warn that it has no data for validation_step.
         validates = type(self._model).validation_step is not self.package.LightningModule.validation_step
         self._model.zero_grad(set_to_none=True)
-        with self._trainer(plan, hooks, limit_val_batches=0, gradient_clip_val=steps.max_grad_norm, **limits) as trainer:
+        with self._trainer(plan, hooks, False, limit_val_batches=0, gradient_clip_val=steps.max_grad_norm, **limits) as trainer:
             try:
                 with self.loss_scale.continued(trainer.scaler, plan.index):
                     trainer.fit(self._model, feed, [] if validates else None)
@@ -87,6 +90,7 @@ class LightningLoop:
         settings.warn_of_ignored(trainer.plan.fields_read)
         if not self._restart_schedulers:
             settings.warn_of_restart(trainer.plan.fields_read)
+        losses = by_epoch[max(by_epoch, default=0)]
         return figures_of(losses.examples, {"loss": losses.mean}), data.sample_count(feed.examples)
 
     def evaluate(self, data: Source, plan: Plan) -> Evaluation:
@@ -103,9 +107,12 @@ class LightningLoop:
             in_batch.clear()
 
         hooks = {"on_validation_batch_end": after_batch}
-        with self._trainer(plan, hooks) as trainer, weighted.within(self._model), _recording_losses(self._model, in_batch):
+        left_out = set(self._callbacks.swapping)
+        with self._trainer(plan, hooks, validates=True) as trainer, weighted.within(self._model), _recording_losses(self._model, in_batch):
             trainer.validate(self._model, feed, verbose=False)
             logged = dict(trainer.callback_metrics)
+        if self._callbacks.swapping != left_out:  # these figures are of a callback's weights
+            return self.evaluate(data, plan)
         loss = weighted.mean()
         if loss is None or in_batch:  # a loss that is logged after the last batch is the module's own total
             loss = _first(logged, "val_loss", "loss")
@@ -117,11 +124,14 @@ class LightningLoop:
         return figures_of(feed.examples, {**means, "accuracy": _first(logged, "val_acc", "val_accuracy", "accuracy")})
 
     @contextlib.contextmanager
-    def _trainer(self, plan: Plan, hooks: Mapping[str, Any], **settings: Any) -> Iterator[Any]:
-        callbacks = [self.package.callbacks.LambdaCallback(**hooks), *_listed(self._options.get("callbacks"))]
-        options = {**_QUIET, "accelerator": "cpu", "devices": 1, **self._options, **settings, "callbacks": callbacks}
-        options["plugins"] = self._plugins()
-        with _without_notes():
+    def _trainer(self, plan: Plan, hooks: Mapping[str, Any], validates: bool, **settings: Any) -> Iterator[Any]:
+        # A tensor that the module caches in inference mode could never be used in training.
+        defaults: Dict[str, Any] = {**_QUIET, "accelerator": "cpu", "devices": 1, "inference_mode": False}
+        known = self.package.callbacks
+        with _without_notes(), self._callbacks.for_call(known, validates) as callbacks:
+            defaults["enable_checkpointing"] = any(isinstance(callback, known.Checkpoint) for callback in callbacks)
+            options = {**defaults, **self._options, **settings, "callbacks": [known.LambdaCallback(**hooks), *callbacks]}
+            options["plugins"] = self._plugins()
             trainer = self.package.Trainer(num_sanity_val_steps=0, **options)
             _require_one_device(trainer.num_devices * trainer.num_nodes)
             # Under Slurm, Lightning would load any hpc_ckpt_*.ckpt in its folder over the global model. No option prevents that.
@@ -196,7 +206,7 @@ def _require_one_device(count: int) -> None:
     if count > 1:
         raise ValueError(
             f"devices= and num_nodes= select {count} devices, and a party trains on one, because Lightning would start a copy of the "
-            "party's process for each; pass devices=1, or a GPU's index as in devices=[1]")
+            "party's process for each; pass devices=1 or a GPU's index as in devices=[1], or fit in a demofl.client.Script with launcher=")
 
 
 def _feed(batches: Callable[[], Iterable[Batch]], length: Optional[int], plan: Plan) -> _Feed:
