@@ -72,8 +72,7 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
             return start;
         });
 
-    public override string? Objection(OfferedJob job) =>
-        Use(training: true, tensors =>
+    public override string? Objection(OfferedJob job) => Use(training: true, tensors =>
         {
             _isSampled = job.IsSampled;
             ReportListed(tensors, job);

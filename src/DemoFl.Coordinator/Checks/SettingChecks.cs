@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Checks;
 

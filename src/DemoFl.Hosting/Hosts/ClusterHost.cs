@@ -1,7 +1,6 @@
 using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
-using DemoFl.Learning;
 using DemoFl.Relay.Cluster;
 
 namespace DemoFl.Hosting;

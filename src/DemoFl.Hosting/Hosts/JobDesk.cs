@@ -83,8 +83,7 @@ internal sealed class JobDesk : IJobDesk
             }
 
             string[] columns = JobInput.Schema.CopyIn(job.Folder) is { } schema ? Learning.TableTask.Read(schema).ColumnNames : [];
-            string start =
-                job.Inputs.FirstOrDefault(input => input.Name == JobInput.Start.Name)?.Sha256
+            string start = job.Inputs.FirstOrDefault(input => input.Name == JobInput.Start.Name)?.Sha256
                 ?? $"{values.Model} {values.Seed} {string.Join(',', columns)}";
             string? path = JobInput.Start.CopyIn(job.Folder);
             bool isSolver = values is { IsExact: true, Fraction: 1 } && path is not null && HasOnlyBuffers(path);

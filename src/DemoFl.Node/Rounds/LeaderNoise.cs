@@ -17,8 +17,7 @@ internal sealed class LeaderNoise
 
     private readonly Lazy<(RingVector Vector, RingVector Lanes)> _noise;
 
-    private LeaderNoise(RoundOrder order, NoiseTerms terms) =>
-        _noise = new(() => Draw(order, new DiscreteGaussian(terms.Deviation)));
+    private LeaderNoise(RoundOrder order, NoiseTerms terms) => _noise = new(() => Draw(order, new DiscreteGaussian(terms.Deviation)));
 
     /// <summary>The noise for a round; null if the request specifies none.</summary>
     public static LeaderNoise? For(RoundOrder order) => order.Noise is { } terms ? new LeaderNoise(order, terms) : null;

@@ -87,23 +87,30 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         List<Diagnostic> warnings = [];
         var next = standing.Progress.Stage is TreeStage.Spread or TreeStage.Cuts
             ? Take(standing, log => BinningRounds.Take(standing.Progress, order.Participants, integers, log))
-            : Take(standing, log =>
-            {
-                if (KindOf(standing, rounds) is not { } kind)
+            : Take(
+                standing,
+                log =>
                 {
-                    log.Add(ScoreRanking.Pending(standing.Progress)!.After(integers, standing.Progress.Settings.MinRows));
-                    return [];
-                }
+                    if (KindOf(standing, rounds) is not { } kind)
+                    {
+                        log.Add(ScoreRanking.Pending(standing.Progress)!.After(integers, standing.Progress.Settings.MinRows));
+                        return [];
+                    }
 
-                var layout = new LevelLayout(standing.Progress, kind);
-                long validators = HeldOutContributors.Take(order, integers.AsSpan(0, layout.QualityLength), sum.Parties, MinValidators);
-                if (validators > 0 && validators < MinValidators)
-                {
-                    warnings.Add(HeldOutContributors.Warning("Without it there is no early stopping. Raise held-out, or set it to 0"));
-                }
+                    var layout = new LevelLayout(standing.Progress, kind);
+                    long validators = HeldOutContributors.Take(order, integers.AsSpan(0, layout.QualityLength), sum.Parties, MinValidators);
+                    if (validators > 0 && validators < MinValidators)
+                    {
+                        warnings.Add(HeldOutContributors.Warning("Without it there is no early stopping. Raise held-out, or set it to 0"));
+                    }
 
-                return new LevelStep(standing.Progress, layout, standing.Parents, Workers.All).Take(LevelSums.Of(layout, integers), log);
-            }, order.Contributors());
+                    return new LevelStep(standing.Progress, layout, standing.Parents, Workers.All).Take(
+                        LevelSums.Of(layout, integers),
+                        log
+                    );
+                },
+                order.Contributors()
+            );
         bool isBinned = standing.Progress.Stage == TreeStage.Cuts && next.Progress.Stage == TreeStage.Level;
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0))
         {

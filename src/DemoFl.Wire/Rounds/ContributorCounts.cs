@@ -12,7 +12,11 @@ internal static class ContributorCounts
     public static V1.ContributorCount? ToWire(ContributorCount? value) =>
         value is null
             ? null
-            : new() { Shown = { value.Shown.Select(figure => (uint)figure) }, Withheld = { value.Withheld.Select(figure => (uint)figure) } };
+            : new()
+            {
+                Shown = { value.Shown.Select(figure => (uint)figure) },
+                Withheld = { value.Withheld.Select(figure => (uint)figure) },
+            };
 
     /// <exception cref="WireFormatException">A field is out of bounds.</exception>
     public static ContributorCount? FromWire(V1.ContributorCount? value) =>

@@ -67,7 +67,9 @@ public sealed class TableContributorTests : FolderTests
             long[] heldOut = new long[4];
 
             HeldOutContributors.Mark(order, heldOut);
-            long[] moments = new ColumnContributors(preparation, order).Marked(new long[preparation.Length])[preparation.Columns[0].Moments];
+            long[] moments = new ColumnContributors(preparation, order).Marked(new long[preparation.Length])[
+                preparation.Columns[0].Moments
+            ];
 
             Assert.All(heldOut.Concat(moments), word => Assert.Equal(isCounted, (int)word == 0));
         }
@@ -126,7 +128,12 @@ public sealed class TableContributorTests : FolderTests
         await using var federation = await StartAsync("task=histogram", "column=a");
         int calls = 0;
         double[] ValuesOf(int site) => site == 0 && calls++ == 0 ? throw new NoAnswerException("not yet") : [1, 2, 3];
-        federation.JoinAll(Sites, (options, site) => options with { Subjects = Handler("histogram", new HistogramParty(_ => ValuesOf(site))) });
+        federation.JoinAll(Sites, (options, site) =>
+            options with
+            {
+                Subjects = Handler("histogram", new HistogramParty(_ => ValuesOf(site))),
+            }
+        );
 
         Assert.Equal("9 rows counted", (await ReportAsync(federation)).Reason);
     }
@@ -136,7 +143,9 @@ public sealed class TableContributorTests : FolderTests
     private static string CodesOf(RunReport report) => string.Join(' ', report.Diagnostics.Select(found => found.Code));
 
     private static Task<Federation> StartAsync(params string[] settings) =>
-        Federation.StartAsync(JobFactory.Make(JobFile.Read(null, [$"parties={Sites}", "election-window=0ms", "heartbeat=30s", .. settings])));
+        Federation.StartAsync(
+            JobFactory.Make(JobFile.Read(null, [$"parties={Sites}", "election-window=0ms", "heartbeat=30s", .. settings]))
+        );
 
     private static async Task<RunReport> ReportAsync(Federation federation)
     {

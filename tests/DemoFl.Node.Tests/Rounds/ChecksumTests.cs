@@ -57,7 +57,10 @@ public sealed class ChecksumTests
     {
         RoundOrder order = hasNoise
             ? OrderOf("private-training", new NoiseTerms(1 << 20, 9, 1, PrivacyUnit.Record))
-            : Some.Spec(ring: ring, dimension: Length) with { HasChecksum = true };
+            : Some.Spec(ring: ring, dimension: Length) with
+            {
+                HasChecksum = true,
+            };
         var sent = await SendAsync(order, party => new RandomAnswer(party));
         Assert.Equal(order.LaneCount, Verified(order, sent).Lanes!.Length);
 

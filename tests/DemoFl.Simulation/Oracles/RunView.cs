@@ -33,7 +33,10 @@ internal sealed class RunView
 
     private static IEnumerable<NodeId[]> Subsets(NodeId[] from, int size) =>
         size == 0
-            ? [[]]
+            ?
+            [
+                [],
+            ]
             : from.SelectMany((first, index) => Subsets(from[(index + 1)..], size - 1).Select(rest => rest.Prepend(first).ToArray()));
 
     /// <summary>The inputs of all other parties must cancel, like masks.</summary>

@@ -94,7 +94,12 @@ internal static class RequestRatings
         );
 
     public static RequestSummary OfFit(string[] columns) =>
-        new(OfChangedSites("This model uses rows that were summed with other sites."), DisclosurePreview.Uncounted, columns, ModelRecipients);
+        new(
+            OfChangedSites("This model uses rows that were summed with other sites."),
+            DisclosurePreview.Uncounted,
+            columns,
+            ModelRecipients
+        );
 
     /// <param name="joined">The names of the new sites.</param>
     /// <param name="left">The names of those that are no longer asked.</param>

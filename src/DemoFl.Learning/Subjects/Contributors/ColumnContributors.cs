@@ -103,7 +103,10 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
 
         if (needsRepeat)
         {
-            throw new RescaleException(default) { Contributors = new() { Shown = new(_shown.Order()), Withheld = new(_withheld.Order()) } };
+            throw new RescaleException(default)
+            {
+                Contributors = new() { Shown = new(_shown.Order()), Withheld = new(_withheld.Order()) },
+            };
         }
 
         return sparse is [] ? null : Warning(sparse, addsNoise);

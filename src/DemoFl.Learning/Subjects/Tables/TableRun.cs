@@ -97,9 +97,10 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         List<Diagnostic> limits = [],
             unresolved = [];
         var columns = new ColumnContributors(TablePreparation.For(task, order), order);
-        var withheld = other.Terms.Subject == Evaluation
-            ? CountEvaluators(order, words, sum.Parties, history)
-            : columns.Take(words, sum.Parties, rules.KMin, sum.HasEarlierNodes);
+        var withheld =
+            other.Terms.Subject == Evaluation
+                ? CountEvaluators(order, words, sum.Parties, history)
+                : columns.Take(words, sum.Parties, rules.KMin, sum.HasEarlierNodes);
         var next = other.Terms.Subject switch
         {
             Evaluation => new EvaluatedState(current, words)

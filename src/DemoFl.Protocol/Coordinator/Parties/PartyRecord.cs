@@ -31,7 +31,10 @@ public sealed record PartyRecord(ValueList<RecordedParty> Parties)
             refined.Add(isEvaluation ? party with { EvaluationCell = numbers[key] } : party with { Cell = numbers[key] });
         }
 
-        return this with { Parties = new(refined) };
+        return this with
+        {
+            Parties = new(refined),
+        };
     }
 
     /// <summary>

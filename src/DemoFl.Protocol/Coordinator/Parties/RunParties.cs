@@ -144,8 +144,8 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
                 null => 0,
                 OutCause.Late => misses + RollCallAttempts,
                 OutCause.Declined when round.DeclineOf(party).IsFinal => misses + RollCallAttempts,
-                OutCause.Declined when round.DeclineOf(party) is { Kind: not DeclineKind.Outage, Cause: not DeclineCause.NoKeys } =>
-                    misses + 1,
+                OutCause.Declined when round.DeclineOf(party) is { Kind: not DeclineKind.Outage, Cause: not DeclineCause.NoKeys } => misses
+                    + 1,
                 _ => misses,
             };
         }
