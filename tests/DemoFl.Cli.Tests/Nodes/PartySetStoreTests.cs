@@ -1,3 +1,4 @@
+using DemoFl.Cli.Tests.Errors;
 using DemoFl.Node.Owner;
 using DemoFl.Protocol;
 

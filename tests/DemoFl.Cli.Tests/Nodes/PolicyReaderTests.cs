@@ -46,7 +46,8 @@ public sealed class PolicyReaderTests : FolderTests
     {
         foreach (string value in good)
         {
-            Assert.Equal((key, value) is ("standardize" or "plans" or "lead", "true") or ("hybrid-keys" or "fixed-parties", "false"), Read($"{key}: {value}\n") == new OwnerPolicy());
+            bool isDefault = (key, value) is ("standardize" or "plans" or "lead", "true") or ("hybrid-keys" or "fixed-parties", "false");
+            Assert.Equal(isDefault, Read($"{key}: {value}\n") == new OwnerPolicy());
         }
 
         foreach (string value in bad)
