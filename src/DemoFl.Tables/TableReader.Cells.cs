@@ -104,7 +104,9 @@ public sealed partial class TableReader
     /// <summary>The cause of missing or repeated column names, if the header has two rows; otherwise null.</summary>
     private InvalidDataException? SecondHeadingError() =>
         SecondHeadingLine is { } line
-            ? new InvalidDataException($"{Path}:{line}: the header has two rows; join them into one, with a name of its own for each column.")
+            ? new InvalidDataException(
+                $"{Path}:{line}: the header has two rows; join them into one, with a name of its own for each column."
+            )
             : null;
 
     private NumberParseResult ParseCell<T>(int column, out T value)

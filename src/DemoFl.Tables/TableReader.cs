@@ -105,9 +105,10 @@ public sealed partial class TableReader : IDisposable
             {
                 return found.Length == 1
                     ? found[0]
-                    : throw SecondHeadingError() ?? new InvalidDataException(
-                        $"{Path}:{HeadingLine}: {found.Length} columns are called '{name}'; give each a name of its own."
-                    );
+                    : throw SecondHeadingError()
+                        ?? new InvalidDataException(
+                            $"{Path}:{HeadingLine}: {found.Length} columns are called '{name}'; give each a name of its own."
+                        );
             }
         }
 

@@ -40,7 +40,10 @@ internal static class PersonRequest
         var columns = requests.ToLookup(request => request.State, request => request.Terms);
         return columns[RequestState.Approved].LastOrDefault() is { } confirmed
             ? new PersonChoice(confirmed)
-            : PersonChoice.Undecided with { Denied = [.. columns[RequestState.Denied]] };
+            : PersonChoice.Undecided with
+            {
+                Denied = [.. columns[RequestState.Denied]],
+            };
     }
 
     /// <summary>Removes the requests, which a <see cref="PersonFile"/> has answered.</summary>

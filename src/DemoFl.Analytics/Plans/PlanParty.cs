@@ -198,7 +198,12 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
     {
         var question = new OpenQuestion(
             planned.Name,
-            new StudyParty(() => source() with { RecheckPlan = Recheck }, minRows) { IsForPlan = true, Runner = Runner, RequireOwnEstimates = RequireOwnEstimates },
+            new StudyParty(() => source() with { RecheckPlan = Recheck }, minRows)
+            {
+                IsForPlan = true,
+                Runner = Runner,
+                RequireOwnEstimates = RequireOwnEstimates,
+            },
             UncheckedVersion: null
         );
         if (!Offer.NeedsApproval)

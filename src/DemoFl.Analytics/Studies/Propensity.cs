@@ -70,7 +70,9 @@ internal sealed class Propensity
     public IEnumerable<int[]> StrataWithBothArms(StudyRows rows) =>
         (Model.Strata ?? SiteStrata.Sites)
             .Of(rows)
-            .Rows.Where(stratum => SiteStrata.IsInformative(RegressionFamily.Binomial, BinaryOutcome.ValuesOf(rows, Model.Outcome), stratum));
+            .Rows.Where(stratum =>
+                SiteStrata.IsInformative(RegressionFamily.Binomial, BinaryOutcome.ValuesOf(rows, Model.Outcome), stratum)
+            );
 
     /// <summary>Fits the weights, and returns notes on them.</summary>
     public async Task<string[]> FitAsync(Study study)

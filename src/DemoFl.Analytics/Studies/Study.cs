@@ -175,7 +175,8 @@ internal sealed class Study
     }
 
     /// <summary>Lets a site's rows compute the variables of <see cref="Define"/>.</summary>
-    public void SupplyVariablesTo(StudyRows rows) => rows.Supplier = variable => SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows);
+    public void SupplyVariablesTo(StudyRows rows) =>
+        rows.Supplier = variable => SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows);
 
     /// <summary>Continues only if every owner has approved the question, which fails a rule.</summary>
     public Task RequireApprovalAsync(string reason) => AskAsync(StudyRound.DryRun with { Objection = reason });
@@ -304,7 +305,9 @@ internal sealed class Study
         ChecksSites = sizes.ChecksSites;
         if (!ChecksSites && State.Question is not { HazardRatio: false, Competing: null })
         {
-            throw new StudyRefusal("a node of an earlier release knows neither hazard-ratio nor competing; upgrade it, or leave the key out");
+            throw new StudyRefusal(
+                "a node of an earlier release knows neither hazard-ratio nor competing; upgrade it, or leave the key out"
+            );
         }
 
         if (sizes.Sites < Math.Min(2, sites))

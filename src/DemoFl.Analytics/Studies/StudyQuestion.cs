@@ -20,6 +20,7 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     public string? By { get; init; }
     public string? Step { get; init; }
     public string? Times { get; init; }
+
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HazardRatio { get; init; }
 

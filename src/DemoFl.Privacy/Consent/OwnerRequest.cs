@@ -41,7 +41,8 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
 
     /// <summary>The request as a noun phrase, without an analyst's words.</summary>
     [JsonIgnore]
-    public string Subject => Kind switch
+    public string Subject =>
+        Kind switch
         {
             RequestKind.Sites => "a changed set of sites",
             RequestKind.Person => "a person identifier column",

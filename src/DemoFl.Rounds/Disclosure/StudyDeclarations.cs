@@ -11,7 +11,8 @@ internal static class StudyDeclarations
 
     private const string Rows =
         "the numbers of rows used and left out, of those without follow-up, "
-        + "of sites with rows, and of those that inform each comparison; " + AnalyticsDeclarations.Persons;
+        + "of sites with rows, and of those that inform each comparison; "
+        + AnalyticsDeclarations.Persons;
 
     private const string Sizes = $"{Rows}, and the sums of a propensity model and of its balance within sites, if there is one";
 

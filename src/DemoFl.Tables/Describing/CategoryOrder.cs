@@ -60,7 +60,9 @@ internal static partial class CategoryOrder
         !MissingCodes.IsNone(category) && (MissingCodes.IsWord(category) || (MissingValue.Is(category) && category != "-"));
 
     private static string[]? ByMeaning(string[] categories) =>
-        (EventWords.Of(categories) ?? CheckedOf(categories)) is { } happened ? [categories[1 - happened], categories[happened]] : CategoryScale.Ascending(categories);
+        (EventWords.Of(categories) ?? CheckedOf(categories)) is { } happened
+            ? [categories[1 - happened], categories[happened]]
+            : CategoryScale.Ascending(categories);
 
     /// <summary>The index of the ticked state of a form's checkbox; null for other categories.</summary>
     private static int? CheckedOf(string[] categories)

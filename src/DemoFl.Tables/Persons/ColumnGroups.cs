@@ -54,7 +54,8 @@ internal sealed class ColumnGroups(TableReader table, int column)
     private bool _hasDates;
 
     /// <summary>Whether enough has been seen to say that the column holds no persons.</summary>
-    public bool IsRuledOut => _groups.Count == 0 || _hasDates || AreLarge || (_groups.Values.Sum(group => group.Sample.Count - 1) >= MaxGroups && !ArePersons());
+    public bool IsRuledOut =>
+        _groups.Count == 0 || _hasDates || AreLarge || (_groups.Values.Sum(group => group.Sample.Count - 1) >= MaxGroups && !ArePersons());
 
     private bool AreLarge => 2 * _groups.Values.Count(group => group.Rows > MaxRows) > Math.Max(1, _groups.Count);
 

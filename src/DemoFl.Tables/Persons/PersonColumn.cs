@@ -13,7 +13,7 @@ internal sealed class PersonColumn(TableReader table, int column)
     private readonly List<ulong> _keys = [];
     private int _missing;
     private bool _hasDigits;
-    
+
     /// <summary>Whether every value ends in three digits, as P0042 does. The decimals of 1.000 do not count.</summary>
     private bool _areSerials = true;
 

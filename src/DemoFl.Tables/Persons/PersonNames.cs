@@ -63,7 +63,8 @@ internal static class PersonNames
 
     private static readonly string[] OfRows = ["id", "uuid", "recordid", .. Join(["case", "account"], AnyEnding)];
 
-    private static readonly string[] Lifelong = "sex gender male female sexe sexo sesso geschlecht dob birthdate dateofbirth birthyear yearofbirth".Split(' ');
+    private static readonly string[] Lifelong =
+        "sex gender male female sexe sexo sesso geschlecht dob birthdate dateofbirth birthyear yearofbirth".Split(' ');
 
     private static readonly char[] Digits = [.. "0123456789"];
 

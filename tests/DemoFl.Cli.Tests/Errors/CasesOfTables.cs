@@ -22,8 +22,8 @@ internal static class CasesOfTables
         ["""{file}: it has no 'fields'; a schema is {"fields": [{"name": "age", "type": "number"}], "target": "outcome"}"""] = f =>
             Check(f, "{}"),
         ["{file}: it is not valid schema JSON, in line {place}"] = f => Check(f, "{\n\"fields\": 3}"),
-        ["{file}:{line}: the header has two rows; join them into one, with a name of its own for each column."] =
-            f => ["data", "describe", f.Write("t.csv", "Body,,Blood\nage,weight,urea\n61,70,9\n"), "--out", f["s.json"]],
+        ["{file}:{line}: the header has two rows; join them into one, with a name of its own for each column."] = f =>
+            ["data", "describe", f.Write("t.csv", "Body,,Blood\nage,weight,urea\n61,70,9\n"), "--out", f["s.json"]],
         ["{file}: a field has no name"] = f => Check(f, """{"fields": [{"type": "number"}]}"""),
         [
             "{file}: '{name}' has the type '{text}'; known are number, integer, boolean, date, datetime, time, duration and string, "

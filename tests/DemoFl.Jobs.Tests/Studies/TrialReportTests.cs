@@ -36,7 +36,10 @@ public sealed partial class TrialReportTests
         var result = StudyEngine.Run(question, sites).Result!;
 
         double mean = Math.Round(arms[1].Average(row => row[^1]), 8);
-        Assert.Equal(controlsWithValues == 0 ? [mean, double.NaN, mean] : [], result.Column("numbers", "mean").Select(m => Math.Round(m, 8)));
+        Assert.Equal(
+            controlsWithValues == 0 ? [mean, double.NaN, mean] : [],
+            result.Column("numbers", "mean").Select(m => Math.Round(m, 8))
+        );
         Assert.DoesNotContain("NaN", result.ToText() + result.ToJson("table-one").ToJsonString(), StringComparison.Ordinal);
     }
 

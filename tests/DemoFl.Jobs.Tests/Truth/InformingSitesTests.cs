@@ -6,7 +6,8 @@ namespace DemoFl.Jobs.Tests.Truth;
 
 public sealed class InformingSitesTests : FolderTests
 {
-    private const string Plan = "sites: [north, east, south, west]\nquestions:\n  jobs: {task: regression, formula: y ~ job + strata(site)}";
+    private const string Plan =
+        "sites: [north, east, south, west]\nquestions:\n  jobs: {task: regression, formula: y ~ job + strata(site)}";
 
     [Theory]
     [InlineData("cox | formula=Surv(y, sex) ~ age", ",m,", "age")]

@@ -24,7 +24,11 @@ public sealed class TruthTests(ITestOutputHelper output)
     private static readonly Population MildRisks = new(-0.5, new(400, Level: 0, Risk: -0.1), new(400), new(400, Level: -1, Risk: 0.1));
     private static readonly Population Twelve = new(
         -0.5,
-        [.. Enumerable.Range(0, 12).Select(i => new SiteDesign(25 + (15 * i), 0.25 + (0.04 * i), 0.4 - (0.15 * i), 1, i % 3 * 0.4, 100 - (5 * i)))]
+        [
+            .. Enumerable
+                .Range(0, 12)
+                .Select(i => new SiteDesign(25 + (15 * i), 0.25 + (0.04 * i), 0.4 - (0.15 * i), 1, i % 3 * 0.4, 100 - (5 * i))),
+        ]
     );
 
     private static readonly Dictionary<string, Design> Designs = new()
@@ -45,12 +49,19 @@ public sealed class TruthTests(ITestOutputHelper output)
         ["baseline risks: curve, weights by site"] = Curve(Risks, BySite),
         ["external controls: hazard ratio"] = new(
             External,
-            Population.Question("survival", Deaths, BySeverity) with { HazardRatio = true },
+            Population.Question("survival", Deaths, BySeverity) with
+            {
+                HazardRatio = true,
+            },
             External.MarginalLogRatio(withinSites: false)
         ),
         ["baseline risks: incidence, weights by site"] = new(
             Risks,
-            Population.Question("survival", Deaths, BySite) with { Competing = "transplant", Times = "80" },
+            Population.Question("survival", Deaths, BySite) with
+            {
+                Competing = "transplant",
+                Times = "80",
+            },
             Risks.TreatedRisk(80, withTransplants: true),
             "times"
         ),
@@ -99,8 +110,10 @@ public sealed class TruthTests(ITestOutputHelper output)
             }
 
             var rows = result.Tables.Single(table => table.Name == design.Table).Rows.ToList();
-            int row = design.Table == "times" ? rows.Count / 2 : rows.FindIndex(r => $"{r[0]}".StartsWith("treated", StringComparison.Ordinal));
-            bool covers = result.Column(design.Table, "low")[row] <= design.Truth && design.Truth <= result.Column(design.Table, "high")[row];
+            int row =
+                design.Table == "times" ? rows.Count / 2 : rows.FindIndex(r => $"{r[0]}".StartsWith("treated", StringComparison.Ordinal));
+            bool covers =
+                result.Column(design.Table, "low")[row] <= design.Truth && design.Truth <= result.Column(design.Table, "high")[row];
 
             // The warning about earlier rules is newer than they are.
             bool warns = result.Diagnostics.Any(found => found.IsWarning && found.Code != "propensity-pooled");

@@ -28,5 +28,8 @@ public sealed class FormExportTests : FolderTests
     }
 
     private string TableWith(string header) =>
-        Folder.Write("t.csv", $"{header}\n{string.Concat(Enumerable.Range(0, 40).Select(i => $"{(i < 20 ? "C" : "Unc")}hecked,{30 + i},{i}.5\n"))}");
+        Folder.Write(
+            "t.csv",
+            $"{header}\n{string.Concat(Enumerable.Range(0, 40).Select(i => $"{(i < 20 ? "C" : "Unc")}hecked,{30 + i},{i}.5\n"))}"
+        );
 }

@@ -114,11 +114,17 @@ public sealed class PersonStructureTests : FolderTests
         string[] columns = layout.Split(' ');
         string[][] parts = Array.ConvertAll(columns, column => column.TrimStart('*').Split('='));
         string[] names = [.. parts.Select((part, i) => part is [var name, _] ? name : $"v{i + 1}")];
-        var byPerson = Enumerable.Range(0, persons).SelectMany(p => Enumerable.Range(0, 1 + Draw(p, 24, visits)), (p, v) => (Person: p, Visit: v));
+        var byPerson = Enumerable
+            .Range(0, persons)
+            .SelectMany(p => Enumerable.Range(0, 1 + Draw(p, 24, visits)), (p, v) => (Person: p, Visit: v));
         foreach (var rows in new[] { byPerson, byPerson.OrderBy(row => row.Visit) })
         {
-            var cells = rows.Select((of, row) => parts.Select(part => FormattableString.Invariant($"{CellOf(part[^1], of.Person, of.Visit, row)}")));
-            using var table = TableReader.Open(Folder.Write("t.csv", string.Join('\n', cells.Prepend(names).Select(row => string.Join(',', row)))));
+            var cells = rows.Select(
+                (of, row) => parts.Select(part => FormattableString.Invariant($"{CellOf(part[^1], of.Person, of.Visit, row)}"))
+            );
+            using var table = TableReader.Open(
+                Folder.Write("t.csv", string.Join('\n', cells.Prepend(names).Select(row => string.Join(',', row))))
+            );
             var reader = new PersonReader(table, PersonChoice.Undecided with { Denied = denied });
             while (table.Read())
             {

@@ -38,7 +38,10 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
 
         // Two significant digits of the standard deviation, and at least one decimal.
         string format = $"F{(int)Math.Clamp(1 - Math.Floor(Math.Log10(all[0].StandardDeviation)), 1, 15)}";
-        AddLine($"{study.Labels.Of(number)}, mean (SD)", all.Select(m => m.Count == 0 ? "-" : $"{Fixed(m.Mean)} ({Fixed(m.StandardDeviation)})"));
+        AddLine(
+            $"{study.Labels.Of(number)}, mean (SD)",
+            all.Select(m => m.Count == 0 ? "-" : $"{Fixed(m.Mean)} ({Fixed(m.StandardDeviation)})")
+        );
         var present = Array.FindAll(groups, group => group.Count > 0);
         if (present.Length > 1)
         {

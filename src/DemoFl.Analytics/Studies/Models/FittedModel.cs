@@ -92,7 +92,8 @@ internal sealed record FittedModel(
         ResultTable[] tests = HasLikelihoodTests ? [.. Tests()] : [WaldTests()];
         (details["formula"], details["robust"], details["outcomeEvent"]) = (Question.Formula, IsRobust, Event);
         details["logLikelihood"] = JsonOutput.Number(Criterion(Fit.Deviance) / -2);
-        ResultTable[] robust = IsRobust && HasLikelihoodTests ? [WaldTests() with { Name = "robust-tests", Title = "Robust Wald tests" }] : [];
+        ResultTable[] robust =
+            IsRobust && HasLikelihoodTests ? [WaldTests() with { Name = "robust-tests", Title = "Robust Wald tests" }] : [];
         ResultTable[] covariance = ShowsCovariance ? [CovarianceOf(all)] : [];
         string formula = $"{Question.Formula}{(Event is null ? "" : $" (event: {Event})")}";
         string subject = Family == FormulaModel.Cox ? title : $"{title} of {Study.Labels.InWords(Outcome)}";

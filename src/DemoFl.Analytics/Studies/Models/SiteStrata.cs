@@ -82,7 +82,7 @@ internal sealed record SiteStrata(RowExpression[] Factors)
     public async Task<long> CountAsync(Study study, int width, Func<StudyRows, Func<int[], bool>> isInformative)
     {
         int needed = Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * width);
-        
+
         // In a plan, InformingSites asks for the owners' consent to fewer.
         int minSites = study is { ChecksSites: true, State.Question.IsApproved: true } ? 1 : study.MinSites;
         var round = new StudyRound.Counts(3, IsExact: true, rows =>

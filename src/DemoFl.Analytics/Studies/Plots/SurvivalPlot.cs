@@ -30,7 +30,10 @@ internal static class SurvivalPlot
         }
 
         var lines = incidences ?? groups;
-        var canvas = new SvgCanvas(incidences is null ? "Survival curves" : "Cumulative incidence", Bottom + 80 + (RowHeight * groups.Length));
+        var canvas = new SvgCanvas(
+            incidences is null ? "Survival curves" : "Cumulative incidence",
+            Bottom + 80 + (RowHeight * groups.Length)
+        );
         canvas.Axis(Left, Right, Bottom, ticks.Select(tick => (X(tick), tick)), time);
         canvas.Line([(Left, Top), (Left, Bottom)]);
         canvas.Upright(Left - 50, Y(0.5), incidences is null ? "Survival probability" : "Cumulative incidence");

@@ -22,7 +22,9 @@ internal sealed class CurveConfounding(Study study, SurvivalOutcome outcome, Row
         // The second of two groups mirrors the first.
         int groups = curves.Length > 2 ? curves.Length : curves.Length - 1;
         var censoring = study.Define("residual of censoring", OfCensoring);
-        var events = Array.ConvertAll(causes, cause => study.Define("residual of events", rows => OfEvents(rows, cause.Event, cause.Curves)));
+        var events = Array.ConvertAll(causes, cause =>
+            study.Define("residual of events", rows => OfEvents(rows, cause.Event, cause.Curves))
+        );
         int[] found = await SiteDifferences.ConfoundedAsync(
             study,
             new Residuals(groups + 1, rows => Enumerable.Range(0, groups).Select(group => OfGroup(rows, group)).Append(rows[censoring])),

@@ -27,8 +27,18 @@ internal static class SiteDifferences
         }
 
         int variables = exposures.Count + outcomes.Count;
-        double[] pooled = await AskAsync(study, variables, rows => All(rows).Select(values => Observed(rows, values)), sums => sums.Select(Rounded));
-        double[] verdicts = await AskAsync(study, variables, rows => All(rows).Zip(pooled, (values, of) => Square(rows, values, of)), Verdicts);
+        double[] pooled = await AskAsync(
+            study,
+            variables,
+            rows => All(rows).Select(values => Observed(rows, values)),
+            sums => sums.Select(Rounded)
+        );
+        double[] verdicts = await AskAsync(
+            study,
+            variables,
+            rows => All(rows).Zip(pooled, (values, of) => Square(rows, values, of)),
+            Verdicts
+        );
         return [.. Enumerable.Range(0, exposures.Count).Where(i => verdicts[i] == 1)];
 
         IEnumerable<double[]> All(StudyRows rows) => exposures.Of(rows).Concat(outcomes.Of(rows));
@@ -77,7 +87,9 @@ internal static class SiteDifferences
         Func<double[], IEnumerable<double>> redact
     )
     {
-        double[] stored = await study.AskAsync(new StudyRound.Reals(values, rows => [.. termsOf(rows)]) { Redact = sums => [.. redact(sums)] });
+        double[] stored = await study.AskAsync(
+            new StudyRound.Reals(values, rows => [.. termsOf(rows)]) { Redact = sums => [.. redact(sums)] }
+        );
         return stored.Length == values ? stored : throw new StudyRefusal("a site sent an invalid answer; ask again");
     }
 

@@ -93,9 +93,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
         var design = await DesignAsync(study);
         if (Strata is not { Factors: [], Centre: null })
         {
-            await Strata.CountAsync(study, design.Columns.Length, rows =>
-                stratum => outcome.HasEvent(rows, stratum)
-            );
+            await Strata.CountAsync(study, design.Columns.Length, rows => stratum => outcome.HasEvent(rows, stratum));
         }
 
         var model = await FitAsync(study, design, intercept: 0, withTests, (rows, fit, ofResiduals) =>

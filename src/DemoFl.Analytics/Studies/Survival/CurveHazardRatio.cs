@@ -83,7 +83,10 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
 
     private Coefficient[] Fit(GroupedCox model, int[] compared)
     {
-        var fit = new NewtonFit(Array.ConvertAll(compared, g => by with { Name = $"{by.Name}[T.{by.Levels[g]}]" }), new double[compared.Length]);
+        var fit = new NewtonFit(
+            Array.ConvertAll(compared, g => by with { Name = $"{by.Name}[T.{by.Levels[g]}]" }),
+            new double[compared.Length]
+        );
         while (fit.Covariance is null)
         {
             fit.Step(fit.Steps < NewtonFit.MaxSteps ? model.SumsAt(fit.Coefficients) : throw fit.Divergence);
@@ -91,16 +94,25 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
 
         var bread = CreateMatrix.DenseOfRowArrays(fit.Covariance);
         var robust = bread * CreateMatrix.DenseOfRowArrays(model.ResidualProducts(fit.Coefficients)) * bread;
-        return [.. fit.Columns.Select((c, i) => Coefficient.Of(c.Name, fit.Coefficients[i], Math.Sqrt(robust[i, i]), StudentDistribution.Normal))];
+        return
+        [
+            .. fit.Columns.Select(
+                (c, i) => Coefficient.Of(c.Name, fit.Coefficients[i], Math.Sqrt(robust[i, i]), StudentDistribution.Normal)
+            ),
+        ];
     }
 
     /// <summary>Adds the number of sites of each group to the details, and returns a note on them.</summary>
     private async Task<string> CountSitesAsync(JsonObject details)
     {
-        var round = new StudyRound.Counts(by.Levels.Length, IsExact: true, rows => by.Levels.Select((_, g) => rows[by].Contains(g) ? 1L : 0));
+        var round = new StudyRound.Counts(by.Levels.Length, IsExact: true, rows =>
+            by.Levels.Select((_, g) => rows[by].Contains(g) ? 1L : 0)
+        );
         var sites = by.Levels.Zip(await study.AskAsync(round), (group, count) => (Group: group, Count: (long)count)).ToArray();
         details["sitesOfGroups"] = new JsonObject(sites.Select(of => KeyValuePair.Create(of.Group, (JsonNode?)of.Count)));
-        string caution = Array.TrueForAll(sites, of => of.Count == study.Sites) ? "" : " Differences between sites count as the groups' effect.";
+        string caution = Array.TrueForAll(sites, of => of.Count == study.Sites)
+            ? ""
+            : " Differences between sites count as the groups' effect.";
         return $"Sites with rows: {string.Join(", ", sites.Select(of => $"{of.Count} for {of.Group}"))}.{caution}";
     }
 }

@@ -41,7 +41,10 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
             causes.Select(cause => cause.Outcome.EventsOf(IntervalsOf(group, grid.Edges)) with { MergedUpTo = study.MinRows })
         );
         var noisy = (await study.ScreenAsync([.. intervals])).Chunk(causes.Length);
-        double[][] edges = [.. noisy.Select((counts, group) => Merged(counts, Array.ConvertAll(causes, cause => cause.Events[group]), chosen))];
+        double[][] edges =
+        [
+            .. noisy.Select((counts, group) => Merged(counts, Array.ConvertAll(causes, cause => cause.Events[group]), chosen)),
+        ];
         var exits = Array.ConvertAll(await CountAsync(edges), ExitsIn);
         if (study.Rules.SeparatesExitsAtEdges)
         {
@@ -172,7 +175,10 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         bool HasEnough(int first, int end) => Array.TrueForAll(noisy, counts => study.IsEnough(counts[first..end].Sum(), end - first));
 
         // The total counts rows.
-        bool HasEnoughFrom(int end) => study.CountsPersons ? HasEnough(end, noisy[0].Length) : noisy.Zip(totals).All(cause => study.IsEnough(cause.Second!.Value - cause.First[..end].Sum(), end));
+        bool HasEnoughFrom(int end) =>
+            study.CountsPersons
+                ? HasEnough(end, noisy[0].Length)
+                : noisy.Zip(totals).All(cause => study.IsEnough(cause.Second!.Value - cause.First[..end].Sum(), end));
     }
 
     private Task<long[][]> CountAsync(double[][] edges) =>

@@ -62,7 +62,11 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
             "groups",
             "Groups",
             ["group", "cause", "n", "events"],
-            [.. Lines.Select(line => new object?[] { nameOf(line), line.CauseName, line.Curve.Points[0].AtRisk, line.Cause.Events[line.Group] })]
+            [
+                .. Lines.Select(line =>
+                    new object?[] { nameOf(line), line.CauseName, line.Curve.Points[0].AtRisk, line.Cause.Events[line.Group] }
+                ),
+            ]
         );
 
     private ResultTable Points()
@@ -72,7 +76,12 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
                 new object?[] { line.Name, line.CauseName, p.Time, p.AtRisk, events.Count, p.Survival, p.Error, p.Low, p.High }
             )
         );
-        return new("incidence", Title, ["group", "cause", "time", "at risk", "events", "incidence", "std. error", "low", "high"], [.. rows]);
+        return new(
+            "incidence",
+            Title,
+            ["group", "cause", "time", "at risk", "events", "incidence", "std. error", "low", "high"],
+            [.. rows]
+        );
     }
 
     private (ResultTable ForPrograms, ResultTable Printed) Times(double[] chosen)

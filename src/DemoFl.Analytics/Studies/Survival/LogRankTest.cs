@@ -10,8 +10,10 @@ internal static class LogRankTest
 
     public static void WarnOfUndefined(Study study) =>
         study.Diagnostics.Add(
-            StudyCodes.LogRankUndefined.Of("The log-rank test is undefined: some groups are never at risk together at one site. "
-                + "To compare between sites, set hazard-ratio.")
+            StudyCodes.LogRankUndefined.Of(
+                "The log-rank test is undefined: some groups are never at risk together at one site. "
+                    + "To compare between sites, set hazard-ratio."
+            )
         );
 
     public static async Task<TestResult> RunAsync(Study study, SurvivalOutcome outcome, RowExpression by)

@@ -57,7 +57,10 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
             );
         }
 
-        return this with { Event = happened };
+        return this with
+        {
+            Event = happened,
+        };
     }
 
     /// <summary>The exact events of each cell; null at level strict for a cell with too few.</summary>

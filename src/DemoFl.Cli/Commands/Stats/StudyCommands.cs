@@ -60,7 +60,10 @@ internal static class StudyCommands
             Text("--formula", "Surv(TIME, EVENT) ~ GROUP, or ~ 1 for one curve.", isRequired: true),
             Text("--step", "The grid's spacing in the unit of TIME, e.g. 365/12. Default: a grid that fits the data."),
             Text("--times", "The times at which to report survival, e.g. 365,1825. Default: a few round ones."),
-            new Option<bool>("--hazard-ratio") { Description = "Add an unstratified hazard ratio between the groups, as for external controls." },
+            new Option<bool>("--hazard-ratio")
+            {
+                Description = "Add an unstratified hazard ratio between the groups, as for external controls.",
+            },
             Text("--competing", "Events that preclude EVENT, as columns or conditions. The curves are then of cumulative incidence.")
         );
 

@@ -9,7 +9,8 @@ internal sealed class SurvivalTask : StudyTask
 
     public override string Guide => "guides/survival.md";
 
-    public override IReadOnlyList<JobSetting> Settings { get; } = [StudyKeys.Step, StudyKeys.Times, StudyKeys.HazardRatio, StudyKeys.Competing];
+    public override IReadOnlyList<JobSetting> Settings { get; } =
+    [StudyKeys.Step, StudyKeys.Times, StudyKeys.HazardRatio, StudyKeys.Competing];
 
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, StudyKeys.Formula.Key];
 
