@@ -85,7 +85,22 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 
         // In a plan, InformingSites asks for the owners' consent to fewer.
         int minSites = study is { ChecksSites: true, State.Question.IsApproved: true } ? 1 : study.MinSites;
-        var round = new StudyRound.Counts(3, IsExact: true, rows =>
+        var round = new StudyRound.Counts(3, IsExact: true, Count)
+        {
+            Redact = n => [n[0], n[1] >= minSites ? 1 : 0, n[2] >= needed ? 1 : 0],
+            OwnFinding = rows => rows.Count == 0 || Of(rows).Rows.Any(isInformative(rows)) ? null : Uninformative,
+        };
+        return await study.AskAsync(round) switch
+        {
+            [_, 0, _] => throw new StudyRefusal(
+                $"the outcome varies at fewer than {study.MinSites} sites (k-min), whose own numbers the answer would show; add "
+                    + "sites or leave strata out"
+            ),
+            [_, _, 0] => throw new StudyRefusal("too few rows are in strata whose outcome varies; use fewer strata or terms"),
+            var counts => (long)counts[0],
+        };
+
+        long[] Count(StudyRows rows)
         {
             int[][] all = Of(rows).Rows;
             int[][] informative = [.. all.Where(isInformative(rows))];
@@ -97,16 +112,7 @@ internal sealed record SiteStrata(RowExpression[] Factors)
             }
 
             return [all.Length, Math.Sign(compared), compared];
-        }) { Redact = n => [n[0], n[1] >= minSites ? 1 : 0, n[2] >= needed ? 1 : 0], OwnFinding = rows => rows.Count == 0 || Of(rows).Rows.Any(isInformative(rows)) ? null : Uninformative };
-        return await study.AskAsync(round) switch
-        {
-            [_, 0, _] => throw new StudyRefusal(
-                $"the outcome varies at fewer than {study.MinSites} sites (k-min), whose own numbers the answer would show; add "
-                    + "sites or leave strata out"
-            ),
-            [_, _, 0] => throw new StudyRefusal("too few rows are in strata whose outcome varies; use fewer strata or terms"),
-            var counts => (long)counts[0],
-        };
+        }
     }
 
     public static bool IsInformative(RegressionFamily family, double[] outcome, int[] stratum) =>
