@@ -45,9 +45,7 @@ public sealed class TreePersonsTests : VisitsTests
     public async Task Run_AfterOnePatientsValuesChanged_IsRefusedAlsoIfTheLogBeganWithoutPersons(string firstIdentifier)
     {
         Write(Enumerable.Range(0, 100), firstIdentifier);
-        new PersonFile(firstIdentifier is "label" ? "" : firstIdentifier).Write(Source.TableOf(0).Book);
         await BeginAsync();
-        File.Delete(PersonFile.PathOf(Source.TableOf(0).Book));
         Write(Enumerable.Range(0, 100));
         await BeginAsync();
 
@@ -105,7 +103,6 @@ public sealed class TreePersonsTests : VisitsTests
     {
         using var warnings = new OwnerWarnings(Table);
         Write(Enumerable.Range(0, 200), "label");
-        new PersonFile("").Write(Source.TableOf(0).Book);
         var state = await RunAsync(JobOf("task=trees", "rounds=1", "max-depth=1"));
         Write(Enumerable.Range(0, 200).Append(appended), "label");
 

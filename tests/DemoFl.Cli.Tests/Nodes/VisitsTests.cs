@@ -37,7 +37,7 @@ public abstract class VisitsTests : FolderTests
         return new RoundSum(1, vector, lanes, []);
     }
 
-    /// <summary>Writes the table. Under another name than patient_id, the identifiers are not recognised.</summary>
+    /// <summary>Writes the table. With the identifier label, its owner states that each row is a different person.</summary>
     protected void Write(IEnumerable<int> patients, string identifier = "patient_id")
     {
         var lines =
@@ -45,6 +45,12 @@ public abstract class VisitsTests : FolderTests
             from visit in Enumerable.Range(0, Visits)
             select $"p{patient},{patient},{visit},{patient < 3},{patient * patient % 17 < 8}";
         File.WriteAllLines(Table, lines.Prepend($"{identifier},number,visit,rare,y"));
+        string book = OwnerTableSource.BookOf(Table, parts: 1, part: 0);
+        File.Delete(PersonFile.PathOf(book));
+        if (identifier is "label")
+        {
+            new PersonFile("").Write(book);
+        }
     }
 
     protected JobValues ValuesOf(params string[] keys) => JobFile.Read(null, [$"schema={Folder.Write("s.json", Schema)}", .. keys]);
