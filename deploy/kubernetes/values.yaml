@@ -27,7 +27,7 @@ storage: {}
 data: {}
 # A site's trainer container, with at least an image. It also gets /data, and runs as user 1654.
 # For `trainer: unix:trainer.sock` in node.yaml, it listens on unix:/run/trainer/trainer.sock.
-# Its HOME is /tmp. If the image has packages or weights in another home, set HOME in trainer.env. Its /dev/shm counts towards its memory.
+# If its image names no HOME, `python3 -m demofl` makes one in /tmp. Its /dev/shm counts towards its memory.
 trainer: {}
 # The trainer's NVIDIA GPUs. Name other devices in trainer.resources.limits.
 gpus: 0

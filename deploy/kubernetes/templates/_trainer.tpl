@@ -1,9 +1,9 @@
 {{/*
-The trainer's container before the user's fields, as YAML. PyTorch looks up a user name and writes caches into the home folder, and
-user 1654 has neither in a trainer's image. Variables that the user sets are left out, because Kubernetes refuses duplicates.
+The trainer's container before the user's fields, as YAML. PyTorch looks up a user name, which user 1654 lacks in a trainer's image.
+The user's own USER replaces this one, because Kubernetes refuses duplicates. HOME stays the image's, which may have weights there.
 */}}
 {{- define "demofl.trainer" -}}
-{{- $variables := dict "HOME" "/tmp" "USER" "demofl" }}
+{{- $variables := dict "USER" "demofl" }}
 {{- range .Values.trainer.env }}{{ $_ := unset $variables .name }}{{ end }}
 name: trainer
 restartPolicy: Always

@@ -9,6 +9,7 @@ import logging
 import sys
 from typing import Iterable
 
+from ._home import writable_home
 from ._hooks import Enters, is_factory, supports
 from ._user_files import import_file
 from ._warnings import JobWarnings, sent_to
@@ -39,7 +40,7 @@ def main() -> int:
         issued = JobWarnings(ignore_warnings=[code.strip() for codes in arguments.ignore_warning for code in codes.split(",")])
     except Error as error:
         parser.error(str(error))
-    with sent_to(issued.add):
+    with writable_home(), sent_to(issued.add):
         return _serve(parser, arguments, issued.ignored)
 
 
