@@ -1,4 +1,3 @@
-
 namespace DemoFl.Coordinator.Checks;
 
 /// <summary>Detects settings that do not suit the model or the federation.</summary>
