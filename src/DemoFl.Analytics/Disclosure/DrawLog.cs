@@ -20,8 +20,9 @@ internal sealed record RunDraws(string Run, string Task, int Rows, ulong Digest,
 internal sealed record DrawLog(string Path)
 {
     public static readonly Diagnostic Changed = TrainingCodes.HeldOutRowsChanged.Of(
-        "The table's rows or their order have changed since this run began, so it may now hold out rows that it has trained on, which "
-            + "makes its metrics too good. Restore the table, or begin a new run. A query keeps its order only with ORDER BY."
+        "The table's rows, their order or their persons have changed since this run began, so it may now hold out rows that it has "
+            + "trained on, which makes its metrics too good. Restore the table, or begin a new run. "
+            + "A query keeps its order only with ORDER BY."
     );
 
     private const int MaxRuns = 200;

@@ -74,6 +74,11 @@ internal static class PolicyPanels
         yield return $"Every sum has at least {Math.Max(floors.MinKMin, policy.MinKMin ?? 0)} sites.";
         yield return $"The masks are divided among at least {Math.Max(floors.MinLeaders, policy.MinLeaders ?? 0)} nodes, the leaders.";
         yield return policy.Leads ? "Your node may be a leader." : "Your node is never a leader.";
+        if (policy.FixedParties)
+        {
+            yield return "Training without noise must keep the same sites in every round.";
+        }
+
         if (policy.HybridKeys)
         {
             yield return "Keys must be agreed with post-quantum cryptography.";

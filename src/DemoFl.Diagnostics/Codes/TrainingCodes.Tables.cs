@@ -102,7 +102,7 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode HeldOutRowsChanged = new(
         "held-out-rows-changed",
         Owner,
-        "A table's rows or their order have changed since the run began, or since the last run if the job has a start model. The "
+        "A table's rows, order or persons have changed since the run began, or since the last run if the job has a start model. The "
             + "model may thus be evaluated on rows that it was trained on.",
         "Restore the table, or train a new model. A query keeps its order only with `ORDER BY`."
     );

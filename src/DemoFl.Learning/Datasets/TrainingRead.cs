@@ -12,8 +12,8 @@ namespace DemoFl.Learning;
 internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Classes, bool HasStart)
 {
     private const string ChangedSinceLastRun =
-        "The table's rows or their order have changed since the last run, and so have the held-out rows. If the start model was trained "
-        + "on this table, this run's metrics are too good. A query keeps its order only with ORDER BY.";
+        "The table's rows, their order or their persons have changed since the last run, and so have the held-out rows. If the start "
+        + "model was trained on this table, this run's metrics are too good. A query keeps its order only with ORDER BY.";
 
     /// <summary>In standard deviations. Sites differ, but hardly by this much in every row.</summary>
     private const int FarDistance = 10;
