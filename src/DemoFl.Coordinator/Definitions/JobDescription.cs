@@ -18,6 +18,9 @@ internal sealed record JobDescription
     /// <summary>The written value of <c>on-party-lost</c>, or null. The rules have the effective one.</summary>
     public PartyLossPolicy? WrittenPartyLoss { get; init; }
 
+    /// <summary>Whether the job sets a <c>party-deadline</c> that takes effect only under <c>on-party-lost: wait</c>.</summary>
+    public bool HasPartyDeadline { get; init; }
+
     /// <summary>Whether the job begins only once every member of the federation has joined.</summary>
     public bool NeedsAllMembers { get; init; }
 

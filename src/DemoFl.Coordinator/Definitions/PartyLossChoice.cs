@@ -12,8 +12,8 @@ internal static class PartyLossChoice
             return job.Rules.OnPartyLost;
         }
 
-        // One user holds all the data of a local run.
-        if (isLocalRun)
+        // One user holds all the data of a local run, so it waits only on request. Its nodes keep a set that is already fixed.
+        if (isLocalRun && !job.Description.HasPartyDeadline && progress.Parties is not { IsFixed: true })
         {
             return null;
         }

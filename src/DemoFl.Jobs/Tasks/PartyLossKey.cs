@@ -7,12 +7,16 @@ namespace DemoFl.Jobs;
 /// <summary>The job key <c>on-party-lost</c>. Its default depends on the start model, so it is resolved when the job is made.</summary>
 internal static class PartyLossKey
 {
+    public const string UnusedDeadline =
+        "party-deadline is set, but the job waits for no party. Leave it out, or set on-party-lost to wait.";
+
     /// <summary>The written value; null for <c>auto</c>.</summary>
     public static readonly JobSetting<PartyLossPolicy?> Setting = JobSetting.Choice<PartyLossPolicy?>(
         "on-party-lost",
         "auto",
         "wait: the parties stay fixed, so no difference of sums reveals one; continue: training goes on, and the analyst and the exposed "
-            + "owner are warned; auto: wait for exact fits, for trees and if the job sets k-min to parties, except in a local run",
+            + "owner are warned; auto: wait for exact fits, for trees and if the job sets k-min to parties, "
+            + "locally only with party-deadline",
         [("auto", null), ("wait", PartyLossPolicy.Wait), ("continue", PartyLossPolicy.Continue)]
     );
 
@@ -31,12 +35,19 @@ internal static class PartyLossKey
             return job;
         }
 
+        // Only the start file shows whether an external model is an exact fit, so the check of the settings has let it pass.
+        bool hasDeadline = values.Model != TreeKeys.Model && values.FirstChanged(TreeKeys.PartyDeadline.Key) is not null;
+        if (hasDeadline && !job.IsExactFit && !Waits(values))
+        {
+            throw new SettingsException(UnusedDeadline);
+        }
+
         var written = values.Get(Setting);
         var usual = values.Model == TreeKeys.Model || job.IsExactFit ? PartyLossPolicy.Wait : PartyLossPolicy.Continue;
         return job with
         {
             Rules = job.Rules with { OnPartyLost = written ?? usual, PartyDeadline = values.PartyDeadline },
-            Description = job.Description with { WrittenPartyLoss = written },
+            Description = job.Description with { WrittenPartyLoss = written, HasPartyDeadline = hasDeadline },
         };
     }
 

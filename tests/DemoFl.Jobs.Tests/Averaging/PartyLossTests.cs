@@ -87,12 +87,22 @@ public sealed class PartyLossTests : FolderTests
     [InlineData("fraction=0.9", false, 1, null)]
     [InlineData("k-min=3 layout=plain", false, 0, null)]
     [InlineData("k-min=3", true, 0, null)]
+    [InlineData("k-min=3 party-deadline=1m", true, 0, PartyLossPolicy.Wait)]
     [InlineData(Wait, true, 0, PartyLossPolicy.Wait)]
     public void Choice_JobHostAndEarlierCommits_DecideThePolicy(string keys, bool isLocal, int commits, PartyLossPolicy? expected)
     {
         var progress = new RunProgress(default, default, default, commits, default, new Sharing.ClipState(0.5, 0), null, null);
 
         Assert.Equal(expected, PartyLossChoice.Of(ExternalJob.Of(1, keys.Split(' ')), progress, isLocal));
+    }
+
+    [Fact]
+    public void Make_PartyDeadlineForAnExternalModelThatDoesNotWait_IsRefused()
+    {
+        var refused = Assert.Throws<SettingsException>(() => ExternalJob.Of(1, "party-deadline=1m"));
+
+        Assert.Contains("the job waits for no party", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(TimeSpan.FromMinutes(1), ExternalJob.Of(1, Wait, "party-deadline=1m").Rules.PartyDeadline);
     }
 
     private static IEnumerable<string> SubjectsOf(Federation federation, string code) =>

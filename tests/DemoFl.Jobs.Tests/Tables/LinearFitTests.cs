@@ -109,6 +109,7 @@ public sealed class LinearFitTests
 
         PooledFit.AssertEqual(2, report.Best!);
         Assert.Contains("own is left out", File.ReadAllText(owners.ReportPath), StringComparison.Ordinal);
+        Assert.Contains("new job with on-party-lost: continue", File.ReadAllText(owners.ReportPath), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -190,7 +190,7 @@ internal static class TreeKeys
         }
 
         return v.FirstChanged(PartyDeadline.Key) is not null && v.Rule.Groups == 0 && !PartyLossKey.MayWait(v)
-            ? "party-deadline is set, but the job waits for no party. Leave it out, or set on-party-lost to wait."
+            ? PartyLossKey.UnusedDeadline
             : null;
     }
 }

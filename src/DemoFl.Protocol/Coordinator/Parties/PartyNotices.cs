@@ -62,7 +62,11 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
 
         if (record.IsFixed && !_recorded.Contains(member.Node))
         {
-            string text = $"{member.Name} is left out, because it was late for the job's roll call or did not answer it";
+            string text =
+                member.IsSgdOnly && rules.Options is { IsLbfgs: true }
+                    ? $"{member.Name} is left out, because its custom trainer cannot take part in an exact fit. "
+                        + "To include it, start a new job with on-party-lost: continue, which then trains by SGD"
+                    : $"{member.Name} is left out, because it was late for the job's roll call or did not answer it";
             Warn(TrainingCodes.PartyLeftOut.Of(member.Name, text), effects);
         }
 
