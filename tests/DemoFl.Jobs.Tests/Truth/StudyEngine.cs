@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Truth;
 
-/// <summary>Runs a question's rounds on tables in memory, without files or disclosure logs.</summary>
+/// <summary>Runs a question's rounds on tables in memory, without files or disclosure logs, and with seeded noise.</summary>
 internal static class StudyEngine
 {
     /// <param name="question">The question.</param>
@@ -20,7 +20,7 @@ internal static class StudyEngine
     {
         string[] parties = [.. sites.Select((_, site) => $"{site}")];
         var study = new Study(new StudyState(StudyState.Current, question, parties, []) { Revision = revision });
-        var cohorts = Array.ConvertAll(sites, rows => RowsOf(study, rows));
+        StudyRows[] cohorts = [.. sites.Select((rows, site) => RowsOf(study, rows, site))];
         while (study.Next is { } round)
         {
             long[] sum = new long[round.Words];
@@ -49,9 +49,10 @@ internal static class StudyEngine
         return words;
     }
 
-    private static StudyRows RowsOf(Study study, double[][] rows)
+    private static StudyRows RowsOf(Study study, double[][] rows, int site)
     {
+        byte[] noiseKey = [(byte)site, .. new byte[31]];
         var columns = study.Analysis.Schema.Fields.Select((field, i) => (field.Name, Array.ConvertAll(rows, row => row[i])));
-        return new StudyRows(OwnerTable.Of(rows.Length, columns, salt: 1), study.Cohort, new CountNoise(OwnerBook.Transient().Key));
+        return new StudyRows(OwnerTable.Of(rows.Length, columns, salt: 1), study.Cohort, new CountNoise(noiseKey));
     }
 }
