@@ -48,11 +48,14 @@ public sealed class ApprovalsTests : FolderTests
                 .Order(StringComparer.Ordinal);
     }
 
-    /// <summary>The review only words a plan's request, by its difference from an approved one.</summary>
+    /// <summary>
+    /// The review only words a plan's request, by its difference from an approved one. A person request admits no job: its decision
+    /// only chooses the column that minimum counts go by.
+    /// </summary>
     [Fact]
     public void Source_OutsideTheOwnersCommands_ReadsDecisionsOnlyWhereConsentIsEnforced() =>
         Assert.Equal(
-            ["DatasetConsent", "JobConsent", "PlanReview", "RosterFollower"],
+            ["DatasetConsent", "JobConsent", "PersonRequest", "PlanReview", "RosterFollower"],
             FilesWith(@"\bRequestState\b", "/DemoFl.Cli/Commands/", "/DemoFl.Marketplace/")
         );
 
