@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace DemoFl.Tables;
 
 /// <summary>A column that may identify persons, with a hash of each row's cell. Not thread-safe.</summary>
@@ -10,7 +8,11 @@ internal sealed class PersonColumn(TableReader table, int column)
     private const ulong FnvOffset = 0xCBF29CE484222325;
     private const ulong FnvPrime = 0x100000001B3;
 
-    private readonly List<ulong> _keys = [];
+    /// <summary>The search keeps many columns. Unlike a list that doubles, blocks of hashes leave no outgrown copies behind.</summary>
+    private const int BlockRows = 1_024;
+
+    private readonly List<ulong[]> _blocks = [];
+    private int _rows;
     private int _missing;
     private bool _hasDigits;
 
@@ -30,7 +32,11 @@ internal sealed class PersonColumn(TableReader table, int column)
         return result;
     }
 
-    public Persons ToPersons() => new(table.Columns[column], CollectionsMarshal.AsSpan(_keys));
+    public Persons ToPersons()
+    {
+        ulong[] keys = [.. _blocks.SelectMany(block => block)];
+        return new Persons(table.Columns[column], keys.AsSpan(0, _rows));
+    }
 
     /// <summary>Takes the table's current row, and returns its cell's hash; null if that is missing.</summary>
     public ulong? Add()
@@ -39,16 +45,17 @@ internal sealed class PersonColumn(TableReader table, int column)
         if (MissingValue.Is(cell))
         {
             _missing++;
-            _keys.Add((ulong)_keys.Count);
+            Store((ulong)_rows);
             return null;
         }
 
-        _keys.Add(HashOf(cell));
+        ulong key = HashOf(cell);
+        Store(key);
         _areSerials = _areSerials && cell.Length >= 3 && !cell[^3..].ContainsAnyExceptInRange((byte)'0', (byte)'9');
         _areSerials = _areSerials && !cell.ContainsAny((byte)'.', (byte)',');
         _hasDigits = _hasDigits || cell.ContainsAnyInRange((byte)'1', (byte)'9');
         HasFractions = HasFractions || (cell.ContainsAny((byte)'.', (byte)',') && Math.Abs(SampledCell.Of(table, column).Number % 1) > 0);
-        return _keys[^1];
+        return key;
     }
 
     /// <summary>Whether the values look like identifiers. One value without a digit, such as "redacted", does not.</summary>
@@ -69,5 +76,16 @@ internal sealed class PersonColumn(TableReader table, int column)
         // A few namesakes do not make a table of visits.
         bool areRepeatedNames = PersonNames.MayHoldNames(persons.Column) && persons.Rows - _missing >= 2 * values;
         return values > FewValues && (_hasDigits || areRepeatedNames) && !HasFractions;
+    }
+
+    private void Store(ulong key)
+    {
+        if (_rows % BlockRows == 0)
+        {
+            _blocks.Add(new ulong[BlockRows]);
+        }
+
+        _blocks[^1][_rows % BlockRows] = key;
+        _rows++;
     }
 }

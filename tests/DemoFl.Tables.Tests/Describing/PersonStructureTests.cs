@@ -56,6 +56,24 @@ public sealed class PersonStructureTests : FolderTests
     [Fact]
     public void Find_TheOwnerDeniesACoarserColumn_GoesOnToThePersons() => Check("postcode poverty rural *serial age lab", 400, 8, "v1");
 
+    [Theory]
+    [InlineData(2_048)]
+    [InlineData(2_049)]
+    public void ToPersons_SeveralBlocksOfRows_KeepsEachRowsPerson(int rows)
+    {
+        int[] expected = [.. Enumerable.Range(0, rows).Select(row => row % 700)];
+        using var table = TableReader.Open(Folder.Write("t.csv", $"eid,lab\n{string.Join('\n', expected.Select(id => $"{id},1"))}"));
+        var column = new PersonColumn(table, 0);
+        while (table.Read())
+        {
+            column.Add();
+        }
+
+        var persons = column.ToPersons();
+
+        Assert.Equal(expected, Enumerable.Range(0, persons.Rows).Select(row => persons[row]));
+    }
+
     /// <summary>A number that looks random, and depends only on a thing and its property.</summary>
     private static int Draw(int thing, int property, int count)
     {
