@@ -110,7 +110,7 @@ internal static class ApproveCommand
             throw !isFiltered && new RequestNumbers(state).Assign([]).Values.Any(number => id == $"{number}")
                 ? Changed(id)
                 : new CliException(
-                    $"There is no request {id} in {table ?? state}. Pass the node's --state or --keys, or name the --table."
+                    $"There is no request {id} in {table ?? state}. Pass the node's --state or --keys without --name, or name the --table."
                 );
         }
 
