@@ -26,6 +26,9 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     /// <summary>Whether a trainer may take any time to load its model and data.</summary>
     public bool AwaitsTrainers { get; init; }
 
+    /// <inheritdoc cref="NodeHost.Clock"/>
+    public TimeProvider? Clock { get; init; }
+
     /// <summary>The unnamed dataset, or else the first by name.</summary>
     public NodeDataset First => _datasets.Values.First();
 
@@ -114,7 +117,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     private async Task<ExternalTrainer> ConnectAsync(string party, string spec, ILoggerFactory logging, CancellationToken cancellation)
     {
         var address = OwnTrainers is { } own ? TrainerAddress.Of(own[party]) : AddressOf(spec[DataSettings.TrainerPrefix.Length..]);
-        _trainers.Add(new ExternalTrainer(party, address, logging.CreateLogger<ExternalTrainer>()));
+        _trainers.Add(new ExternalTrainer(party, address, logging.CreateLogger<ExternalTrainer>(), Clock));
         try
         {
             await _trainers[^1].RequireReadyAsync(TrainerPatience, cancellation);
@@ -123,8 +126,10 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         catch (TrainerException) when (AwaitsTrainers)
         {
             string text = $"Waiting for the trainer at {address}. If it is already running, correct --trainer.";
-            DiagnosticSink.Report(NodeCodes.TrainerAwaited.Of(spec, text));
+            var waiting = NodeCodes.TrainerAwaited.Of(spec, text);
+            DiagnosticSink.Report(waiting);
             await _trainers[^1].RequireReadyAsync(TimeSpan.MaxValue, cancellation);
+            DiagnosticSink.Current?.Withdraw(waiting);
             return _trainers[^1];
         }
         catch (TrainerException e)

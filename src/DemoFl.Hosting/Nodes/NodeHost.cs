@@ -59,7 +59,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <summary>Receives the readiness probe, which gives the reason why a party is at no server, or null.</summary>
     public Action<Func<string?>> Probe { get; init; } = _ => { };
 
-    /// <summary>Times the wait for a server; the system's if null.</summary>
+    /// <summary>Times the wait for a server or a trainer; the system's if null.</summary>
     public TimeProvider? Clock { get; init; }
 
     /// <summary>Receives refusals and news. Warnings go to the <see cref="DiagnosticSink"/>.</summary>
@@ -118,6 +118,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             OtherTrainers = [.. Beside.Select(party => party.Data)],
             OwnTrainers = OwnTrainers,
             AwaitsTrainers = Stays,
+            Clock = Clock,
         };
         var keys = new List<IdentityKey>();
         try
