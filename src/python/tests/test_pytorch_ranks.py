@@ -87,6 +87,17 @@ def test_examples_count_once_however_the_ranks_report_them(counts, per_rank, exa
     assert ("per_rank" in warned()) == warns
 
 
+@pytest.mark.parametrize("validated, examples, warns", [(20, 40, False), (50, 50, True)])
+def test_validation_may_count_per_rank_while_training_counts_the_site(validated, examples, warns, warned):
+    ranks = SimpleNamespace(count=2, share=lambda step, own: [own, own])
+    ranks.samplers = [data.DistributedSampler(range(rows), 2, 0) for rows in (100, 40)]
+    reports = RankReports(ranks, None)
+
+    assert reports.combine(Report(100, figures_of(100, {"loss": 1})), "training").examples == 100
+    assert reports.combine(Report(validated, figures_of(validated, {"loss": 1})), "evaluation").examples == examples
+    assert ("per_rank" in warned()) == warns
+
+
 def test_a_launcher_that_is_missing_or_fails_is_named():
     with pytest.raises(FileNotFoundError, match="launcher 'no-such-run'"):
         Script(__file__, launcher="no-such-run --fast")

@@ -21,6 +21,7 @@ class RankReports:
         self._ranks = ranks
         self._given = per_rank
         self._found: Dict[str, bool] = {}  # by stage
+        self._site_examples: Optional[int] = None  # of a stage that counts the whole site's
 
     def combine(self, own: Optional[Report], stage: str) -> Optional[Report]:
         reports = [report for report in self._ranks.share("report", own) if report is not None]
@@ -41,15 +42,18 @@ class RankReports:
         if len(counts) > 1:
             self._found[stage] = True
         elif stage not in self._found:
-            readings = set().union(*self._ranks.share("samplers", _readings_of(min(counts), self._ranks.count)))
-            if readings == {True} and False in self._found.values():
-                readings.add(False)  # the other stage counts the site's examples, so this may be its sampler by chance
+            examples, ranks = min(counts), self._ranks.count
+            readings = set().union(*self._ranks.share("samplers", _readings_of(examples, ranks)))
+            if readings == {True} and self._site_examples is not None and abs(examples * ranks - self._site_examples) < ranks:
+                readings.add(False)  # the other stage's sampler may match by chance
             self._found[stage] = readings == {True}
+            if not self._found[stage]:
+                self._site_examples = examples
             if len(readings) != 1:
                 warn_without_raising(
                     "rank-examples-ambiguous", stage,
                     f"The ranks report the same number of examples in {stage}, which is taken for the whole site's. If each rank counts "
-                    "its own, pass per_rank=True to rounds(), and otherwise per_rank=False.")
+                    "its own, pass per_rank=True to rounds(), and otherwise per_rank=False. Either applies to training and evaluation.")
         return self._found[stage]
 
 
