@@ -67,6 +67,16 @@ public sealed class UnlikeSitesTests
         Assert.Contains("upgrade it", StudyEngine.Run(question, Alike.Draw(1), hasEarlierNode: true).Refusal, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Advice_ForExternalControls_FitsTheKeysThatAreSet()
+    {
+        var ratio = StudyEngine.Run(Question("survival", Deaths, BySeverity) with { HazardRatio = true }, External.Draw(1)).Result!;
+        var incidence = StudyEngine.Run(Question("survival", Deaths) with { Competing = "transplant" }, External.Draw(1)).Result!;
+
+        Assert.DoesNotContain("For a test", ratio.ToText(), StringComparison.Ordinal);
+        Assert.Contains(incidence.Diagnostics, found => found.Text.Contains("in place of competing", StringComparison.Ordinal));
+    }
+
     private static string[] CodesOf(StudyQuestion question, Population sites) =>
         [.. StudyEngine.Run(question, sites.Draw(1)).Result!.Diagnostics.Select(found => found.Code)];
 }

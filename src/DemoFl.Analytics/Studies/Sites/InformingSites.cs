@@ -108,7 +108,7 @@ internal sealed class InformingSites(Study study)
         if (_counts.Count == 0)
         {
             return study is { Analysis.Strata: not null, Rules.OffersSiteChecks: true, ChecksSites: false }
-                ? result.With([], "A site's node is of an earlier release, so the sites that inform each estimate are not counted.")
+                ? result.With([], "A site's node is of an earlier release, so nothing checks whether an estimate is one site's own.")
                 : result;
         }
 

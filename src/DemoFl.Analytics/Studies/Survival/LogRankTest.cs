@@ -12,7 +12,8 @@ internal static class LogRankTest
         study.Diagnostics.Add(
             StudyCodes.LogRankUndefined.Of(
                 "The log-rank test is undefined: some groups are never at risk together at one site. "
-                    + "To compare between sites, set hazard-ratio."
+                    + "To compare between sites, set hazard-ratio"
+                    + (study.State.Question.Competing is null ? "." : " in place of competing.")
             )
         );
 

@@ -137,7 +137,8 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
 
         yield return study.Analysis.Propensity is null
             ? "Greenwood errors and log-log intervals. At risk are the rows whose time is at least the one shown."
-            : "Log-log intervals. Counts are of rows, without weights. For a test, set hazard-ratio or fit a Cox model.";
+            : "Log-log intervals. Counts are of rows, without weights."
+                + (study.State.Question.HazardRatio ? "" : " For a test, set hazard-ratio or fit a Cox model.");
         yield return IsExact
             ? "The estimate is exact: every time lies on the grid."
             : $"The grid has steps of {Text(grid.Step)}. A row censored between two of its times counts half "
