@@ -9,11 +9,22 @@ internal static class StudyFormats
     /// <summary>Release 3's studies, whose rules have no revisions, and its regression engine.</summary>
     public static readonly StudyFormat WithoutLinearTest = new(Release3Study.Format, 0);
 
+    public static readonly StudyFormat WithoutSiteChecks = new(StudyState.Current, 1);
+
     private static readonly StudyFormat WithoutLevels = new(0, 0);
 
-    /// <summary>A revision that this node does not know counts as the one whose rules it applies.</summary>
-    public static StudyFormat Of(StudyState state) =>
-        state.Format == Release3Study.Format ? WithoutLinearTest : new(state.Format, Math.Min(state.Revision, StudyState.CurrentRevision));
+    /// <summary>
+    /// The format whose rules the question really follows, also for a revision that this node does not know. Null until the count of rows
+    /// has shown whether all nodes check the sites; the rounds until then are the same either way.
+    /// </summary>
+    public static StudyFormat? Of(Study study) =>
+        study switch
+        {
+            { State.Format: Release3Study.Format } => WithoutLinearTest,
+            { Rules.OffersSiteChecks: true, HasCountedRows: false } => null,
+            { Rules.OffersSiteChecks: true, ChecksSites: false } => WithoutSiteChecks,
+            _ => new(study.State.Format, Math.Min(study.State.Revision, StudyState.CurrentRevision)),
+        };
 
     public static StudyFormat Of(RegressionState state) => state.Level is null ? WithoutLevels : WithoutLinearTest;
 }

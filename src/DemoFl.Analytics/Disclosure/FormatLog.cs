@@ -18,7 +18,8 @@ internal sealed record StudyFormat(int Number, int Revision)
 /// <param name="Sites">The hash of the set of sites.</param>
 /// <param name="Format">The format.</param>
 /// <param name="Time">The time of that answer.</param>
-internal sealed record AnsweredFormat(string Sites, StudyFormat Format, DateTimeOffset Time);
+/// <param name="Run">The id of its run.</param>
+internal sealed record AnsweredFormat(string Sites, StudyFormat Format, DateTimeOffset Time, string Run);
 
 /// <summary>
 /// The best study format in which a dataset has answered with each set of sites. The server chooses the format, and could otherwise
@@ -30,17 +31,17 @@ internal sealed class FormatLog(OwnerTableSource source, EarlierAnswers earlier)
 {
     public static string PathOf(string book) => $"{book}.formats";
 
-    /// <summary>Notes a round's format before it is answered.</summary>
+    /// <summary>Notes a round's format before it is answered. Null stands for one that may yet prove to be the best.</summary>
     /// <exception cref="NoAnswerException">The format is a downgrade that the owner has not approved.</exception>
-    public void Enter(RoundOrder order, TableQuery query, StudyFormat format)
+    public void Enter(RoundOrder order, TableQuery query, StudyFormat? format)
     {
         if (!source.KeepsBook)
         {
             return;
         }
 
-        var better = FindBetterOrAdd(ExactGroup.Of(order), format);
-        if (!source.AsksOwner || !query.IsRestricted)
+        var better = FindBetterOrAdd(order, format ?? StudyFormats.WithoutSiteChecks);
+        if (format is null || !source.AsksOwner || !query.IsRestricted)
         {
             return;
         }
@@ -60,14 +61,15 @@ internal sealed class FormatLog(OwnerTableSource source, EarlierAnswers earlier)
     }
 
     /// <summary>The first answer of these sites in a better format; null if there is none, and this format is now on record.</summary>
-    private AnsweredFormat? FindBetterOrAdd(string sites, StudyFormat format)
+    private AnsweredFormat? FindBetterOrAdd(RoundOrder order, StudyFormat format)
     {
+        string sites = ExactGroup.Of(order);
         string book = source.Book;
         using var fileLock = OwnerBook.AcquireLock(book);
         var known = JsonLines.Read(PathOf(book), StudyJson.Default.AnsweredFormat, out int length).FindAll(entry => entry.Sites == sites);
         if (known.TrueForAll(entry => entry.Format.IsWeakerThan(format)))
         {
-            var best = new AnsweredFormat(sites, format, TimeProvider.System.GetUtcNow());
+            var best = new AnsweredFormat(sites, format, TimeProvider.System.GetUtcNow(), $"{order.Run}");
             JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(best, StudyJson.Default.AnsweredFormat));
         }
 
@@ -76,7 +78,8 @@ internal sealed class FormatLog(OwnerTableSource source, EarlierAnswers earlier)
 
     /// <summary>A stored run keeps its format. The run id alone would not show that, because the server chooses it.</summary>
     private bool BeganBefore(AnsweredFormat better, RoundOrder order, TableQuery query) =>
-        Array.Exists(QuestionLog.Read(source.Book), logged =>
+        better.Run != $"{order.Run}"
+        && Array.Exists(QuestionLog.Read(source.Book), logged =>
             logged.Time < better.Time && logged.Run == $"{order.Run}" && logged.Text == query.Text
         );
 }

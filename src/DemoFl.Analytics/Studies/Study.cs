@@ -78,6 +78,8 @@ internal sealed class Study
     /// <summary>The sites that have any of them.</summary>
     public long Sites { get; private set; }
 
+    public bool HasCountedRows { get; private set; }
+
     /// <summary>Whether every node knows the rounds that allow for unlike sites. It is known once the rows are counted.</summary>
     public bool ChecksSites { get; private set; }
 
@@ -306,6 +308,7 @@ internal sealed class Study
         Rows = sizes.Rows;
         Sites = sizes.Sites;
         ChecksSites = sizes.ChecksSites;
+        HasCountedRows = true;
         if (!ChecksSites && State.Question is not { HazardRatio: false, Competing: null })
         {
             throw new StudyRefusal(

@@ -105,7 +105,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         // The first round sends zeros, and fixes the format of the others.
         if (!isFirst)
         {
-            log.Formats.Enter(order, selection.Query, StudyFormats.Of(study.State));
+            log.Formats.Enter(order, selection.Query, StudyFormats.Of(study));
             log.Steps.Enter(order, selection.Query, study);
         }
 

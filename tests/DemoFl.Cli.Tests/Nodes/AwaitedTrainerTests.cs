@@ -1,3 +1,4 @@
+using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Relay.Hosting;
 using Microsoft.AspNetCore.Hosting;

@@ -52,6 +52,18 @@ public sealed class StudyTermsTests : FolderTests
     }
 
     [Fact]
+    public async Task Answer_WithoutTheChecksOfSitesThatTheseSitesHaveHad_IsADowngrade()
+    {
+        await Sites.AskAsync(Formula);
+        var counted = Sites.Seen.Select(round => StudyState.In(round.State.Content)).First(state => new Study(state).ChecksSites);
+
+        // The last value of the row counts says that all nodes check the sites.
+        var unmarked = counted with { Sums = [.. counted.Sums[..^1], counted.Sums[^1][..^1]] };
+
+        await AssertRefusedAsync(Downgrade, Formula, unmarked.ToState());
+    }
+
+    [Fact]
     public async Task Answer_ARunThatBeganBeforeTheUpgrade_KeepsItsFormatWithAWarning()
     {
         List<string> codes = [];

@@ -33,7 +33,11 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
             [
                 $"Cumulative incidence was estimated by the Aalen-Johansen method{(IsExact ? "" : " on grouped times")}, "
                     + "with log-log confidence intervals"
-                    + (test is null ? "" : ", and cause-specific hazards were compared by a log-rank test stratified by site"),
+                    + (
+                        test is null or { Statistic: double.NaN }
+                            ? ""
+                            : ", and cause-specific hazards were compared by a log-rank test stratified by site"
+                    ),
             ],
             Shown = [Groups(line => LabelOf(line.Group)), printedTimes],
             Notes = [.. Notes(test)],

@@ -37,7 +37,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             [
                 $"Survival was estimated by the Kaplan-Meier method{(IsExact ? "" : " on grouped times")}, "
                     + "with log-log confidence intervals"
-                    + (test is null ? "" : ", and compared by a log-rank test stratified by site"),
+                    + (test is null or { Statistic: double.NaN } ? "" : ", and compared by a log-rank test stratified by site"),
             ],
             Shown = [printedGroups, printedTimes],
             Notes = [.. Notes(test)],
