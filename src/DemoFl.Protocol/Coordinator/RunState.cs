@@ -310,7 +310,12 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     {
         var (spec, parties) = (round.Spec, round.IntersectionCount);
 
-        // A round that was taken up after a restart may not be the one that the schedule asks for now.
+        // After a restart, the schedule asks again for an evaluation that was skipped before this round.
+        if (spec is RoundSpec { Purpose: not RoundPurpose.Evaluation } && Training?.IfSkipped is NextStep.Ask afterEvaluation)
+        {
+            _next = runParties.Bind(afterEvaluation);
+        }
+
         if (Training is { Details.Purpose: not RoundPurpose.Evaluation } question)
         {
             _next = new NextStep.Ask(question.Rescaled(limits));
