@@ -28,7 +28,7 @@ internal sealed class CanaryFederation : IAsyncDisposable
         string[] clipping = clips ? ["max-samples=1000", $"clip={Pattern.Clip.ToString("R", CultureInfo.InvariantCulture)}"] : [];
         string[] settings =
         [
-            $"layout={layout}", "data=generated:train=1,test=1", "model=mlp:16", "parties=3", "leaders=3", "k-min=3", "rounds=3",
+            $"layout={layout}", "data=generated:train=1,test=1", "model=mlp:16", "parties=3", "leaders=3", "rounds=3",
             "election-window=50ms", "evaluate=false", .. clipping,
         ];
         Server = Start(TestedProgram.Path,

@@ -76,8 +76,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode PartyLeftOut = new(
         "party-left-out",
         Analyst,
-        "A site joined after the roll call or did not answer it, so the job's fixed parties do not include it.",
-        "Fix the cause for which the site was dropped, or count it in `parties`, and start a new job."
+        "A site missed the roll call, or has a custom trainer in an exact fit, so the job's fixed parties do not include it.",
+        "Fix the cause, or count the site in `parties`, and start a new job. A custom trainer needs `on-party-lost: continue`."
     );
 
     public static readonly DiagnosticCode SgdImplied = new(

@@ -30,6 +30,7 @@ public sealed class AwaitedTrainerTests : FolderTests
         (await _clock.Paused).Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan);
 
         await await Task.WhenAny(node, federation.UntilAsync(presence => presence.Online.Count == 1));
+        Assert.Single(federation.Current.Presence.Online);
         Assert.DoesNotContain(sink.All, note => note.Code == "trainer-awaited");
     }
 

@@ -110,6 +110,8 @@ public sealed class AuditorTests(ITestOutputHelper output)
         var auditor = new Auditor(new PlantedTable(seed: 1));
 
         Assert.Equal(Finding.Nothing, await auditor.RunAsync(new("hazard ratio", ["a", "b"]), new("incidence", ["a", "b"])));
+        Assert.Contains(auditor.Refusals, refusal => refusal.Contains("needs exact curves", StringComparison.Ordinal));
+        Assert.Contains(auditor.Refusals, refusal => refusal.Contains("approv", StringComparison.Ordinal));
     }
 
     [Fact]

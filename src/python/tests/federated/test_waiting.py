@@ -37,9 +37,10 @@ def test_a_job_says_what_it_waits_for_and_that_every_site_refuses(server, capsys
         service.job(3).wait(timeout=60)
         with pytest.warns(demofl.RunWarning, match="keep_model=True") as caught, pytest.raises(demofl.FailedOnWarning) as failed:
             demofl.join(server, Stepper(0), name="d", fail_on_warning=True)
-        assert [found.code for found in failed.value.diagnostics] == ["trainer-ignores-key", "final-model-not-loaded"]
+        assert [found.code for found in failed.value.diagnostics] == ["trainer-ignores-key", "exposed-by-jobs", "final-model-not-loaded"]
         assert sum("The job sets lr" in str(warning.message) for warning in caught) == 4  # once for each node
-        assert last.wait(timeout=60, fail_on_warning=True).diagnostics == []
+        result = last.wait(timeout=60, fail_on_warning=True, ignore_warnings=["jobs-expose-site"])
+        assert [(found.code, found.subject) for found in result.diagnostics] == [("jobs-expose-site", "d")]
         capsys.readouterr()
         monkeypatch.setattr(demofl.remote, "_QUIET_SECONDS", 0)
         with pytest.raises(demofl.Error, match="stopped"):
