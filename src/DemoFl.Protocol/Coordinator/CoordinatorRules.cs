@@ -183,7 +183,8 @@ public sealed record CoordinatorRules(
 /// Where a run stands, from its journal: the highest numbers ever opened, how much is committed, what follows from that, and the round that was closing.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CoordinatorProgress(Term LastTerm, Round LastRound, int CommittedRounds, NextStep Next, UnfinishedRound? Unfinished = null)
+public sealed record CoordinatorProgress(
+    Term LastTerm, Round LastRound, int CommittedRounds, NextStep Next, UnfinishedRound? Unfinished = null)
 {
     /// <summary>The last record of the run's parties, or null.</summary>
     public PartyRecord? Parties { get; init; }
