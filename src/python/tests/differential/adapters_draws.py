@@ -17,7 +17,7 @@ from demofl import safetensors
 from demofl.pytorch import PyTorchTrainer
 
 ROUNDS, TOLERANCE = 3, 1e-5
-_EXPECTED = ["trainer-ignores-key", "metric-exposed"]  # the first site has its own settings, and measures no accuracy
+_EXPECTED = ["trainer-ignores-key", "metric-withheld"]  # the first site has its own settings, and measures no accuracy
 RANKED = ["ddp", "fsdp2", "lightning-ddp"]
 FACTORS = {
     "site": ["pytorch", "lightning", "script", *RANKED], "launcher": ["none", "torchrun", "agents", "accelerate"],
