@@ -83,6 +83,7 @@ nav:
       - reference/python-api.md
       - reference/csharp-api.md
       - reference/who-learns-what.md
+      - reference/admission.md
       - reference/protocol.md
       - reference/files.md
       - reference/benchmarks.md
@@ -95,6 +96,11 @@ nav:
       - develop/contributors.md
       - develop/consensus.md
       - develop/studies.md
+      - develop/disclosure.md
+      - develop/learning.md
+      - develop/ledger-and-market.md
+      - develop/operation.md
+      - develop/compatibility.md
       - develop/formats.md
       - develop/trainers.md
       - develop/extending.md

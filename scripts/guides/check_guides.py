@@ -70,6 +70,7 @@ def main() -> int:
         if not path.is_file():
             parser.error(f"{path} is not a file. Name a page such as docs/guides/tables.md.")
     manual = [path for section in SECTIONS for path in sorted((ROOT / "docs" / section).glob("*.md"))]
+    manual.append(ROOT / "docs/reference/admission.md")
     pages = [Page(path) for path in options.pages or [*manual, SEQUEL]]
 
     failed = 0

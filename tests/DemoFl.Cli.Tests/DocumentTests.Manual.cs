@@ -5,7 +5,7 @@ namespace DemoFl.Cli.Tests;
 /// <summary>The manual as a whole is short, describes today's product, and makes a complete site.</summary>
 public sealed partial class DocumentTests
 {
-    private const int MostWordsOfManual = 55_000;
+    private const int MostWordsOfManual = 50_000;
 
     private static readonly string Docs = Path.Combine(Repository.Root, "docs");
 
