@@ -82,7 +82,8 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
         LastCommit = reached.LastCommit;
         var next = job.Definition.NextAfter(reached);
         var question = (next as NextStep.Ask)?.Question;
-        NextStep?[] earlyEnds = [(question as TrainingQuestion)?.IfSkipped, question?.Until?.End, _announced];
+        var skipped = (question as TrainingQuestion)?.IfSkipped ?? (question as SubjectQuestion)?.IfSkipped;
+        NextStep?[] earlyEnds = [skipped, question?.Until?.End, _announced];
         var end = next as NextStep.End ?? earlyEnds.OfType<NextStep.End>().FirstOrDefault(e => Agreement.RunEnded.For(e.Reason) == entry);
         if (end is not null)
         {

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -71,6 +72,9 @@ internal sealed class Study
 
     /// <summary>The effect of a finished model's first term; null if it cannot be compared between subgroups.</summary>
     public ExposureEffect? Exposure { get; set; }
+
+    /// <summary>The figures that each site can compute on its own rows; null if the question has none.</summary>
+    public SiteAnalysis? BySite { get; set; }
 
     /// <summary>The cohort's rows at all sites.</summary>
     public long Rows { get; set; }

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -23,6 +24,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
 
     /// <summary>Runs the trained model of a validation.</summary>
     public ModelRunner? Runner { get; init; }
+
+    /// <summary>The site's name, and its policy on figures of single sites.</summary>
+    public SiteOwner Owner { get; init; } = new("");
 
     public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"a query needs the 64-bit ring, not {order.RingBits} bits";
 
@@ -121,13 +125,13 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             DiagnosticSink.Report(inQuestion.Within(source().Path));
         }
 
-        if (round.OwnFigures is not { } figuresOf)
+        if (!round.ShowsOwnFigures)
         {
             return selection.Answer(order, round, log, cancellation);
         }
 
         var blank = selection.Answer(order, StudyRound.DryRun, log, cancellation);
-        OwnFigures.Deliver(new OwnValidation($"{order.Run}", $"{question}", rows.Count, figuresOf(rows)), source());
+        OwnFigures.Deliver(order.Run, study.BySite!.Sheet, study.BySite.At(study, rows), Owner.Of(source()));
         return blank;
     }
 

@@ -17,8 +17,8 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// </summary>
     public string? Objection { get; init; }
 
-    /// <summary>For a round of zeros that ends a validation: the figures that each site shows to its owner alone. Otherwise null.</summary>
-    public Func<StudyRows, Privacy.OwnFigure[]>? OwnFigures { get; init; }
+    /// <summary>For a round of zeros that ends a validation: whether each site shows its own figures to its owner.</summary>
+    public bool ShowsOwnFigures { get; init; }
 
     /// <summary>For a round of zeros in a plan: whether the sums that follow are those of fewer than k sites.</summary>
     public bool ShowsOwnEstimate { get; init; }

@@ -164,6 +164,7 @@ internal static class InstitutionCommand
     private static IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, DataOwner owner, ParseResult parsed)
     {
         var view = Data.Read(parsed).ViewFor(owner, OwnData.InRange(parsed, MinRows, 1, int.MaxValue));
+        view = view with { Owner = view.Owner with { Consents = owner.Policy?.BySite } };
         var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view.ForOwnJob(job, parsed.GetValue(Name)!));
         return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(Allow)!).Contains(task)
             ? throw new CliException($"The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy.")

@@ -1,4 +1,4 @@
-using DemoFl.Analytics.Studies;
+using DemoFl.Analytics.BySite;
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.Commands.Privacy;
 using DemoFl.Hosting.Nodes;
@@ -56,18 +56,14 @@ internal sealed class DatasetPanels(NodeHost host, string name, int party)
             "Each answer with differential privacy spends a part of the budget, which is never refilled. Exact answers do not count here.",
             () => [Budget()]
         );
-        if (Datasets.IsTable(Spec))
-        {
-            yield return FromLog(
-                $"Validations on {Label}",
-                "These figures show how well a model fits your own rows. They have not left this site.",
-                () =>
-                    OwnValidation
-                        .Read(Log)
-                        .Select(own => new PanelEntry(own.Text) { Time = own.Time, Table = [.. OwnFigures.CellsOf(own)] })
-                        .Reverse()
-            );
-        }
+        yield return FromLog(
+            $"Your own figures on {Label}",
+            "These figures compare your own rows with all sites together, such as in a model's validation.",
+            () => OwnValidation.Read(Log).Select(Compared).Reverse()
+        );
+
+        static PanelEntry Compared(OwnValidation own) =>
+            new(own.Text, OwnFigures.FateOf(own)) { Time = own.Time, Table = [.. OwnFigures.CellsOf(own)] };
     }
 
     /// <summary>Null unless the dataset is a table.</summary>

@@ -32,6 +32,12 @@ internal static class PolicyPanels
             : "Training and the allowed tasks start without asking you.";
         string[] tasks = [.. (policy.Subjects ?? host.Allowed).Except(["training"])];
         yield return tasks is [] ? "Outside study plans, only training is allowed." : $"Besides training, you allow {Prose.List(tasks)}.";
+        yield return (host.KeepsBook ? policy.BySite : policy.BySite ?? false) switch
+        {
+            true => "Your site's own figures are released without asking you, if a job asks for them and all sites consent.",
+            false => "Requests for your site's own figures are declined.",
+            null => "Releasing your site's own figures needs a separate approval.",
+        };
         yield return policy switch
         {
             _ when !policy.Plans || host.Data.Specs.Keys.All(name => LevelOf(policy, name) == ProtectionLevel.Dp) =>

@@ -33,6 +33,30 @@ internal static class StudyCodes
         "Widen the filter, leave out the column that a site lacks, or report the smaller number of sites."
     );
 
+    public static readonly DiagnosticCode SiteFiguresMissing = new(
+        "site-figures-missing",
+        Analyst,
+        "The job sets `by-site`, and the result has no figures of single sites. The pooled result is complete.",
+        "Remove the cause that the text gives, such as an owner's missing consent, and ask again."
+    );
+
+    public static readonly DiagnosticCode SiteFiguresWithheld = new(
+        "site-figures-withheld",
+        Analyst,
+        "Some figures fail a disclosure rule on one site's rows, so they are withheld for all sites.",
+        "Use broader categories, a wider filter or fewer terms. In Table 1, leave `by` out."
+    );
+
+    public static readonly DiagnosticCode OwnFiguresWithheld = new(
+        "own-figures-withheld",
+        Owner,
+        "Some of your site's own figures fail a disclosure rule, and stay at your site. The analyst is not told which site withheld them.",
+        "Decide whether to tell the analyst the cause."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode FewSitesInform = new(
         "few-sites-inform",
         Analyst,

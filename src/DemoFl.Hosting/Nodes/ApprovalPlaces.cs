@@ -23,7 +23,7 @@ internal sealed class ApprovalPlaces(string state)
     public IEnumerable<ApprovalPlace> All()
     {
         var datasets = new DatasetIndex(state).All.Select(log => PlaceOf(log.Table, log.Beside));
-        return Nodes(only: null).Concat(datasets).Append(new ApprovalPlace(RosterFolder, OfRosters()));
+        return Nodes(only: null).Concat(Trainers()).Concat(datasets).Append(new ApprovalPlace(RosterFolder, OfRosters()));
     }
 
     /// <summary>The nodes that have run with <c>--require-approval</c>, or only the named one of them.</summary>
@@ -40,6 +40,18 @@ internal sealed class ApprovalPlaces(string state)
     {
         var logs = new DatasetIndex(state).All.Where(log => log.Table == table).Select(log => log.Beside);
         return logs.Prepend(OwnerTableSource.BookOf(table, parts: 1, part: 0)).Distinct().Select(beside => PlaceOf(table, beside));
+    }
+
+    /// <summary>The data of trainers, under the names of their nodes. See <see cref="DataOwner.TrainerBookOf"/>.</summary>
+    private IEnumerable<ApprovalPlace> Trainers()
+    {
+        const string Suffix = ".trainer.book.requests";
+        string[] folders = Directory.Exists(state) ? Directory.GetDirectories(state, $"*{Suffix}") : [];
+        foreach (string folder in folders.Order(StringComparer.Ordinal))
+        {
+            string node = Path.GetFileName(folder)[..^Suffix.Length].Split('+')[0];
+            yield return new ApprovalPlace(node, Approvals.OfDataset(Path.ChangeExtension(folder, null)));
+        }
     }
 
     private ApprovalPlace PlaceOf(string table, string beside)

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -130,6 +131,15 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Filter = offer.Terms.Filter,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
+            Owner = new SiteOwner(_name)
+            {
+                Consents = Policy?.BySite,
+                Book = host.KeepsBook ? () => host.Owner.TrainerBookOf(_name, offer.Dataset ?? DataSettings.Unnamed) : null,
+                Author = offer.Brief.Author,
+                Purpose = offer.Brief.Purpose,
+                OnRequest = request => host.Owner.Notifier?.AnnounceAt(_name, request),
+                Tell = line => host.Owner.Notifier?.Say(line),
+            },
         };
 
     private static string? FailureOf(Action work)

@@ -47,6 +47,13 @@ internal sealed class RequestNotifier : IDisposable
         Call(request.Id, request.Kind, request.Title, request.Author, Path.GetFullPath(table));
     }
 
+    /// <summary>Announces a request about the data of a node's trainer.</summary>
+    public void AnnounceAt(string node, OwnerRequest request)
+    {
+        _say($"{node}: {request.Subject} waits for your approval. Review it with {new RequestNumbers(_state).CommandFor(node, request)}.");
+        Call(request.Id, request.Kind, request.Title, request.Author, table: null);
+    }
+
     /// <summary>Queues the program for a request that the node has already shown.</summary>
     public void Call(string id, string kind, string title, string author, string? table) =>
         _queue.Writer.TryWrite(new RequestNotice(id, kind, title, author, table, _state));

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node.Owner;
@@ -45,6 +46,11 @@ internal static class PolicySettings
             {
                 Plans = b,
             }
+        ),
+        PolicySetting.Truth(
+            SiteRelease.Key,
+            "release this site's own figures to jobs that set by-site, if all sites do. Default: the owner is asked about each question",
+            (p, b) => p with { BySite = b }
         ),
         PolicySetting.Choices(
             "layouts",

@@ -24,6 +24,9 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
 
     public bool IsAudited => job.Level() == Privacy.ProtectionLevel.Audited;
 
+    /// <summary>The run's user owns all data, and consents by writing the job.</summary>
+    private string Policy => (IsAudited ? "level: audited\n" : "") + (job.Get(SiteKeys.BySite) ? $"{SiteKeys.BySite.Key}: true\n" : "");
+
     public string KeyFileOf(string server) => Path.Combine(folder, $"{server}.key");
 
     public static string ProcessName(int process) => string.Create(CultureInfo.InvariantCulture, $"node-{process + 1:D3}");
@@ -43,9 +46,9 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
     public NodeNames Prepare()
     {
         Directory.CreateDirectory(KeyFolder);
-        if (IsAudited)
+        if (Policy is not "")
         {
-            File.WriteAllText(PolicyFile, "level: audited\n");
+            File.WriteAllText(PolicyFile, Policy);
         }
 
         var roster = Roster.Empty;
@@ -75,7 +78,7 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
         {
             Parties = [.. Parties.Skip(first).Take(count)],
             Split = Parties.Count > 0 ? [] : SplitArguments(first, count),
-            PolicyFile = IsAudited ? PolicyFile : null,
+            PolicyFile = Policy is "" ? null : PolicyFile,
 
             // Each process would take all cores for itself.
             Threads = (int)Math.Ceiling((double)Environment.ProcessorCount / Math.Min(job.Processes, job.Parties)),

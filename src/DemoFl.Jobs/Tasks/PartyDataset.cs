@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
 using DemoFl.Learning;
 
@@ -36,6 +37,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <summary>The study plan that the job announced; null for none.</summary>
     public PlanOffer? Plan { get; init; }
 
+    /// <summary>Sees the site's own figures, and decides on their release. For a table, see <see cref="SiteOwner.Of"/>.</summary>
+    public SiteOwner Owner { get; init; } = new("");
+
     private bool IsOwnJob { get; init; }
 
     /// <summary>The same dataset for a job that its owner has started, whose plan or filter therefore needs no approval.</summary>
@@ -43,6 +47,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         this with
         {
             IsOwnJob = true,
+            Owner = new SiteOwner(site) { Consents = job.Get(SiteKeys.BySite) && Owner.Consents != false },
             Filter = job.TextOf(CohortKeys.Where),
             Plan = job.Task.PlanOf(job) is { } plan ? new PlanOffer(plan, site) { NeedsApproval = false } : null,
         };

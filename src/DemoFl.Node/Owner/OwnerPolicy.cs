@@ -75,6 +75,9 @@ public sealed record OwnerPolicy
     /// <summary>Whether training without noise must have <c>on-party-lost: wait</c>.</summary>
     internal bool FixedParties { get; init; }
 
+    /// <summary>Whether the site's own figures may be released; null to ask the owner each time.</summary>
+    internal bool? BySite { get; init; }
+
     /// <summary>Whether study plans may be brought before the owner.</summary>
     internal bool Plans { get; init; } = true;
 

@@ -23,6 +23,7 @@ internal static class RequestKind
     public const string Filter = "filter";
     public const string Roster = "roster";
     public const string Sites = "sites";
+    public const string Figures = "figures";
     public const string Person = "person";
 }
 
@@ -45,6 +46,7 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
         Kind switch
         {
             RequestKind.Sites => "a changed set of sites",
+            RequestKind.Figures => "the release of your own figures",
             RequestKind.Person => "a person identifier column",
             _ => Job?.Title ?? $"a {Kind}",
         };

@@ -1,8 +1,9 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace DemoFl.Privacy;
 
-/// <summary>A validation's measures on one site's rows, beside the pooled ones. They are for its owner, and never sent.</summary>
+/// <summary>A job's figures on one site's rows, beside the pooled ones, for its owner.</summary>
 /// <param name="Run">The run's id.</param>
 /// <param name="Text">The question.</param>
 /// <param name="Rows">The site's rows in it.</param>
@@ -11,23 +12,37 @@ internal sealed record OwnValidation(string Run, string Text, int Rows, OwnFigur
 {
     public DateTimeOffset Time { get; init; }
 
+    /// <summary>The groups of figures that have left the site with its owner's consent; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Sent { get; init; }
+
     public static string PathOf(string book) => $"{book}.validations";
 
-    /// <summary>The entries beside a disclosure log, oldest first.</summary>
+    /// <summary>The entries beside a disclosure log, oldest first. That of a release replaces the one before it.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static List<OwnValidation> Read(string book) => JsonLines.Read(PathOf(book), QuestionLogJson.Default.OwnValidation, out _);
+    public static List<OwnValidation> Read(string book)
+    {
+        var entries = JsonLines.Read(PathOf(book), QuestionLogJson.Default.OwnValidation, out _);
+        var sent = entries.FindAll(entry => entry.Sent is not null);
+        return entries.FindAll(entry => entry.Sent is not null || !sent.Exists(entry.HasFiguresOf));
+    }
 
-    /// <summary>Appends the entry durably, unless a repeated round has done so.</summary>
-    public void AppendTo(string book)
+    /// <summary>Appends the entry durably; false if a repeated round has done so.</summary>
+    public bool AppendTo(string book)
     {
         using var fileLock = OwnerBook.AcquireLock(book);
         var entries = JsonLines.Read(PathOf(book), QuestionLogJson.Default.OwnValidation, out int length);
-        if (!entries.Exists(other => (other.Run, other.Text) == (Run, Text) && other.Figures.SequenceEqual(Figures)))
+        bool isNew = !entries.Exists(other => HasFiguresOf(other) && (Sent is null || Sent.SequenceEqual(other.Sent ?? [])));
+        if (isNew)
         {
             var entry = this with { Time = TimeProvider.System.GetUtcNow() };
             JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(entry, QuestionLogJson.Default.OwnValidation));
         }
+
+        return isNew;
     }
+
+    private bool HasFiguresOf(OwnValidation other) => (other.Run, other.Text) == (Run, Text) && other.Figures.SequenceEqual(Figures);
 }
 
 /// <summary>One measure: the site's estimate with its 95 % interval, and the pooled estimate. Null is undefined.</summary>

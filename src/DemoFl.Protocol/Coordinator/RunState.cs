@@ -52,7 +52,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     public NextStep.End? Outcome => _next as NextStep.End;
 
     /// <summary>Whether only the final evaluation is outstanding, and the wait for its nodes has no deadline yet.</summary>
-    public bool NeedsDeadline => Training?.IfSkipped is NextStep.End && Deadline is null;
+    public bool NeedsDeadline => IfSkipped is NextStep.End && Deadline is null;
 
     /// <summary>Whether L-BFGS has taken a step. The model is then a line-search trial, from which SGD must not continue.</summary>
     public bool RequiresGradients => Training?.Details is { IsGradient: true, Index: > 1 };
@@ -63,6 +63,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     private Question Question => ((NextStep.Ask)_next).Question;
 
     private TrainingQuestion? Training => (_next as NextStep.Ask)?.Question as TrainingQuestion;
+
+    private NextStep? IfSkipped => Training?.IfSkipped ?? (NextQuestion as SubjectQuestion)?.IfSkipped;
 
     private bool Calibrates => _earlier.AllowDetails && Training?.Details?.Purpose == RoundPurpose.Calibration;
 
@@ -81,8 +83,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         }
 
         // A skipped final evaluation is not journaled, so a restarted coordinator would wait for nodes that have finished.
-        var (isWaiting, instead) = Training?.IfSkipped is NextStep.End end
-            ? (!hasEnoughNodes || !Missing(isThere).IsEmpty, new Abandonment(rules.UploadDeadline, end))
+        var patience = (Question as SubjectQuestion)?.Without?.Patience ?? rules.UploadDeadline;
+        var (isWaiting, instead) = IfSkipped is NextStep.End end
+            ? (!hasEnoughNodes || !Missing(isThere).IsEmpty, new Abandonment(patience, end))
             : (!Missing(isThere).IsEmpty || !Awaited(members).IsEmpty, Question.Without);
         if (_absence.Watch(isWaiting, instead, now) is not { } then)
         {
@@ -110,7 +113,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>An evaluation, and a question that has another in its place, do without a faulty party after their aborts.</summary>
     private ImmutableArray<CoordinatorEvent.Refused> Awaited(Membership members)
     {
-        if (Outages.IsEmpty || Outcome is not null || Training?.IfSkipped is not null || Question.Without?.Then is NextStep.Ask)
+        if (Outages.IsEmpty || Outcome is not null || IfSkipped is not null || Question.Without?.Then is NextStep.Ask)
         {
             return [];
         }
@@ -192,7 +195,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         runParties.Conclude(round);
         _next = runParties.Bind(_next);
         _cappedRounds = round is { HasReachedCap: true, AbortReason: not null } ? _cappedRounds + 1 : 0;
-        bool isOutage = Outcome is null && Training?.IfSkipped is null && Backoff.IsOutage(round, Question);
+        bool isOutage = Outcome is null && IfSkipped is null && Backoff.IsOutage(round, Question);
         if (round.Commit is { } commit)
         {
             Committed(round, commit, now, effects);
@@ -206,7 +209,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             // Too few answers mean too few parties with validation data, unless a leader is to blame.
             bool isLastAttempt = round is { HadTooFew: true, Culprits.IsEmpty: true }
                 || _consecutiveAborts + 1 >= Math.Min(EvaluationAttempts, rules.MaxConsecutiveAborts);
-            var skip = Training?.IfSkipped;
+            var skip = IfSkipped;
             var lost = LostFixedParties(round);
             Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!),
                 counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted && lost is [], round.QuotedRefusals, effects);
@@ -216,7 +219,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             }
             else if (round.FinalRefusals.Count > 0)
             {
-                GoOnWith(RefusedBy(round.FinalRefusals, nameOf));
+                GoOnWith(skip ?? RefusedBy(round.FinalRefusals, nameOf));
             }
             else if (lost is not [] && Outcome is null)
             {

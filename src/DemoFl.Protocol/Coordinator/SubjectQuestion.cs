@@ -11,6 +11,9 @@ public sealed partial record SubjectQuestion(SubjectTerms Terms) : Question
     /// <summary>The last round in which every selected party must be in the sum; later attempts tolerate dropouts. Null for none.</summary>
     public Round? TakesAllUntil { get; init; }
 
+    /// <summary>The run's outcome if this round is refused or keeps failing; null if the run cannot do without it.</summary>
+    public NextStep.End? IfSkipped { get; init; }
+
     /// <summary>Whether leaders are to be elected among the named parties.</summary>
     public bool PartiesLead { get; init; }
 

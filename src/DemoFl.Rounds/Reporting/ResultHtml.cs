@@ -33,9 +33,12 @@ internal static class ResultHtml
         + (result.Subheading == "" ? "" : $"<p class=\"formula\">{Text(result.Subheading)}</p>\n")
         + FrontOf(result)
         + Paragraphs(result.Diagnostics)
-        + (result.Figure == "" ? "" : $"<figure>{result.Figure}</figure>\n{FigureLink(result.Figure)}")
+        + FigureOf(result.Figure)
         + string.Concat(result.ShownTables.Select(table => $"<h2>{Text(table.Title)}{LatexLink(result, table, "LaTeX")}</h2>\n{Of(table)}"))
+        + FigureOf(result.SiteFigure)
         + Notes(result);
+
+    private static string FigureOf(string figure) => figure == "" ? "" : $"<figure>{figure}</figure>\n{FigureLink(figure)}";
 
     private static string Paragraphs(IEnumerable<Diagnostic> diagnostics) => string.Concat(diagnostics.Select(ParagraphOf));
 

@@ -44,6 +44,9 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     /// <summary>A plot as an inline svg element with a viewBox, or empty.</summary>
     public string Figure { get; init; } = "";
 
+    /// <summary>The forest plot of single sites in the same form, or empty.</summary>
+    public string SiteFigure { get; init; } = "";
+
     /// <summary>The JSON of a fitted formula, or empty.</summary>
     public string Model { get; init; } = "";
 

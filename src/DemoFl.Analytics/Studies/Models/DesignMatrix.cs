@@ -327,6 +327,9 @@ internal sealed record ModelLine(string Label)
 
     public bool IsReference { get; init; }
 
+    /// <summary>Whether the line sums up those above it.</summary>
+    public bool IsPooled { get; init; }
+
     /// <summary>Whether the line is indented beneath its variable.</summary>
     public bool IsCategory => Label is [' ', ' ', ..];
 }

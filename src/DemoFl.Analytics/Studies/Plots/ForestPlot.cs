@@ -11,10 +11,12 @@ internal static class ForestPlot
         RowHeight = 24,
         MaxLabel = 40;
 
-    public static string Of(ModelLine[] lines, Coefficient[] coefficients, string? ratio)
+    /// <summary>Without a ratio, the axis is linear, and its labels add the origin to the coefficients.</summary>
+    public static string Of(ModelLine[] lines, Coefficient[] coefficients, string? ratio, string axis = "coefficient", double origin = 0)
     {
         Coefficient[] drawn = [.. lines.Select(CoefficientOf).OfType<Coefficient>()];
-        var (from, to) = (drawn.Select(c => c.Low).Append(0).Min(), drawn.Select(c => c.High).Append(0).Max());
+        double[] ends = [0, .. drawn.SelectMany(c => new[] { c.Low, c.Value, c.High }).Where(end => !double.IsNaN(end))];
+        var (from, to) = (ends.Min(), ends.Max());
         if (!double.IsNormal(to - from))
         {
             return "";
@@ -26,7 +28,7 @@ internal static class ForestPlot
         to = Math.Max(to, ticks.Where(tick => tick > 0).DefaultIfEmpty().Min());
         int bottom = RowHeight * (lines.Length + 1);
         var canvas = new SvgCanvas("Forest plot", bottom + 50);
-        string measure = Prose.Capitalised(ratio ?? "coefficient");
+        string measure = Prose.Capitalised(ratio ?? axis);
         canvas.Axis(Left, Right, bottom, ticks.Where(t => t >= from && t <= to).Select(t => (X(t), Shown(t))), $"{measure} (95 % CI)");
         canvas.Line([(X(0), RowHeight / 2), (X(0), bottom)], width: 0.5);
         foreach (var (index, line) in lines.Index())
@@ -35,9 +37,16 @@ internal static class ForestPlot
             canvas.Text(line.IsCategory ? 16 : 0, y, SvgCanvas.Shortened(line.Label.Trim(), MaxLabel), "start");
             if (CoefficientOf(line) is { } c)
             {
-                canvas.Line([(X(c.Low), y), (X(c.High), y)], 1.5, SvgCanvas.ColourOf(0));
-                canvas.Line([(X(c.Value) - 4, y), (X(c.Value) + 4, y)], 8, SvgCanvas.ColourOf(0));
-                canvas.Text(SvgCanvas.Width, y, $"{Text(c.Value)} ({Text(c.Low)} to {Text(c.High)})", "end");
+                string colour = SvgCanvas.ColourOf(line.IsPooled ? 1 : 0);
+                string interval = "";
+                if (!double.IsNaN(c.High - c.Low))
+                {
+                    canvas.Line([(X(c.Low), y), (X(c.High), y)], 1.5, colour);
+                    interval = $" ({Text(c.Low)} to {Text(c.High)})";
+                }
+
+                canvas.Line([(X(c.Value) - 4, y), (X(c.Value) + 4, y)], 8, colour);
+                canvas.Text(SvgCanvas.Width, y, Text(c.Value) + interval, "end", isBold: line.IsPooled);
             }
             else if (line.IsReference)
             {
@@ -54,7 +63,7 @@ internal static class ForestPlot
 
         Coefficient? CoefficientOf(ModelLine line) => line.Column is { } i && !double.IsNaN(coefficients[i].Value) ? coefficients[i] : null;
         double X(double value) => double.Lerp(Left + 8, Right - 8, (value - from) / (to - from));
-        double Shown(double value) => ratio is null ? value : Math.Exp(value);
+        double Shown(double value) => ratio is null ? origin + value : Math.Exp(value);
         string Text(double value) => NumberText.Of(Shown(value), 3);
     }
 

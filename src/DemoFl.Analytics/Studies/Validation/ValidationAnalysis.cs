@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Analytics.BySite;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -79,7 +80,8 @@ internal sealed class ValidationAnalysis : Analysis
             );
         }
 
-        await study.AskAsync(StudyRound.DryRun with { OwnFigures = rows => Compare(rows, scored, bins, measures) });
+        study.BySite = BySite(study, scored, bins, measures);
+        await study.AskAsync(StudyRound.DryRun with { ShowsOwnFigures = true });
         var table = new ResultTable("measures", "Measures", Measure.Columns, Array.ConvertAll(measures, measure => measure.Cells));
         var printed = table with
         {
@@ -107,15 +109,25 @@ internal sealed class ValidationAnalysis : Analysis
         };
     }
 
-    /// <summary>The same measures on one site's rows, beside the pooled ones.</summary>
-    private static Privacy.OwnFigure[] Compare(StudyRows rows, ScoredRows scored, ScoreBins bins, Measure[] pooled)
+    /// <summary>The same measures on each site's rows. They are one group, because each of them tells about the outcomes.</summary>
+    private static SiteAnalysis BySite(Study study, ScoredRows scored, ScoreBins bins, Measure[] pooled)
     {
-        // Sums at one site are at hand, so the task has completed.
-        var others = ScoreMeasures.OfAsync(Summation.At(rows), scored, bins).GetAwaiter().GetResult();
-        Measure[] own = [.. scored.Outcome.IsBinary ? [RocArea.At(rows, scored)] : (Measure[])[], .. others];
-        return [.. own.Zip(pooled, (a, b) => new Privacy.OwnFigure(a.Name, Known(a.Value), Known(a.Low), Known(a.High), Known(b.Value)))];
+        var outcome = scored.Outcome;
+        var sheet = new SiteSheet("Measures by site", study.Rows, [new FigureGroup("the measures", pooled)])
+        {
+            Forest = outcome.HasEvents
+                ? new(pooled[0].Name, [pooled[0].Name]) { Origin = 0.5 }
+                : new(ScoreMeasures.Slope, [ScoreMeasures.Slope]) { Origin = 1 },
+            Method = "Each site also computed the same measures on its own rows",
+        };
+        return new SiteAnalysis(sheet, rows => [new OwnGroup(MeasuresAt(rows), SiteAnalysis.ObjectionTo(outcome.Value, study, rows))]);
 
-        static double? Known(double value) => double.IsFinite(value) ? value : null;
+        Measure[] MeasuresAt(StudyRows rows)
+        {
+            // Sums at one site are at hand, so the task has completed.
+            var others = ScoreMeasures.OfAsync(Summation.At(rows), scored, bins).GetAwaiter().GetResult();
+            return outcome.IsBinary ? [RocArea.At(rows, scored), .. others] : others;
+        }
     }
 
     private IEnumerable<string> Notes(ScoredRows scored, ScoreBins bins, RiskGroups groups, long? events)

@@ -23,8 +23,8 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
 
     public string StateName => $"{Request.State}".ToLowerInvariant();
 
-    /// <summary>False for a roster or a column of persons, because no message goes back to anyone.</summary>
-    public bool TakesNote => Request.Kind is not (RequestKind.Roster or RequestKind.Person);
+    /// <summary>False for a roster, own figures or a column of persons, because no message goes back to anyone.</summary>
+    public bool TakesNote => Request.Kind is not (RequestKind.Roster or RequestKind.Figures or RequestKind.Person);
 
     public string Note => Request.State == RequestState.Denied ? Place.Approvals.NoteOf(Request) : "";
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using DemoFl.Analytics.Studies;
+using DemoFl.Analytics.BySite;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands.Privacy;
@@ -84,12 +84,17 @@ internal static class QuestionLines
         if (validations.Count > 0)
         {
             output.WriteLine();
-            output.WriteLine($"Validations: {validations.Count}. Your own figures have not left this site.");
+            output.WriteLine($"Your own figures beside the pooled ones: {Count(validations.Count, "question")}.");
         }
 
         foreach (var validation in validations)
         {
-            string[] lines = [$"      {validation.Time:u}  {validation.Text}", .. OwnFigures.LinesOf(validation)];
+            string[] lines =
+            [
+                $"      {validation.Time:u}  {validation.Text}",
+                $"      {OwnFigures.FateOf(validation)}",
+                .. OwnFigures.LinesOf(validation),
+            ];
             Array.ForEach(lines, line => output.WriteLine(TextTable.Printable(line)));
         }
     }

@@ -7,7 +7,7 @@ internal sealed class TableOneTask : StudyTask
 {
     public override string Name => TableOne.Name;
 
-    public override IReadOnlyList<JobSetting> Settings { get; } = [StudyKeys.By];
+    public override IReadOnlyList<JobSetting> Settings { get; } = [StudyKeys.By, SiteKeys.BySite];
 
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, StudyKeys.Columns.Key];
 }

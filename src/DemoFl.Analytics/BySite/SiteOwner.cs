@@ -1,0 +1,85 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+
+namespace DemoFl.Analytics.BySite;
+
+/// <summary>The owner of a table or of a trainer's data, who sees the site's own figures and decides whether they leave.</summary>
+/// <param name="Name">The site's name.</param>
+internal sealed record SiteOwner(string Name)
+{
+    /// <summary>The policy's decision for all jobs; null to ask about each.</summary>
+    public bool? Consents { get; init; }
+
+    /// <summary>Locates the dataset's disclosure log; null if it has none, so that nothing is stored and nobody can be asked.</summary>
+    public Func<string>? Book { get; init; }
+
+    /// <summary>The dataset, as messages name it.</summary>
+    public string Data { get; init; } = Name;
+
+    /// <inheritdoc cref="OwnerTableSource.Author"/>
+    public string Author { get; init; } = "";
+
+    /// <inheritdoc cref="OwnerTableSource.Purpose"/>
+    public string Purpose { get; init; } = "";
+
+    /// <inheritdoc cref="OwnerTableSource.OnRequest"/>
+    public Action<OwnerRequest>? OnRequest { get; init; }
+
+    /// <inheritdoc cref="OwnerTableSource.Tell"/>
+    public Action<string> Tell { get; init; } = _ => { };
+
+    /// <summary>The request to reveal the site's own figures. No other approval covers them.</summary>
+    /// <param name="terms">Lines that identify the question or model, and the set of sites.</param>
+    /// <param name="title">The question in one line.</param>
+    /// <param name="persons">See <see cref="RequestSummary.Persons"/>.</param>
+    /// <param name="columns">The columns that are used, if they are known.</param>
+    public static OwnerRequest RequestOf(string terms, string title, string persons, string[] columns)
+    {
+        var finding = new RequestFinding(
+            Risk.Medium,
+            "Your site can be compared with the others by name. Other sites' rows no longer hide yours, so two answers that differ by "
+                + "one of your persons can expose them.",
+            "Approve if you would publish your site's own figures. The pooled result does not depend on it."
+        );
+        return new OwnerRequest(RequestKind.Figures, terms, title)
+        {
+            Summary = new RequestSummary(finding, persons, columns)
+            {
+                Answers = "The analyst, the server's users and the other sites get your site's own figures, if every owner consents.",
+            },
+            Details =
+            [
+                "A figure that rests on too few persons at any site is withheld for all sites.",
+                "No job waits for this request. Your approval holds for the same question and sites, until you revoke it.",
+            ],
+        };
+    }
+
+    /// <summary>The same owner, for a table.</summary>
+    public SiteOwner Of(OwnerTableSource table) =>
+        this with
+        {
+            Book = table.KeepsBook ? () => table.Book : null,
+            Data = table.Path,
+            Author = table.Author,
+            Purpose = table.Purpose,
+            OnRequest = table.OnRequest,
+            Tell = table.Tell,
+        };
+
+    /// <summary>The decision of the policy or of the owner. An undecided request is left for the owner.</summary>
+    public SiteConsent Decide(OwnerRequest request)
+    {
+        if (Consents is not null || Book is null)
+        {
+            return Consents == true ? SiteConsent.Given : SiteConsent.Denied;
+        }
+
+        return Approvals.OfDataset(Book(), OnRequest).Submit(request with { Author = Author, Purpose = Purpose }) switch
+        {
+            RequestState.Approved => SiteConsent.Given,
+            RequestState.Denied => SiteConsent.Denied,
+            _ => SiteConsent.Pending,
+        };
+    }
+}

@@ -1,0 +1,92 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Analytics.BySite;
+
+/// <summary>The party's side of a <see cref="SiteRelease"/>, for one job. Thread-safe.</summary>
+internal sealed class SiteReleaseParty
+{
+    private readonly Lock _gate = new();
+
+    /// <summary>The sets of parties of the pooled rounds. One that allowed dropouts has no fixed set, and an empty text.</summary>
+    private readonly HashSet<string> _pooled = [];
+
+    /// <summary>Notes a pooled round that the party answers with data.</summary>
+    public void NotePooled(RoundOrder order)
+    {
+        lock (_gate)
+        {
+            _pooled.Add(order.KMin == order.Participants.Length ? ExactGroup.Of(order) : "");
+        }
+    }
+
+    /// <summary>Answers either round. The first also shows the owner their own figures.</summary>
+    /// <param name="order">The round request.</param>
+    /// <param name="self">The party's id.</param>
+    /// <param name="release">The state, as the server has sent it.</param>
+    /// <param name="sheets">The figures.</param>
+    /// <param name="offer">The site's values and consent.</param>
+    /// <exception cref="NoAnswerException">The request contradicts the state, or allows dropouts.</exception>
+    public PartyAnswer Answer(RoundOrder order, NodeId self, SiteRelease release, SiteSheet[] sheets, SiteOffer offer)
+    {
+        var places = new SitePlaces(order.Participants.Length);
+        int place = order.Participants.IndexOf(self);
+        if (order.KMin != places.Sites || order.Noise is not null || order.Length != release.NextLength(places.Sites, sheets))
+        {
+            throw new NoAnswerException("the round for figures of single sites does not fit its question, or lets parties drop out");
+        }
+
+        bool isAble = offer.Own.Length == sheets.Length && HasPooledWith(order);
+        var consent = isAble ? offer.Owner.Decide(offer.Request) : SiteConsent.Unable;
+        if (release.Replies is [])
+        {
+            foreach (var (sheet, own) in isAble ? sheets.Zip(offer.Own) : [])
+            {
+                OwnFigures.Deliver(order.Run, sheet, own, offer.Owner);
+            }
+
+            return new ExactAnswer(places.WriteConsent(place, new(offer.Owner.Name, consent))) { Exemption = LogExemption.NoData };
+        }
+
+        // The server reports the others' consent, and could lie. Each site's random words enforce its own refusal.
+        if (consent != SiteConsent.Given)
+        {
+            return new ExactAnswer(SitePlaces.Filler(order.Length)) { Exemption = LogExemption.NoData };
+        }
+
+        List<long> words = [];
+        OwnerBook? book = null;
+        for (int i = 0; i < sheets.Length; i++)
+        {
+            var (sheet, own) = (sheets[i], offer.Own[i]);
+            if (own.Objection is null)
+            {
+                book = offer.Record(i);
+            }
+
+            OwnFigures.NoteSent(order.Run, sheet, own, offer.Owner);
+            words.AddRange(sheet.AllGroups.Zip(own.AllGroups, (group, figures) => places.Write(place, group, figures)).SelectMany(w => w));
+        }
+
+        bool hasData = Array.Exists(offer.Own, own => own.Objection is null);
+        var ofData = offer.Owner.Book is null ? LogExemption.NoLog : LogExemption.None;
+        return new ExactAnswer(words.ToArray()) { Book = book, Exemption = hasData ? ofData : LogExemption.NoData };
+    }
+
+    /// <summary>Without one of the pooled parties, the round would give that party's figures by subtraction.</summary>
+    private bool HasPooledWith(RoundOrder order)
+    {
+        lock (_gate)
+        {
+            return _pooled.SetEquals([ExactGroup.Of(order)]);
+        }
+    }
+}
+
+/// <summary>A site's part in a <see cref="SiteRelease"/>.</summary>
+/// <param name="Owner">Decides.</param>
+/// <param name="Request">From <see cref="SiteOwner.RequestOf"/>.</param>
+/// <param name="Own">One for each sheet; empty if the site no longer has the data of the pooled rounds.</param>
+/// <param name="Record">Enters a sheet, by its index, in the disclosure log before it leaves. Returns that log, or null for none.</param>
+internal sealed record SiteOffer(SiteOwner Owner, OwnerRequest Request, OwnSheet[] Own, Func<int, OwnerBook?> Record);
