@@ -81,6 +81,10 @@ public sealed class CoordinatorLoop(
     /// <summary>W_t of the open round, or null.</summary>
     public ModelSnapshot? ModelOf(Round round) => round == _snapshot.Round ? work.Model : null;
 
+    /// <summary>The job's file with this hash, or null.</summary>
+    internal ModelSnapshot? FileOf(Hash256 hash) =>
+        job.Description.Files.FirstOrDefault(file => file.Hash == hash) is { } found ? new ModelSnapshot(found) : null;
+
     /// <summary>The full party list of a recent round, or null.</summary>
     public PartyChanges? PartiesOf(Round round) => _orders.PartiesOf(round);
 

@@ -7,10 +7,10 @@ namespace DemoFl.Coordinator;
 internal static class JobAnnouncement
 {
     /// <summary>An approval is bound to the whole announcement, so the default of a key that release 4 lacks must not change it.</summary>
-    private static readonly string[] UnusedKeys = ["candidates=none", "on-party-lost=auto"];
+    private static readonly string[] UnusedKeys = ["candidates=none", "curves=false", "on-party-lost=auto"];
 
     /// <summary>These name files and processes of the server.</summary>
-    private static readonly string[] ServerKeys = ["data", "schema", "start", "strategy"];
+    private static readonly string[] ServerKeys = ["data", "models", "schema", "start", "strategy"];
 
     private static readonly string[] RecoveryKeys = ["candidates", "on-leader-lost", "parties"];
 

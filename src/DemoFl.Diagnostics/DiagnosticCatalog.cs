@@ -12,6 +12,7 @@ internal static class DiagnosticCatalog
         TopicOf("Studies", typeof(StudyCodes)),
         TopicOf("Training", typeof(TrainingCodes)),
         TopicOf("Trainers", typeof(TrainerCodes)),
+        TopicOf("Evaluation", typeof(EvaluationCodes)),
         TopicOf("Using a model", typeof(ModelCodes)),
         TopicOf("The ledger", typeof(LedgerCodes)),
         TopicOf("The market", typeof(MarketCodes)),

@@ -63,6 +63,12 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>The start file's fingerprint of frozen weights, or empty.</summary>
     internal string FrozenFingerprint { get; init; } = "";
 
+    /// <summary>For a trainer: whether the model is only evaluated.</summary>
+    internal bool OnlyEvaluates { get; init; }
+
+    /// <summary>For a trainer: whether its evaluation must give each example's scores.</summary>
+    internal bool WantsScores { get; init; }
+
     /// <summary>Whether the server reads an accuracy's remainder, and training figures of the received model.</summary>
     internal bool ReadsExtendedFigures { get; init; }
 

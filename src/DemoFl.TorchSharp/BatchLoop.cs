@@ -94,6 +94,7 @@ internal sealed class BatchLoop
     {
         using var untracked = no_grad();
         var tally = NewTally();
+        tally.KeepsScores = plan.WantsScores;
         foreach (long[] batch in Rows().Chunk(Math.Max(1, plan.BatchSize)))
         {
             using var scope = NewDisposeScope();

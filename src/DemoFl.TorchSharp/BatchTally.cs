@@ -8,10 +8,15 @@ internal sealed class BatchTally(Loss<Tensor, Tensor, Tensor>? criterion)
 {
     private const long DefaultIgnoreIndex = -100;
 
+    private readonly List<int> _labels = [];
+    private readonly List<double> _scores = [];
     private double _lossSum;
     private double _divisor;
     private long _classified;
     private long _correct;
+
+    /// <summary>Whether to keep each classified example's output.</summary>
+    public bool KeepsScores { get; set; }
 
     private long IgnoreIndex => (criterion as CrossEntropyLoss)?.ignore_index ?? DefaultIgnoreIndex;
 
@@ -32,11 +37,28 @@ internal sealed class BatchTally(Loss<Tensor, Tensor, Tensor>? criterion)
             var isCorrect = predicted.eq(target).masked_select(target.ne(IgnoreIndex));
             _classified += isCorrect.numel();
             _correct += isCorrect.sum().ToInt64();
+            if (KeepsScores)
+            {
+                _labels.AddRange(ModuleTensor.FloatsOf(target).Select(label => (int)label));
+                _scores.AddRange(ModuleTensor.FloatsOf(output).Select(score => (double)score));
+            }
         }
     }
 
     public RoundSummary For(long examples) =>
-        new(examples, _lossSum / _divisor) { Accuracy = _classified > 0 ? (double)_correct / _classified : null };
+        new(examples, _lossSum / _divisor) { Accuracy = _classified > 0 ? (double)_correct / _classified : null, Scores = Scores() };
+
+    private ClassScores? Scores()
+    {
+        if (_labels is [])
+        {
+            return null;
+        }
+
+        int width = _scores.Count / _labels.Count;
+        bool isSoftmax = criterion is null && _scores.Chunk(width).All(row => row.Min() >= 0 && Math.Abs(row.Sum() - 1) < 0.01);
+        return criterion is BCELoss || isSoftmax ? ClassScores.FromProbabilities(_labels, _scores) : ClassScores.FromLogits(_labels, _scores);
+    }
 
     /// <summary>Cross-entropy and NLL divide by the class weights of the targets that they do not ignore.</summary>
     private double DivisorOf(Tensor target)

@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using DemoFl.Learning;
 
 namespace DemoFl.Sdk;
@@ -19,6 +21,9 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
     private readonly ModuleModes _modes = new(module);
     private readonly KeptTensors _kept = new();
     private bool _isSampled;
+
+    /// <summary>The hash of the final model that the kept tensors belong to, or null.</summary>
+    private Protocol.Hash256? _result;
 
     public IReadOnlyList<string> Local
     {
@@ -115,6 +120,7 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
             }
 
             Write(tensors, model, int.MaxValue);
+            _result = _kept.IsEmpty ? null : HashOf(model);
 
             // Weights that the user loads are a deliberate start.
             Results.Remove(module);
@@ -132,7 +138,7 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         var names = job.Tensors.Select(shape => shape.Name).ToHashSet();
         ModuleTensor[] listed = [.. tensors.Where(own => names.Overlaps(own.Names))];
         string[] buffers = [.. listed.Where(own => own is { IsShared: true, IsTrained: false }).Select(own => $"'{own.Name}'")];
-        if (buffers.Length > 0)
+        if (buffers.Length > 0 && !job.OnlyEvaluates)
         {
             string text = $"The job averages the buffers {string.Join(", ", buffers)}. Name a party's own tensors in TorchParty.Local.";
             DiagnosticSink.Report(TrainerCodes.BuffersAveraged.Of(text));
@@ -187,6 +193,7 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         }
 
         _kept.Keep(plan.Round, kept);
+        _result = null;
     }
 
     private RoundSummary Seeded(RoundPlan plan)
@@ -220,7 +227,15 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
     private RoundSummary Lend(ModelWeights weights, RoundPlan plan, bool training, Func<ModuleTensor[], RoundSummary> work) =>
         Use(training, tensors =>
         {
-            _kept.SwitchTo(plan.Run);
+            int rounds = training ? plan.Round - 1 : plan.Round;
+            if (plan.OnlyEvaluates)
+            {
+                rounds = KeptRoundsFor(weights, plan, tensors);
+            }
+            else
+            {
+                _kept.SwitchTo(plan.Run);
+            }
 
             // A frozen base can fill the machine, so it is copied only if the job overwrites it.
             var overwritten = weights.Names.ToHashSet();
@@ -229,7 +244,7 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
                 .ToDictionary(own => own.Name, own => own.Value.detach().clone());
             try
             {
-                Write(tensors, weights, training ? plan.Round - 1 : plan.Round);
+                Write(tensors, weights, rounds);
                 return work(tensors);
             }
             finally
@@ -241,6 +256,26 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
                 }
             }
         });
+
+    /// <summary>An evaluation job gets the last run's local tensors for that run's model, and otherwise the module's own.</summary>
+    private int KeptRoundsFor(ModelWeights weights, RoundPlan plan, ModuleTensor[] tensors)
+    {
+        if (plan.EvaluatesLastModel || _result == HashOf(weights))
+        {
+            return int.MaxValue;
+        }
+
+        if (Array.Exists(tensors, own => own.IsLocal))
+        {
+            string text = $"{plan.Party} evaluates with the module's local tensors, which may not belong to this model.";
+            DiagnosticSink.Report(TrainerCodes.LocalStateMissing.Of(plan.Party, text));
+        }
+
+        return 0;
+    }
+
+    private static Protocol.Hash256 HashOf(ModelWeights model) =>
+        Protocol.Hash256.Of([.. model.Names.SelectMany(name => SHA256.HashData(MemoryMarshal.AsBytes(model[name].AsSpan())))]);
 
     /// <summary>Loads a model, and the party's own tensors as they were after so many rounds.</summary>
     private void Write(ModuleTensor[] tensors, ModelWeights model, int rounds)

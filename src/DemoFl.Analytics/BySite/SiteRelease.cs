@@ -70,9 +70,12 @@ internal sealed record SiteRelease(SiteReply[] Replies, long[][][] Sums)
             return end;
         }
 
-        var question = QueryLevels.Question(subject, state, length, parties);
-        return new NextStep.Ask(question with { IfSkipped = end, Without = new Abandonment(Patience, end) });
+        return Optional(QueryLevels.Question(subject, state, length, parties), end);
     }
+
+    /// <summary>A round after a complete result, without which the job ends all the same.</summary>
+    public static NextStep Optional(SubjectQuestion question, NextStep.End end) =>
+        new NextStep.Ask(question with { IfSkipped = end, Without = new Abandonment(Patience, end) });
 
     /// <summary>The state after that round. Random words are not kept.</summary>
     public SiteRelease After(SiteSheet[] sheets, long[] sum)

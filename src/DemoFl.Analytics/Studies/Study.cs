@@ -23,9 +23,11 @@ internal sealed class Study
     private readonly SmallestCount _smallest;
     private int _replayed;
 
-    public Study(StudyState state)
+    /// <param name="state">The question and its sums.</param>
+    /// <param name="analysis">The method, if it is not that of the question's task.</param>
+    public Study(StudyState state, Analysis? analysis = null)
     {
-        (State, Analysis) = (state, Analysis.Of(state.Question));
+        (State, Analysis) = (state, analysis ?? Analysis.Of(state.Question));
         (Cohort, _smallest) = (new Cohort(Analysis), new SmallestCount(MinRows, Math.Max(1, state.Parties.Length)));
         Labels = new StudyLabels(Analysis.Schema, state.Notes);
 

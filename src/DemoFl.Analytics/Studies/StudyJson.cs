@@ -15,6 +15,7 @@ namespace DemoFl.Analytics.Studies;
 )]
 [JsonSerializable(typeof(StudyState))]
 [JsonSerializable(typeof(PlanState))]
+[JsonSerializable(typeof(Evaluations.EvaluationState))]
 [JsonSerializable(typeof(SiteChange))]
 [JsonSerializable(typeof(QuestionWeights))]
 [JsonSerializable(typeof(AnsweredFormat))]

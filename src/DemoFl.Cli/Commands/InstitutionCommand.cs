@@ -165,6 +165,13 @@ internal static class InstitutionCommand
     {
         var view = Data.Read(parsed).ViewFor(owner, OwnData.InRange(parsed, MinRows, 1, int.MaxValue));
         view = view with { Owner = view.Owner with { Consents = owner.Policy?.BySite } };
+        if (view.HasTrainer)
+        {
+            string book = owner.TrainerBookOf(parsed.GetValue(Name)!, DataSettings.Unnamed);
+            var ofTrainer = view.Owner with { Book = () => book, Tell = line => owner.Notifier?.Say(line) };
+            view = view with { Owner = ofTrainer, IsAudited = owner.LevelOf(dataset: null) == DemoFl.Privacy.ProtectionLevel.Audited };
+        }
+
         var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view.ForOwnJob(job, parsed.GetValue(Name)!));
         return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(Allow)!).Contains(task)
             ? throw new CliException($"The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy.")

@@ -29,15 +29,21 @@ internal static class PolicyPanels
     {
         yield return host.RequiresApproval
             ? "Every job waits for your approval."
-            : "Training and the allowed tasks start without asking you.";
+            : $"{(policy.Trains ? "Training" : "Evaluation")} and the allowed tasks start without asking you.";
         string[] tasks = [.. (policy.Subjects ?? host.Allowed).Except(["training"])];
-        yield return tasks is [] ? "Outside study plans, only training is allowed." : $"Besides training, you allow {Prose.List(tasks)}.";
         yield return (host.KeepsBook ? policy.BySite : policy.BySite ?? false) switch
         {
             true => "Your site's own figures are released without asking you, if a job asks for them and all sites consent.",
             false => "Requests for your site's own figures are declined.",
             null => "Releasing your site's own figures needs a separate approval.",
         };
+        string usual = policy.Trains ? "training" : "evaluation";
+        yield return tasks is [] ? $"Outside study plans, only {usual} is allowed." : $"Besides {usual}, you allow {Prose.List(tasks)}.";
+        if (host.Data.HasTrainer)
+        {
+            yield return "Your trainer may evaluate models. Their curves need your approval, unless you allow curves at level audited.";
+        }
+
         yield return policy switch
         {
             _ when !policy.Plans || host.Data.Specs.Keys.All(name => LevelOf(policy, name) == ProtectionLevel.Dp) =>
@@ -97,6 +103,7 @@ internal static class PolicyPanels
             Only("servers", policy.Servers),
             Only("runs", policy.Runs),
             Only("models", policy.Models),
+            policy.Trains ? null : "The task training is refused.",
             Only("leaders", policy.Leaders),
             Only("aggregation modes", policy.Layouts?.Select(layout => Delivery.Of(layout).Name)),
             policy.DataShare is { } share ? $"Training uses at most {NumberText.Trimmed(100 * share)} % of your examples." : null,

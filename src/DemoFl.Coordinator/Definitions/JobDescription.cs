@@ -24,8 +24,11 @@ internal sealed record JobDescription
     /// <summary>Whether the job begins only once every member of the federation has joined.</summary>
     public bool NeedsAllMembers { get; init; }
 
-    /// <summary>The study plan that is announced for the owners' approval; empty if the job has none.</summary>
+    /// <summary>The study plan or evaluation that is announced for the owners' approval; empty if the job has none.</summary>
     public string Plan { get; init; } = "";
+
+    /// <summary>The files that parties fetch by their hashes, because they are too large to repeat in every round's state.</summary>
+    public IReadOnlyList<Learning.Blob> Files { get; init; } = [];
 
     /// <summary>The time that a queued job may wait for its parties; zero for no limit.</summary>
     public TimeSpan GatherDeadline { get; init; }

@@ -11,11 +11,22 @@ internal sealed record JobInput(string Key, string Name, string Absent)
     public static readonly JobInput Schema = new("schema", "inputs/schema.json", "none");
     public static readonly JobInput Start = new("start", "inputs/start.safetensors", "random");
     public static readonly JobInput Fitted = new("fitted", "inputs/fitted.model", "none");
-    public static readonly IReadOnlyList<JobInput> All = [Schema, Start, Fitted];
+    public static readonly IReadOnlyList<JobInput> Models =
+    [
+        .. Enumerable.Range(0, 8).Select(item => new JobInput("models", $"inputs/model-{item + 1}.safetensors", "none") { Item = item }),
+    ];
+    public static readonly IReadOnlyList<JobInput> All = [Schema, Start, Fitted, .. Models];
+
+    /// <summary>The file's position, if the key is a list of <see cref="NamedFile"/>; otherwise null.</summary>
+    public int? Item { get; private init; }
 
     /// <summary>The inputs of a job, with their paths as the settings have them.</summary>
     public static IEnumerable<(JobInput Input, string Path)> NamedBy(IReadOnlyDictionary<string, string> settings) =>
-        All.Where(i => settings.GetValueOrDefault(i.Key, i.Absent) != i.Absent).Select(i => (i, settings[i.Key]));
+        from input in All
+        let text = settings.GetValueOrDefault(input.Key, input.Absent)
+        let path = input.Item is null ? text : NamedFile.ListIn(text).ElementAtOrDefault(input.Item.Value)?.Path
+        where text != input.Absent && path is not null
+        select (input, path);
 
     /// <summary>The path of the folder's copy, or null if it has none.</summary>
     public string? CopyIn(string folder) => Path.Combine(folder, Name) is var path && File.Exists(path) ? path : null;
@@ -35,4 +46,15 @@ internal sealed record JobInput(string Key, string Name, string Absent)
         DurableFile.Write(path, source.CopyTo);
         DurableFile.SyncDirectory(folder);
     }
+}
+
+/// <summary>An item of a key that lists files as NAME=FILE or FILE, separated by commas.</summary>
+internal sealed record NamedFile(string Name, string Path)
+{
+    public static NamedFile[] ListIn(string text) => Array.ConvertAll(text.Split(',', StringSplitOptions.TrimEntries), Parse);
+
+    private static NamedFile Parse(string item) =>
+        item.Split('=', 2) is [var name, var path] && !name.AsSpan().ContainsAny('/', '\\')
+            ? new NamedFile(name, path)
+            : new NamedFile(System.IO.Path.GetFileNameWithoutExtension(item.Replace('\\', '/')), item);
 }

@@ -77,6 +77,14 @@ internal sealed class JobDesk : IJobDesk
         {
             var values = ValuesOf(job.Settings);
             var declared = values.Task.DeclarationOf(values);
+            if (declared.Evaluates && values.Delivery.HasLeaders)
+            {
+                var models = job.Inputs.IntersectBy(JobInput.Models.Select(input => input.Name), file => file.Name);
+                string[] hashes = [.. models.Select(file => file.Sha256)];
+                int hiding = job.GivenKeys.Contains(AggregationKeys.KMin.Key) ? values.KMin : Analytics.Studies.Study.DefaultMinSites;
+                return new ModelOrigin(values.TextOf(QueueKeys.Dataset), hashes[0], IsExactFit: false, hiding) { Evaluated = hashes };
+            }
+
             if (!declared.TrainsWeights || declared.Protection == Learning.Protection.Dp || !values.Delivery.HasLeaders)
             {
                 return null;

@@ -76,7 +76,7 @@ internal sealed class JobConsent(NodeHost host, string name)
                 throw Unfiled(e);
             }
         }
-        else if (host.RequiresApproval)
+        else if (NeedsApproval(job))
         {
             var request = JobRequests.Of(job);
             var summary = request.Summary! with { Also = JobRequests.MissingLimits(job, host.Owner.Policy) };
@@ -89,7 +89,7 @@ internal sealed class JobConsent(NodeHost host, string name)
     public void RequireStillApproved(JobOffer job, PartyDataset view)
     {
         string id = JobRequests.IdOf(job);
-        if (host.RequiresApproval && view.Plan is not { NeedsApproval: true } && _jobs.StateOf(id) != RequestState.Approved)
+        if (NeedsApproval(job) && view.Plan is not { NeedsApproval: true } && _jobs.StateOf(id) != RequestState.Approved)
         {
             string note = _jobs.NoteOf(OwnerRequest.OfJob(JobRequests.Of(job)));
             throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the job's approval", note));
@@ -98,6 +98,13 @@ internal sealed class JobConsent(NodeHost host, string name)
 
     /// <summary>Deletes the requests of the jobs that have ended, by run and number.</summary>
     public void Forget(Func<string, uint, bool> hasEnded) => _jobs.RemoveAll(request => hasEnded(request.Job!.Run, request.Job.Job));
+
+    private bool NeedsApproval(JobOffer job)
+    {
+        bool isAllowed = host.Owner.Subjects.Union(host.Allowed).Contains(job.Declaration.Task);
+        bool asksFreely = isAllowed && (!host.KeepsBook || host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited);
+        return host.RequiresApproval || (job.Declaration.NeedsApproval && !asksFreely);
+    }
 
     private void RequireJob(OwnerRequest request)
     {

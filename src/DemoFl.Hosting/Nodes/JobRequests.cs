@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Evaluations;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -30,6 +31,12 @@ internal static class JobRequests
             texts[CohortKeys.Where] = offer.Terms.Filter ?? QueryKey.None;
         }
 
+        // Likewise the models that it evaluates.
+        if (offer.Declaration.Evaluates && EvaluationRequest.Find(offer.Terms.Plan) is { } evaluation)
+        {
+            texts[EvaluateTask.Models.Key] = string.Join(", ", evaluation.Models.AsEnumerable());
+        }
+
         var hidden = JobSettings.All.Where(s => s.IsDefaultIn(texts)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
         string[] columns = [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []];
         return new JobRequest(
@@ -60,7 +67,7 @@ internal static class JobRequests
     {
         // The privacy budget limits rounds with noise, and training announces its columns.
         bool limitsRounds = policy?.MaxRounds is not null || offer.Terms.Noise is not null;
-        bool limitsColumns = policy?.Columns is not null || offer.Declaration.TrainsWeights;
+        bool limitsColumns = policy?.Columns is not null || offer.Declaration.TrainsWeights || offer.Declaration.Evaluates;
         return (limitsRounds, limitsColumns) switch
         {
             (false, false) => Advice("rounds or columns", "max-rounds and columns"),
@@ -93,6 +100,12 @@ internal static class JobRequests
                 "The answers have noise (differential privacy), which limits what they reveal about any one row. The job uses up some of "
                     + "your privacy budget.",
                 IfPermitted
+            ),
+            { Evaluates: true } => new(
+                Risk.Medium,
+                "Your examples are hidden in totals over all sites, but these have no noise. A model that is made to single out one person "
+                    + "can reveal their label.",
+                "Approve if you trust the source of the models."
             ),
             { Protection: Protection.Strict, ShowsSingleRows: false, TrainsWeights: false } => new(
                 Risk.Low,

@@ -33,7 +33,10 @@ internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IR
     private const string NoTable = "its trainer holds the data";
 
     public static PartyDataset View(int minRows, bool keepsBook) =>
-        new(_ => throw new NoAnswerException(NoTable), () => throw new NoAnswerException(NoTable), minRows, keepsBook);
+        new(_ => throw new NoAnswerException(NoTable), () => throw new NoAnswerException(NoTable), minRows, keepsBook)
+        {
+            HasTrainer = true,
+        };
 
     public override ITrainer TrainerFor(int party, RunId run, int minRows, PreparationLog? log) => trainers[party];
 

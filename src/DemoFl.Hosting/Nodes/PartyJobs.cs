@@ -47,6 +47,12 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             );
         var (written, budget) = (dataset.LastWrite(), host.Owner.Budget);
         var view = ViewOf(dataset, offer);
+        if (offer.Declaration.Evaluates && !view.HasTrainer)
+        {
+            const string Reason = "the job evaluates your own model, which needs a trainer; start the node with --trainer";
+            throw new Holdup("it has no trainer for the model; for a model of a table, use the task validate").ToException(_name, Reason);
+        }
+
         var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
         {
             NameOfSite = Consent.NameOf,
@@ -54,6 +60,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         };
         var trainer = dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
         var decidedByJob = TaskRegistry.All.Where(task => task.HasOwnApproval(view)).Select(task => task.Name);
+        if (offer.Declaration is { IsAllowedByDefault: true } or { NeedsApproval: true })
+        {
+            decidedByJob = decidedByJob.Append(offer.Declaration.Task);
+        }
+
         SpendingRule? spending = null;
         return new JobData(
             host.Owner.RulesOf(_name),
@@ -99,7 +110,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     public void Close(Func<string, uint, bool> hasEnded)
     {
-        if (ApprovesJobs && FailureOf(() => Consent.Forget(hasEnded)) is { } failure)
+        if (FailureOf(() => Consent.Forget(hasEnded)) is { } failure)
         {
             string text = $"{_name} cannot remove the approval of a job that has ended: {failure}";
             DiagnosticSink.Report(NodeCodes.ApprovalNotRemoved.Of(_name, text));
@@ -131,6 +142,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Filter = offer.Terms.Filter,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
+            IsAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited,
             Owner = new SiteOwner(_name)
             {
                 Consents = Policy?.BySite,

@@ -17,6 +17,7 @@ internal static class JobFileFacts
             {
                 Model = job.Model,
                 Layout = job.Layout,
+                Trains = true,
                 HasNoise = cost is not null,
                 Cost = cost,
             };

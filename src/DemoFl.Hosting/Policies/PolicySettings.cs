@@ -27,6 +27,12 @@ internal static class PolicySettings
             t => !t[..^1].Contains(OwnerPolicy.AnyEnding),
             (p, v) => p with { Models = v }
         ),
+        PolicySetting.Truth("training", "accept the task training; with false, models can still be evaluated. Default: true", (p, b) =>
+            p with
+            {
+                Trains = b,
+            }
+        ),
         PolicySetting.Texts(
             "subjects",
             $"names: {string.Join(", ", TaskRegistry.Consents)}, training",

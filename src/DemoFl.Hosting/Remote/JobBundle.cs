@@ -26,6 +26,7 @@ internal sealed class JobBundle
             _ =
                 input == JobInput.Schema ? values.ReadSchema(path)
                 : input == JobInput.Fitted ? FittedFile.Read(path)
+                : JobInput.Models.Contains(input) ? EvaluatedFile.Read(path)
                 : (object?)StartModel.Of(values);
             Submission.Inputs.Add(new JobFileInfo(JobFolder.Describe("", path)) { Name = input.Name });
         }

@@ -27,10 +27,10 @@ internal static class JobPaths
 
         string folder = Path.GetDirectoryName(Path.GetFullPath(jobFile))!;
         var (written, overridden) = (JobFile.Peek(jobFile, []), JobFile.Peek(null, overrides));
-        var paths = JobInput.NamedBy(written).ToDictionary(named => named.Input.Key, named => named.Path);
+        var paths = JobInput.NamedBy(written).Select(named => (named.Input.Key, named.Path)).ToList();
         if (written.TryGetValue(CommonKeys.Data.Key, out string? data))
         {
-            paths[CommonKeys.Data.Key] = data;
+            paths.Add((CommonKeys.Data.Key, data));
         }
 
         foreach (var (key, path) in paths.Where(named => !overridden.ContainsKey(named.Key)))

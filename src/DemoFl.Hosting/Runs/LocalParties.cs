@@ -84,8 +84,8 @@ internal static class LocalParties
     private static Dictionary<string, string> Defaults(LocalParty[] parties, Dictionary<string, string> given, string folder)
     {
         var defaults = new Dictionary<string, string>();
-        bool takesAnyData =
-            TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is { NeedsTables: false };
+        var task = TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name));
+        bool takesAnyData = task is { NeedsTables: false };
         bool hasTrainer = takesAnyData && parties.Any(party => party.Trainer is not null);
         bool isExternal =
             hasTrainer && given.GetValueOrDefault(ModelKeys.Model.Key, TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
@@ -93,6 +93,11 @@ internal static class LocalParties
         {
             // Trainers that share a machine are slow without having failed.
             defaults[DeadlineKeys.Upload.Key] = "24h";
+        }
+
+        if (task is { NeedsTables: false, HasModel: false })
+        {
+            return defaults;
         }
 
         if (isExternal || !given.ContainsKey(CommonKeys.Data.Key))

@@ -102,7 +102,8 @@ internal sealed class RunCheck
         string[] data = [.. options.Parties.Select(party => party.Data).DefaultIfEmpty(job.Data)];
         if (job.Task.NeedsTrainers(job) && !data.All(DataSettings.IsTrainer))
         {
-            AddWrong("model is external, so every party needs a trainer. Add --trainer FILE.py:NAME, or use 'demofl node --trainer'.");
+            string cause = job.Task.HasModel ? "model is external" : $"task is {job.Task.Name}";
+            AddWrong($"{cause}, so every party needs a trainer. Add --trainer FILE.py:NAME, or use 'demofl node --trainer'.");
         }
 
         if (job.Task.NeedsTables && Array.Find(data, d => DataSettings.IsTrainer(d) || !Datasets.IsTable(d)) is { } other)

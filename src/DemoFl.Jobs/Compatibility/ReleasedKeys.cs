@@ -33,6 +33,7 @@ internal static class ReleasedKeys
         values
             .Texts.Where(text => text.Key != LeaderKeys.Candidates.Key || values.Candidates.Length > 0)
             .Where(text => text.Key != SiteKeys.BySite.Key || values.Get(SiteKeys.BySite))
+            .Where(text => values.Task is EvaluateTask || (text.Key != EvaluateTask.Models.Key && text.Key != EvaluateTask.Curves.Key))
             .Where(text => text.Key != PartyLossKey.Setting.Key || text.Value != PartyLossKey.Setting.Default)
             .ToDictionary();
 

@@ -100,7 +100,14 @@ public sealed partial class JobValues
         var copy = new JobValues(this);
         foreach (var (input, _) in Inputs)
         {
-            copy._values[input.Key] = input.CopyIn(folder) ?? _values[input.Key];
+            if (input.CopyIn(folder) is not { } path)
+            {
+                continue;
+            }
+
+            copy._values[input.Key] = copy._values[input.Key] is NamedFile[] files
+                ? files.Select((file, item) => item == input.Item ? file with { Path = path } : file).ToArray()
+                : path;
         }
 
         return copy;

@@ -40,6 +40,26 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <summary>Sees the site's own figures, and decides on their release. For a table, see <see cref="SiteOwner.Of"/>.</summary>
     public SiteOwner Owner { get; init; } = new("");
 
+    /// <summary>Whether the owner's own trainer holds the data.</summary>
+    public bool HasTrainer { get; init; }
+
+    /// <inheritdoc cref="OwnerTableSource.IsAudited"/>
+    public bool IsAudited { get; init; }
+
+    /// <summary>The disclosure log and the approvals of a trainer's data, which cannot be opened; null if no log is kept.</summary>
+    public OwnerTableSource? TrainerLog() =>
+        Owner.Book is null
+            ? null
+            : new OwnerTableSource(Owner.Data, (schema, fields) => Source().Open(schema, fields))
+            {
+                FindBook = Owner.Book,
+                OnRequest = Owner.OnRequest,
+                IsAudited = IsAudited,
+                Author = Author,
+                Purpose = Purpose,
+                NameOfSite = NameOfSite,
+            };
+
     private bool IsOwnJob { get; init; }
 
     /// <summary>The same dataset for a job that its owner has started, whose plan or filter therefore needs no approval.</summary>
@@ -47,7 +67,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         this with
         {
             IsOwnJob = true,
-            Owner = new SiteOwner(site) { Consents = job.Get(SiteKeys.BySite) && Owner.Consents != false },
+            Owner = new SiteOwner(site) { Book = Owner.Book, Tell = Owner.Tell, Consents = job.Get(SiteKeys.BySite) && Owner.Consents != false },
             Filter = job.TextOf(CohortKeys.Where),
             Plan = job.Task.PlanOf(job) is { } plan ? new PlanOffer(plan, site) { NeedsApproval = false } : null,
         };

@@ -19,6 +19,7 @@ internal static class TaskRegistry
         new SurvivalTask(),
         new CoxTask(),
         new ValidateTask(),
+        new EvaluateTask(),
         new PlanTask(),
         new LedgerTask(),
     ];

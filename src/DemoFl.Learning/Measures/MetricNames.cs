@@ -20,6 +20,22 @@ internal static partial class MetricNames
         return direction == MetricDirection.Unknown ? OfWords(InnerCapital().Replace(name, "_")) : direction;
     }
 
+    /// <summary>A note for each metric that is named like an area under a curve, which no mean over sites or batches gives.</summary>
+    public static IEnumerable<Diagnostic> NotesOnAreas(IEnumerable<string> names) =>
+        from name in names
+        where Area().IsMatch(name) || Area().IsMatch(InnerCapital().Replace(name, "_"))
+        select EvaluationCodes.AucAveraged.Of(
+            name,
+            $"The metric '{name}' is averaged over sites or batches, so it is not that of the pooled examples. "
+                + "For the pooled AUC, use the task evaluate with curves: true."
+        );
+
+    [GeneratedRegex(
+        "(?<![a-z])(val|test|mean|macro|micro|roc|pr|m)?(auc(roc|pr)?|auroc|auprc?|roc|(average|avg).?precision)(?![a-z])",
+        RegexOptions.IgnoreCase
+    )]
+    private static partial Regex Area();
+
     private static MetricDirection OfWords(string name)
     {
         string words = name.ToLowerInvariant().Replace('-', ' ').Replace('_', ' ').Replace('.', ' ');

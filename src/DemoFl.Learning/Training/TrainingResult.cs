@@ -27,6 +27,9 @@ public sealed record TrainingResult(long SampleCount, double LossSum, long Corre
     /// <summary>Whether the metrics are of the model as received, on the training data.</summary>
     internal bool IsAsReceived { get; init; }
 
+    /// <summary>Each example's scores and label, if an evaluation job wants them; otherwise null.</summary>
+    internal Analytics.Evaluations.ExampleScores? Scores { get; init; }
+
     /// <summary>Whether the update answers <see cref="RoundDetails.IsGradient"/>.</summary>
     internal bool IsGradient { get; init; }
 }

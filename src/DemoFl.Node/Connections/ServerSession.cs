@@ -299,7 +299,7 @@ internal sealed class ServerSession : IDisposable
         Credentials = Records.ToWire(new Credentials(options.Name, options.Key.PublicKey, options.Certificate)), KeepAlive = true, Subjects = true,
         RoundDetails = true,
         SgdOnly = options.HasData && (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
-        Datasets = options.Jobs is not null, SignsEarly = true, HearsOfExposure = true, AdaptiveTables = true,
+        Datasets = options.Jobs is not null, SignsEarly = true, HearsOfExposure = true, Evaluates = true, AdaptiveTables = true,
         Checksums = !HasUndeclaredSecretSums(options),
         WithoutData = !options.HasData,
         AcceptedLeaders = { LeadersOf(options) },

@@ -38,7 +38,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     private bool ReadsTables { get; init; }
 
-    private bool AllowsExactTraining { get; init; }
+    private string[] AllowedByName { get; init; } = [];
 
     private IReadOnlyDictionary<string, IPartySubject> Allowed { get; init; } = new Dictionary<string, IPartySubject>();
 
@@ -56,7 +56,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             HasData = options.HasData,
             ReadsTables = options.Trainer is TableTrainer,
             Allowed = options.Subjects,
-            AllowsExactTraining = options.AllowedByName.Concat(options.Owner?.Policy.Subjects ?? []).Contains(Declarations.Training),
+            AllowedByName = [.. options.AllowedByName, .. options.Owner?.Policy.Subjects ?? []],
         };
 
     /// <summary>Why the node takes no role in a job, not even a leader's; or null.</summary>
@@ -229,11 +229,14 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     /// <summary>Every other exact task already needs the owner's consent by name.</summary>
     private PartyRefusal? Downgrade(Declaration declared) =>
-        declared is { TrainsWeights: true, Protection: not Protection.Dp } && HasData && !AllowsExactTraining && Latch.IsSet(Dataset)
+        declared is { IsAllowedByDefault: true, Protection: not Protection.Dp }
+        && HasData
+        && !AllowedByName.Contains(declared.Task)
+        && Latch.IsSet(Dataset)
             ? new PartyRefusal(
-                "this node joined a job with an epsilon, and the server now trains without noise; start the node with --allow training "
-                    + "to accept that",
-                "it joined a job with an epsilon, and its owner has not allowed 'training' without one"
+                $"this node joined a job with an epsilon, and the server now {(declared.Evaluates ? "evaluates" : "trains")} without noise; "
+                    + $"start the node with --allow {declared.Task} to accept that",
+                $"it joined a job with an epsilon, and its owner has not allowed '{declared.Task}' without one"
             )
             : null;
 

@@ -36,6 +36,9 @@ public sealed record JobFacts
     /// <summary>Whether the job trains without noise, and without a fixed set of parties.</summary>
     internal bool PartiesMayVary { get; init; }
 
+    /// <summary>Whether the job trains a model's weights.</summary>
+    internal bool Trains { get; init; }
+
     /// <summary>The declared protection of the aggregates.</summary>
     internal Protection Protection { get; init; }
 
@@ -48,7 +51,8 @@ public sealed record JobFacts
     /// <summary>What a server announces at the join.</summary>
     public static JobFacts Of(JobTerms job) => Of(job.Declaration, job.Layout) with
     {
-        Model = job.HasWeights ? WithoutScaling(job.Model) : null, Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin,
+        Model = job.HasWeights ? WithoutScaling(job.Model) : ModelOf(job.Declaration),
+        Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin,
         Standardizes = job.HasWeights && job.Noise is null && MeasuresColumns(job.Model), HasNoise = job.Noise is not null,
         PartiesMayVary = job is { HasWeights: true, Noise: null, HasFixedParties: false },
     };
@@ -58,6 +62,7 @@ public sealed record JobFacts
     {
         Subject = declared.IsAllowedByDefault ? null : declared.Task, Layout = layout, Protection = declared.Protection,
         Standardizes = declared.Standardizes, HasNoise = declared.Protection == Protection.Dp,
+        Trains = declared.TrainsWeights, Model = ModelOf(declared),
     };
 
     /// <summary>What a round's order says.</summary>
@@ -75,6 +80,8 @@ public sealed record JobFacts
             }
             : facts;
     }
+
+    private static string? ModelOf(Declaration declared) => declared.Evaluates ? TrainingPlan.ExternalModel : null;
 
     private static bool MeasuresColumns(string model) => Models.IsStandardized(model) || Models.IsPrepared(model);
 

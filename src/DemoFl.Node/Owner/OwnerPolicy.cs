@@ -69,6 +69,9 @@ public sealed record OwnerPolicy
     /// <summary>Whether rounds have to be counted.</summary>
     public bool CountsRounds => MaxRounds is not null || MaxRoundsADay is not null;
 
+    /// <summary>Whether jobs may train a model's weights. Without that, they can still evaluate one.</summary>
+    internal bool Trains { get; init; } = true;
+
     /// <summary>Whether the node is willing to lead.</summary>
     internal bool Leads { get; init; } = true;
 
@@ -106,6 +109,11 @@ public sealed record OwnerPolicy
         if (job.Subject is { } subject && job.Protection != Protection.Approved && Subjects is not null && !Subjects.Contains(subject))
         {
             yield return new PolicyRefusal("subjects", $"the task is {subject}, accepted are {string.Join(", ", Subjects)}");
+        }
+
+        if (job.Trains && !Trains)
+        {
+            yield return new PolicyRefusal("training", "the job trains a model, and the policy accepts no training");
         }
 
         if (Models is not null && job.Model is not null && !Models.Any(m => Covers(m, job.Model)))

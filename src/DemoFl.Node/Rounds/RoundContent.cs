@@ -1,12 +1,23 @@
+using DemoFl.Analytics.Evaluations;
 using DemoFl.Learning;
 using DemoFl.Node.Telemetry;
+using DemoFl.Node.Trainers;
 
 namespace DemoFl.Node.Rounds;
 
 /// <summary>A round's input state, fetched from the coordinator unless this process already has it.</summary>
-internal sealed class RoundContent(RoundOrder order, NodeOptions options, VectorStreams streams, RoundTimes times) : INodeContent
+internal sealed class RoundContent(RoundOrder order, NodeOptions options, VectorStreams streams, RoundTimes times) : IEvaluatingContent
 {
     public IPartyNode Node => new PartyNode(options);
+
+    public string Announced => streams.Job.Plan;
+
+    public async Task<SiteResult> EvaluateAsync(EvaluationRequest request, EvaluatedModel model, CancellationToken cancellation)
+    {
+        var hash = new Hash256(Convert.FromHexString(model.Sha256));
+        var file = await times.OfAsync("fetch", order, () => streams.FetchFileAsync(order.Round, hash, model.Bytes, cancellation));
+        return await new TrainerEvaluation(options, streams.Job, order, request).RunAsync(model.Name, file, cancellation);
+    }
 
     public async Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) =>
         await times.OfAsync("fetch", order, () => streams.FetchContentAsync(order, cancellation));

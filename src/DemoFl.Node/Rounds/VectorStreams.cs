@@ -19,6 +19,8 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
 
     private delegate void PieceTaker(ReadOnlySpan<byte> piece, long offset);
 
+    public JobTerms Job => session.Job;
+
     public ModelCalls Downloads { get; } = new(request =>
     {
         session.Record?.Count(request);
@@ -63,6 +65,27 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         byte[] bytes = content.ToArray();
         _known = bytes.Length > 0 ? new KnownContent(bytes, spec.Content) : null;
         return bytes;
+    }
+
+    /// <summary>A file that the announced job names by its hash.</summary>
+    public async Task<Blob> FetchFileAsync(Round round, Hash256 hash, long bytes, CancellationToken cancellation)
+    {
+        var request = new ModelRequest { Round = round.Value, File = Field.Of(hash) };
+        session.Record?.Count(request);
+        using var call = session.Vectors.FetchModel(request, session.Call(cancellation));
+        var writer = new BlobWriter(Math.Clamp(bytes, 0, Blob.MaxLength));
+        while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
+        {
+            if (!writer.TryWrite(call.ResponseStream.Current.Piece.Span))
+            {
+                throw new WireFormatException($"The model is longer than its {bytes} bytes.");
+            }
+
+            PooledPieces.Release(call.ResponseStream.Current);
+        }
+
+        var file = writer.ToBlob();
+        return file.Hash == hash ? file : throw new WireFormatException("The model is not the one that the job announced.");
     }
 
     /// <summary>Hands over the pieces, each with its offset in bytes, and gives their length together, with what of them was known.</summary>

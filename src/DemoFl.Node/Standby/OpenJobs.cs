@@ -26,6 +26,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
             _jobs.TryGetValue(offer.Run, out var known)
             && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
             && known.Offer.Terms.Plan == offer.Terms.Plan
+            && known.Offer.Declaration.NeedsApproval == offer.Declaration.NeedsApproval
             && (HasBegun(offer.Run) || ReferenceEquals(known.Data.Rules?.Policy, owner.Policy))
                 ? known.Data
                 : owner.Open(offer);
@@ -36,7 +37,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         _jobs[offer.Run] = (offer, data);
         node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects };
         node = node with { Owner = data.Rules, Policy = data.Floors, BeforeAnswer = () => data.BeforeAnswer(offer) };
-        return owner.ApprovesJobs ? Confined(node, offer) : node;
+        return owner.ApprovesJobs || offer.Declaration.NeedsApproval ? Confined(node, offer) : node;
     }
 
     /// <summary>Adds the privacy budget of an equipped job. Finding it may read the table, so the owner's consent comes first.</summary>

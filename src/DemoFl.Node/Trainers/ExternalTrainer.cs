@@ -93,7 +93,9 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
 
         (_job, _columns) = (job, FixedColumns.Of(job.Model, job.Input, job.Classes, job.Tensors));
-        _onlyStreams = false;
+
+        // Scores return in the stream.
+        _onlyStreams = job.WantsScores;
         _described = RequestOf(job);
         var request = new DescribeRequest(_described) { Tensors = { TensorsOf(job.Tensors) } };
         try
@@ -113,6 +115,12 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
         catch (RpcException e) when (!cancellation.IsCancellationRequested)
         {
+            if (job.OnlyEvaluates)
+            {
+                // Its silence must not pass for a site without validation data.
+                throw new TrainerException(TrainerWords.Of(e, address, DescribeDeadline), e) { Told = TrainerWords.Told(e) };
+            }
+
             // It may be back for the next round; until then this node is worth its leader's slot.
             Log.TrainerSilent(logger, party, TrainerWords.Of(e, address, DescribeDeadline));
             return null;
@@ -309,7 +317,9 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private DescribeRequest RequestOf(JobTerms job) => new()
     {
         Party = party, Model = job.Model, PerExample = job.Noise?.Unit == PrivacyUnit.Record, AveragingKeys = { job.AveragingKeys },
-        Run = job.Run?.ToString() ?? "", GivenKeys = { job.GivenKeys.GetValueOrDefault() }, KnowsGivenKeys = job.GivenKeys is not null,
+        OnlyEvaluates = job.OnlyEvaluates, WantsScores = job.WantsScores,
+        Run = job.OnlyEvaluates ? $"{job.Run}-{job.StartSha256}" : $"{job.Run}",
+        GivenKeys = { job.GivenKeys.GetValueOrDefault() }, KnowsGivenKeys = job.GivenKeys is not null,
         StartSha256 = job.StartSha256, FrozenFingerprint = job.FrozenFingerprint,
         LastRun = _lastCommit?.Run.ToString() ?? "", LastModelSha256 = _lastCommit?.Model.ToString() ?? "",
     };

@@ -11,6 +11,8 @@ namespace DemoFl.Node.Trainers;
 internal sealed class TrainerCall(
     Func<AsyncDuplexStreamingCall<TrainRequest, TrainReply>> stream, TrainerAddress address, DirectExchange? direct = null)
 {
+    private readonly ReceivedScores _scores = new();
+
     /// <summary>Receives the summary's diagnostics before the answer is checked, since they may explain an unusable one.</summary>
     public Action<IEnumerable<TrainerDiagnostic>>? OnDiagnostics { get; init; }
 
@@ -49,7 +51,15 @@ internal sealed class TrainerCall(
     /// <inheritdoc cref="RunAsync" path="/exception"/>
     public async Task<TrainingResult> EvaluateAsync(TrainHeader header, ReadOnlyMemory<float> parameters, CancellationToken cancellation)
     {
-        return ResultOf(await ExchangeAsync(header, parameters, Memory<float>.Empty, cancellation));
+        var summary = await ExchangeAsync(header, parameters, Memory<float>.Empty, cancellation);
+        if (header.Job is not { WantsScores: true } || summary.Evaluated == 0)
+        {
+            return ResultOf(summary);
+        }
+
+        _scores.Add(summary.Scores);
+        var scores = _scores.For(summary.Evaluated);
+        return ResultOf(summary) with { Scores = scores };
     }
 
     /// <summary>The first NaN or infinity, with its tensor and its index there; null if there is none.</summary>
@@ -122,6 +132,7 @@ internal sealed class TrainerCall(
                 continue;
             }
 
+            _scores.Add(reply.Scores);
             if (reply.Piece.Length > length - received)
             {
                 throw Unusable($"sent more than the {length} bytes of the model");

@@ -77,7 +77,13 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
         };
 
     /// <summary>Whether nodes answer without <c>--allow</c>.</summary>
-    public bool IsAllowedByDefault => Task == Declarations.Training;
+    public bool IsAllowedByDefault => Task is Declarations.Training or EvaluationDeclarations.Evaluate;
+
+    /// <summary>Whether the owner's own trainer validates given models, without training them.</summary>
+    public bool Evaluates { get; init; }
+
+    /// <summary>Whether each owner approves the job, unless they allow its task at level audited.</summary>
+    public bool NeedsApproval { get; init; }
 
     /// <summary>Whether the round's job trains a vector of weights, so that the policy's limits on models and epochs apply.</summary>
     public bool TrainsWeights => Task == Declarations.Training;

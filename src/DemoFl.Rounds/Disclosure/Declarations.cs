@@ -13,6 +13,7 @@ internal static class Declarations
     [
         .. TrainingDeclarations.All,
         .. PreparationDeclarations.All,
+        .. EvaluationDeclarations.All,
         .. AnalyticsDeclarations.All,
         .. StudyDeclarations.All,
         .. TreeDeclarations.All,

@@ -62,7 +62,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             Spares = OptionValues.InRange("--spares", options.Spares, 0, LocalLeaders.MaxSpares),
         };
         job = LocalPlan.WithDefaults(job, run);
-        if (job.Task.NeedsTrainers(job) && Array.Find(parties, party => party.Trainer is null) is { } table)
+        if (job.Task.NeedsTrainers(job) && job.Task.HasModel && Array.Find(parties, party => party.Trainer is null) is { } table)
         {
             throw new CliException($"The job trains your own model, and {table.Name} has only a table. Give it a training function.");
         }
@@ -74,11 +74,12 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
     private ModelWeights? DefaultStart(Dictionary<string, string> keys)
     {
         bool isExternal = keys.GetValueOrDefault(ModelKeys.Model.Key, TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
-        bool needsTables =
-            TaskRegistry.Find(keys.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is not { NeedsTables: false };
+        bool takesNoStart =
+            TaskRegistry.Find(keys.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name))
+                is not { NeedsTables: false, HasModel: true };
         if (
             !isExternal
-            || needsTables
+            || takesNoStart
             || keys.ContainsKey(ModelKeys.Start.Key)
             || Array.Find(parties, party => party.Trainer is not null) is not { } first
         )

@@ -44,6 +44,13 @@ public class Party
     /// <summary>Null for a table.</summary>
     internal PartyTrainer? Trainer { get; private protected init; }
 
+    /// <summary>A party that only evaluates models, and refuses to train. The arguments are as in the constructor.</summary>
+    public static Party ForEvaluation(string name, Func<ModelWeights, RoundPlan, RoundSummary> evaluate, ModelWeights? shapes = null)
+    {
+        ArgumentNullException.ThrowIfNull(evaluate);
+        return new Party(name, table: null) { Trainer = new FunctionTrainer(train: null, evaluate, shapes?.Layout) };
+    }
+
     /// <summary>A party with a CSV, Excel, Parquet or SQL table, for studies, trees and the built-in models.</summary>
     public static Party FromTable(string name, string path)
     {

@@ -7,7 +7,10 @@ namespace DemoFl.Sdk;
 /// <param name="FrozenFingerprint">The start file's fingerprint of the weights that it leaves out, or empty.</param>
 /// <param name="HasEpsilon">Whether the server must not learn of anything that may derive from the owner's data.</param>
 /// <param name="IsSampled">Whether only some parties train in each round.</param>
-internal sealed record OfferedJob(TensorShape[] Tensors, string FrozenFingerprint, bool HasEpsilon, bool IsSampled);
+internal sealed record OfferedJob(TensorShape[] Tensors, string FrozenFingerprint, bool HasEpsilon, bool IsSampled)
+{
+    public bool OnlyEvaluates { get; init; }
+}
 
 /// <summary>The user's side of a party that trains.</summary>
 internal abstract class PartyTrainer
@@ -32,7 +35,7 @@ internal abstract class PartyTrainer
 }
 
 internal sealed class FunctionTrainer(
-    Func<ModelWeights, RoundPlan, RoundSummary> train,
+    Func<ModelWeights, RoundPlan, RoundSummary>? train,
     Func<ModelWeights, RoundPlan, RoundSummary>? evaluate,
     ParameterLayout? shapes
 ) : PartyTrainer
@@ -41,6 +44,11 @@ internal sealed class FunctionTrainer(
 
     public override string? Objection(OfferedJob job)
     {
+        if (train is null && !job.OnlyEvaluates)
+        {
+            return "the job trains, and this party only evaluates; set task to evaluate, or give the party a training function";
+        }
+
         if (shapes is null || ByName(shapes.Tensors).SameAs(ByName(job.Tensors), out string difference))
         {
             return null;
@@ -49,7 +57,7 @@ internal sealed class FunctionTrainer(
         return $"its shapes are not the job's: {difference} (here the party, there the job)";
     }
 
-    public override RoundSummary Train(ModelWeights weights, RoundPlan plan) => train(weights, plan);
+    public override RoundSummary Train(ModelWeights weights, RoundPlan plan) => train!(weights, plan);
 
     public override RoundSummary Evaluate(ModelWeights weights, RoundPlan plan) => evaluate!(weights, plan);
 

@@ -71,11 +71,20 @@ public sealed class RoundPlan
     /// <summary>The job's <c>config</c>, as a JSON object.</summary>
     public JsonElement Config { get; init; } = JsonElement.Parse("{}");
 
+    /// <summary>Whether the job has <c>curves</c>, so that an evaluation must set <see cref="RoundSummary.Scores"/>.</summary>
+    public bool WantsScores { get; init; }
+
     /// <summary>Cancelled once nobody waits for this call any more. Check it in long loops.</summary>
     public CancellationToken CancellationToken { get; init; }
 
     /// <summary>Whether this is a local run with an explicit seed and no epsilon.</summary>
     internal bool IsRepeatable { get; private init; }
+
+    /// <summary>Whether the job only evaluates.</summary>
+    internal bool OnlyEvaluates { get; private init; }
+
+    /// <summary>Whether it evaluates the newest model of the node's last training run.</summary>
+    internal bool EvaluatesLastModel { get; private init; }
 
     internal bool HasReadLearningRate => _read.ContainsKey(nameof(LearningRate));
 
@@ -100,6 +109,9 @@ public sealed class RoundPlan
             Seed = (int)(plan.Seed % int.MaxValue),
             Config = JsonElement.Parse(plan.Config is "" ? "{}" : plan.Config),
             IsRepeatable = plan.Repeatable,
+            WantsScores = header.Job.WantsScores,
+            OnlyEvaluates = header.Job.OnlyEvaluates,
+            EvaluatesLastModel = header.Job.OnlyEvaluates && header.Job.StartSha256 == header.Job.LastModelSha256,
             CancellationToken = cancellation,
         };
     }

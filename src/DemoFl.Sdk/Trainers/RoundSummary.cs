@@ -17,6 +17,9 @@ public sealed class RoundSummary(long examples, double loss)
     /// <summary>Up to 16 further metrics. For those in the job's <c>metrics</c>, the history has total sum over total count.</summary>
     public IDictionary<string, (double Sum, double Count)> Metrics { get; } = new Dictionary<string, (double, double)>();
 
+    /// <summary>Each validation example's scores, which are read only if <see cref="RoundPlan.WantsScores"/>.</summary>
+    public ClassScores? Scores { get; init; }
+
     /// <summary>The node checks the values, because only it knows whether differential privacy forbids declining the round.</summary>
     internal TrainSummary ToWire(bool isEvaluation)
     {
@@ -39,6 +42,7 @@ public sealed class RoundSummary(long examples, double loss)
             HasAccuracy = isFraction,
             HeldOut = isEvaluation,
             InTraining = !isEvaluation,
+            Scores = Scores?.Message,
             Metrics =
             {
                 Metrics.Select(metric => new Metric

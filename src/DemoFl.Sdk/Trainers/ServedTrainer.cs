@@ -24,7 +24,10 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         }
 
         bool isSampled = request.AveragingKeys.Contains(FractionKey);
-        var job = new OfferedJob(ShapesOf(request.Tensors), request.FrozenFingerprint, HasEpsilon(request), isSampled);
+        var job = new OfferedJob(ShapesOf(request.Tensors), request.FrozenFingerprint, HasEpsilon(request), isSampled)
+        {
+            OnlyEvaluates = request.OnlyEvaluates,
+        };
         try
         {
             string? objection = await host.InTurnAsync(name, () => trainer.Objection(job), cancellation);

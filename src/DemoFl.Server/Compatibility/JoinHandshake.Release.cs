@@ -26,6 +26,9 @@ internal sealed partial class JoinHandshake
     /// <summary>Whether the job announces a study plan.</summary>
     public bool HasPlan { get; init; }
 
+    /// <summary>Whether the job only evaluates models.</summary>
+    public bool Evaluates { get; init; }
+
     /// <summary>The name of the job's dataset; empty for each node's unnamed one.</summary>
     public string Dataset { get; init; } = "";
 
@@ -54,6 +57,11 @@ internal sealed partial class JoinHandshake
     /// <summary>The first feature of the run that the node lacks, as in "the run ...", and the cause of its rejection; or null.</summary>
     private (string Needs, string Cause)? MissingFeature(JoinRequest request)
     {
+        if (Evaluates && !request.Evaluates && !request.WithoutData)
+        {
+            return ("only evaluates models", "EVALUATION_UNKNOWN");
+        }
+
         if (HasPlan && ReleaseOf(request) < NodeRelease.Current)
         {
             return ("is a study plan", "PLANS_UNKNOWN");

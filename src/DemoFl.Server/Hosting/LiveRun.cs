@@ -106,6 +106,7 @@ internal sealed class LiveRun : IDisposable
                 ConvertsDurations = job.ConvertsDurations,
                 Dataset = job.Description.Dataset,
                 HasPlan = job.Description.Plan.Length > 0,
+                Evaluates = job.Description.Files.Count > 0,
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,
                 HybridKeys = job.Rules.Delivery.HasLeaders ? job.Rules.HybridKeys : null,
                 OfEarlierRelease = loop.Report,

@@ -93,6 +93,11 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             RunsBetweenRounds = job.Definition.Task.RunsBetweenRounds,
             Parties = (uint)job.Rules.MinimumNodes,
         };
+        if (job.Definition.Task is { HasModel: false, RunsBetweenRounds: false })
+        {
+            entry.MarkLongQuery();
+        }
+
         var checkedJob = new JobSubmission
         {
             Name = entry.Name,

@@ -127,7 +127,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
         // Training that has committed rounds is worth keeping, however long its parties are away.
         var deadline =
-            job.Description.GatherDeadline > TimeSpan.Zero && (job.Definition.Task.RunsBetweenRounds || status.RoundsCommitted == 0)
+            job.Description.GatherDeadline > TimeSpan.Zero && (!job.Definition.Task.HasModel || status.RoundsCommitted == 0)
                 ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs))
                     + job.Description.GatherDeadline
                 : (DateTimeOffset?)null;

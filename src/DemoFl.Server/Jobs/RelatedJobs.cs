@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Reports;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
@@ -10,7 +11,11 @@ namespace DemoFl.Relay.Jobs;
 /// <param name="Start">The SHA-256 of the start file, or else the built-in model, its seed and its columns.</param>
 /// <param name="IsExactFit">Whether the result follows from the rows, whatever the start.</param>
 /// <param name="KMin">The job's k_min.</param>
-internal sealed record ModelOrigin(string? Dataset, string Start, bool IsExactFit, int KMin);
+internal sealed record ModelOrigin(string? Dataset, string Start, bool IsExactFit, int KMin)
+{
+    /// <summary>The SHA-256 of each model that the job only evaluates; empty for training.</summary>
+    public string[] Evaluated { get; init; } = [];
+}
 
 /// <summary>
 /// Compares the sites of one turn of a training job with those of the service's other jobs. Two results over sets that differ by fewer than
@@ -21,6 +26,9 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
 {
     private readonly Related[] _others = [.. Find(entry, store, desk)];
     private readonly HashSet<string> _exposed = [.. entry.ExposedSites];
+
+    /// <summary>The sites of a job without a model. All of them are in each of its sums.</summary>
+    private string[]? _asked;
 
     /// <summary>The reason for which the run was stopped, or null.</summary>
     public string? Refusal { get; private set; }
@@ -36,16 +44,18 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
             return;
         }
 
+        string[] named = [.. order.Participants.Select(party => run.Contacts.GetValueOrDefault(party, $"{party}"))];
+        _asked = entry.HasModel ? null : named;
         if (run.Rounds.Committed == 0 && job.Description.WrittenPartyLoss != PartyLossPolicy.Continue)
         {
-            RefuseSecondFit(run, [.. order.Participants.Select(party => run.Contacts.GetValueOrDefault(party, $"{party}"))]);
+            RefuseSecondFit(run, named);
         }
     }
 
     public void On(RoundReport report)
     {
         next.On(report);
-        if (report.Sites is not { TookPart: var sites } || current.Run is not { } run)
+        if ((_asked ?? report.Sites?.TookPart) is not { } sites || current.Run is not { } run)
         {
             return;
         }
@@ -60,7 +70,8 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
                 _exposed.UnionWith(difference);
                 Recorded = RecordAsync(Recorded, difference);
                 TellWithoutPresence(run, difference);
-                string text = $"{Describe(other, difference)}. Pass on only one result, and keep the same sites or set an epsilon";
+                string remedy = entry.HasModel ? "keep the same sites or set an epsilon" : "keep the same sites";
+                string text = $"{Describe(other, difference)}. Pass on only one result, and {remedy}";
                 run.Loop.Report(new CoordinatorEvent.Warning(TrainingCodes.JobsExposeSite.Of(string.Join(", ", difference), text)));
             }
         }
@@ -74,7 +85,7 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
             yield break;
         }
 
-        foreach (var other in store.All.Where(other => other.Number != entry.Number && other.HasModel).Reverse())
+        foreach (var other in store.All.Where(other => other.Number != entry.Number && (other.HasModel || !entry.HasModel)).Reverse())
         {
             if (desk.OriginOf(other) is not { } origin || origin.Dataset != own.Dataset)
             {
@@ -82,11 +93,27 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
             }
 
             bool areExactFits = own.IsExactFit && origin.IsExactFit;
-            bool sharesModel = origin.Start == own.Start || other.Results.Any(file => file.Sha256 == own.Start);
-            if ((areExactFits || sharesModel) && ModelAttendance.ReportIn(store.FolderOf(other.Number)) is { Sites: { } sites })
+            string[] models = [origin.Start, .. origin.Evaluated, .. other.Results.Select(file => file.Sha256)];
+            bool sharesModel = models.Intersect([own.Start, .. own.Evaluated]).Any();
+            if ((areExactFits || sharesModel) && SitesOf(other, store.FolderOf(other.Number)) is { } sites)
             {
-                yield return new Related(other.Number, sites.TookPart, areExactFits, Math.Max(own.KMin, origin.KMin));
+                yield return new Related(other.Number, sites, areExactFits, Math.Max(own.KMin, origin.KMin));
             }
+        }
+    }
+
+    /// <summary>Null if they are unknown.</summary>
+    private static string[]? SitesOf(JobEntry other, string folder)
+    {
+        try
+        {
+            return other.HasModel
+                ? ModelAttendance.ReportIn(folder)?.Sites?.TookPart
+                : Participation.In(JobFolder.ProgressIn(folder)?.LastCommit)?.Asked;
+        }
+        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            return null;
         }
     }
 

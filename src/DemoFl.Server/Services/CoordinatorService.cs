@@ -114,6 +114,12 @@ internal sealed class CoordinatorService(
                 throw new RpcException(new Grpc.Core.Status(StatusCode.PermissionDenied, "A node without data gets no model."));
             }
 
+            if (!request.File.IsEmpty)
+            {
+                await transfer.SendFileAsync(named, Field.Hash(request.File, "file"), responseStream, context.CancellationToken);
+                return;
+            }
+
             Hash256? known = request.Known.IsEmpty ? null : Field.Hash(request.Known, "known");
             var wanted = request.Next ? await session.Selection.NextAsync(named, TimeProvider.System, context.CancellationToken) : named;
             if (wanted is { } round)

@@ -24,6 +24,18 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
     {
         ModelSnapshot model = loop.ModelOf(round)
             ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, $"Round {round} is not open."));
+        await SendAsync(model, round, known, responses, cancellation);
+    }
+
+    public Task SendFileAsync(Round round, Hash256 hash, IServerStreamWriter<VectorFrame> responses, CancellationToken cancellation)
+    {
+        var file = loop.FileOf(hash) ?? throw new RpcException(new Status(StatusCode.NotFound, "The job has no such file."));
+        return SendAsync(file, round, known: null, responses, cancellation);
+    }
+
+    private async Task SendAsync(
+        ModelSnapshot model, Round round, Hash256? known, IServerStreamWriter<VectorFrame> responses, CancellationToken cancellation)
+    {
         var (offset, pieces) = model.Beyond(known);
 
         // A small model leaves in one packet with its header and the call's end. A larger one needs the back pressure of flushing.

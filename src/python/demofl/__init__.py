@@ -21,14 +21,15 @@ from .remote import RemoteJob, Service, connect
 from .node import Node, join
 from .diagnostics import Diagnostic
 from .errors import Error, FailedOnWarning, RunWarning
+from .scores import Scores
 from .serving import AddressError, Server, serve, start
 from .strategy import Round, Strategy
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 __all__ = [
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob",
-    "Result", "Round", "RunWarning", "Server", "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe",
-    "join", "partition", "run", "scaling", "serve", "start", "trees",
+    "Result", "Round", "RunWarning", "Scores", "Server", "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect",
+    "describe", "join", "partition", "run", "scaling", "serve", "start", "trees",
 ]
 
 

@@ -78,8 +78,14 @@ class ArrayExchange:
         self._arrays.update(parameters)
         yield
 
-    def evaluation(self, parameters: Parameters, plan: Plan) -> ContextManager[None]:
-        return self.training(parameters, plan)
+    @contextmanager
+    def evaluation(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
+        own = dict(self._arrays) if plan.only_evaluates else {}
+        self._arrays.update(parameters)
+        try:
+            yield
+        finally:
+            self._arrays.update(own)
 
     def trained(self, received: Parameters) -> Parameters:
         return {name: np.asarray(array, np.float32) for name, array in self._arrays.items()}

@@ -7,6 +7,7 @@ from typing import Any, Mapping, Optional
 
 import numpy as np
 
+ONLY_EVALUATES = "the job trains, and this trainer only evaluates; set task to evaluate"
 _ADVICE = "(NaN or infinite); lower the learning rate, or look for missing or extreme values in the party's data"
 
 

@@ -9,6 +9,7 @@ import numpy as np
 
 from ._failures import NoExamples, NotFinite
 from ._summary import check_metric_names, sum_and_count
+from .scores import Scores
 from .trainer import Evaluation, Update
 
 
@@ -32,6 +33,7 @@ def figures_of(examples: int, means: Mapping[str, Any]) -> Evaluation:
     if examples == 0:  # weight 0; a mean over nothing is often NaN
         return Evaluation(0.0, 0, 0)
     others = {name: value for name, value in means.items() if value is not None}
+    scores = others.pop("scores") if isinstance(others.get("scores"), Scores) else None
     loss, accuracy = (_number(name, others.pop(name)) if name in others else None for name in ("loss", "accuracy"))
     if accuracy is not None and loss is None:
         raise ValueError("an accuracy needs a loss over the same examples; report both")
@@ -44,7 +46,7 @@ def figures_of(examples: int, means: Mapping[str, Any]) -> Evaluation:
         name: sum_and_count(name, value if isinstance(value, (tuple, list)) else (_number(f"metric '{name}'", value) * examples, examples))
         for name, value in others.items()}
     evaluated = 0 if loss is None else examples
-    return Evaluation((loss or 0) * evaluated, (accuracy or 0) * evaluated, evaluated, metrics, accuracy is not None)
+    return Evaluation((loss or 0) * evaluated, (accuracy or 0) * evaluated, evaluated, metrics, accuracy is not None, scores)
 
 
 def update_of(parameters: Mapping[str, np.ndarray], examples: int, figures: Evaluation) -> Update:

@@ -170,7 +170,8 @@ def methods_of(hook: object) -> Collection[str]:
 
 
 def is_trainer(party: object) -> bool:
-    return not isinstance(party, type) and all(callable(getattr(party, name, None)) for name in ("describe", "train"))
+    describes, *works = (callable(getattr(party, name, None)) for name in ("describe", "train", "evaluate"))
+    return not isinstance(party, type) and describes and any(works)
 
 
 def is_strategy(served: object) -> bool:
@@ -179,7 +180,7 @@ def is_strategy(served: object) -> bool:
 
 def is_factory(served: object) -> bool:
     """Whether it must be called to get a trainer or a strategy."""
-    return isinstance(served, type) or not (hasattr(served, "train") or hasattr(served, "step"))
+    return isinstance(served, type) or not (hasattr(served, "train") or hasattr(served, "step") or is_trainer(served))
 
 
 # The optional attributes, with their defaults. They are read at each use, because a trainer may change their values.
@@ -187,6 +188,11 @@ def is_factory(served: object) -> bool:
 def standardizes(trainer: object) -> bool:
     """Whether it measures columns in the stages before training."""
     return bool(getattr(trainer, "standardizes", False))
+
+
+def trains(trainer: object) -> bool:
+    """False if it only evaluates."""
+    return hasattr(trainer, "train")
 
 
 def says_it_evaluates(trainer: Any) -> Optional[bool]:

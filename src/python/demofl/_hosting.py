@@ -260,7 +260,7 @@ class _HostedService(TrainerService):
 
     def _prepare(self, parameters: Any, header: Any, plan: Any) -> None:
         super()._prepare(parameters, header, plan)
-        if supports(self._trainer, LoadsCommitted):
+        if supports(self._trainer, LoadsCommitted) and not plan.only_evaluates:
             self._held.received = parameters
 
     def _trained(self, parameters: Any, shapes: Any, header: Any, context: Any) -> Any:

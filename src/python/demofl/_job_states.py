@@ -31,6 +31,9 @@ class _Run:
     indexes: Dict[str, int] = field(default_factory=dict)
     """Each party's last training round. Empty until the trainer has worked in this run."""
     state: Any = None
+    only_evaluates: bool = False
+    is_continued: bool = False
+    """Whether it has begun from the state that belongs to its start model."""
 
 
 _by_trainer: Dict[int, JobStates] = {}
@@ -44,6 +47,7 @@ class JobStates:
         self._current: Optional[_Run] = None
         self._offered: Any = None
         self._released: Any = None
+        self._before_evaluation: Any = None
         self._has_offered = self._is_released = self._has_local_tensors = False
         self._is_set_by_owner = True
 
@@ -62,11 +66,14 @@ class JobStates:
     def is_in(self, run: str) -> bool:
         return self._current is not None and self._current.name == run
 
-    def begin(self, trainer: Any, run: str, start: str) -> None:
+    def begin(self, trainer: Any, run: str, start: str, only_evaluates: bool = False) -> None:
         """Loads the state for a run whose start model has the hash ``start``. Does nothing when a node only joins again."""
         if self.is_in(run):
             return
         self.offer(trainer)
+        if only_evaluates:
+            self._begin_evaluation(trainer, run, start)
+            return
         self._leave(trainer)
         if not self._is_set_by_owner:
             _load(trainer, self._state_for(trainer, run, start))
@@ -98,6 +105,13 @@ class JobStates:
         run = self._current
         if run is None:
             return
+        if run.only_evaluates:
+            if self._has_local_tensors and not run.is_continued:
+                warn(
+                    "local-tensors-reset", "",
+                    "The model is evaluated with the local tensors that the trainer was made with, because it has none that are known to "
+                    "belong to this model. Evaluate a job's final model with that job's trainers, or name a file in local_path=.")
+            return
         model = sha256_of(parameters) if self._has_local_tensors else ""
         run.models.add(model)
         run.result = model if plan.stage == "evaluation" else ""
@@ -121,6 +135,8 @@ class JobStates:
             return
         run = self._current
         run.result = result or run.result
+        if run.only_evaluates:
+            _load(trainer, self._offered if self._before_evaluation is None else self._before_evaluation)
         self._leave(trainer)
         self._released = run.state if run.indexes else _state_of(trainer, self._offered)
         self._is_released = True
@@ -143,6 +159,17 @@ class JobStates:
                 "local-tensors-mismatch", "",
                 "The local tensors belong to the run's final model, and this is an earlier one. Load the final model, "
                 "or train again with fewer rounds.")
+
+    def _begin_evaluation(self, trainer: Any, run: str, model: str) -> None:
+        """Lends the state of the run that made the model. The evaluation is not kept, so it displaces no run."""
+        if self._current is None or not self._current.only_evaluates:
+            self._before_evaluation = _state_of(trainer, self._offered) if self._has_offered else None
+        self._leave(trainer)
+        states = [other.state for other in self._runs.values() if other.result == model and other.state is not None]
+        if not self._is_set_by_owner:
+            _load(trainer, states[-1] if states else self._offered)
+        self._current = _Run(run, model, only_evaluates=True, is_continued=bool(states) and not self._is_set_by_owner)
+        self._is_set_by_owner = False
 
     def _leave(self, trainer: Any) -> None:
         run = self._current

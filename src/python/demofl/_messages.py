@@ -15,7 +15,7 @@ _TRAINER = {
         (1, "party", "string"), (2, "model", "string"), (3, "tensors", ".Tensor", True), (4, "per_example", "bool"),
         (5, "averaging_keys", "string", True), (6, "run", "string"), (7, "given_keys", "string", True), (8, "knows_given_keys", "bool"),
         (9, "start_sha256", "string"), (10, "frozen_fingerprint", "string"), (11, "last_run", "string"),
-        (12, "last_model_sha256", "string"),
+        (12, "last_model_sha256", "string"), (120, "only_evaluates", "bool"), (121, "wants_scores", "bool"),
     ],
     "TrainerDescription": [
         (1, "objection", "string"), (2, "tensors", ".Tensor", True), (3, "statistics", "bool"), (4, "evaluates", "bool"),
@@ -40,11 +40,13 @@ _TRAINER = {
         (1, "sample_count", "int64"), (2, "loss_sum", "double"), (3, "correct", "int64"), (4, "evaluated", "int64"),
         (5, "has_accuracy", "bool"), (6, "held_out", "bool"), (7, "metrics", ".Metric", True), (8, "in_training", "bool"),
         (9, "per_example", "bool"), (10, "accuracy_remainder", "double"), (11, "as_received", "bool"),
-        (30, "diagnostics", ".TrainerDiagnostic", True),
+        (30, "diagnostics", ".TrainerDiagnostic", True), (120, "scores", ".Scores"),
     ],
+    "Scores": [(1, "labels", "uint32", True), (2, "values", "double", True), (3, "are_logits", "bool")],
     "Metric": [(1, "name", "string"), (2, "sum", "double"), (3, "count", "double")],
     "TrainReply": [
         (1, "piece", "bytes", False, "part"), (2, "summary", ".TrainSummary", False, "part"), (3, "filled", "uint32", False, "part"),
+        (120, "scores", ".Scores", False, "part"),
     ],
 }
 _STRATEGY = {
@@ -111,6 +113,7 @@ TrainerDescription = _class("demofl.v1.TrainerDescription")
 TrainRequest = _class("demofl.v1.TrainRequest")
 TrainSummary = _class("demofl.v1.TrainSummary")
 Metric = _class("demofl.v1.Metric")
+Scores = _class("demofl.v1.Scores")
 TrainReply = _class("demofl.v1.TrainReply")
 StrategyMemory = _class("demofl.v1.StrategyMemory")
 NodeWeight = _class("demofl.v1.NodeWeight")

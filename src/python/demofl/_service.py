@@ -15,14 +15,15 @@ import grpc
 
 from . import _messages as wire
 from . import _transport, _vectors
-from ._failures import NoExamples, NotFinite, is_ours, reason_of
-from ._hooks import ClipsGradients, Evaluates, IgnoresWarnings, resolve_again, says_it_evaluates, standardizes, supports
+from ._failures import ONLY_EVALUATES, NoExamples, NotFinite, is_ours, reason_of
+from ._hooks import ClipsGradients, Evaluates, IgnoresWarnings, resolve_again, says_it_evaluates, standardizes, supports, trains
 from ._ignored_keys import read_by
 from ._job_states import JobStates
 from ._seeding import Seeded
-from ._summary import summary_of
+from ._summary import parts_of, summary_of
 from ._unchanged import ChangeCheck
 from ._warnings import JobWarnings, sent_to, warn_without_raising
+from .scores import Scores
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 TRAINER = "demofl.v1.Trainer"
@@ -118,7 +119,10 @@ class TrainerService:
         shapes = _vectors.shapes_of(header.tensors)
         parameters = yield from transport.receive(shapes)
         if header.plan.stage == "evaluation":
-            yield wire.TrainReply(summary=self._with_diagnostics(self._evaluated(parameters, header, context)))
+            summary, scores = self._evaluated(parameters, header, context)
+            for part in () if scores is None else parts_of(scores):
+                yield wire.TrainReply(scores=part)
+            yield wire.TrainReply(summary=self._with_diagnostics(summary))
             return
         if header.plan.stage not in ("", "gradients") and not self._measures:
             context.abort(grpc.StatusCode.FAILED_PRECONDITION, f"this trainer does not measure columns (stage '{header.plan.stage}')")
@@ -140,7 +144,9 @@ class TrainerService:
         self._change = ChangeCheck()
         self._accepted = None
         self._states.note_commit(request.last_run, request.last_model_sha256)
-        self._states.begin(self._stateful, request.run, self._origin_of(request.start_sha256))
+        if not (job.only_evaluates or trains(self._trainer)):
+            raise JobRefused(ONLY_EVALUATES)
+        self._states.begin(self._stateful, request.run, self._origin_of(request.start_sha256), job.only_evaluates)
         shapes = self._trainer.describe(job)
         resolve_again(self._trainer)
         resolve_again(self._stateful)
@@ -171,7 +177,10 @@ class TrainerService:
                     evaluation = self._trainer.evaluate(parameters, plan)
                 if not isinstance(evaluation, Evaluation):
                     raise TypeError(f"evaluate() must return a demofl.Evaluation, not {type(evaluation).__name__}")
-                return self._checked({}, summary_of(evaluation))
+                scores = evaluation.scores if plan.wants_scores else None
+                if scores is not None and not isinstance(scores, Scores):
+                    raise TypeError(f"an Evaluation's scores must be a demofl.Scores, not {type(scores).__name__}")
+                return self._checked({}, summary_of(evaluation)), scores
             except TrainingCancelled as error:
                 context.abort(grpc.StatusCode.CANCELLED, str(error))
             except Exception as error:  # likewise
@@ -245,7 +254,8 @@ def _unary(method, request, response):
 def _job_of(request, shapes) -> Job:
     return Job(
         request.party, request.model, shapes, request.per_example, tuple(request.averaging_keys), run=request.run,
-        keys=tuple(request.given_keys) if request.knows_given_keys else None, frozen_fingerprint=request.frozen_fingerprint)
+        keys=tuple(request.given_keys) if request.knows_given_keys else None, frozen_fingerprint=request.frozen_fingerprint,
+        only_evaluates=request.only_evaluates)
 
 
 def _plan_of(header, context) -> Plan:
@@ -254,7 +264,8 @@ def _plan_of(header, context) -> Plan:
         party=header.party, round=header.round, epochs=plan.epochs, batch_size=plan.batch_size, learning_rate=plan.learning_rate,
         momentum=plan.momentum, weight_decay=plan.weight_decay, proximal=plan.proximal, seed=plan.seed, stage=plan.stage or "training",
         cancelled=lambda: not context.is_active(), index=plan.index, rounds=plan.rounds, config=_config_of(plan.config, context),
-        sample_rate=plan.sample_rate, clip=plan.clip, repeatable=plan.repeatable, run=header.job.run)
+        sample_rate=plan.sample_rate, clip=plan.clip, repeatable=plan.repeatable, run=header.job.run,
+        only_evaluates=header.job.only_evaluates, wants_scores=header.job.wants_scores)
 
 
 def _config_of(text: str, context) -> dict:

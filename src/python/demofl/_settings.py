@@ -47,7 +47,11 @@ def keys_of(job: JobLike, settings: Mapping[str, Any]) -> Dict[str, Any]:
 def with_defaults(trainer: Any, job: JobLike, keys: Mapping[str, Any]) -> Dict[str, Any]:
     """Adds the trainer's ``job_defaults()``. They would override a job file, which gets them from the start file instead."""
     defaults = trainer.job_defaults() if supports(trainer, HasJobDefaults) and not is_path(job) else {}
-    return {**keys_of(None, defaults), **keys}
+    return {**keys_of(None, {} if only_evaluates(keys) else defaults), **keys}
+
+
+def only_evaluates(keys: Mapping[str, Any]) -> bool:
+    return keys.get("task") == "evaluate" or "models" in keys
 
 
 def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path, trainer: Any = None) -> List[str]:
@@ -63,20 +67,47 @@ def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path, trainer: 
             save_start(start, folder, trainer)
     if hasattr(keys.get("fitted"), "fitted"):
         keys["fitted"] = keys["fitted"].fitted()
+    if "models" in keys:
+        keys["models"] = _model_files(keys["models"], folder, trainer, is_new)
     file = [] if job is None or isinstance(job, Mapping) else [str(path_of(job))]
     return file + [
         f"--set={key}={_json([_text(item) for item in value]) if _is_list(value) else _text(value)}" for key, value in keys.items()]
 
 
-def save_start(start: Any, folder: Path, trainer: Any = None) -> None:
+def _model_files(models: Any, folder: Path, trainer: Any, is_new: bool) -> List[str]:
+    """The items of the key ``models``, from one model, a list, or a dict by name."""
+    if not isinstance(models, (Mapping, list, tuple)) or _has_arrays(models):
+        models = [models]
+    named = models.items() if isinstance(models, Mapping) else [(None, model) for model in models]
+    items = []
+    for number, (name, model) in enumerate(named, 1):
+        if hasattr(model, "fitted"):
+            name = name or model.folder.name
+            model = model.fitted()
+        elif not is_path(model):
+            file = f"model-{number}.safetensors"
+            if not (isinstance(model, BRANCHES) or supports(model, SavesStart)):
+                raise TypeError(f"models= takes safetensors files, results, dicts of arrays or trainers, not a {type(model).__name__}")
+            if is_new:
+                save_start(model, folder, trainer, file)
+            model = folder / file
+        items.append(os.fspath(model) if name is None else f"{name}={os.fspath(model)}")
+    return items
+
+
+def _has_arrays(branch: Any) -> bool:
+    return any(hasattr(value, "shape") for value in (branch.values() if isinstance(branch, Mapping) else branch))
+
+
+def save_start(start: Any, folder: Path, trainer: Any = None, file: str = START) -> None:
     """Arrays get the fingerprint of the frozen weights of ``trainer``, so that the parties still compare theirs."""
     resolve_again(start)
     if isinstance(start, BRANCHES):
         arrays = flatten(start)
         metadata = trainer._start_metadata(arrays) if supports(trainer, HasStartMetadata) else {}
-        safetensors.save(str(folder / START), arrays, metadata=metadata)
+        safetensors.save(str(folder / file), arrays, metadata=metadata)
     elif supports(start, SavesStart):
-        start.save_start(str(folder / START))
+        start.save_start(str(folder / file))
     else:
         raise TypeError(f"start= takes a safetensors file, a dict of arrays, or a trainer with save_start(), not a {type(start).__name__}")
 

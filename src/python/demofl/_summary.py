@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import math
 import re
-from typing import Any, Collection, Tuple, Union
+from typing import Any, Collection, Iterator, Tuple, Union
 
 from . import _messages as wire
 from ._failures import NotFinite
 from ._warnings import warn
+from .scores import Scores
 from .trainer import Evaluation, Update
 
 _MAX_METRICS = 16
+_SCORES_PER_PART = 4096
 _METRIC_NAME = re.compile(r"[A-Za-z][A-Za-z0-9_.-]{0,31}")
 
 
@@ -68,3 +70,11 @@ def summary_of(result: Union[Update, Evaluation]) -> Any:
         total, count = sum_and_count(name, value)
         summary.metrics.append(wire.Metric(name=name, sum=total, count=count))
     return summary
+
+
+def parts_of(scores: Scores) -> Iterator[Any]:
+    """The Scores messages."""
+    rows = max(1, _SCORES_PER_PART // max(1, scores._values.shape[1]))
+    for first in range(0, len(scores), rows):
+        part = slice(first, first + rows)
+        yield wire.Scores(labels=scores._labels[part].tolist(), values=scores._values[part].ravel().tolist(), are_logits=scores._are_logits)

@@ -11,11 +11,12 @@ from __future__ import annotations
 
 import contextlib
 import sys
-from typing import TYPE_CHECKING, Any, Callable, FrozenSet, Iterable, Iterator, Mapping, MutableMapping, Optional, Sequence, Union
+from typing import TYPE_CHECKING, Any, Callable, FrozenSet, Iterable, Iterator, Mapping, MutableMapping, Optional, Sequence, Tuple, Union
 
 from ._channel import CANCEL, FINISH, RESTART, Channel, is_one_of_several_ranks
 from ._classes import given
 from ._exchange import ArrayExchange, Exchange
+from ._failures import ONLY_EVALUATES
 from ._figures import Report, count_of, figures_of, update_of
 from ._ignored_keys import read_by
 from ._records import known_codes
@@ -76,7 +77,7 @@ def rounds(
         A PyTorch module, whose frozen parameters are never sent; or a dict of NumPy arrays, whose entries are replaced.
     evaluate
         Validates ``model`` in evaluation rounds. It returns the arguments of :meth:`LocalRound.report` as a dict, with at least
-        ``examples`` and ``loss``.
+        ``examples`` and ``loss``. For pooled curves it also has ``scores``, a :class:`~demofl.Scores`.
     local, local_path, shared, check_frozen
         For a PyTorch module, as in :class:`~demofl.pytorch.PyTorchTrainer`.
     classes
@@ -97,27 +98,50 @@ def rounds(
     ``torch.distributed`` unless the script has done so. Each rank after the first adds ``.rankN`` to ``local_path``.
     """
     ignored = known_codes(ignore_warnings)
+    exchange, channel = _open(model, local, local_path, shared, check_frozen, classes, per_rank, trains=True)
+    return _serve(exchange, evaluate, channel, ignored)
+
+
+def evaluate(
+    model: Any, function: Callable[[], Mapping[str, Any]], *, local: Union[str, type, Sequence[Union[str, type]]] = (),
+    local_path: Optional[str] = None, check_frozen: bool = True, ignore_warnings: Iterable[str] = (), classes: Any = None,
+    per_rank: Optional[bool] = None,
+) -> None:
+    """Serves a script that only evaluates, and refuses to train. Returns when the job ends.
+
+    Each of the job's models is loaded into ``model`` for one call of ``function``. That and the other arguments are as ``evaluate=`` and
+    their namesakes in :func:`rounds`.
+    """
+    ignored = known_codes(ignore_warnings)
+    exchange, channel = _open(model, local, local_path, (), check_frozen, classes, per_rank, trains=False)
+    next(_serve(exchange, function, channel, ignored, trains=False), None)
+
+
+def _open(
+    model: Any, local: Any, local_path: Optional[str], shared: Any, check_frozen: bool, classes: Any, per_rank: Optional[bool],
+    trains: bool,
+) -> Tuple[Exchange, Union[Channel, RankChannel]]:
     if isinstance(model, MutableMapping):
         if local or local_path or shared:
             raise ValueError("local=, local_path= and shared= need a PyTorch module; leave local arrays out of the dict")
         if is_one_of_several_ranks():
             raise TypeError("a script with several ranks needs a PyTorch module; pass that to rounds(), or start one process")
-        return _serve(ArrayExchange(model, given(classes)), evaluate, Channel.inherited(), ignored)
+        return ArrayExchange(model, given(classes)), Channel.inherited()
     if "torch" in sys.modules and isinstance(model, sys.modules["torch"].nn.Module):
         from ._torch.exchange import ModuleExchange
         if is_one_of_several_ranks():
             from ._torch.rank_channel import RankChannel, RankExchange
             from ._torch.ranks import Ranks
             ranks = Ranks()
-            part = RankExchange(model, local, ranks.own_file(local_path), shared, check_frozen, classes)
-            return _serve(part, evaluate, RankChannel(ranks, part, per_rank), ignored)
-        exchange = ModuleExchange(model, local, local_path, shared, check_frozen, classes)
-        return _serve(exchange, evaluate, Channel.inherited(), ignored)
+            part = RankExchange(model, local, ranks.own_file(local_path), shared, check_frozen, classes, trains)
+            return part, RankChannel(ranks, part, per_rank)
+        return ModuleExchange(model, local, local_path, shared, check_frozen, classes, trains), Channel.inherited()
     raise TypeError(f"rounds() takes a PyTorch module or a dict of NumPy arrays, not a {type(model).__name__}")
 
 
 def _serve(
     model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]], channel: Union[Channel, RankChannel], ignored: FrozenSet[str],
+    trains: bool = True,
 ) -> Iterator[LocalRound]:
     with contextlib.closing(channel), sent_to(channel.notices.add):
         channel.reply((evaluate is not None, ignored))
@@ -127,7 +151,9 @@ def _serve(
                 return
             if method == RESTART:
                 raise SystemExit
-            if method == "train":
+            if method == "describe" and not (trains or arguments[0].only_evaluates):
+                channel.reply(JobRefused(ONLY_EVALUATES))
+            elif method == "train":
                 yield from _train(model, channel, *arguments)
             elif method == "evaluate" and evaluate is not None:
                 _validate(model, evaluate, channel, *arguments)

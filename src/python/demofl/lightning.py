@@ -33,6 +33,7 @@ class LightningTrainer(PyTorchTrainer):
         round's :class:`~demofl.Plan` from ``self.trainer.plan``. The job's ``lr``, ``momentum`` and ``weight-decay`` apply only that way.
     holdout
         Data for ``validation_step``, which logs ``val_loss`` or returns the loss, and may log ``val_acc`` or ``val_accuracy``.
+        For pooled curves it returns a dict with the batch's ``scores``, a :class:`~demofl.Scores`.
     metrics
         The names of further values that ``validation_step`` logs, as ``NAME`` or ``val_NAME``. Parties' values are averaged by examples.
     steps, max_grad_norm
@@ -56,7 +57,7 @@ class LightningTrainer(PyTorchTrainer):
     _calls_training_step = True
 
     def __init__(
-        self, model: torch.nn.Module, dataset: Data, *, holdout: Optional[Data] = None, metrics: Sequence[str] = (),
+        self, model: torch.nn.Module, dataset: Optional[Data], *, holdout: Optional[Data] = None, metrics: Sequence[str] = (),
         steps: Optional[int] = None, max_grad_norm: Optional[float] = None, local: Patterns = (), local_path: Optional[str] = None,
         shared: Patterns = (), collate_fn: Optional[Collate] = None, sample_count: Optional[int] = None, restart_schedulers: bool = False,
         check_frozen: bool = True, classes: Any = None, **options: Any,
@@ -79,7 +80,8 @@ class LightningTrainer(PyTorchTrainer):
         if job.per_example:
             raise JobRefused("training_step gives no per-example gradients; use PyTorchTrainer, or set unit to owner in the job")
         shapes = super().describe(job)
-        self._lightning.begin(job)
+        if not job.only_evaluates:
+            self._lightning.begin(job)
         if self._holdout is None and self._has_validation_loader:
             warn(
                 "trainer-method-unused", "val_dataloader",

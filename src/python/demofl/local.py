@@ -93,7 +93,8 @@ def run(
     settings
         Job keys, with ``_`` for ``-``, and ``lambda_``. They override ``job``. ``schema`` may be a dict, ``data`` a DataFrame,
         ``start`` a dict of arrays, also a nested one, and ``fitted`` a :class:`Result`. By default, the first trainer's
-        ``save_start(path)`` writes the start model.
+        ``save_start(path)`` writes the start model. With ``task="evaluate"``, ``models`` is a file, a :class:`Result`, a flat dict of
+        arrays or a trainer; or a list or a dict by name of several.
 
     With an explicit ``seed`` and no ``epsilon``, trainers that take turns get seeded global generators, so the run can be repeated.
     The generators are restored after each call. Callbacks wait meanwhile, and the threads of one executor's worker take turns.
@@ -139,7 +140,8 @@ def run(
             maker = None if trainer is None else host.maker(functools.partial(_make, trainer, int(keys["parties"]), list(keys)), place)
             arguments = _offer_made(host, maker, int(keys["parties"])) if maker else _offer(host, named)
             _require_separate(host.trainers, parallel and executor is None)
-            if bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
+            trains = not _settings.only_evaluates(keys)
+            if trains and bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
                 _keep_states([name for name in named if not is_table(named[name])], host.trainers, place, resume, afterwards)
             for own in host.trainers if maker is None else ():
                 if supports(own, TakesKeys):
@@ -151,7 +153,7 @@ def run(
                 keys["data"] = host.table(keys["data"])
             if not isinstance(keys.get("strategy", ""), str):
                 keys["strategy"] = host.offer_strategy(keys["strategy"], resume)
-            if host.trainers and "start" not in keys and keys.get("model", "external") == "external" and not _has_begun(place):
+            if trains and host.trainers and "start" not in keys and keys.get("model", "external") == "external" and not _has_begun(place):
                 _save_default_start(host.trainers[0], job, place)
             watcher.keys = {} if _settings.is_path(job) else keys
             if resume:

@@ -8,6 +8,7 @@ import torch
 from torch.utils.data import DataLoader, Dataset
 
 from . import _classes, scaling
+from ._failures import ONLY_EVALUATES
 from ._hooks import Lifetime
 from ._job_states import JobStates
 from ._records import diagnostic_of
@@ -60,6 +61,7 @@ class PyTorchTrainer:
         end with the target, or dicts. A dict is passed by keyword if it matches the module's ``forward``, and whole to a
         ``forward(self, batch)``. Otherwise the input is ``image``, ``images``, ``img``, ``input``, ``inputs``, ``features``, ``x`` or the
         only other tensor. The target is ``labels``, ``label``, ``targets``, ``target`` or ``y``, or else ``seg`` or ``mask``.
+        With None, the trainer only evaluates on ``holdout``.
     loss
         ``loss(output, target)``, such as ``torch.nn.functional.cross_entropy``. None takes the module's own ``output.loss``.
         PyTorch's own losses get ``output.logits`` if that exists, while your functions get the whole output.
@@ -77,6 +79,8 @@ class PyTorchTrainer:
         Counts a batch's right answers. By default accuracy is measured for class scores, and for one score with PyTorch's BCE losses.
     metrics
         Functions ``metric(output, target)`` that give a batch's ``(sum, count)``, by name; :func:`dice` is one.
+    logits
+        ``logits(output)`` gives a batch's logits for pooled curves. The default covers the same outputs as that of ``correct``.
     schedule
         ``schedule(plan)`` gives the round's learning rate.
     steps
@@ -124,12 +128,13 @@ class PyTorchTrainer:
     _calls_training_step = False
 
     def __init__(
-        self, model: torch.nn.Module, dataset: Data, loss: Optional[Loss], *, optimizer: Union[OptimizerFactory, type] = sgd,
+        self, model: torch.nn.Module, dataset: Optional[Data], loss: Optional[Loss], *, optimizer: Union[OptimizerFactory, type] = sgd,
         holdout: Optional[Data] = None, device: str = _DefaultDevice("cpu"), correct: Callable[[Any, Any], int] = count_correct,
         metrics: Optional[Mapping[str, Metric]] = None, schedule: Optional[Callable[[Plan], float]] = None, local: Patterns = (),
         local_path: Optional[str] = None, shared: Patterns = (), collate_fn: Optional[Collate] = None, forward: Optional[Forward] = None,
         reduction: Optional[str] = None, sample_count: Optional[int] = None, steps: Optional[int] = None,
         max_grad_norm: Optional[float] = None, scheduler: Optional[Scheduler] = None, check_frozen: bool = True, classes: Any = None,
+        logits: Optional[Callable[[Any], torch.Tensor]] = None,
     ) -> None:
         self._notices = Notices()  # found once, and true of every job
         if hasattr(model, "training_step") and not self._calls_training_step:
@@ -142,6 +147,11 @@ class PyTorchTrainer:
             raise ValueError("collate_fn= does not apply to a DataLoader; give it to the DataLoader itself")
         if sample_count is not None and sample_count < 1:
             raise ValueError("sample_count= must be 1 or more")
+        self._trains = dataset is not None
+        if dataset is None:
+            if holdout is None:
+                raise ValueError("a trainer without a dataset only evaluates, and needs holdout=")
+            dataset = holdout
         self._dataset = Source("dataset", dataset, collate_fn)
         self._holdout = None if holdout is None else Source("holdout", holdout, collate_fn)
         self._patterns = [given if isinstance(given, (str, type)) else list(given) for given in (local, shared)]
@@ -156,7 +166,7 @@ class PyTorchTrainer:
         else:
             model.to(device)
         self.model = model
-        objective = Objective(loss, reduction, None if correct is count_correct else correct, metrics or {})
+        objective = Objective(loss, reduction, None if correct is count_correct else correct, metrics or {}, logits)
         self._loop = Loop(model, forward or DefaultForward(model, own_loss=loss is None), objective, device)
         self._modes = Modes(model)
         self._optimizer = sgd if optimizer is sgd else factory_of(optimizer, schedule is not None)
@@ -168,6 +178,8 @@ class PyTorchTrainer:
 
     def describe(self, job: Job) -> Dict[str, Shape]:
         """The job's tensors, or those of :meth:`save_start` if it lists none. Raises :class:`~demofl.JobRefused` unless they fit."""
+        if not (self._trains or job.only_evaluates):
+            raise JobRefused(ONLY_EVALUATES)
         _classes.compare(self._classes, job)
         with self._modes.training():
             selection = self._selection()
@@ -186,11 +198,14 @@ class PyTorchTrainer:
             except ValueError as error:
                 raise JobRefused(str(error)) from error
             deliver(*self._notices)
-            self._local.begin(job.run)
+            if not job.only_evaluates:
+                self._local.begin(job.run)
             return shapes
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
         """One round of local training, or the columns' statistics before it."""
+        if not self._trains:
+            raise JobRefused(ONLY_EVALUATES)
         if plan.stage != "training":
             with self._modes.evaluation():
                 return scaling.measure(parameters, self._loop.features(self._dataset, plan), plan)
@@ -236,7 +251,7 @@ class PyTorchTrainer:
         if self._holdout is None:
             raise ValueError("this trainer has no validation data; pass holdout=")
         # Loaded in training mode, because some LoRA layers merge their adapters into the base in eval().
-        with self._modes.training(), self._local.evaluation(plan.index):
+        with self._modes.training(), self._local.validation(parameters, plan):
             self._load(parameters)
             return self._validate(self._holdout, plan)
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import copy
+import dataclasses
 from typing import Any, Dict, Iterable, Optional, Sequence, Tuple
 
 import numpy as np
@@ -14,6 +16,7 @@ from ._scikit import averaged, estimators, fingerprint, local
 from ._scikit.data import Examples, class_weights, column_tensors, columns_of, positions
 from ._scikit.pooled import TOTALS, PooledFit
 from ._warnings import warn
+from .scores import Scores
 from .trainer import Evaluation, Job, JobRefused, Parameters, Plan, Shape, Update
 
 _SHARES = "class_shares"
@@ -86,6 +89,8 @@ class SklearnTrainer:
                 "start-columns-unnamed", "",
                 "the start file names no columns, so they match by position; write it with a trainer that has a DataFrame")
         shapes = {**{name: values.shape for name, values in self._start.items()}, **column_tensors(columns_of(tensors))}
+        if job.only_evaluates:
+            return {**shapes, **{name: shape for name, shape in self._state.items() if name in job.tensors}}
         if self._is_convex and job.tensors and TOTALS not in job.tensors:
             remedy = "write the start file with save_start(), and begin a new run"
             averaged.check(self.estimator, self._data, "the start file lacks the solver's tensors", remedy)
@@ -128,8 +133,15 @@ class SklearnTrainer:
         """Loss and accuracy of ``parameters`` on ``holdout``. A regressor's loss is the squared error."""
         if self._holdout is None:
             raise ValueError("this trainer has no validation data; pass holdout=")
-        self._load(parameters)
-        return self._measure(self._holdout)
+        own = self.estimator
+        try:
+            if plan.only_evaluates:
+                self.estimator = copy.deepcopy(own)
+            self._load(parameters)
+            figures = self._measure(self._holdout)
+            return dataclasses.replace(figures, scores=self._scores(self._holdout)) if plan.wants_scores else figures
+        finally:
+            self.estimator = own
 
     def save_start(self, path: str) -> None:
         """Writes a job's ``start:`` file: the initial model, the solver's empty state, the columns, and :meth:`job_defaults`."""
@@ -267,6 +279,11 @@ class SklearnTrainer:
             self.estimator.set_params(class_weight=dict(zip(self._classes.tolist(), weights)))
         local.descend(self.estimator, self._original, self._data, plan, self._keys)
         return {_SHARES: self._data.shares} if self._is_balanced else {}
+
+    def _scores(self, data: Examples) -> Scores:
+        if self._classes is None or not hasattr(self.estimator, "predict_proba"):
+            raise ValueError(f"curves need probabilities, and this {type(self.estimator).__name__} has no predict_proba; leave curves out")
+        return Scores(data.targets, probabilities=self.estimator.predict_proba(data.features))
 
     def _measure(self, data: Examples) -> Evaluation:
         predicted = self.estimator.predict(data.features)

@@ -7,6 +7,8 @@ from typing import Any, Callable, Dict, Mapping, Optional, Protocol, Tuple
 
 import numpy as np
 
+from .scores import Scores
+
 Shape = Tuple[int, ...]
 Parameters = Dict[str, np.ndarray]
 """float32 arrays by name, in the order in which the federation lays them out."""
@@ -47,6 +49,9 @@ class Job:
 
     frozen_fingerprint: str = field(default="", repr=False)
     """The start file's fingerprint of its class names and of the frozen weights that it leaves out; empty if it has none."""
+
+    only_evaluates: bool = False
+    """Whether the job's task is ``evaluate``. Each of its models is described and evaluated under a ``run`` of its own."""
 
 
 @dataclass(frozen=True)
@@ -94,6 +99,12 @@ class Plan:
 
     run: str = ""
     """As :attr:`Job.run`. A function that keeps state of its own starts afresh when this changes."""
+
+    only_evaluates: bool = False
+    """As :attr:`Job.only_evaluates`."""
+
+    wants_scores: bool = False
+    """Whether the job has ``curves``, so that an :class:`Evaluation` needs its ``scores``."""
 
     def __post_init__(self) -> None:
         if self.index == 0 and self.stage != "evaluation":
@@ -150,6 +161,9 @@ class Evaluation:
     metrics: Mapping[str, Tuple[float, float]] = field(default_factory=dict)
     has_accuracy: bool = False
 
+    scores: Optional[Scores] = field(default=None, repr=False)
+    """Each example's class and scores, which are read only if :attr:`Plan.wants_scores`."""
+
 
 @dataclass(frozen=True)
 class GradientSum:
@@ -171,7 +185,7 @@ class Trainer(Protocol):
     One that also measures columns (``plan.stage``) has an attribute ``standardizes`` that is true; no other is asked to.
 
     One with validation data also has ``evaluate(parameters, plan)``, which returns an :class:`Evaluation`. The method is recognised by its
-    argument named ``plan``; an attribute ``evaluates`` overrides that.
+    argument named ``plan``; an attribute ``evaluates`` overrides that. One that only evaluates needs no ``train``.
 
     One that supports differential privacy per record has ``clipped_gradients(parameters, plan)``, which returns a :class:`GradientSum`.
 

@@ -83,7 +83,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
     /// fits always share the numbers of rows.
     /// </summary>
     /// <exception cref="NoAnswerException">The approval is missing.</exception>
-    public void RequireApprovalOf(LoggedFit fit, string[] columns, int kMin)
+    public void RequireApprovalOf(LoggedFit fit, string[] columns, int kMin, bool trains = true)
     {
         var fits = LoggedFit.Read(source.Book).FindAll(other => other.IsEvaluation == fit.IsEvaluation);
 
@@ -104,11 +104,13 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         string[] exposed = [.. earlier.Select(DifferenceTo).Where(sites => sites.Count() < kMin).SelectMany(sites => sites).Distinct()];
         if (exposed is not [])
         {
-            string rule = $"with an earlier job, training reveals the totals of {NamesOf(exposed)}; name the same sites, or set an epsilon";
-            string title = $"training with a changed set of {_parties.Length} sites";
-            var request = new OwnerRequest(RequestKind.Question, $"question: training\nsites: {_group}\n", title)
+            string work = trains ? "training" : "evaluation";
+            string remedy = trains ? "name the same sites, or set an epsilon" : "name the same sites";
+            string rule = $"with an earlier job, {work} reveals the totals of {NamesOf(exposed)}; {remedy}";
+            string title = $"{work} with a changed set of {_parties.Length} sites";
+            var request = new OwnerRequest(RequestKind.Question, $"question: {work}\nsites: {_group}\n", title)
             {
-                Details = [$"It was refused: {rule}.", $"An approval covers all training with {NamesOf(_parties)}."],
+                Details = [$"It was refused: {rule}.", $"An approval covers all {work} with {NamesOf(_parties)}."],
                 Summary = RequestRatings.OfFit(columns),
             };
             source.Consent.RequireQuestion(request, rule);

@@ -14,7 +14,7 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
     private const int Tenths = 10;
 
     /// <summary>The titles of a calibration plot's axes.</summary>
-    private (string X, string Y) Axes =>
+    public (string X, string Y) Axes =>
         Scored.Outcome.Times is not null ? ("Expected events per row", "Observed events per row")
         : Scored.Outcome.IsBinary ? ("Predicted probability", "Observed share")
         : ("Mean prediction", "Mean outcome");
@@ -53,8 +53,32 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
     }
 
     /// <summary>The plots; none for a single group, whose ROC curve would be the diagonal.</summary>
-    public string Figure() =>
-        Totals is [_] ? "" : ValidationPlot.Of(Scored.Outcome.IsBinary ? RocPoints() : [], Scored.IsCalibrated ? Points() : [], Axes);
+    public string Figure() => Totals is [_] ? "" : ValidationPlot.Of([Series("")], Axes);
+
+    public ValidationPlot.Series Series(string label) =>
+        new(label, Scored.Outcome.IsBinary ? RocPoints() : [], Scored.IsCalibrated ? Points() : []);
+
+    /// <summary>
+    /// The least and the greatest average precision of any order within the groups. A group's events come last, one by one, or else first
+    /// and tied, so that each has the precision of the last.
+    /// </summary>
+    public (double Low, double High) PrecisionBounds()
+    {
+        var (low, high, events, rows) = (0.0, 0.0, 0.0, 0.0);
+        foreach (var (size, observed, _) in Enumerable.Reverse(Totals))
+        {
+            for (int found = 1; found <= observed; found++)
+            {
+                low += (events + found) / (rows + size - observed + found);
+                high += (events + observed) / (rows + observed);
+            }
+
+            events += observed;
+            rows += size;
+        }
+
+        return (low / events, high / events);
+    }
 
     /// <summary>Each group's mean prediction and outcome.</summary>
     private (double X, double Y)[] Points() => Array.ConvertAll(Totals, g => (g.Predicted / g.Rows, g.Observed / g.Rows));

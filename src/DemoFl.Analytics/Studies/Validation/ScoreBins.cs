@@ -28,6 +28,9 @@ internal sealed class ScoreBins
 
     private readonly long _least;
 
+    /// <summary>The single grid points that are crowded, as by saturated scores.</summary>
+    private int[] _ties = [];
+
     private ScoreBins(Study study, double mean, double deviation)
     {
         long persons = study.Persons ?? study.Rows;
@@ -80,6 +83,7 @@ internal sealed class ScoreBins
             crowded = [.. probes.Where((_, i) => kept[i] % 2 == 1)];
         }
 
+        bins._ties = crowded;
         if (study.CountsPersons)
         {
             await bins.SplitAsync(study, score);
@@ -94,6 +98,27 @@ internal sealed class ScoreBins
     {
         double[] starts = [.. _edges.Select(edge => edge.Point - 0.5)];
         return Array.ConvertAll(scores, score => ~Array.BinarySearch(starts, (double)PointOf(score)) - 1);
+    }
+
+    /// <summary>
+    /// Estimates how far each score lies from the middle of its bin, from -0.5 to 0.5 of the bin's rows. Scores count as evenly spread,
+    /// unless the bin has a tie. The first and the last bin are unbounded, so they give no estimate without one.
+    /// </summary>
+    public double[] OffsetsOf(double[] scores)
+    {
+        int[] tieOf = [.. _edges.Zip(_edges.Skip(1), (from, to) => _ties.FirstOrDefault(tie => tie >= from.Point && tie < to.Point, -1))];
+        return [.. Of(scores).Select((bin, row) => OffsetOf(PointOf(scores[row]), bin))];
+
+        double OffsetOf(int point, int bin)
+        {
+            if (tieOf[bin] >= 0)
+            {
+                return Math.Sign(point - tieOf[bin]) / 2.0;
+            }
+
+            var (from, to) = (_edges[bin].Point, _edges[bin + 1].Point);
+            return from == 0 || to == GridPoints ? 0 : ((point + 0.5 - from) / (to - from)) - 0.5;
+        }
     }
 
     /// <summary>One score of each person. Taking everyone's first row would miss the scores that only later visits have.</summary>

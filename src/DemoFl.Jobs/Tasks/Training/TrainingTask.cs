@@ -73,7 +73,8 @@ internal class TrainingTask : JobTask
         }
     }
 
-    public override IEnumerable<Diagnostic> Diagnostics(JobValues values) => base.Diagnostics(values).Concat(PrivateJob.Warnings(values));
+    public override IEnumerable<Diagnostic> Diagnostics(JobValues values) =>
+        [.. base.Diagnostics(values), .. PrivateJob.Warnings(values), .. MetricNames.NotesOnAreas(values.Metrics)];
 
     public override Job Create(JobValues values) => Groups.Aggregate(TrainingJob.Of(values), (job, group) => group.Apply(job, values));
 

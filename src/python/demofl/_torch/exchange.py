@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pickle
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from typing import Any, Iterator, Mapping, Optional
 
 import torch
@@ -26,7 +26,7 @@ class ModuleExchange:
 
     def __init__(
         self, model: torch.nn.Module, local: Patterns, local_path: Optional[str], shared: Patterns, check_frozen: bool,
-        classes: Any = False,
+        classes: Any = False, trains: bool = True,
     ) -> None:
         self._checks_frozen = check_frozen
         self._model, self._modes = model, Modes(model)
@@ -36,7 +36,7 @@ class ModuleExchange:
             selection.require_supported()
             self._classes = classes_in_process(selection) if classes is None else _classes.given(classes)
             self._local = LocalState(selection.state, selection.local, local_path)
-            if not selection.default():
+            if trains and not selection.default():
                 raise ValueError("the module has no tensor to average: all are frozen or local")
 
     def describe(self, job: Job) -> Mapping[str, Shape]:
@@ -45,7 +45,8 @@ class ModuleExchange:
             shapes = job.tensors or {name: selection.state.shape(name) for name in selection.default()}
             selection.check_job(own := spelling(shapes, self._model))
             selection.check_omissions(job, own, self._checks_frozen)
-            self._local.begin(job.run)
+            if not job.only_evaluates:
+                self._local.begin(job.run)
             return shapes
 
     def save_start(self, path: str) -> None:
@@ -79,7 +80,7 @@ class ModuleExchange:
 
     @contextmanager
     def evaluation(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
-        with self._local.evaluation(plan.index):
+        with self._modes.training() if plan.only_evaluates else nullcontext(), self._local.validation(parameters, plan):
             self._load(parameters)
             with self._modes.evaluation(), _one_autocast(self._model):
                 yield

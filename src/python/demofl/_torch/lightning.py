@@ -13,6 +13,7 @@ import torch
 
 from .._figures import figures_of
 from .._ignored_keys import TrackedPlan
+from ..scores import Scores
 from ..trainer import Evaluation, Job, Plan
 from .batch_checks import CheckedBatches
 from .data import Batch, Epoch, Source, shuffler_of, trains_batch_norm
@@ -99,12 +100,17 @@ class LightningLoop:
         feed, losses = _feed(lambda: data.batches(size), data.batch_count(size, False), plan), _Losses()
         weighted = WeightedLoss()
         in_batch: Dict[str, Any] = {}
+        parts: List[Scores] = []
 
         def after_batch(trainer: Any, module: Any, output: Any, *_: Any) -> None:
             examples = feed.sizes.popleft()
             losses.add(_loss_of(output), examples)
             weighted.add(in_batch.get("val_loss", in_batch.get("loss", _loss_of(output))), examples)
             in_batch.clear()
+            if plan.wants_scores:
+                if not (isinstance(output, Mapping) and isinstance(output.get("scores"), Scores)):
+                    raise ValueError("curves need scores; let validation_step return {'scores': demofl.Scores(labels, logits=logits)}")
+                parts.append(output["scores"])
 
         hooks = {"on_validation_batch_end": after_batch}
         left_out = set(self._callbacks.swapping)
@@ -121,7 +127,8 @@ class LightningLoop:
         for name, value in means.items():
             if value is None:
                 raise ValueError(f"validation_step gives no {name}; call self.log('val_{name}', ...) in it")
-        return figures_of(feed.examples, {**means, "accuracy": _first(logged, "val_acc", "val_accuracy", "accuracy")})
+        scores = {"scores": Scores._joined(parts)} if parts else {}
+        return figures_of(feed.examples, {**means, **scores, "accuracy": _first(logged, "val_acc", "val_accuracy", "accuracy")})
 
     @contextlib.contextmanager
     def _trainer(self, plan: Plan, hooks: Mapping[str, Any], validates: bool, **settings: Any) -> Iterator[Any]:

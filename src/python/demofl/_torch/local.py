@@ -14,6 +14,7 @@ import torch
 
 from .._warnings import warn_without_raising
 from ..trainer import Plan
+from . import originals
 from .state import ModuleState, is_continuous, listed, set_extra_state, spelling
 
 _in_module: weakref.WeakSet[LocalState] = weakref.WeakSet()
@@ -118,16 +119,26 @@ class LocalState:
             self._remember()
 
     @contextmanager
-    def evaluation(self, index: int) -> Iterator[None]:
-        """The state after ``index`` rounds: without the last round if the model does not include it."""
+    def evaluation(self, index: Optional[int]) -> Iterator[None]:
+        """The state after ``index`` rounds: without the last round if the model does not include it. None takes the newest."""
         self._load()
         current = self.snapshot()
-        if index + 1 == self._index:
+        if index is not None and index + 1 == self._index:
             self._restore(self._before)
         try:
             yield
         finally:
             self._restore(current)
+
+    @contextmanager
+    def validation(self, names: Collection[str], plan: Plan) -> Iterator[None]:
+        """The validation of a model with these tensors. After that of an evaluation job, the module has its own again."""
+        if plan.only_evaluates:
+            with self.evaluation(None), originals.restored(self._model, spelling(dict.fromkeys(names), self._model)):
+                yield
+        else:
+            with self.evaluation(plan.index):
+                yield
 
     @contextmanager
     def unsaved(self) -> Iterator[None]:

@@ -15,6 +15,7 @@ from .batch_checks import CheckedBatches
 from .data import Batch, Epoch, Source, shuffler_of, to_device, trains_batch_norm
 from .forward import Forward
 from .objective import NO_EXAMPLES, Objective
+from .scores import ScoreTally
 from .steps import Proximal, Steps
 from .weighted_loss import WeightedLoss
 
@@ -62,6 +63,7 @@ class Loop:
     def evaluate(self, data: Source, plan: Plan) -> Evaluation:
         """The figures over all of ``data``, in batches of the plan's size, which is known to fit in memory."""
         total, weighted = NO_EXAMPLES, WeightedLoss()
+        scores = ScoreTally(self.objective)
         for batch in data.batches(max(plan.batch_size, 1)):
             plan.check()
             with weighted.within(self.model) if self.objective.is_in_module else contextlib.nullcontext():
@@ -70,6 +72,9 @@ class Loop:
                 loss = self.objective.loss(output, target)
             weighted.add(loss.item(), batch.size)
             total = self.objective.add(total, batch.size, loss, output, target)
+            if plan.wants_scores:
+                scores.add(output, target)
+        total = replace(total, scores=scores.total())
         mean = weighted.mean()
         if mean is None or self.objective.is_summed:
             return total

@@ -21,7 +21,7 @@ class Objective:
 
     def __init__(
         self, loss: Optional[Callable[[Any, Any], torch.Tensor]], reduction: Optional[str], correct: Optional[Callable[[Any, Any], int]],
-        metrics: Mapping[str, Metric],
+        metrics: Mapping[str, Metric], logits: Optional[Callable[[Any], torch.Tensor]] = None,
     ) -> None:
         if reduction not in (None, "mean", "sum"):
             raise ValueError(f"reduction={reduction!r} is invalid; use 'mean' or 'sum'")
@@ -33,7 +33,8 @@ class Objective:
         function, keywords = getattr(loss, "func", loss), getattr(loss, "keywords", {})  # unwraps functools.partial
         self.is_summed = (reduction or keywords.get("reduction") or getattr(function, "reduction", None)) == "sum"
         self._takes_logits = str(getattr(function, "__module__", "")).startswith("torch.nn.")
-        self._threshold = _binary_threshold(function)
+        self.threshold = _binary_threshold(function)
+        self.logits = logits
 
     def loss(self, output: Any, target: Any) -> torch.Tensor:
         """The scalar to minimise."""
@@ -60,7 +61,7 @@ class Objective:
             earlier, batch = total.metrics.get(name, (0.0, 0.0)), sum_and_count(name, metric(output, target))
             metrics[name] = (earlier[0] + batch[0], earlier[1] + batch[1])
         if self._correct is None:
-            right = right_answers(output, target, self._threshold)
+            right = right_answers(output, target, self.threshold)
             measured = right is not None and len(target) == size and (total.has_accuracy or total.evaluated == 0)
             correct = total.correct + (right or 0) if measured else 0
         else:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import weakref
-from typing import Collection, Dict, NamedTuple
+from typing import Collection, Dict, Iterator, NamedTuple
 
 import numpy as np
 import torch
@@ -46,6 +47,21 @@ def write(state: ModuleState, arrays: Parameters, optional: Collection[str]) -> 
         for name, original in originals.items():
             leaf = name.removeprefix(f"{state.owner_path(name)}.")
             _by_layer.setdefault(state.owner(name), {})[leaf] = _Overwritten(original, checksum(state.tensors[name]))
+
+
+@contextlib.contextmanager
+def restored(model: torch.nn.Module, names: Collection[str]) -> Iterator[None]:
+    """Undoes a :func:`write` of these tensors, for a job that only evaluates."""
+    state = ModuleState(model)
+    values = {name: state.tensors[name].detach().to("cpu", copy=True) for name in {*names, *of(state)} if name in state.tensors}
+    records = {layer: dict(_by_layer[layer]) for layer in state.modules.values() if layer in _by_layer}
+    try:
+        yield
+    finally:
+        state = ModuleState(model)
+        state.assign(values.items())
+        forget(state)
+        _by_layer.update(records)
 
 
 def forget(state: ModuleState) -> None:

@@ -10,6 +10,7 @@ from torch.utils.data import DistributedSampler
 from .._figures import Report
 from .._script import ScriptError
 from .._warnings import warn_without_raising
+from ..scores import Scores
 from ..trainer import Evaluation
 from .ranks import Ranks
 
@@ -88,4 +89,12 @@ def _total(reports: List[Report], copies: int) -> Report:
     evaluated = min(with_loss, examples)
     loss = sum(part.loss_sum for part in figures) / max(with_loss, 1)
     accuracy = sum(part.correct for part in figures) / max(with_accuracy, 1)
-    return Report(examples, Evaluation(loss * evaluated, accuracy * evaluated, evaluated, metrics, with_accuracy > 0))
+    scores = _scores_of([part.scores for part in figures if part.scores is not None], examples)
+    return Report(examples, Evaluation(loss * evaluated, accuracy * evaluated, evaluated, metrics, with_accuracy > 0, scores))
+
+
+def _scores_of(parts: List[Scores], examples: int) -> Optional[Scores]:
+    """Each rank has the whole site's scores, or its own share. The node refuses any other total."""
+    if not parts:
+        return None
+    return parts[0] if len(parts[0]) == examples else Scores._joined(parts)

@@ -5,7 +5,7 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>The area under the ROC curve, with the variance of DeLong et al. (Biometrics 44, 1988).</summary>
 internal static class RocArea
 {
-    private const string Name = "AUC";
+    public const string Name = "AUC";
 
     /// <summary>The Mann-Whitney statistic: each site adds one number, the pooled mid-ranks of its rows with the event.</summary>
     public static async Task<Measure> PooledAsync(Study study, ScoredRows scored, ScoreBins bins, RiskGroups groups)
@@ -20,6 +20,24 @@ internal static class RocArea
             MomentsOf(bins.Of(rows[scored.Score]), scored.Outcome.ValuesOf(rows), placements)
         );
         return Measure.OfShare(Name, area, ErrorOf(moments, events, study.Rows - events));
+    }
+
+    /// <summary>
+    /// Corrects a pooled area for the pairs within a bin, which it has counted as tied. Each site adds one number: its rows' estimated
+    /// distances from their mid-ranks, times their outcomes' residuals. The residuals cancel an error that a whole bin shares.
+    /// </summary>
+    public static async Task<Measure> RefineAsync(Measure area, Study study, ScoredRows scored, ScoreBins bins, RiskGroups groups)
+    {
+        var (sizes, expected) = (bins.Sizes, Spread(area.Value, bins, groups));
+        double[] sum = await study.SumAsync(1, rows =>
+        {
+            var (outcomes, offsets) = (scored.Outcome.ValuesOf(rows), bins.OffsetsOf(rows[scored.Score]));
+            return [bins.Of(rows[scored.Score]).Select((bin, row) => sizes[bin] * offsets[row] * (outcomes[row] - RiskIn(bin))).Sum()];
+        });
+        double events = groups.Totals.Sum(group => group.Observed);
+        return Measure.OfShare(Name, Math.Clamp(area.Value + (sum[0] / (events * (study.Rows - events))), 0, 1), area.Error);
+
+        double RiskIn(int bin) => expected[bin].Events / (expected[bin].Events + expected[bin].Others);
     }
 
     /// <summary>The exact area of one site's rows.</summary>

@@ -1,0 +1,32 @@
+namespace DemoFl.Analytics.Evaluations;
+
+/// <summary>The count of one model's contributors, which precedes its sums. It says how many sites have a figure, and not which.</summary>
+/// <param name="Sites">The sites with each figure. Those with a loss are the sites with examples.</param>
+/// <param name="IsShown">Whether each figure has k sites and m examples.</param>
+/// <param name="Classes">The number of classes; 0 without scores, or if the sites differ in it.</param>
+/// <param name="WithOneClass">The sites whose examples are all of one class.</param>
+internal sealed record ModelCensus(long[] Sites, bool[] IsShown, int Classes, long WithOneClass)
+{
+    public static int LengthOf(EvaluationRequest request) => (2 * request.FigureNames.Length) + 3;
+
+    /// <summary>A site's words. It counts its examples only up to m, because it may be the only contributor.</summary>
+    public static long[] Of(SiteResult site, int minRows)
+    {
+        long classes = site.Scores?.Classes ?? 0;
+        long[] has = Array.ConvertAll(site.Figures, figure => figure.Count > 0 ? 1L : 0);
+        var examples = has.Select(mark => mark * Math.Min(site.Examples, minRows));
+        return [.. has, .. examples, classes, classes * classes, site.Scores is { HasOneClass: true } ? 1 : 0];
+    }
+
+    public static ModelCensus Read(long[] sum, EvaluationState state)
+    {
+        int figures = state.Request.FigureNames.Length;
+        long[] sites = sum[..figures];
+        bool[] isShown = [.. sites.Zip(sum[figures..], (count, examples) => count >= state.MinSites && examples >= state.Request.MinRows)];
+
+        // The sites agree exactly if the variance of their numbers is 0.
+        var (classes, squares) = (sum[^3], sum[^2]);
+        bool isAgreed = sites[0] > 0 && classes * classes == sites[0] * squares;
+        return new ModelCensus(sites, isShown, isAgreed ? (int)(classes / sites[0]) : 0, isShown[0] ? sum[^1] : 0);
+    }
+}

@@ -1,0 +1,41 @@
+using static DemoFl.Diagnostics.DiagnosticAudience;
+
+namespace DemoFl.Diagnostics;
+
+/// <summary>Findings about the evaluation of the owners' own models.</summary>
+internal static class EvaluationCodes
+{
+    public static readonly DiagnosticCode AucAveraged = new(
+        "auc-averaged",
+        Analyst,
+        "A trainer's metric is named like an AUC. It is averaged over sites or batches, and can be far from that of the pooled examples.",
+        "Evaluate the model with the task `evaluate` and `curves: true`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
+    public static readonly DiagnosticCode EvaluationPartial = new(
+        "evaluation-partial",
+        Analyst,
+        "Some sites have no validation examples, or do not report a metric, so a figure describes only the others.",
+        "Give every trainer validation data and the same metrics, or name the job's `sites`."
+    );
+
+    public static readonly DiagnosticCode CurveWithheld = new(
+        "curve-withheld",
+        Analyst,
+        "A class has no curve, because too few examples are in it or outside it, or because its scores hardly vary.",
+        "Add sites or validation examples, and check the model's output."
+    );
+
+    public static readonly DiagnosticCode SiteHasOneClass = new(
+        "site-has-one-class",
+        Analyst,
+        "All validation examples of a site are of one class. It has no AUC of its own, and the pooled AUC also rewards telling sites apart.",
+        "Check that the site's labels are as intended."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+}
