@@ -35,6 +35,13 @@ internal sealed record SiteAnalysis(SiteSheet Sheet, Func<StudyRows, OwnGroup[]>
     public static string? ObjectionToConstant(RowExpression variable, Study study, StudyRows rows) =>
         TooFew(study, PersonsIn(rows, Tabulation.Of().Varying(variable)), $"differ from the rest in '{variable.Name}'");
 
+    /// <summary>The rule on small categories. As in pooled tables, level strict shows no empty one either.</summary>
+    public static string? ObjectionToCategories(RowExpression factor, Study study, StudyRows rows)
+    {
+        var cells = PersonsIn(rows, Tabulation.Of(factor)).Where(persons => persons > 0 || study.IsStrict);
+        return TooFew(study, cells, $"are in a category of '{factor.Name}'");
+    }
+
     public static Measure[] Undefined(Measure[] figures) => Array.ConvertAll(figures, figure => new Measure(figure.Name, double.NaN));
 
     public OwnSheet At(Study study, StudyRows rows)

@@ -30,29 +30,22 @@ internal sealed class SiteReleaseParty
     /// <exception cref="NoAnswerException">The request contradicts the state, or allows dropouts.</exception>
     public PartyAnswer Answer(RoundOrder order, NodeId self, SiteRelease release, SiteSheet[] sheets, SiteOffer offer)
     {
-        var places = new SitePlaces(order.Participants.Length);
+        if (offer.Own.Length != sheets.Length || !HasPooledWith(order))
+        {
+            return Unable(order, self, release, sheets, offer.Owner);
+        }
+
+        var places = PlacesOf(order, release, sheets);
         int place = order.Participants.IndexOf(self);
-        if (order.KMin != places.Sites || order.Noise is not null || order.Length != release.NextLength(places.Sites, sheets))
+        foreach (var (sheet, own) in release.Replies is [] ? sheets.Zip(offer.Own) : [])
         {
-            throw new NoAnswerException("the round for figures of single sites does not fit its question, or lets parties drop out");
+            OwnFigures.Deliver(order.Run, sheet, own, offer.Owner);
         }
 
-        bool isAble = offer.Own.Length == sheets.Length && HasPooledWith(order);
-        var consent = isAble ? offer.Owner.Decide(offer.Request) : SiteConsent.Unable;
-        if (release.Replies is [])
+        var reply = new SiteReply(offer.Owner.Name, offer.Owner.Decide(offer.Request));
+        if (release.Replies is [] || reply.Consent != SiteConsent.Given)
         {
-            foreach (var (sheet, own) in isAble ? sheets.Zip(offer.Own) : [])
-            {
-                OwnFigures.Deliver(order.Run, sheet, own, offer.Owner);
-            }
-
-            return new ExactAnswer(places.WriteConsent(place, new(offer.Owner.Name, consent))) { Exemption = LogExemption.NoData };
-        }
-
-        // The server reports the others' consent, and could lie. Each site's random words enforce its own refusal.
-        if (consent != SiteConsent.Given)
-        {
-            return new ExactAnswer(SitePlaces.Filler(order.Length)) { Exemption = LogExemption.NoData };
+            return WithoutFigures(order, self, release, sheets, reply);
         }
 
         List<long> words = [];
@@ -72,6 +65,26 @@ internal sealed class SiteReleaseParty
         bool hasData = Array.Exists(offer.Own, own => own.Objection is null);
         var ofData = offer.Owner.Book is null ? LogExemption.NoLog : LogExemption.None;
         return new ExactAnswer(words.ToArray()) { Book = book, Exemption = hasData ? ofData : LogExemption.NoData };
+    }
+
+    /// <summary>The answer of a site that no longer has the data of the pooled rounds.</summary>
+    public static PartyAnswer Unable(RoundOrder order, NodeId self, SiteRelease release, SiteSheet[] sheets, SiteOwner owner) =>
+        WithoutFigures(order, self, release, sheets, new SiteReply(owner.Name, SiteConsent.Unable));
+
+    /// <summary>The server reports the consent of all, and could lie. In the second round, random words enforce a refusal.</summary>
+    private static ExactAnswer WithoutFigures(RoundOrder order, NodeId self, SiteRelease release, SiteSheet[] sheets, SiteReply reply)
+    {
+        var places = PlacesOf(order, release, sheets);
+        long[] words = release.Replies is [] ? places.WriteConsent(order.Participants.IndexOf(self), reply) : SitePlaces.Filler(order.Length);
+        return new ExactAnswer(words) { Exemption = LogExemption.NoData };
+    }
+
+    private static SitePlaces PlacesOf(RoundOrder order, SiteRelease release, SiteSheet[] sheets)
+    {
+        int sites = order.Participants.Length;
+        return order.KMin == sites && order.Noise is null && order.Length == release.NextLength(sites, sheets)
+            ? new SitePlaces(sites)
+            : throw new NoAnswerException("the round for figures of single sites does not fit its question, or lets parties drop out");
     }
 
     /// <summary>Without one of the pooled parties, the round would give that party's figures by subtraction.</summary>

@@ -9,6 +9,9 @@ internal sealed class SiteReport
     /// <summary>No node can have this name.</summary>
     public const string Pooled = "All sites";
 
+    private const string Undefined =
+        "A site's figure is undefined if its rows do not determine it, as when it lacks a group or a term separates its outcomes.";
+
     private readonly SiteSheet _sheet;
 
     /// <summary>The sites by name, and then <see cref="Pooled"/>.</summary>
@@ -28,6 +31,9 @@ internal sealed class SiteReport
             [.. places.Select(place => sum is [] ? null : SitePlaces.Read(place, group, sum)), group.Pooled];
     }
 
+    private bool HasUndefined =>
+        _sheet.Forest is not null && _groups.SelectMany(group => group.Figures).Any(own => own?.Any(f => double.IsNaN(f.Value)) == true);
+
     /// <summary>The result with the revealed figures of one of the sheets.</summary>
     public static TaskResult AddTo(TaskResult result, SiteRelease release, int sites, SiteSheet[] sheets, int index = 0) =>
         ObstacleTo(release, sites, sheets) is { } obstacle
@@ -35,8 +41,10 @@ internal sealed class SiteReport
             : new SiteReport(sheets[index], release.Replies, release.Sums[index]).AddTo(result);
 
     /// <summary>The result with a warning that gives the cause and the remedy.</summary>
-    public static TaskResult Without(TaskResult result, string obstacle) =>
-        With(result, StudyCodes.SiteFiguresMissing.Of($"There are no figures of single sites: {obstacle}"));
+    public static TaskResult Without(TaskResult result, string obstacle) => With(result, WarningOf(obstacle));
+
+    public static Diagnostic WarningOf(string obstacle) =>
+        StudyCodes.SiteFiguresMissing.Of($"There are no figures of single sites: {obstacle}");
 
     /// <summary>The reason why the rounds have revealed no sheet, with the remedy; null if they were completed.</summary>
     public static string? ObstacleTo(SiteRelease release, int sites, SiteSheet[] sheets)
@@ -93,6 +101,7 @@ internal sealed class SiteReport
         {
             Tables = [.. result.Tables, Table()],
             Shown = [.. result.ShownTables, Printed()],
+            Notes = HasUndefined ? [.. result.Notes, Undefined] : result.Notes,
             SiteFigure = _sheet.Forest is { } forest ? Draw(forest) : "",
             Methods = [.. result.Methods, _sheet.Method, "Figures of single sites were released with the consent of all sites"],
         };
@@ -133,7 +142,7 @@ internal sealed class SiteReport
         {
             foreach (var (index, pooled) in group.Pooled.Index().Where(figure => forest.Figures.Contains(figure.Item.Name)))
             {
-                lines.Add(new ModelLine(pooled.Name));
+                lines.Add(new ModelLine(forest.IsRatio ? group.Name : pooled.Name));
                 foreach (var (name, own) in _names.Zip(figures, (name, all) => (name, all![index])))
                 {
                     lines.Add(new ModelLine($"  {name}") { Column = estimates.Count, IsPooled = name == Pooled });

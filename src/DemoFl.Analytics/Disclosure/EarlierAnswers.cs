@@ -83,6 +83,36 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         }
     }
 
+    /// <summary>The log's text for a site's own figures of a question.</summary>
+    public static string BySite(string question) => $"{question}; by-site true";
+
+    /// <summary>
+    /// The linear test of a site's own figures, alone and with those that it has released before. The pooled test skips a row that one
+    /// question isolates here, because other sites' rows hide it there.
+    /// </summary>
+    /// <returns>A clause for the owner, or null.</returns>
+    public string? ObjectionToOwnFigures(TableQuery query)
+    {
+        if (!source.AsksOwner || query.Level != Protection.Strict)
+        {
+            return null;
+        }
+
+        var logged = QuestionLog.Read(source.Book).Select(question => question.Text).ToHashSet();
+        var released = Array.FindAll(WeightLog.Read(source), entry => logged.Contains(BySite(entry.Name)));
+        if (!Passes([]))
+        {
+            return "on your rows alone, they could single out a few persons";
+        }
+
+        return released is [] || Passes(released) ? null : "with those that you have released before, they could single out a few persons";
+
+        bool Passes(QuestionWeights[] earlier) =>
+            _weights.Test(earlier, [WeightsOf(query)!], query.Table, Cancellation).Test is { } test
+            && !test.HasLargePerson(includesPooled: true)
+            && !test.Alone().Concat(test.Combined()).Concat(test.CloseGroups(query.MinRows, includesPooled: true)).Any();
+    }
+
     private bool IsSafeAlone(TableQuery query) =>
         !query.HasBins
         && Located(query.Provisional, query) is { } weights

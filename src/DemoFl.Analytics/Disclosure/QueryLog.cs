@@ -105,8 +105,28 @@ internal sealed class QueryLog(OwnerTableSource source)
             ExactGroup.Enter(() => Earlier.Record(order, query));
         }
 
+        var question = EntryOf(order, query);
+        ExactGroup.Enter(() => Book.EnterQuestion(question));
+        _recorded = current;
+    }
+
+    /// <summary>Prepares the entry for a site's own figures, without holding on to the table. It has the pooled answer's sites.</summary>
+    /// <returns>Makes the entry, and returns the log; null if the dataset has none.</returns>
+    public Func<OwnerBook?> RecorderOfOwnFigures(RoundOrder order, TableQuery query)
+    {
+        var book = source.KeepsBook ? Book : null;
+        var question = EntryOf(order, query with { Text = EarlierAnswers.BySite(query.Text) });
+        return () =>
+        {
+            ExactGroup.Enter(() => book?.EnterQuestion(question));
+            return book;
+        };
+    }
+
+    private LoggedQuestion EntryOf(RoundOrder order, TableQuery query)
+    {
         var names = QueryLevels.PartiesOf(order).ToDictionary(party => party, source.NameOfSite);
-        var question = new LoggedQuestion(
+        return new LoggedQuestion(
             order.Run.ToString(),
             source.Author,
             query.Text,
@@ -118,8 +138,6 @@ internal sealed class QueryLog(OwnerTableSource source)
         {
             SiteNames = names.Values.Any(name => name is not null) ? names : null,
         };
-        ExactGroup.Enter(() => Book.EnterQuestion(question));
-        _recorded = current;
     }
 
     /// <summary>Logs an answer with sticky noise, by a digest of the question and its data.</summary>

@@ -38,7 +38,7 @@ internal sealed class StepLog(OwnerTableSource source, EarlierAnswers earlier)
         int step = study.HasBegunFit ? state.Sums.Length : 0;
         Enter(order, query, step, () => HashAt(step), follows: last => HashAt(last.Step) == last.State);
 
-        string HashAt(int at) => $"{(state with { Sums = state.Sums[..at] }).ToState().Hash}";
+        string HashAt(int at) => $"{(state with { Sums = state.Sums[..at], BySite = null }).ToState().Hash}";
     }
 
     /// <summary>Counts a step whose state does not have the earlier ones, so that only its number can show that it follows them.</summary>

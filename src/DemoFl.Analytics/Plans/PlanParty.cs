@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
@@ -17,7 +19,15 @@ namespace DemoFl.Analytics.Plans;
 /// <param name="minRows">The owner's minimum row count.</param>
 internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source, int minRows) : IPartySubject
 {
+    private readonly SiteReleaseParty _release = new();
+
+    /// <summary>The parties of the questions so far, by name. Only the open one holds its table.</summary>
+    private readonly ConcurrentDictionary<string, StudyParty> _parties = new();
+
     private OpenQuestion? _question;
+
+    /// <inheritdoc cref="StudyParty.Owner"/>
+    public SiteOwner Owner { get; init; } = new("");
 
     /// <inheritdoc cref="StudyParty.Runner"/>
     public ModelRunner? Runner { get; init; }
@@ -33,7 +43,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
     {
         var (plan, self) = (Offer.Plan, ((INodeContent)content).Node.Id);
         var state = PlanState.In(await content.BytesAsync(cancellation));
-        if (state.Plan.Text != plan.Text || state.Current is not { } planned || order.Length < AnswerHeader.LengthOf(plan))
+        if (state.Plan.Text != plan.Text || state is { Current: null, BySite: null } || order.Length < AnswerHeader.LengthOf(plan))
         {
             throw new NoAnswerException("the round does not belong to the plan that the job announced");
         }
@@ -44,6 +54,12 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             return await HeavyWork.OnThreadOfItsOwn(() => RollCall(order, self, cancellation));
         }
 
+        if (state.Current is not { } planned)
+        {
+            return await HeavyWork.OnThreadOfItsOwn(() => AnswerBySite((SubjectOrder)order, self, state, cancellation));
+        }
+
+        _release.NotePooled(order);
         try
         {
             return plan.Asks(planned, Offer.Site) ? await AnswerAsync((SubjectOrder)order, state, cancellation) : new BlankAnswer();
@@ -51,6 +67,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         catch (Exception e) when (e is UnapprovedException or NoAnswerException || TableVersion.IsUnreadable(e))
         {
             _question = null;
+            _parties.TryRemove(planned.Name, out _);
             string text = $"{Offer.Site} does not answer the question '{planned.Name}': {NodeCodes.DetailOf(e)}";
             DiagnosticSink.Report(NodeCodes.AnswerFailed.Of($"{Offer.Site}: {planned.Name}", text));
             return Withheld(
@@ -176,6 +193,38 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         return new ExactAnswer(words) { Book = answer.Book, Exemption = answer.Exemption };
     }
 
+    /// <summary>Answers the rounds after the last question. They have no header, so that no site is named for what it withholds.</summary>
+    private PartyAnswer AnswerBySite(SubjectOrder order, NodeId self, PlanState state, CancellationToken cancellation)
+    {
+        var bySite = new PlanSheets(state);
+        string version = TableVersion.Of(Offer, source(), cancellation).Digest;
+        bool isApproved = !Offer.NeedsApproval || source().Consent.ApprovedVersionOf(Offer.Request) == version;
+        StudyParty.OwnPart[] parts = isApproved ? [.. bySite.Questions.Select(PartOf).OfType<StudyParty.OwnPart>()] : [];
+        var request = PlanSheets.RequestOf(Offer.Plan, version, ExactGroup.Of(order));
+        var own = new SiteOffer(Owner.Of(source()), request, [.. parts.Select(part => part.Figures)], index => parts[index].Record());
+        return _release.Answer(order, self, state.BySite!, bySite.Sheets, own);
+
+        StudyParty.OwnPart? PartOf((string Name, Study Study) question)
+        {
+            var party = _parties.GetValueOrDefault(question.Name);
+            try
+            {
+                var inner = order with { Terms = order.Terms with { Subject = question.Study.State.Question.Subject } };
+                return party?.OwnPartOf(inner, question.Study, cancellation);
+            }
+            catch (Exception e) when (e is NoAnswerException || TableVersion.IsUnreadable(e))
+            {
+                string text = $"{Offer.Site} has no figures of its own for the question '{question.Name}': {NodeCodes.DetailOf(e)}";
+                DiagnosticSink.Report(NodeCodes.AnswerFailed.Of($"{Offer.Site}: {question.Name}", text));
+                return null;
+            }
+            finally
+            {
+                party?.CloseTable();
+            }
+        }
+    }
+
     /// <summary>Another node on this table may have answered since the round began.</summary>
     private void Recheck()
     {
@@ -196,6 +245,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
     private OpenQuestion Open(PlannedQuestion planned)
     {
+        _question?.Party.CloseTable();
         var question = new OpenQuestion(
             planned.Name,
             new StudyParty(() => source() with { RecheckPlan = Recheck }, minRows)
@@ -206,6 +256,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             },
             UncheckedVersion: null
         );
+        _parties[planned.Name] = question.Party;
         if (!Offer.NeedsApproval)
         {
             return question;

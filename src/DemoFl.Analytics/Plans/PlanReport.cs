@@ -9,7 +9,8 @@ internal static class PlanReport
     /// <exception cref="InvalidDataException">The state is not that of a finished plan.</exception>
     public static TaskResult Of(PlanState state)
     {
-        var parts = state.Plan.Questions.Zip(state.Finished, (planned, finished) => PartOf(state, planned, finished)).ToArray();
+        var bySite = new PlanSheets(state);
+        var parts = state.Plan.Questions.Zip(state.Finished, (planned, finished) => PartOf(state, planned, finished, bySite)).ToArray();
         string title = state.Plan.Purpose is "" ? "Study report" : state.Plan.Purpose;
         string summary = $"{parts.Count(part => part.Failure is null)} of {PlanWords.Count(parts.Length, "question")} answered";
         string[] failed = [.. parts.Where(part => part.Failure is not null).Select(part => part.Planned.Name)];
@@ -26,7 +27,7 @@ internal static class PlanReport
             Shown = [.. parts.SelectMany(part => part.Result.ShownTables.Select(part.Qualified))],
             Parts = sections,
             Methods = StudyMethods.Join([.. answered.Select(part => (part.Label, part.Result))]),
-            Diagnostics = [.. TaskResult.DiagnosticsOf(sections)],
+            Diagnostics = [.. bySite.Warnings, .. TaskResult.DiagnosticsOf(sections)],
             Subheading = summary,
             Notes = [summary],
             Details = new JsonObject
@@ -43,7 +44,7 @@ internal static class PlanReport
         };
     }
 
-    private static Part PartOf(PlanState state, PlannedQuestion planned, FinishedQuestion finished)
+    private static Part PartOf(PlanState state, PlannedQuestion planned, FinishedQuestion finished, PlanSheets bySite)
     {
         if (finished.Failure is { } failure)
         {
@@ -52,7 +53,8 @@ internal static class PlanReport
         }
 
         var study = new Study(state.StateOf(planned, finished.Sums));
-        return new Part(planned, study.Result ?? throw StudyState.Invalid(), Failure: null) { Study = study };
+        var result = bySite.AddTo(study.Result ?? throw StudyState.Invalid(), planned, study);
+        return new Part(planned, result, Failure: null) { Study = study };
     }
 
     private sealed record Part(PlannedQuestion Planned, TaskResult Result, string? Failure)

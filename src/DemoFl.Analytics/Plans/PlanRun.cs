@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -9,19 +10,23 @@ internal sealed class PlanRun : IRoundSubject
 {
     public string Name => StudyPlan.Name;
 
+    /// <inheritdoc cref="StudyRun.IsBySite"/>
+    public bool IsBySite { get; init; }
+
     public NextStep Next(SubjectState state)
     {
         var now = PlanState.In(state.Content);
+        string[] parties = [.. now.Parties.Order(StringComparer.Ordinal)];
         if (now.Current is not { } planned)
         {
             int answered = now.Finished.Count(question => question.Failure is null);
-            return answered > 0
+            var end = answered > 0
                 ? new NextStep.End(true, $"{answered} of {now.Finished.Length} questions answered")
                 : new NextStep.End(false, $"no question was answered; '{now.Plan.Questions[0].Name}' failed: {now.Finished[0].Failure}");
+            return now.BySite?.Next(Name, state, parties, new PlanSheets(now).Sheets, end) ?? end;
         }
 
         int words = now.Parties is [] ? 0 : new Study(now.StateOf(planned, now.Sums)).Next!.Words;
-        string[] parties = [.. now.Parties.Order(StringComparer.Ordinal)];
         return new NextStep.Ask(QueryLevels.Question(Name, state, AnswerHeader.LengthOf(now.Plan) + words, parties));
     }
 
@@ -33,6 +38,7 @@ internal sealed class PlanRun : IRoundSubject
             {
                 Parties = InOrderOfSites(before.Plan, parties, words),
                 Revision = StudyState.CurrentRevision,
+                BySite = IsBySite ? SiteRelease.Asked : null,
             }
             : Advance(before, words);
         return new SubjectStep(after.ToState(), new RoundTotals(0, 0, 0, 0, 0));
@@ -50,6 +56,11 @@ internal sealed class PlanRun : IRoundSubject
 
     private static PlanState Advance(PlanState before, long[] words)
     {
+        if (before.Current is null)
+        {
+            return before with { BySite = before.BySite!.After(new PlanSheets(before).Sheets, words) };
+        }
+
         if (AnswerHeader.FailureIn(before.Plan, words) is { } failure)
         {
             return before.Finish(failure);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 
@@ -16,6 +17,9 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
     /// <summary>The <see cref="StudyState.Revision"/> of the questions, set by the roll call.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Revision { get; init; }
+
+    /// <summary>The rounds that follow the pooled result if the job sets by-site; otherwise null.</summary>
+    public SiteRelease? BySite { get; init; }
 
     /// <summary>The question that the next round belongs to; null after the last.</summary>
     [JsonIgnore]

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 
@@ -16,6 +17,9 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
 
     public string Name => question.Subject;
 
+    /// <summary>Whether the sites are then asked for their own figures.</summary>
+    public bool IsBySite { get; init; }
+
     public SubjectState Begin => StudyState.Of(question).ToState();
 
     /// <summary>The maximum answer length of any round. Computing it validates the question.</summary>
@@ -26,7 +30,8 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
         var study = new Study(StudyState.In(state.Content));
         if (study.Next is not { } round)
         {
-            return new NextStep.End(study.Refusal is null, study.Refusal ?? $"{study.Rows} rows used");
+            var end = new NextStep.End(study.Refusal is null, study.Refusal ?? $"{study.Rows} rows used");
+            return study.State.BySite?.Next(Name, state, study.State.Parties, StudySheets.Of(study), end) ?? end;
         }
 
         var asked = QueryLevels.Question(Name, state, round.Words, study.State.Parties);
@@ -37,14 +42,23 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
         var before = StudyState.In(state.Content);
+        var study = new Study(before);
+        string[] parties = QueryLevels.PartiesOf(order, sum);
+        if (study.Next is null)
+        {
+            var released = before with { BySite = before.BySite!.After(StudySheets.Of(study), sum.Integers()) };
+            return new SubjectStep(released.ToState(), new RoundTotals(0, 0, 0, 0, 0));
+        }
+
         var after = before with
         {
             Format = before.Sums is [] ? Release3Study.FormatOf(order) : before.Format,
             Revision = before.Sums is [] ? StudyState.CurrentRevision : before.Revision,
             Notes = before.Notes ?? notes,
             MinSites = before.MinSites ?? minSites,
-            Parties = QueryLevels.PartiesOf(order, sum),
-            Sums = new Study(before).SumsAfter(sum.Integers()),
+            BySite = IsBySite ? SiteRelease.Asked : null,
+            Parties = parties,
+            Sums = study.SumsAfter(sum.Integers()),
         };
         return new SubjectStep(after.ToState(), new RoundTotals(0, 0, 0, 0, 0));
     }
@@ -52,5 +66,5 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
     public SubjectReport Show(SubjectState state) => new();
 
     IRoundSubject IRoundSubject.WithGivenKeys(IReadOnlyList<string> keys) =>
-        keys.Contains(MinSitesKey) ? this : new StudyRun(question, notes);
+        keys.Contains(MinSitesKey) ? this : new StudyRun(question, notes) { IsBySite = IsBySite };
 }

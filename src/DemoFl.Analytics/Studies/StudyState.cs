@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Analytics.BySite;
 using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
@@ -34,6 +35,9 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
     /// The job's k-min, if it sets one: the sites that must contribute to a sum which others leave at zero.
     /// </summary>
     public int? MinSites { get; init; }
+
+    /// <summary>The rounds that follow the pooled result if the job sets by-site; otherwise null.</summary>
+    public SiteRelease? BySite { get; init; }
 
     /// <summary>The first state. The first round decides the format of the others.</summary>
     public static StudyState Of(StudyQuestion question) => new(Release3Study.Format, question, [], []);

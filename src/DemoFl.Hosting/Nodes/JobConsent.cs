@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
 using DemoFl.Identity;
 using DemoFl.Jobs;
@@ -65,7 +66,7 @@ internal sealed class JobConsent(NodeHost host, string name)
         {
             try
             {
-                RequirePlan(job, offer, view.LoggedSource(), lastWrite);
+                RequirePlan(job, offer, view.LoggedSource(), view.Owner, lastWrite);
             }
             catch (NoAnswerException e)
             {
@@ -112,7 +113,7 @@ internal sealed class JobConsent(NodeHost host, string name)
         }
     }
 
-    private void RequirePlan(JobOffer job, PlanOffer offer, OwnerTableSource source, Func<DateTime?> lastWrite)
+    private void RequirePlan(JobOffer job, PlanOffer offer, OwnerTableSource source, SiteOwner owner, Func<DateTime?> lastWrite)
     {
         var written = lastWrite();
         if (_review is not { } review || (review.Job, review.Written) != (job.Digest, written))
@@ -129,6 +130,12 @@ internal sealed class JobConsent(NodeHost host, string name)
             try
             {
                 var request = new PlanReview(offer, source, cancellation).ToRequest();
+                if (job.Brief.Settings.Contains($"{SiteRelease.Key}=true"))
+                {
+                    // The job will not wait for this request, so the owner gets it before the plan's.
+                    owner.Of(source).Decide(PlanSheets.RequestOf(offer.Plan, request.Version, parties: ""));
+                }
+
                 string[] guarantee = new OwnerGuarantee(host, name, job).OfPlan(offer.Plan.Sites);
                 _review = new Review(job.Digest, written, request with { Guarantee = guarantee });
             }

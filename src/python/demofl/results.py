@@ -151,6 +151,11 @@ class Result:
         return self._read("result-figure.svg") or None
 
     @property
+    def site_figure(self) -> Optional[str]:
+        """The forest plot of single sites from a job with ``by_site``, as the text of an SVG file; None if there is none."""
+        return self._read("result-by-site-figure.svg") or None
+
+    @property
     def latex(self) -> Dict[str, str]:
         """The tables that a query prints, by name, as LaTeX with booktabs rules, a caption, warnings and notes."""
         return {path.stem[len("result-"):]: self._read(path.name) for path in sorted(self.folder.glob("result-*.tex"))}

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Learning;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
@@ -100,6 +101,8 @@ internal sealed class TableOne : Analysis
         await WarnOfEmptySitesAsync(study, incomplete);
 
         var table = new TableOneLayout(study, by.SingleOrDefault(), cells[0]);
+        var ofSites = new SiteCharacteristics(study, by);
+        Array.ForEach(by, group => ofSites.Add(group, cells[0]));
         foreach (var (asked, column) in _columns.Zip(shown))
         {
             if (column is null || RareCategories.AreAllMerged(column))
@@ -114,14 +117,18 @@ internal sealed class TableOne : Analysis
             }
             else if (column.HasLevels)
             {
-                table.Add(column, [.. cells[1 + Array.IndexOf(factors, column)].Chunk(column.Levels.Length)]);
+                long[][] counts = [.. cells[1 + Array.IndexOf(factors, column)].Chunk(column.Levels.Length)];
+                table.Add(column, counts);
+                ofSites.Add(column, column.Levels.Select((_, level) => counts.Sum(group => group[level])).ToArray());
             }
             else
             {
                 table.Add(column, moments[Array.IndexOf(numbers, column)], quartiles[Array.IndexOf(numbers, column)]);
+                ofSites.Add(column, GroupMoments.Pool(moments[Array.IndexOf(numbers, column)]));
             }
         }
 
+        study.BySite = ofSites.ToAnalysis();
         return Propensity?.Weight is { } weight
             ? await WeightedBalance.AddAsync(study, table.ToResult(), by[0], [.. shown.OfType<RowExpression>()], weight)
             : table.ToResult();

@@ -16,6 +16,9 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
     private readonly List<object?[]> _categories = [];
     private readonly List<object?[]> _tests = [];
 
+    /// <summary>Two significant digits of the standard deviation, and at least one decimal.</summary>
+    public static string FormatOf(GroupMoments all) => $"F{(int)Math.Clamp(1 - Math.Floor(Math.Log10(all.StandardDeviation)), 1, 15)}";
+
     public void Add(RowExpression number, GroupMoments[] groups, QuartileSearch?[] searches)
     {
         GroupMoments[] all = by is null ? groups : [GroupMoments.Pool(groups), .. groups];
@@ -36,8 +39,7 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
             ]);
         }
 
-        // Two significant digits of the standard deviation, and at least one decimal.
-        string format = $"F{(int)Math.Clamp(1 - Math.Floor(Math.Log10(all[0].StandardDeviation)), 1, 15)}";
+        string format = FormatOf(all[0]);
         AddLine(
             $"{study.Labels.Of(number)}, mean (SD)",
             all.Select(m => m.Count == 0 ? "-" : $"{Fixed(m.Mean)} ({Fixed(m.StandardDeviation)})")

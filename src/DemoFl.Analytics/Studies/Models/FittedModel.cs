@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Analytics.BySite;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Tables.Expressions;
@@ -30,6 +31,15 @@ internal sealed record FittedModel(
 
     /// <summary>Fits the same design on several subsets of each site's rows, given their number and a function that selects one.</summary>
     public required Func<int, Func<StudyRows, int, StudyRows>, Task<NewtonFit[]>> RefitAsync { get; init; }
+
+    /// <summary>A site's sums for any fit of the design's columns.</summary>
+    public required ModelAnalysis.ModelSums SumsOf { get; init; }
+
+    /// <summary>Whether the outcomes of a stratum's rows can inform a slope.</summary>
+    public required Func<StudyRows, int[], bool> IsInformative { get; init; }
+
+    /// <summary>The intercept from which a fit starts.</summary>
+    public double FirstIntercept { get; init; }
 
     /// <summary>False if the covariance matrix would show a small cell.</summary>
     public bool ShowsCovariance { get; init; }
@@ -99,6 +109,11 @@ internal sealed record FittedModel(
         string subject = Family == FormulaModel.Cox ? title : $"{title} of {Study.Labels.InWords(Outcome)}";
         string predictors = Prose.List(Formula.Variables.Select(Study.Labels.InWords).Distinct(), limit: 3);
         Study.Exposure = ExposureEffect.Of(this, lines, all);
+        if (Study.Exposure is { } effect && Formula.Groups.Random is null)
+        {
+            Study.BySite = new SiteEstimates(this, effect).ToAnalysis();
+        }
+
         return new TaskResult($"{title}: {formula}", [coefficients, .. tests, .. FurtherTests, .. covariance, .. robust])
         {
             Heading = predictors is "" ? subject : $"{subject} on {predictors}",

@@ -96,6 +96,9 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>Whether clustered errors are scaled by G / (G - 1) for G clusters.</summary>
     protected virtual bool AdjustsForClusters => true;
 
+    /// <summary>The factor of a covariance that is estimated from this many clusters.</summary>
+    public double FactorFor(long clusters) => AdjustsForClusters ? clusters / (clusters - 1.0) : 1;
+
     /// <summary>The model without tests of its terms, and without a random intercept.</summary>
     public abstract Task<FittedModel> FitAloneAsync(Study study);
 
@@ -185,7 +188,7 @@ internal abstract class ModelAnalysis : Analysis
     /// <param name="rows">The site's rows.</param>
     /// <param name="fit">The columns and coefficients.</param>
     /// <param name="ofResiduals">Whether to replace the information by the outer products of the rows' scores.</param>
-    protected delegate LikelihoodSums ModelSums(StudyRows rows, NewtonFit fit, bool ofResiduals);
+    public delegate LikelihoodSums ModelSums(StudyRows rows, NewtonFit fit, bool ofResiduals);
 
     /// <summary>The case weights. Zero is refused, because weightless rows would pad the counts of a tiny subgroup.</summary>
     protected double[] WeightsOf(StudyRows rows) =>
@@ -229,7 +232,7 @@ internal abstract class ModelAnalysis : Analysis
         if (Formula.Groups.Cluster is { } cluster)
         {
             long clusters = await CountGroupsAsync(study, cluster);
-            covariance *= AdjustsForClusters ? clusters / (clusters - 1.0) : 1;
+            covariance *= FactorFor(clusters);
             remarks = [$"Standard errors are clustered by {cluster.Name} ({clusters:N0} clusters)."];
         }
 
@@ -245,6 +248,9 @@ internal abstract class ModelAnalysis : Analysis
             HasLikelihoodTests = withTests,
             Remarks = remarks,
             RefitAsync = RefitAsync,
+            SumsOf = sumsOf,
+            IsInformative = InformativeStrata(study),
+            FirstIntercept = intercept,
         };
 
         async Task<NewtonFit[]> RefitAsync(int count, Func<StudyRows, int, StudyRows> subset)

@@ -108,8 +108,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
     protected override async Task RequireHiddenRowsAsync(Study study, DesignMatrix design)
     {
         var happened = _outcome.Oriented(study).Event;
-        RowExpression[] columns = [.. design.Variables.SelectMany(DesignMatrix.IndicatorsOf), .. design.Columns];
-        var round = new StudyRound.Counts(2 * columns.Length, IsExact: true, CountEvents)
+        var columns = TestedColumnsOf(design);
+        var round = new StudyRound.Counts(2 * columns.Length, IsExact: true, rows => EventsApart(rows, happened, columns))
         {
             Redact = counts => Array.ConvertAll(counts, n => n == 1 ? 1L : 0),
         };
@@ -121,17 +121,21 @@ internal sealed class CoxAnalysis : ModelAnalysis
                 $"'{columns[first / 2].Name}' singles out an event, whose time the model would expose; leave it out or merge categories"
             );
         }
+    }
 
-        // Two counts for each column: the events at which it is not 0, and those at which it is not 1.
-        IEnumerable<long> CountEvents(StudyRows rows)
+    /// <summary>The columns that must not single out an event.</summary>
+    public static RowExpression[] TestedColumnsOf(DesignMatrix design) =>
+        [.. design.Variables.SelectMany(DesignMatrix.IndicatorsOf), .. design.Columns];
+
+    /// <summary>Two counts up to 2 for each column: the events at which it is not 0, and those at which it is not 1.</summary>
+    public static IEnumerable<long> EventsApart(StudyRows rows, RowExpression happened, RowExpression[] columns)
+    {
+        double[] events = rows[happened];
+        foreach (var column in columns)
         {
-            double[] events = rows[happened];
-            foreach (var column in columns)
-            {
-                var valueAt = rows.ReaderOf(column);
-                yield return rows.CountUnits(row => events[row] != 0 && valueAt(row) != 0, limit: 2);
-                yield return rows.CountUnits(row => events[row] != 0 && valueAt(row) != 1, limit: 2);
-            }
+            var valueAt = rows.ReaderOf(column);
+            yield return rows.CountUnits(row => events[row] != 0 && valueAt(row) != 0, limit: 2);
+            yield return rows.CountUnits(row => events[row] != 0 && valueAt(row) != 1, limit: 2);
         }
     }
 

@@ -18,7 +18,8 @@ internal static class StudyCommands
             """,
             "a cell",
             Text("--by", "The groups to compare: a categorical column, or an expression such as 'age >= 65'."),
-            Text("--columns", "The variables, e.g. age,sex. Default: those of --complete, or else all.")
+            Text("--columns", "The variables, e.g. age,sex. Default: those of --complete, or else all."),
+            BySite()
         );
 
     public static Command Regression() =>
@@ -43,7 +44,8 @@ internal static class StudyCommands
                     "GLM family: gaussian (numbers), binomial (two categories) or poisson (counts). Default: by the outcome's type.",
             },
             Weights(),
-            Robust()
+            Robust(),
+            BySite()
         );
 
     public static Command Survival() =>
@@ -81,7 +83,8 @@ internal static class StudyCommands
             Text("--formula", "Surv(TIME, EVENT) ~ TERMS, as in R.", isRequired: true),
             Weights(),
             Robust(),
-            Text("--ph-test", "Test proportional hazards against effects that change with this function of time: identity or log.")
+            Text("--ph-test", "Test proportional hazards against effects that change with this function of time: identity or log."),
+            BySite()
         );
 
     public static Command Validate() =>
@@ -104,10 +107,13 @@ internal static class StudyCommands
             Text("--outcome", "A column, an expression or Surv(TIME, EVENT). Default: that of the fitted model."),
             Text("--formula", "A regression or Cox formula to cross-validate."),
             Text("--folds", "The number of folds. Default: 5."),
-            Text("--family", "The family of a score or formula: gaussian, binomial or poisson. Default: by the outcome's type.")
+            Text("--family", "The family of a score or formula: gaussian, binomial or poisson. Default: by the outcome's type."),
+            BySite()
         );
 
     private static Option<string?> Weights() => Text("--weights", "A column or expression of positive case weights.");
+
+    private static Option<bool> BySite() => new("--by-site") { Description = "Add each site's own figures, if every owner consents." };
 
     private static Option<bool> Robust() => new("--robust") { Description = "Report robust (sandwich) standard errors." };
 

@@ -12,7 +12,7 @@ internal sealed class CoxTask : StudyTask
     public override IReadOnlyList<JobSetting> Settings { get; } = [StudyKeys.PhTest];
 
     public override IReadOnlyList<string> SharedKeys =>
-        [.. base.SharedKeys, StudyKeys.Formula.Key, StudyKeys.Weights.Key, StudyKeys.Robust.Key];
+        [.. base.SharedKeys, StudyKeys.Formula.Key, StudyKeys.Weights.Key, StudyKeys.Robust.Key, SiteKeys.BySite.Key];
 
     public override IReadOnlyList<string> RequiredKeys => [.. base.RequiredKeys, StudyKeys.Formula.Key];
 }

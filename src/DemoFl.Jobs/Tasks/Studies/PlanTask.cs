@@ -14,14 +14,14 @@ internal sealed class PlanTask : QueryTask
 
     public override IReadOnlyList<JobSetting> Settings { get; } = [QuestionsKey.Setting];
 
-    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key)];
+    public override IReadOnlyList<string> SharedKeys =>
+        [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), SiteKeys.BySite.Key];
 
     public override IReadOnlyList<string> KeysInState => [.. base.KeysInState, ValidateTask.Fitted.Key];
 
     public override IReadOnlyList<string> RequiredKeys => [.. base.RequiredKeys, QuestionsKey.Key];
 
-    public override IEnumerable<PartyHandler> Handlers =>
-        [new(Name, Name, dataset => new PlanParty(dataset.Plan, dataset.LoggedSource, dataset.MinRows) { Runner = FittedFile.Run })];
+    public override IEnumerable<PartyHandler> Handlers => [new(Name, Name, PartyOf)];
 
     public override bool AddressesSites => true;
 
@@ -82,11 +82,18 @@ internal sealed class PlanTask : QueryTask
     {
         var plan = PlanOf(values);
         int longest = AnswerHeader.LengthOf(plan) + plan.Questions.Max(question => Naming(question.Name, () => plan.MaxWordsOf(question)));
+        var run = new PlanRun { IsBySite = values.Get(SiteKeys.BySite) };
+        if (run.IsBySite && !Array.Exists(plan.Questions, planned => PlanSheets.Covers(plan, planned)))
+        {
+            throw new SettingsException("by-site is set, but the plan asks all sites for no Table 1, model or validation. Leave it out.");
+        }
+
+        longest = SiteKeys.LongestAnswer(values, longest);
         var flaws = PlanCheck.FlawsOf(plan);
         string reasons = string.Join(" ", flaws.WarningTexts());
         int rounds = 1 + (plan.Questions.Length * StudyRun.Rounds);
         return plan.Text.Length <= StudyPlan.MaxLength
-            ? JobFactory.Make(values, new PlanRun(), PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts) with
+            ? JobFactory.Make(values, run, PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts) with
             {
                 Description = new()
                 {
@@ -99,6 +106,9 @@ internal sealed class PlanTask : QueryTask
     }
 
     public override TaskResult Result(string checkpoint) => PlanReport.Of(PlanState.In(File.ReadAllBytes(checkpoint)));
+
+    private static PlanParty PartyOf(PartyDataset dataset) =>
+        new(dataset.Plan, dataset.LoggedSource, dataset.MinRows) { Runner = FittedFile.Run, Owner = dataset.Owner };
 
     /// <summary>Each question's sites, before the questions have been validated.</summary>
     private static IEnumerable<string[]> SiteLists(JobValues plan) =>
@@ -121,6 +131,11 @@ internal sealed class PlanTask : QueryTask
             throw new SettingsException("set fitted beside questions. It is the model of each validation without a score or formula.");
         }
 
+        if (keys.ContainsKey(SiteKeys.BySite.Key))
+        {
+            throw new SettingsException("set by-site beside questions. Owners consent to it for the whole plan.");
+        }
+
         if (keys.Keys.FirstOrDefault(key => !known.Has(key)) is { } unknown)
         {
             throw new SettingsException([known.Unknown(new SettingPlace(name), unknown)]);
@@ -133,7 +148,7 @@ internal sealed class PlanTask : QueryTask
 
         var inherited = plan
             .Task.SharedKeys.Append(QueueKeys.Sites)
-            .Where(key => plan.Texts.ContainsKey(key) && key != ValidateTask.Fitted.Key)
+            .Where(key => plan.Texts.ContainsKey(key) && key != ValidateTask.Fitted.Key && key != SiteKeys.BySite.Key)
             .Select(key => $"{key}={plan.Texts[key]}");
 
         // Only the plan's own key names a file, because that is the one which a client uploads.

@@ -23,6 +23,8 @@ internal sealed class RegressionTask : StudyTask
         StudyKeys.MaxWeight,
     ];
 
+    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, SiteKeys.BySite.Key];
+
     public override IEnumerable<PartyHandler> Handlers =>
         base.Handlers.UnionBy(HandlersByLevel((_, dataset) => new RegressionParty(dataset.LoggedSource, dataset.MinRows)), h => h.Subject);
 
@@ -50,7 +52,8 @@ internal sealed class RegressionTask : StudyTask
             StudyKeys.Propensity,
             StudyKeys.MaxWeight,
         ];
-        if (values.Get(StudyKeys.Robust) || needFormula.Any(setting => values.TextOf(setting.Key) is not null))
+        bool hasFlag = values.Get(StudyKeys.Robust) || values.Get(SiteKeys.BySite);
+        if (hasFlag || needFormula.Any(setting => values.TextOf(setting.Key) is not null))
         {
             return base.Create(values);
         }

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Relay;
@@ -15,7 +16,7 @@ internal abstract class StudyTask : QueryTask
         ((bool[])[false, true]).Select(isStrict => new PartyHandler(
             Name,
             StudyQuestion.SubjectOf(Method, isStrict),
-            dataset => new StudyParty(dataset.LoggedSource, dataset.MinRows)
+            dataset => new StudyParty(dataset.LoggedSource, dataset.MinRows) { Owner = dataset.Owner }
         ));
 
     /// <summary>Selects the analysis.</summary>
@@ -47,10 +48,12 @@ internal abstract class StudyTask : QueryTask
 
     public override Job Create(JobValues values)
     {
-        var run = new StudyRun(QuestionOf(values), [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)], NamedKMin(values));
-        return JobOf(values, run, run.Begin, run.LongestAnswer, StudyRun.Rounds, Name);
+        var run = new StudyRun(QuestionOf(values), [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)], NamedKMin(values))
+        {
+            IsBySite = values.Get(SiteKeys.BySite),
+        };
+        return JobOf(values, run, run.Begin, SiteKeys.LongestAnswer(values, run.LongestAnswer), StudyRun.Rounds, Name);
     }
 
-    public override TaskResult Result(string checkpoint) =>
-        new Study(StudyState.In(File.ReadAllBytes(checkpoint))).Result ?? throw StudyState.Invalid();
+    public override TaskResult Result(string checkpoint) => StudySheets.ResultOf(new Study(StudyState.In(File.ReadAllBytes(checkpoint))));
 }

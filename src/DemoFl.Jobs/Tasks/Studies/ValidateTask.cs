@@ -53,12 +53,15 @@ internal sealed class ValidateTask : StudyTask
             .. base.SharedKeys.Except([StudyKeys.Propensity.Key, StudyKeys.MaxWeight.Key, Fitted.Key]),
             StudyKeys.Formula.Key,
             StudyKeys.Family.Key,
+            SiteKeys.BySite.Key,
         ];
 
     public override IReadOnlyList<string> KeysInState => [.. base.KeysInState, Fitted.Key];
 
     public override IEnumerable<PartyHandler> Handlers =>
-        HandlersByLevel((_, dataset) => new StudyParty(dataset.LoggedSource, dataset.MinRows) { Runner = FittedFile.Run });
+        HandlersByLevel(
+            (_, dataset) => new StudyParty(dataset.LoggedSource, dataset.MinRows) { Runner = FittedFile.Run, Owner = dataset.Owner }
+        );
 
     public override StudyQuestion QuestionOf(JobValues values) =>
         base.QuestionOf(values) with
