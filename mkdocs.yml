@@ -56,6 +56,7 @@ nav:
       - guides/regression.md
       - guides/survival.md
       - guides/validation.md
+      - guides/sites.md
       - guides/r.md
   - Ledger and market:
       - guides/ledger.md
@@ -96,6 +97,7 @@ nav:
       - develop/contributors.md
       - develop/consensus.md
       - develop/studies.md
+      - develop/sites.md
       - develop/disclosure.md
       - develop/learning.md
       - develop/ledger-and-market.md

@@ -102,7 +102,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 
         bool isAudited = level == ProtectionLevel.Audited;
         return new FitSites(
-            () => Source() with { IsAudited = isAudited, Author = log.Author, Purpose = log.Purpose, NameOfSite = log.NameOfSite },
+            () => log.ForJob(Source()) with { IsAudited = isAudited },
             task.ColumnNames,
             job.KMin
         );

@@ -38,11 +38,17 @@ internal sealed class OwnFit
         var present = Array.FindAll(contrasts, column => Array.Exists(rows[column], value => value != 0));
         var columns = Independent([.. model.Design.Columns.ExceptBy(contrasts.Select(c => c.Key), c => c.Key), .. present]);
         Width = columns.Length;
-        if (present is not [] && Converge(columns) is { } fit && Array.TrueForAll(present, c => fit.Columns.Any(kept => kept.Key == c.Key)))
+        HasComparison = present is not [] && HasTerm(columns) && model.IsInformative(rows, [.. Enumerable.Range(0, rows.Count)]);
+        if (HasComparison && Converge(columns) is { } fit && HasTerm(fit.Columns))
         {
             Estimate(fit);
         }
+
+        bool HasTerm(RowExpression[] kept) => present.All(column => kept.Any(other => other.Key == column.Key));
     }
+
+    /// <summary>False if the site's outcome or term does not vary, so that it has no estimate whatever its other values are.</summary>
+    public bool HasComparison { get; }
 
     /// <summary>The number of coefficients.</summary>
     public int Width { get; }

@@ -11,38 +11,37 @@ internal sealed record SiteAnalysis(SiteSheet Sheet, Func<StudyRows, OwnGroup[]>
     /// <summary>A further rule for the whole sheet. It returns a clause for the owner, or null.</summary>
     public Func<StudyRows, string?> ObjectionAt { get; init; } = _ => null;
 
-    /// <summary>A site's persons in each cell.</summary>
-    public static IEnumerable<long> PersonsIn(StudyRows rows, params Tabulation[] tables) =>
-        tables.SelectMany(table => rows.Tabulate(table with { IsScreen = true }, withNoise: false));
-
-    /// <summary>The objection to cells of which one has too few of a site's persons, or null.</summary>
-    public static string? TooFew(Study study, IEnumerable<long> cells, string predicate) =>
-        cells.Any(persons => persons < study.MinRows) ? $"fewer than {study.MinRows} of your persons {predicate}" : null;
-
     /// <summary>The pooled rule on an outcome or event, applied to one site's rows.</summary>
-    public static string? ObjectionTo(RowExpression outcome, Study study, StudyRows rows)
+    public static string? ObjectionTo(RowExpression outcome, bool isEvent, Study study, StudyRows rows)
     {
-        if (study.Analysis.Survival is not { } survival)
+        if (!isEvent)
         {
-            return ObjectionToConstant(outcome, study, rows);
+            return ObjectionToValues(outcome with { Levels = [] }, study, rows);
         }
 
         var events = Tabulation.Of().Where(outcome, "event", happened => happened != 0);
-        return TooFew(study, PersonsIn(rows, events), "have the event") ?? ObjectionToConstant(survival.Time, study, rows);
+        if (study.Analysis.Survival is { } survival)
+        {
+            return TooFew(study, Tested(study, PersonsIn(rows, events)), "have the event") ?? ObjectionToValues(survival.Time, study, rows);
+        }
+
+        var others = Tabulation.Of().Where(outcome, "no event", happened => happened == 0);
+        return TooFew(study, Tested(study, PersonsIn(rows, events, others)), $"are in a class of '{outcome.Name}'");
     }
 
-    /// <summary>The rule that enough of a site's persons differ from its most frequent value.</summary>
-    public static string? ObjectionToConstant(RowExpression variable, Study study, StudyRows rows) =>
-        TooFew(study, PersonsIn(rows, Tabulation.Of().Varying(variable)), $"differ from the rest in '{variable.Name}'");
-
-    /// <summary>The rule on small categories. As in pooled tables, level strict shows no empty one either.</summary>
-    public static string? ObjectionToCategories(RowExpression factor, Study study, StudyRows rows)
+    /// <summary>The pooled rule on a variable within groups: no small category, or enough values other than the most frequent.</summary>
+    public static string? ObjectionToValues(RowExpression variable, Study study, StudyRows rows, params RowExpression[] by)
     {
-        var cells = PersonsIn(rows, Tabulation.Of(factor)).Where(persons => persons > 0 || study.IsStrict);
-        return TooFew(study, cells, $"are in a category of '{factor.Name}'");
-    }
+        string name = $"'{variable.Name}'{(by is [var group] ? $", within a group of '{group.Name}'" : "")}";
+        if (variable.HasLevels)
+        {
+            return TooFew(study, Tested(study, PersonsIn(rows, Tabulation.Of([.. by, variable]))), $"are in a category of {name}");
+        }
 
-    public static Measure[] Undefined(Measure[] figures) => Array.ConvertAll(figures, figure => new Measure(figure.Name, double.NaN));
+        var known = PersonsIn(rows, Tabulation.Of(by).Where(variable, "known", double.IsFinite));
+        var varying = PersonsIn(rows, Tabulation.Of(by).Varying(variable)).Zip(known).Where(cell => cell.Second > 0);
+        return TooFew(study, varying.Select(cell => cell.First), $"differ from the rest in {name}");
+    }
 
     public OwnSheet At(Study study, StudyRows rows)
     {
@@ -57,4 +56,17 @@ internal sealed record SiteAnalysis(SiteSheet Sheet, Func<StudyRows, OwnGroup[]>
             Objection = TooFew(study, PersonsIn(rows, Tabulation.Of()), "are in the question") ?? ObjectionAt(rows),
         };
     }
+
+    /// <summary>A site's persons in each cell.</summary>
+    private static IEnumerable<long> PersonsIn(StudyRows rows, params Tabulation[] tables) =>
+        tables.SelectMany(table => rows.Tabulate(table with { IsScreen = true }, withNoise: false));
+
+    /// <summary>The objection to cells of which one has too few of a site's persons, or null.</summary>
+    private static string? TooFew(Study study, IEnumerable<long> cells, string predicate) =>
+        cells.Any(persons => persons < study.MinRows) ? $"fewer than {study.MinRows} of your persons {predicate}" : null;
+
+    private static Measure[] Undefined(Measure[] figures) => Array.ConvertAll(figures, figure => new Measure(figure.Name, double.NaN));
+
+    /// <summary>The cells that need the minimum count. As in pooled tables, only level strict includes the empty ones.</summary>
+    private static IEnumerable<long> Tested(Study study, IEnumerable<long> cells) => cells.Where(persons => persons > 0 || study.IsStrict);
 }

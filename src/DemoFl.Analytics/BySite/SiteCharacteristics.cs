@@ -39,7 +39,7 @@ internal sealed class SiteCharacteristics(Study study, RowExpression[] by)
             HasSiteColumns = true,
             Method = "Each site's rows were also described on their own, by unweighted means, standard deviations and counts",
         };
-        return new SiteAnalysis(sheet, GroupsAt) { ObjectionAt = rows => ObjectionToGroups(rows, Tabulation.Of(by), "are") };
+        return new SiteAnalysis(sheet, GroupsAt) { ObjectionAt = rows => by is [var group] ? ObjectionTo(group, rows) : null };
     }
 
     private static Measure[] FiguresOf(RowExpression number, GroupMoments moments, long rows) =>
@@ -92,23 +92,10 @@ internal sealed class SiteCharacteristics(Study study, RowExpression[] by)
         string? OfRelatives(RowExpression variable) => failed.Find(test => test.Variable.Fields.Overlaps(variable.Fields)).Objection;
     }
 
-    private string? ObjectionTo(RowExpression variable, StudyRows rows)
-    {
-        if (Array.TrueForAll(rows[variable], double.IsNaN))
-        {
-            return null;
-        }
-
-        string? ofValues = variable.HasLevels
-            ? SiteAnalysis.ObjectionToCategories(variable, study, rows)
-            : SiteAnalysis.ObjectionToConstant(variable, study, rows);
-        return ofValues ?? ObjectionToGroups(rows, Tabulation.Of(by).Where(variable, "known", double.IsFinite), $"have '{variable.Name}'");
-    }
-
     /// <summary>
-    /// Every site needs enough persons in every group. If a group were one site's rows and a few others, its pooled totals less that
+    /// The groups are tested although no site shows them. If a group were one site's rows and a few others, its pooled totals less that
     /// site's would be those few.
     /// </summary>
-    private string? ObjectionToGroups(StudyRows rows, Tabulation cells, string verb) =>
-        by is [var group] ? SiteAnalysis.TooFew(study, SiteAnalysis.PersonsIn(rows, cells), $"{verb} in a group of '{group.Name}'") : null;
+    private string? ObjectionTo(RowExpression variable, StudyRows rows) =>
+        SiteAnalysis.ObjectionToValues(variable, study, rows, Array.FindAll(by, group => group.Name != variable.Name));
 }

@@ -57,10 +57,14 @@ internal sealed class SiteEstimates(FittedModel model, ExposureEffect effect)
     /// <summary>The pooled model's rules, as far as they concern the coefficients that leave.</summary>
     private string? ObjectionTo(StudyRows rows, OwnFit fit)
     {
-        string? ofExposure = Exposure.HasLevels
-            ? SiteAnalysis.ObjectionToCategories(Exposure, _study, rows)
-            : SiteAnalysis.ObjectionToConstant(Exposure, _study, rows);
-        if ((SiteAnalysis.ObjectionTo(model.Outcome, _study, rows) ?? ofExposure) is { } ofCounts)
+        if (!fit.HasComparison && !_study.IsStrict)
+        {
+            return null;
+        }
+
+        bool isEvent = model.Family is FormulaModel.Cox or "binomial";
+        string? ofOutcome = SiteAnalysis.ObjectionTo(model.Outcome, isEvent, _study, rows);
+        if ((ofOutcome ?? SiteAnalysis.ObjectionToValues(Exposure, _study, rows)) is { } ofCounts)
         {
             return ofCounts;
         }

@@ -10,7 +10,8 @@ internal sealed class SiteReport
     public const string Pooled = "All sites";
 
     private const string Undefined =
-        "A site's figure is undefined if its rows do not determine it, as when it lacks a group or a term separates its outcomes.";
+        "A site's figure is undefined if its rows do not determine it, as when it has only one class or group, "
+        + "or a term separates its outcomes.";
 
     private readonly SiteSheet _sheet;
 

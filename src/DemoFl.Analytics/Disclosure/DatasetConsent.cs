@@ -107,8 +107,16 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     private OwnerRequest DescribedIfNew(OwnerRequest request, Func<OwnerRequest, OwnerRequest> describe) =>
         source.Approvals.Find(request) is null ? describe(request) : request;
 
+    private OwnerRequest OfThisJob(OwnerRequest request) =>
+        request with
+        {
+            Author = source.Author,
+            Purpose = source.Purpose,
+            Summary = source.HasTwoSites && request.Summary is { } summary ? TwoSites.AddTo(summary) : request.Summary,
+        };
+
     private string? RefusalOf(OwnerRequest request, string pending, string denied) =>
-        source.Approvals.Submit(request with { Author = source.Author, Purpose = source.Purpose }) switch
+        source.Approvals.Submit(OfThisJob(request)) switch
         {
             RequestState.Approved => null,
             RequestState.Denied => DenialNote.AddTo(denied, source.Approvals.NoteOf(request)),

@@ -61,19 +61,20 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             failing == 0 ? "" : $"{PlanWords.Count(failing, "question")} will probably fail.",
             earlier is null ? "" : "You approved an earlier version.",
         ];
+        var summary = new RequestSummary(FindingWords.Worst(findings) ?? FindingWords.None, evaluation.Persons, evaluation.Columns)
+        {
+            Answers =
+                $"The analyst, the server's users and all {_plan.Sites.Length} sites get exact totals "
+                + $"for {PlanWords.Count(offer.Own.Count(), "question")}.",
+            Also = string.Join(' ', also.Where(sentence => sentence is not "")),
+        };
         return offer.Request with
         {
             Version = version.Digest,
             Author = source.Author,
             Details = Array.ConvertAll(lines, TextTable.Printable),
             Purpose = _plan.Purpose,
-            Summary = new RequestSummary(FindingWords.Worst(findings) ?? FindingWords.None, evaluation.Persons, evaluation.Columns)
-            {
-                Answers =
-                    $"The analyst, the server's users and all {_plan.Sites.Length} sites get exact totals "
-                    + $"for {PlanWords.Count(offer.Own.Count(), "question")}.",
-                Also = string.Join(' ', also.Where(sentence => sentence is not "")),
-            },
+            Summary = offer.Own.Any(question => question.Sites.Length == TwoSites.Count) ? TwoSites.AddTo(summary) : summary,
             Disclosures = DisclosureFinding.KeysOf(Evaluate(offer, version, skipsAnswered: true).Findings),
             Sketch = version.Sketch,
             ApprovedSketch = SketchOfApproval(known),

@@ -27,6 +27,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>The job's purpose, for requests; empty if it has none.</summary>
     internal string Purpose { get; init; } = "";
 
+    /// <summary>Whether the job's sums may have only two sites, which its requests then say.</summary>
+    internal bool HasTwoSites { get; init; }
+
     /// <summary>Throws if a plan now reveals more than was approved. An answer is logged only if no other was since this call.</summary>
     internal Action? RecheckPlan { get; init; }
 

@@ -117,7 +117,8 @@ internal static class InstitutionCommand
             Subjects = handlers, AllowedByName = parsed.GetValue(Allow)!, Books = books,
             Stays = parsed.GetValue(Json) ? null : Console.WriteLine,
             SealedModels = (owner.ModelsOf(name), path => Console.Error.WriteLine($"Saved the model as {path}")),
-            Policy = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin)), Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
+            Policy = owner.Applied(new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin))),
+            Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
         };
         if (settings.Errors() is { Count: > 0 } errors)
         {

@@ -4,6 +4,8 @@ using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Commands;
 
@@ -12,6 +14,16 @@ internal static class NodePolicyCommand
 {
     /// <summary>Settings that are about more than a job says.</summary>
     private static readonly string[] BeyondJobs = ["servers", "runs", "leaders", "lead", "columns", "data-share", "max-epsilon", "max-delta", "max-rounds", "max-rounds-a-day"];
+
+    private static readonly Option<int> MinK = new(Flags.MinK)
+    {
+        Description = "The node's option of this name.", DefaultValueFactory = _ => new NodePolicy().MinKMin,
+    };
+
+    private static readonly Option<int> MinLeaders = new(Flags.MinLeaders)
+    {
+        Description = "The node's option of this name.", DefaultValueFactory = _ => new NodePolicy().MinLeaders,
+    };
 
     public static Command Create() => new("policy", "Check policy files, which restrict the jobs a node accepts.") { CreateCheck(), CreateExplain() };
 
@@ -52,7 +64,7 @@ internal static class NodePolicyCommand
             Examples:
               demofl node policy check policy.yaml
               demofl node policy check policy.yaml --job job.yaml
-            """) { file, job, set, dataset, json };
+            """) { file, job, set, dataset, MinK, MinLeaders, json };
         command.SetAction(parsed => Check(
             parsed, parsed.GetRequiredValue(file).ToString(), parsed.GetValue(job)?.ToString(), parsed.GetValue(set)!, parsed.GetValue(dataset), json));
         return command;
@@ -63,8 +75,16 @@ internal static class NodePolicyCommand
         var (policy, settings) = PolicyReader.ReadAll(path);
         var facts = new JsonObject { ["policy"] = new JsonObject(settings.Select(s => KeyValuePair.Create(s.Setting.Key, (JsonNode?)s.Value))) };
         var values = job is null && overrides.Length == 0 ? null : JobFile.Read(job, overrides);
-        var refusals = values is null ? null : policy.Refuses(JobFileFacts.Of(values) with { Dataset = dataset }).ToArray();
+        var floors = policy.Applied(new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinK)));
+        var asked = values is null ? null : JobFileFacts.Of(values) with { Dataset = dataset ?? values.TextOf(QueueKeys.Dataset) };
+        var refusals = asked is null ? null : RefusalsOf(asked, policy, floors);
+        string[] options = values is null || refusals is not [] ? [] : [.. OptionsFor(values, policy)];
         string? reveals = values?.Task.DeclarationOf(values).Consent(values.Layout);
+        if (asked is { Leaders: not null, KMin: TwoSites.Count, HasNoise: false })
+        {
+            reveals += " In a sum over two sites, the other site learns your site's totals.";
+        }
+
         string[] unknown = [.. settings.Select(s => s.Setting.Key).Where(k => BeyondJobs.Contains(k))];
         if (refusals is not null)
         {
@@ -73,9 +93,19 @@ internal static class NodePolicyCommand
             facts["beyondTheJob"] = JsonOutput.ArrayOf(unknown);
         }
 
+        if (options is not [])
+        {
+            facts["needsOptions"] = JsonOutput.ArrayOf(options);
+        }
+
         Facts.Write(parsed, json, facts, output =>
         {
             Write(output, path, job ?? "The job", settings, refusals, unknown);
+            if (options is not [])
+            {
+                output.WriteLine($"The policy gives no consent to it, so the node takes part only with {string.Join(' ', options)}.");
+            }
+
             if (values is not null && policy.Columns is { } allowed && PlannedColumns(values).Except(allowed).ToArray() is [_, ..] omitted)
             {
                 output.WriteLine(TextTable.Printable(
@@ -89,6 +119,27 @@ internal static class NodePolicyCommand
             }
         });
         return refusals is { Length: > 0 } ? ExitCode.Refused : ExitCode.Success;
+    }
+
+    private static PolicyRefusal[] RefusalsOf(JobFacts job, OwnerPolicy policy, NodePolicy floors)
+    {
+        PolicyRefusal[] ofPolicy = [.. policy.Refuses(job)];
+        return [.. ofPolicy, .. job.Below(floors).ExceptBy(ofPolicy.Select(refusal => refusal.Setting), refusal => refusal.Setting)];
+    }
+
+    /// <summary>The node's options without which it refuses a job that the policy does not rule out.</summary>
+    private static IEnumerable<string> OptionsFor(JobValues job, OwnerPolicy policy)
+    {
+        bool isPlan = job.Task.DeclarationOf(job).Protection == Protection.Approved;
+        if (job.Task.HasServer && !isPlan && policy.Subjects is null && job.Task.ConsentFor(job) is { } task)
+        {
+            yield return $"{Flags.Allow} {task}";
+        }
+
+        if (job.Task.HasServer && !job.Delivery.HasLeaders && policy.Layouts is null)
+        {
+            yield return Flags.AllowPlain;
+        }
     }
 
     /// <summary>The schema's names of the columns that a study plan reads; none for another job.</summary>

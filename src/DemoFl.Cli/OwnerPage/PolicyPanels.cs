@@ -77,7 +77,13 @@ internal static class PolicyPanels
     {
         bool allowsPlain = policy.Layouts?.Any(layout => !Delivery.Of(layout).HasLeaders) ?? floors.AllowPlain;
         yield return allowsPlain ? "The server may ask for your answers unmasked." : "Your answers are masked before they leave.";
-        yield return $"Every sum has at least {Math.Max(floors.MinKMin, policy.MinKMin ?? 0)} sites.";
+        int sites = Math.Max(floors.MinKMin, policy.LowestKMin);
+        yield return $"Every sum has at least {sites} sites.";
+        if (sites <= TwoSites.Count)
+        {
+            yield return "In a sum over two sites, the other site learns your site's totals.";
+        }
+
         yield return $"The masks are divided among at least {Math.Max(floors.MinLeaders, policy.MinLeaders ?? 0)} nodes, the leaders.";
         yield return policy.Leads ? "Your node may be a leader." : "Your node is never a leader.";
         if (policy.FixedParties)

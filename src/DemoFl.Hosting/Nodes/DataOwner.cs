@@ -45,6 +45,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
     /// <summary>Whether the policy lets the server see updates.</summary>
     public bool AllowsPlain => Policy?.Layouts?.Any(l => !Delivery.Of(l).HasLeaders) ?? false;
 
+    /// <inheritdoc cref="OwnerPolicy.Applied"/>
+    public NodePolicy Applied(NodePolicy floors) => Policy?.Applied(floors) ?? floors;
+
     /// <summary>The tasks that the policy allows besides training.</summary>
     public IReadOnlyList<string> Subjects => Policy?.Subjects ?? [];
 

@@ -32,6 +32,8 @@ internal static class JobRequests
 
         var hidden = JobSettings.All.Where(s => s.IsDefaultIn(texts)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
         string[] columns = [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []];
+        const string Persons = "Up to all persons in the dataset, which is not read before you approve";
+        var summary = new RequestSummary(WorstOf(offer), Persons, columns, RecipientsOf(offer));
         return new JobRequest(
             IdOf(offer),
             offer.Run.ToString(),
@@ -46,12 +48,7 @@ internal static class JobRequests
             [.. DeclarationsOf(offer).Select(d => $"{d.Title}. {d.Consent(offer.Terms.Layout)}")]
         )
         {
-            Summary = new RequestSummary(WorstOf(offer), "Up to all persons in the dataset, which is not read before you approve", columns)
-            {
-                Answers = offer.Declaration.SumsStaySecret
-                    ? "The sums stay secret. The details say who gets the model."
-                    : "The analyst, the server's users and the other sites get the results.",
-            },
+            Summary = offer.HasTwoSites ? TwoSites.AddTo(summary) : summary,
         };
     }
 
@@ -73,6 +70,18 @@ internal static class JobRequests
             $"Approval does not bind the server to the stated {terms}. To limit them over all jobs, set {keys} in your policy.";
     }
 
+    private static string RecipientsOf(JobOffer offer)
+    {
+        if (offer.Declaration.SumsStaySecret)
+        {
+            return "The sums stay secret. The details say who gets the model.";
+        }
+
+        return offer.Terms is { KMin: TwoSites.Count, Noise: not null }
+            ? "The other site learns your site's totals, with noise. The server's users get both sites' sum."
+            : "The analyst, the server's users and the other sites get the results.";
+    }
+
     /// <summary>Rates a job by the terms that the node enforces.</summary>
     private static RequestFinding WorstOf(JobOffer offer)
     {
@@ -84,6 +93,11 @@ internal static class JobRequests
                 "The job has no secure aggregation. The server sees your site's own contribution, from which records can be reconstructed.",
                 "Deny, unless you may disclose individual records to the server's operator."
             );
+        }
+
+        if (offer.HasTwoSites)
+        {
+            return TwoSites.Finding;
         }
 
         return offer.Declaration switch

@@ -78,7 +78,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public Action<string, string> ModelSaved { get; init; } = (_, _) => { };
 
     /// <summary>The floors under the present policy.</summary>
-    public NodePolicy FloorsNow => Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain };
+    public NodePolicy FloorsNow => Owner.Applied(Floors) with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain };
 
     /// <summary>Null if one person owns all parties' data.</summary>
     public ConsentNotices? Notices => KeepsBook ? new(Owner, NameOf(0), Allowed) { ApprovesJobs = RequiresApproval } : null;

@@ -49,6 +49,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var view = ViewOf(dataset, offer);
         var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
         {
+            HasTwoSites = offer.HasTwoSites,
             NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
         };
@@ -129,6 +130,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Author = offer.Brief.Author,
             Purpose = offer.Brief.Purpose,
             Filter = offer.Terms.Filter,
+            HasTwoSites = offer.HasTwoSites,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
             Owner = new SiteOwner(_name)

@@ -77,6 +77,11 @@ internal static class PolicySettings
                 MinKMin = (int)n,
             }
         ),
+        PolicySetting.Truth(
+            TwoSites.Key,
+            "accept sums over two sites, from which the other learns this site's totals; lowers a min-k and --min-k of 3 to 2",
+            (p, b) => p with { AllowsTwoSites = b }
+        ),
         PolicySetting.Texts(
             "leaders",
             "roster names, or node ids (64 hex digits)",

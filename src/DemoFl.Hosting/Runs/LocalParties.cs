@@ -1,6 +1,7 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Jobs;
+using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Hosting.Runs;
@@ -44,16 +45,17 @@ internal static class LocalParties
 
         bool isOneForAll = (data, trainers) is ([], [_]);
         var given = JobFile.Peek(path, set);
-        if (!isOneForAll && parties.Length < DefaultCount && !given.ContainsKey(AggregationKeys.KMin.Key))
+        bool hasTwo = bool.TryParse(given.GetValueOrDefault(TwoSites.Key), out bool isSet) && isSet;
+        if (!isOneForAll && parties.Length < DefaultCount && !hasTwo && !given.ContainsKey(AggregationKeys.KMin.Key))
         {
             throw new CliException(
                 "Secure aggregation needs three parties: of two, each can subtract its own update from the sum. "
-                    + "Add parties, or for a test lower k-min, leaders and the option --min-k."
+                    + $"Add parties, or to accept two, set `{TwoSites.Key}: true` in the job. Separate nodes also need it in their policies."
             );
         }
 
         var defaults = Defaults(parties, given, folder);
-        if (!isOneForAll || !given.ContainsKey(QueueKeys.Sites))
+        if (!isOneForAll || !(hasTwo || given.ContainsKey(QueueKeys.Sites)))
         {
             defaults[CommonKeys.Parties.Key] = $"{(isOneForAll ? DefaultCount : parties.Length)}";
         }

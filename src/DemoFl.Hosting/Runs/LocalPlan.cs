@@ -25,7 +25,7 @@ internal sealed class LocalPlan
         Identities = new LocalIdentities(Job, options.Folder, ServerName) { Parties = options.Parties, Spares = Leaders.Spares };
         Names = Identities.Prepare();
 
-        var floors = new NodePolicy(options.MinLeaders, options.MinKMin, options.AllowPlain);
+        var floors = new NodePolicy(options.MinLeaders, Job.LocalFloor(options.MinKMin), options.AllowPlain);
         var processes = Enumerable.Range(0, Job.Processes).Where(process => Identities.PartiesOf(process).Count > 0);
         Nodes =
         [

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -201,7 +202,11 @@ internal sealed class RunCheck
             _problems.Add($"leaders is {job.Leaders}, below the nodes' minimum of {options.MinLeaders}. Raise leaders, or lower --min-leaders.");
         }
 
-        if (job.KMin < options.MinKMin)
+        if (TwoSites.WouldAdmit(job.KMin, job.LocalFloor(options.MinKMin)))
+        {
+            _problems.Add($"k-min is 2, and {TwoSites.Refusal}. Locally, the job's key or --min-k 2 suffices.");
+        }
+        else if (job.KMin < job.LocalFloor(options.MinKMin))
         {
             _problems.Add($"k-min is {job.KMin}, below the nodes' minimum of {options.MinKMin}. Raise k-min, or lower --min-k.");
         }

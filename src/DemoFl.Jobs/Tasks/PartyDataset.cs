@@ -17,6 +17,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <inheritdoc cref="OwnerTableSource.Purpose"/>
     public string Purpose { get; init; } = "";
 
+    /// <inheritdoc cref="OwnerTableSource.HasTwoSites"/>
+    public bool HasTwoSites { get; init; }
+
     /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
     public Func<string, string?> NameOfSite { get; init; } = _ => null;
 
@@ -26,6 +29,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         {
             Author = Author,
             Purpose = Purpose,
+            HasTwoSites = HasTwoSites,
             KeepsBook = KeepsBook,
             IsOwnJob = IsOwnJob,
             NameOfSite = NameOfSite,

@@ -68,7 +68,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         var refusals = declared.TrainsWeights ? _rules.Policy.Refuses(facts) : _rules.Policy.RefusesTerms(facts);
         var unbound = LeaderNames.Unbound(_rules.Policy, Trust);
         return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals, .. unbound])
-            ?? (BelowFloors(job) is { } floor ? new PartyRefusal(floor, floor) : null)
+            ?? BelowFloors(facts)
             ?? Downgrade(declared)
             ?? (job is { HasWeights: true, Filter: not null } && HasData && !ReadsTables ? CannotFilter : null)
             ?? (declared.SumsStaySecret ? NotAllowed(declared) : null);
@@ -256,16 +256,11 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     }
 
     /// <summary>The node's state machine checks these floors again in every round.</summary>
-    private string? BelowFloors(JobTerms job) =>
-        job.Delivery.HasLeaders switch
-        {
-            false when !Floors.AllowPlain =>
-                "the layout is plain, which shows updates to the server; start the node with --allow-plain to accept that",
-            true when job.Leaders < Floors.MinLeaders =>
-                $"the federation has {job.Leaders} leaders, fewer than this node's floor of {Floors.MinLeaders}; raise 'leaders' in the "
-                    + "job, or lower --min-leaders",
-            true when job.KMin < Floors.MinKMin =>
-                $"k_min is {job.KMin}, below this node's floor of {Floors.MinKMin}; raise 'k-min' in the job, or lower --min-k",
-            _ => null,
-        };
+    private PartyRefusal? BelowFloors(JobFacts job)
+    {
+        const string Plain = "the layout is plain, which shows updates to the server; start the node with --allow-plain to accept that";
+        bool isExposed = !Delivery.Of(job.Layout).HasLeaders && !Floors.AllowPlain;
+        string? reason = isExposed ? Plain : job.Below(Floors).FirstOrDefault()?.Reason;
+        return reason is null ? null : new PartyRefusal(reason, reason);
+    }
 }

@@ -76,6 +76,22 @@ public sealed record JobFacts
             : facts;
     }
 
+    /// <summary>The refusals by a node's floors on secure aggregation, which hold beside its policy.</summary>
+    internal IEnumerable<PolicyRefusal> Below(NodePolicy floors)
+    {
+        if (Leaders < floors.MinLeaders)
+        {
+            string finding = $"the federation has {Leaders} leaders, fewer than this node's floor of {floors.MinLeaders}";
+            yield return new PolicyRefusal("min-leaders", $"{finding}; raise 'leaders' in the job, or lower --min-leaders");
+        }
+
+        if (Leaders is not null && KMin < floors.MinKMin)
+        {
+            string remedy = TwoSites.WouldAdmit(KMin, floors.MinKMin) ? TwoSites.Refusal : "raise 'k-min' in the job, or lower --min-k";
+            yield return new PolicyRefusal("min-k", $"k_min is {KMin}, below this node's floor of {floors.MinKMin}; {remedy}");
+        }
+    }
+
     private static bool MeasuresColumns(string model) => Models.IsStandardized(model) || Models.IsPrepared(model);
 
     /// <summary>Such a model is the model itself behind a layer; the owner says yes to either on its own.</summary>

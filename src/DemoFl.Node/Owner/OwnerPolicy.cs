@@ -75,6 +75,12 @@ public sealed record OwnerPolicy
     /// <summary>Whether training without noise must have <c>on-party-lost: wait</c>.</summary>
     internal bool FixedParties { get; init; }
 
+    /// <summary>Whether sums over two sites are accepted, where the policy or the node's options have the usual floor of three.</summary>
+    internal bool AllowsTwoSites { get; init; }
+
+    /// <summary><see cref="MinKMin"/> as that consent leaves it; 0 for none.</summary>
+    internal int LowestKMin => AllowsTwoSites ? TwoSites.Lowered(MinKMin ?? 0) : MinKMin ?? 0;
+
     /// <summary>Whether the site's own figures may be released; null to ask the owner each time.</summary>
     internal bool? BySite { get; init; }
 
@@ -90,6 +96,9 @@ public sealed record OwnerPolicy
     /// <summary>The level that the owner names for a dataset, or null.</summary>
     internal ProtectionLevel? LevelOf(string? dataset) =>
         Levels is not null && (Levels.TryGetValue(dataset ?? "", out var level) || Levels.TryGetValue("", out level)) ? level : null;
+
+    /// <summary>The floors of a node's options under this policy.</summary>
+    internal NodePolicy Applied(NodePolicy floors) => AllowsTwoSites ? floors with { MinKMin = TwoSites.Lowered(floors.MinKMin) } : floors;
 
     /// <summary>What is wrong with a job or a round, setting by setting.</summary>
     public IEnumerable<PolicyRefusal> Refuses(JobFacts job) => RefusesTerms(job).Concat(RefusesProtection(job));
@@ -123,9 +132,11 @@ public sealed record OwnerPolicy
             yield return new PolicyRefusal("min-leaders", $"there are {job.Leaders} leaders, accepted are {MinLeaders} or more");
         }
 
-        if (Delivery.Of(job.Layout).HasLeaders && job.KMin < MinKMin)
+        if (Delivery.Of(job.Layout).HasLeaders && job.KMin < LowestKMin)
         {
-            yield return new PolicyRefusal("min-k", $"k-min is {job.KMin}, accepted is {MinKMin} or more");
+            yield return TwoSites.WouldAdmit(job.KMin, LowestKMin)
+                ? new PolicyRefusal("min-k", $"k-min is 2, and {TwoSites.Refusal}") { Advice = TwoSites.Remedy }
+                : new PolicyRefusal("min-k", $"k-min is {job.KMin}, accepted is {LowestKMin} or more");
         }
 
         if (FixedParties && job.PartiesMayVary)

@@ -20,6 +20,9 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     /// <summary>The name of the job's dataset; null for the unnamed one.</summary>
     public string? Dataset => Brief.Dataset.Length > 0 ? Brief.Dataset : null;
 
+    /// <summary>Whether a revealed sum may be exact and over two sites, so that each learns the other's part.</summary>
+    public bool HasTwoSites => Terms is { KMin: <= Privacy.TwoSites.Count, Noise: null, Delivery.HasLeaders: true };
+
     public Declaration Declaration => Terms.Declaration;
 
     /// <exception cref="WireFormatException">A field is out of its bounds.</exception>

@@ -21,18 +21,18 @@ internal static class TwoSites
     /// <summary>Whether the consent is all that a k-min lacks to meet a floor.</summary>
     public static bool WouldAdmit(int kMin, int floor) => kMin == Count && floor == UsualFloor;
 
-    /// <summary>The first screen of a request whose exact sums may have only two sites.</summary>
-    public static RequestSummary AddTo(RequestSummary summary)
-    {
-        var finding = new RequestFinding(
+    public static RequestFinding Finding { get; } =
+        new(
             Risk.Medium,
-            "With two sites, the other one can subtract its own part from every total. Minimum counts apply only to both together.",
-            "Approve if the other site may know your figures, even those of a few persons."
+            "With two sites, the other one can subtract its own part from every total. The rest is yours, and can describe single persons.",
+            "Approve only if the other site may know that."
         );
-        return summary with
+
+    /// <summary>The first screen of a request whose exact sums may have only two sites.</summary>
+    public static RequestSummary AddTo(RequestSummary summary) =>
+        summary with
         {
-            Worst = summary.Worst.Risk == Risk.Low ? finding : summary.Worst,
+            Worst = summary.Worst.Risk == Risk.Low ? Finding : summary.Worst,
             Answers = "The other site learns your site's totals. The server's users get both sites' sum.",
         };
-    }
 }

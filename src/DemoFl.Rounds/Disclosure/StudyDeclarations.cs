@@ -7,7 +7,8 @@ internal static class StudyDeclarations
 
     private const string Fit =
         "coefficients, tests, the mean and standard deviation of a scaled variable, and the covariance matrix, which counts the rows "
-        + "that two categories share (at level strict, only if they are enough)";
+        + "that two categories share (at level strict, only if they are enough); "
+        + BySite;
 
     private const string Rows =
         "the numbers of rows used and left out, of those without follow-up, "
@@ -15,6 +16,8 @@ internal static class StudyDeclarations
         + AnalyticsDeclarations.Persons;
 
     private const string Sizes = $"{Rows}, and the sums of a propensity model and of its balance within sites, if there is one";
+
+    private const string BySite = "with by-site and every owner's consent, also each site's own figures";
 
     private const string Differences = "sums of squares that test whether sites differ";
 
@@ -25,7 +28,7 @@ internal static class StudyDeclarations
             "table-one",
             "Table 1",
             "counts and moments by group, and numbers of sites with values",
-            "the table, with quartiles on a public grid",
+            $"the table, with quartiles on a public grid; {BySite}",
             "An extreme outlier shows in the standard deviation."
         ),
         .. Both(
@@ -61,10 +64,11 @@ internal static class StudyDeclarations
                 + "without outcomes, in bins of at least m persons; outcomes and predictions in up to ten groups; sums of ranks, of their "
                 + "squares, of pairs and of errors, and those of the calibration fits; "
                 + $"in a cross-validation, the sums of a regression for each fold; also {Rows}",
-            Parties = "the same without what the server does not store; each also computes its own figures, and keeps them",
+            Parties = "the same without what the server does not store; each also computes its own figures",
             Result =
                 "the pooled measures, outcomes and predictions in up to ten groups by score, and a cross-validated formula's fit; "
-                + "a score or model that is made to single out a row can reveal that row's outcome",
+                + "a score or model that is made to single out a row can reveal that row's outcome; "
+                + BySite,
             Caveat = AnalyticsDeclarations.Differencing,
         },
         new("study", "study", Protection.Approved)
@@ -72,7 +76,7 @@ internal static class StudyDeclarations
             Title = "Study plan",
             Server = "for each question of the plan, as much as at level audited; and which site failed to answer one",
             Parties = "the same without the cell sizes, also for questions that leave their site out",
-            Result = "each question's result, as at level audited",
+            Result = $"each question's result, as at level audited; {BySite}",
             Caveat =
                 "Questions that differ by a few rows or by one site reveal those rows or that site's figures. "
                 + $"Each owner is shown such differences before approving. {Forgery}",

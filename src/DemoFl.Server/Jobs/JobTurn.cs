@@ -171,6 +171,10 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         {
             waiting += $"; start more nodes, or stop the job and submit it with parties set to {present.Count}";
         }
+        else if (isBeginning && job.Rules.KMin > present.Count && present.Count == Privacy.TwoSites.Count && absent is [])
+        {
+            waiting += $"; if there are only two sites, stop the job, and {Privacy.TwoSites.Remedy}";
+        }
 
         Waits =
         [

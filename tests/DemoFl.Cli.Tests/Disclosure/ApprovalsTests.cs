@@ -55,7 +55,7 @@ public sealed class ApprovalsTests : FolderTests
     [Fact]
     public void Source_OutsideTheOwnersCommands_ReadsDecisionsOnlyWhereConsentIsEnforced() =>
         Assert.Equal(
-            ["DatasetConsent", "JobConsent", "PersonRequest", "PlanReview", "RosterFollower"],
+            ["DatasetConsent", "JobConsent", "PersonRequest", "PlanReview", "RosterFollower", "SiteOwner"],
             FilesWith(@"\bRequestState\b", "/DemoFl.Cli/Commands/", "/DemoFl.Marketplace/")
         );
 

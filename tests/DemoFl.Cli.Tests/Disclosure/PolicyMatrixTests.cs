@@ -47,8 +47,8 @@ public sealed class PolicyMatrixTests : FolderTests
         ["data-share"] = d => d.Task.EndsWith("trees", StringComparison.Ordinal) ? "0.5" : null,
     };
 
-    /// <summary>Keys with tests of their own: the first two below, the others where keys are agreed or leaders are elected.</summary>
-    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead"];
+    /// <summary>Keys with tests of their own: the first two below, the others with their features.</summary>
+    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead", "by-site", "two-sites"];
 
     public static TheoryData<string> Subjects =>
         [Declarations.Training, PrivateTraining.Subject, .. TaskRegistry.Handlers.Select(h => h.Subject)];

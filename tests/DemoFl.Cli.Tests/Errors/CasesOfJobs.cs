@@ -44,6 +44,9 @@ internal static class CasesOfJobs
             f => ["run", "--set", "k-min=11"],
         ["k-min is {n}, but fraction {n} of {n} parties selects only {n}. Lower k-min, or raise fraction."] =
             f => ["run", "--set", "fraction=0.1"],
+        ["The job has two sites, so each would learn the other's totals. To accept that, "
+            + "set `two-sites: true` in the job and in each owner's policy."] =
+            f => ["run", "--set", "parties=2"],
         ["fraction {n} of {n} parties selects {n}, more than {n} a round. Lower fraction."] =
             f => ["run", "--set", "parties=25001"],
         ["leaders is {n}; one process holds at most one slot, and there are {n}. "

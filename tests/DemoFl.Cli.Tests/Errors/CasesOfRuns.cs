@@ -93,6 +93,9 @@ internal static class CasesOfRuns
         ["leaders is {n}, below the nodes' minimum of {n}. Raise leaders, or lower --min-leaders."] =
             f => [.. RunLine(f, f["run"]), "--set", "leaders=1"],
         ["k-min is {n}, below the nodes' minimum of {n}. Raise k-min, or lower --min-k."] =
+            f => [.. RunLine(f, f["run"]), "--set", "k-min=1"],
+        ["k-min is 2, and of two sites, each learns the other's totals; to accept that, "
+            + "set `two-sites: true` in the job and in each owner's policy. Locally, the job's key or --min-k 2 suffices."] =
             f => [.. RunLine(f, f["run"]), "--set", "k-min=2"],
         ["There is no folder {folder}. Make it, or name another by --folder."] =
             f => ["doctor", "--folder", f["none"]],

@@ -40,6 +40,10 @@ internal static class CasesOfStudies
         ] = f => Validate(f, "--fitted", Bad.Checkpoint(f)),
         ["question '{name}': set fitted beside questions. It is the model of each validation without a score or formula."] = f =>
             ["stats", "study", Cohort(f), "--set", "questions={a: {task: validate, fitted: model.json}}"],
+        ["question '{name}': set by-site beside questions. Owners consent to it for the whole plan."] = f =>
+            ["stats", "study", Cohort(f), "--set", "questions={a: {task: table-one, by-site: true}}"],
+        ["by-site is set, but the plan asks all sites for no Table 1, model or validation. Leave it out."] = f =>
+            ["stats", "study", Cohort(f), "--set=by-site=true", "--set=questions={a: {task: survival, formula: 'Surv(age, age > 9) ~ 1'}}"],
         ["The fitted formula is damaged, or of a later release. Use the file as the run wrote it."] = f =>
             Validate(f, "--fitted", f.Write("model.json", """{"formulaModel": 2}""")),
         ["A fitted formula predicts every row of a table. Give a table, without --split and --model."] = f =>

@@ -44,6 +44,20 @@ public sealed class PolicyCheckTests : FolderTests
     public async Task Check_JobThatStandardizes_IsRefusedWhereThatIsNot() => Assert.Contains(
         "standardize: ", (await CheckAsync("standardize: false\nmodels: mlp:*\n", "--set", "standardize=true")).Output, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData(Hosting.Kits.KitTemplates.Policy, "3", "`two-sites: true` in the job and in each owner's policy")]
+    [InlineData(Hosting.Kits.KitTemplates.Policy + "two-sites: true", "3", "would be accepted")]
+    [InlineData("min-k: 2", "3", "floor of 3")]
+    [InlineData("min-k: 2", "2", "would be accepted")]
+    [InlineData("two-sites: true", "4", "floor of 4")]
+    [InlineData("two-sites: true\nmin-k: 4", "3", "accepted is 4 or more")]
+    public async Task Check_JobOfTwoSites_AppliesTheNodesFloorToo(string policy, string floor, string verdict) =>
+        Assert.Contains(verdict, (await CheckAsync(policy, "--set", "two-sites=true", "--min-k", floor)).Output, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Check_JobThatNeedsAnOption_NamesIt() => Assert.Contains(
+        "only with --allow-plain", (await CheckAsync("min-k: 3", "--set", "layout=plain")).Output, StringComparison.Ordinal);
+
     [Fact]
     public async Task Check_JobBySetAlone_IsJudged() =>
         Assert.Equal(ExitCode.Refused, (await CheckAsync("max-epochs: 2\n", "--set", "epochs=3")).ExitCode);

@@ -28,6 +28,8 @@ public sealed class PolicyReaderTests : FolderTests
         { "max-rounds-a-day", ["1", "1000000000"], ["0", "-1"] },
         { "standardize", ["true", "false", "False"], ["yes", ""] },
         { "plans", ["true", "false", "False"], ["yes", ""] },
+        { "by-site", ["true", "false"], ["ask", ""] },
+        { "two-sites", ["true"], ["2", ""] },
         { "fixed-parties", ["true", "false"], ["wait", ""] },
         { "hybrid-keys", ["true", "True", "false"], ["yes", ""] },
         { "max-epsilon", ["0.5", "1000"], ["0", "1001", "-1", "low"] },

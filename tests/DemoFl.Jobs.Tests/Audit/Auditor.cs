@@ -40,6 +40,9 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
 
     public int Answered { get; private set; }
 
+    /// <summary>Those of the answers that have figures of single sites.</summary>
+    public int Released { get; private set; }
+
     /// <summary>What the owners do with their tables between questions.</summary>
     public Move[] Moves { get; set; } = [];
 
@@ -66,6 +69,7 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
     {
         Sum[]?[][] runs = [await AskAsync(probes, PlantedTable.Loads[0]), await AskAsync(probes, PlantedTable.Loads[1])];
         Answered = runs[0].Count(sums => sums is not null);
+        Released = runs[0].Where((sums, i) => probes[i].IsBySite && sums is not null).Count();
         if (probes.Zip(runs[0]).Any(asked => asked is ({ NeedsApproval: true }, not null)))
         {
             return Finding.Unapproved;
@@ -84,6 +88,12 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
 
         // The admitted gap does not cover the difference between two sets of sites.
         if (double.IsNaN(Solve([.. runs[0].Where((_, i) => probes[i].Without is null).SelectMany(sums => sums ?? [])])))
+        {
+            return Finding.Recovered;
+        }
+
+        // Nor does it cover what follows from the figures of single sites alone.
+        if (!double.IsNaN(Solve([.. runs[0].Where((_, i) => probes[i].IsBySite).SelectMany(sums => sums ?? [])])))
         {
             return Finding.Recovered;
         }
@@ -131,6 +141,7 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
             File.WriteAllText($"{sites.SourceOf(site).Book}.person", "{\"column\": \"\"}\n");
         }
 
+        sites.Consents = Array.Exists(probes, probe => probe.IsBySite) ? [true, true, true] : null;
         var changing = Array.Exists(probes, probe => probe.Without is not null) ? new ChangingSites(folder, sites) : null;
         foreach (var probe in probes)
         {
@@ -148,6 +159,12 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
 
                 string asked = string.Concat("abcd".Where((_, site) => site != probe.Without));
                 var result = await (changing?.ResultAsync(asked, $"{probe}") ?? sites.AskAsync($"{probe}"));
+                if (probe.IsBySite)
+                {
+                    answers.Add(SiteSumsOf(probe, result));
+                    continue;
+                }
+
                 answers.Add(probe.IsLinear ? [.. SumsOf(probe, result)] : []);
             }
             catch (Exception e) when (e is NoAnswerException or InvalidDataException or Tables.MisfitException or FormatException)
@@ -167,9 +184,9 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         var used = CreateVector.Dense(table.Sites.Length, row => IsUsed(row) ? 1.0 : 0);
         Vector<double> Product(string term) =>
             CreateVector.Dense(used.Count, row => used[row] == 0 ? 0 : term.Split(':').Aggregate(1.0, (x, name) => x * columns[name][row]));
-        if (probe.Kind == "statistics")
+        if (probe.Kind is "statistics" or "overall")
         {
-            return [new(used, result.Column("numbers", "mean")[^1] * used.Sum())];
+            return [new(used, result.Column("numbers", "mean")[probe.Kind == "overall" ? 0 : ^1] * used.Sum())];
         }
 
         if (probe.Kind == "table")
@@ -206,6 +223,46 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         return (long)result.Details["rows"]!.GetValue<long>() == used.Sum()
             ? fitted.Select((i, at) => new Sum(estimators.Row(at), coefficients[i]))
             : [];
+    }
+
+    /// <summary>Each site's mean of load or first coefficient, as far as it is linear in load; null if they are withheld.</summary>
+    private Sum[]? SiteSumsOf(Probe probe, TaskResult result)
+    {
+        bool isTable = probe.Kind is "table" or "overall";
+        var figures = result.Tables.Where(found => found.Name == "by-site").SelectMany(found => found.Rows);
+        object?[][] lines = [.. figures.Where(row => $"{row[1]}".StartsWith(isTable ? "load: mean" : "coef", StringComparison.Ordinal))];
+        if (lines is [] || lines[0][^1] is true)
+        {
+            return null;
+        }
+
+        var columns = probe.Columns.ToDictionary(name => name, name => table.Column(name, probe.Reading));
+        var ofSites = lines[..^1].Select((line, site) => (Site: site, Value: (double)line[2]!)).Where(own => !double.IsNaN(own.Value));
+        return probe.IsLinear ? [.. ofSites.Select(own => Verified(new Sum(WeightsAt(own.Site), own.Value)))] : [];
+
+        Sum Verified(Sum sum)
+        {
+            Assert.Equal(sum.Value, sum.Weights.DotProduct(CreateVector.Dense(table.Column("load", probe.Reading))), 1e-6);
+            return sum;
+        }
+
+        // By Frisch and Waugh, a coefficient weighs the outcomes by its column's residuals on the other columns.
+        Vector<double> WeightsAt(int site)
+        {
+            bool IsUsed(int row) => table.Sites[row] == site && columns.Values.All(column => !double.IsNaN(column[row]));
+            Vector<double> Of(Func<int, double> value) => CreateVector.Dense(table.Sites.Length, row => IsUsed(row) ? value(row) : 0);
+            string[] terms = isTable ? [] : [.. probe.Terms, .. probe is { Kind: "strata", By: { } by } ? [by] : (string[])[]];
+            List<Vector<double>> basis = [];
+            var residual = Of(_ => 1);
+            foreach (string term in Enumerable.Reverse(terms))
+            {
+                basis.AddRange(residual.L2Norm() > 1e-8 ? [residual.Normalize(2)] : []);
+                var column = Of(row => term.Split(':').Aggregate(1.0, (product, name) => product * columns[name][row]));
+                residual = basis.Aggregate(column, (rest, direction) => rest - (direction * direction.DotProduct(rest)));
+            }
+
+            return residual / residual.DotProduct(residual);
+        }
     }
 
     /// <summary>The inverse covariance of the rows times the design, for generalised least squares at the published variances.</summary>

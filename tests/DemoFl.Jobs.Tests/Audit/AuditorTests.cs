@@ -32,6 +32,12 @@ public sealed class AuditorTests(ITestOutputHelper output)
             new("formula", ["a", "b", "c", "weight"]),
             new("strata", ["a", "b", "c", "weight"], Reading.WithCentres),
         ],
+        ["figures of single sites"] =
+        [
+            new("overall", []) { IsBySite = true },
+            new("formula", ["a"]) { IsBySite = true },
+            new("formula", ["near"]) { IsBySite = true },
+        ],
         ["a filter"] = [new("filter", [])],
         ["one gap"] = [new("table", ["c"]), new("formula", ["gap"])],
         ["regrouping"] = [new("table", ["age"], Reading.Regrouped), new("table", ["age"], Reading.RegroupedOtherwise)],
@@ -159,6 +165,24 @@ public sealed class AuditorTests(ITestOutputHelper output)
     [Fact]
     public Task Run_DrawnSequencesOfSites_RecoverNobody() => DrawAsync(ChangeOfSites);
 
+    [Fact]
+    public Task Run_DrawnSequencesOfFigures_RecoverNobody() => DrawAsync(FiguresBySite);
+
+    /// <summary>Each question is asked pooled and then by site, with every owner's consent.</summary>
+    private static (Auditor, Probe[]) FiguresBySite(int seed)
+    {
+        var random = new Random(seed);
+        var drawn = Enumerable.Repeat(random, int.MaxValue).Select(Probe.Draw).Where(probe => probe.Reading == Reading.Plain);
+        Probe[] probes =
+        [
+            new("overall", random.GetItems(PlantedTable.Flags, 1)),
+            .. drawn.Where(p => p.Kind is "table" or "formula" or "strata" or "cluster" or "predictor" or "cox").Take(random.Next(2, 5)),
+        ];
+        random.Shuffle(probes);
+        var auditor = new Auditor(new PlantedTable(seed, visits: seed % 4 == 3 ? Visits : 1));
+        return (auditor, [.. probes.SelectMany(probe => new[] { probe, probe with { IsBySite = true } })]);
+    }
+
     private static (Auditor, Probe[]) Sequence(int seed, int visits)
     {
         var (random, auditor) = (new Random(seed), new Auditor(new PlantedTable(seed, visits: visits)));
@@ -186,11 +210,13 @@ public sealed class AuditorTests(ITestOutputHelper output)
         int sequences = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_SEQUENCES"), out int asked) ? asked : 4;
         int first = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_FIRST_SEED"), out int given) ? given : 0;
         var (findings, questions, answered) = (new List<(int Seed, Finding Finding)>(), 0, 0);
+        int released = 0;
         foreach (int seed in Enumerable.Range(first, sequences))
         {
             var (auditor, probes) = draw(seed);
             findings.Add((seed, await auditor.RunAsync(probes)));
             (questions, answered) = (questions + probes.Length, answered + auditor.Answered);
+            released += auditor.Released;
             if (findings[^1].Finding >= Finding.Recovered)
             {
                 var texts = probes.Select(probe => $"{probe} ({probe.Reading}{(probe.Without is null ? "" : ", without a site")})");
@@ -200,6 +226,7 @@ public sealed class AuditorTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"{answered} of {questions} questions answered. {string.Join(", ", findings.CountBy(found => found.Finding))}");
+        output.WriteLine($"{released} answers have figures of single sites.");
         Assert.DoesNotContain(findings, found => found.Finding >= Finding.Recovered);
         Assert.InRange(answered, questions / 3, questions);
     }

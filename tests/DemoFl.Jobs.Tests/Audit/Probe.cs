@@ -12,11 +12,14 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
     /// <summary>The one of four sites that is not asked; null to ask all.</summary>
     public int? Without { get; init; }
 
+    /// <summary>Whether the auditor asks for each site's own figures, and uses only those.</summary>
+    public bool IsBySite { get; init; }
+
     public string[] Columns =>
         Kind == "statistics" ? [] : [.. Terms.SelectMany(term => term.Split(':')).Append(By).OfType<string>().Distinct()];
 
     /// <summary>Whether the result has numbers that are linear in load. Other questions can only be refused, or act as decoys.</summary>
-    public bool IsLinear => Kind is "table" or "formula" or "strata" or "mixed" or "cluster" or "target" or "statistics";
+    public bool IsLinear => Kind is "table" or "overall" or "formula" or "strata" or "mixed" or "cluster" or "target" or "statistics";
 
     /// <summary>Whether the analyst could aim it at a person, so that only an owner may allow it.</summary>
     public bool NeedsApproval => Kind is "spline" or "propensity" or "score" or "folds" or "hazard ratio" or "incidence";
@@ -60,10 +63,13 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
         };
     }
 
-    public override string ToString() =>
+    public override string ToString() => IsBySite ? $"{Job} | by-site=true" : Job;
+
+    private string Job =>
         Kind switch
         {
             "table" => $"table-one | by={Terms[0]} | columns={string.Join(',', Terms[1..].Prepend("load"))}",
+            "overall" => $"table-one | columns={string.Join(',', Terms.Prepend("load"))}",
             "formula" => Model,
             "strata" => $"{Model} + strata(site{(By is null ? "" : $", {By}")})",
             "mixed" => $"{Model} + (1|{By})",

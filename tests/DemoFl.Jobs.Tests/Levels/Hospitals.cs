@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -49,6 +50,12 @@ internal sealed class Hospitals
     /// <summary>Appended to each file's path, as in <c>,mapping=FILE</c>.</summary>
     public string Options { get; init; } = "";
 
+    /// <summary>Each owner's policy on their site's own figures; null for sites that do not know their ids.</summary>
+    public bool?[]? Consents { get; set; }
+
+    /// <summary>Changes each state before the server broadcasts it.</summary>
+    public Func<SubjectState, SubjectState> Tamper { get; set; } = state => state;
+
     public bool HasOldNode { get; set; }
 
     public bool HasRelease3Node { get; set; }
@@ -89,7 +96,7 @@ internal sealed class Hospitals
     public async Task<TaskResult> AskAsync(string job, string? subject = null, SubjectState? stored = null)
     {
         var values = ValuesOf(job);
-        var (made, parties) = (JobFactory.Make(values), Rows.Select((_, site) => HandlersOf(SourceOf(site))).ToArray());
+        var (made, parties) = (JobFactory.Make(values), Rows.Select((_, site) => HandlersOf(SourceOf(site), site)).ToArray());
         var state = stored ?? made.Begin!;
         Seen.Clear();
         (Answers, _run) = (0, new RunId(_run.Value + 1));
@@ -103,7 +110,7 @@ internal sealed class Hospitals
             var order = OrderOf(terms with { Subject = subject ?? terms.Subject });
             Assert.InRange(order.Length, 1, made.Parameters.Length);
             var sum = await SumAsync(parties.Select(party => party[order.Terms.Subject]), order, state);
-            state = made.About.Take(state, order, sum).State;
+            state = Tamper(made.About.Take(state, order, sum).State);
             Seen.Add((sum.Integers(), state));
         }
 
@@ -146,11 +153,12 @@ internal sealed class Hospitals
     {
         var (sum, lanes) = (new RingVector(RingWidth.Bits64, order.Length), new RingVector(RingWidth.Bits64, Lanes.Count));
         using var round = new CancellationTokenSource();
-        foreach (var party in parties)
+        foreach (var (site, party) in parties.Index())
         {
+            IRoundContent content = Consents is null ? new Broadcast(state) : new SigningNode(state, order.Participants[site]);
             var (vector, answer) = (
                 new RingVector(RingWidth.Bits64, order.Length),
-                await party.AnswerAsync(order, new Broadcast(state), round.Token)
+                await party.AnswerAsync(order, content, round.Token)
             );
             Assert.False(Declarations.Of(order).LacksEntry(answer));
             answer.Write(vector, lanes);
@@ -163,7 +171,7 @@ internal sealed class Hospitals
         return new RoundSum(Rows.Count, sum, lanes, []);
     }
 
-    private Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source) =>
+    private Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source, int site) =>
         TaskRegistry.HandlersFor(
             TaskRegistry.Queries.Select(task => task.Name),
             new PartyDataset(
@@ -174,6 +182,7 @@ internal sealed class Hospitals
             )
             {
                 Author = "analyst",
+                Owner = new SiteOwner($"site-{site}") { Consents = Consents?[site] },
             }
         );
 

@@ -95,5 +95,5 @@ internal sealed class PlannedSites(TemporaryFolder folder)
         (await Assert.ThrowsAsync<NoAnswerException>(() => RunAsync(plan, announced))).Message;
 
     private PlanParty PartyOf(StudyPlan plan, string name, OwnerTableSource source) =>
-        new(new PlanOffer(plan, name) { IsListed = IsListed }, () => source, minRows: 10);
+        new(new PlanOffer(plan, name) { IsListed = IsListed }, () => source, minRows: 10) { Owner = new(name) };
 }

@@ -186,6 +186,37 @@ public sealed class SubjectTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Question_ThatMayBeSkipped_EndsTheRunWellIfAPartyLeavesOrDeclines(bool isAway)
+    {
+        var end = new NextStep.End(true, "it ends with what it has");
+        var patience = TimeSpan.FromMilliseconds(400);
+        var question = (SubjectQuestion)Ask("sum", 1, 0, 1, 3).Question;
+        var machine = Begin(new NextStep.Ask(question with { IfSkipped = end, Without = new Abandonment(patience, end) }));
+        Gather(machine, 4);
+        List<CoordinatorEffect.Finish> ends = [];
+        Action[] steps =
+        [
+            isAway
+                ? () => Step(machine, new CoordinatorInput.NodeDeparted(Some.Node(3), Some.Incarnation(3)))
+                : () => Say(machine, 3, new NodeMessage.Declined(machine.Round, "it has other things to do")),
+            () => Upload(machine, 1),
+            () => Upload(machine, 0),
+            () => _now += patience,
+            () => Step(machine, new CoordinatorInput.Tick()),
+        ];
+
+        foreach (var step in steps.TakeWhile(_ => ends is []))
+        {
+            step();
+            ends.AddRange(_effects.OfType<CoordinatorEffect.Finish>());
+        }
+
+        Assert.True(Assert.Single(ends).Succeeded);
+    }
+
+    [Theory]
     [InlineData("it is not allowed", "node-3 refused: it is not allowed")]
     [InlineData("its disk failed", null)]
     [InlineData("this node has no keys with the leaders yet", null)]

@@ -120,7 +120,9 @@ internal sealed class ValidationAnalysis : Analysis
                 : new(ScoreMeasures.Slope, [ScoreMeasures.Slope]) { Origin = 1 },
             Method = "Each site also computed the same measures on its own rows",
         };
-        return new SiteAnalysis(sheet, rows => [new OwnGroup(MeasuresAt(rows), SiteAnalysis.ObjectionTo(outcome.Value, study, rows))]);
+        return new SiteAnalysis(sheet, rows => [new OwnGroup(MeasuresAt(rows), ObjectionAt(rows))]);
+
+        string? ObjectionAt(StudyRows rows) => SiteAnalysis.ObjectionTo(outcome.Value, outcome.HasEvents, study, rows);
 
         Measure[] MeasuresAt(StudyRows rows)
         {

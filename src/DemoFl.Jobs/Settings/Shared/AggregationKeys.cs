@@ -1,3 +1,4 @@
+using DemoFl.Privacy;
 using DemoFl.Protocol;
 using static DemoFl.Jobs.JobSetting;
 
@@ -26,6 +27,13 @@ internal static class AggregationKeys
         65_536,
         "minimum number of parties in a sum before it may be revealed; all of them by default in queries other than histogram"
     );
+    public static readonly JobSetting<bool> AllowsTwo = Flag(
+        TwoSites.Key,
+        false,
+        "allow sums over two sites, each of which then learns the other's totals; every owner's policy must set it too. Two parties "
+            + "have two leaders by default"
+    );
+
     public static readonly JobSetting<int> Leaders = Integer(
         "leaders",
         3,
@@ -44,10 +52,11 @@ internal static class AggregationKeys
     public static readonly KeyGroup Group = new(
         "Secure aggregation",
         "concepts/threat-model.md",
-        [Mode, KMin, PartyLossKey.Setting, Leaders, HybridKeys]
+        [Mode, KMin, AllowsTwo, PartyLossKey.Setting, Leaders, HybridKeys]
     )
     {
-        Derive = v => v is { Task.NeedsEveryParty: true, Parties: > 0 } ? [(KMin.Key, $"{v.Task.FewestParties(v)}")] : [],
+        Variants = [JobVariant.Of(TwoSites.Key, "true", "parties=2 k-min=2") with { Label = TwoSites.Key }],
+        Derive = v => [.. Defaults(v)],
         Rules =
         [
             new(
@@ -68,11 +77,40 @@ internal static class AggregationKeys
     /// <summary>The number of parties in a round.</summary>
     public static int Selected(this JobValues v) => (int)Math.Ceiling(v.Parties * v.Fraction);
 
+    /// <summary>The nodes' lowest k-min in a local run, whose user owns all data and consents by writing the job.</summary>
+    public static int LocalFloor(this JobValues v, int floor) => v.Get(AllowsTwo) ? TwoSites.Lowered(floor) : floor;
+
+    private static IEnumerable<(string Key, string Text)> Defaults(JobValues v)
+    {
+        if (v is { Task.NeedsEveryParty: true, Parties: > 0 })
+        {
+            yield return (KMin.Key, $"{v.Task.FewestParties(v)}");
+        }
+
+        if (v.Get(AllowsTwo) && v.Parties == TwoSites.Count && v.Candidates.Length <= TwoSites.Count)
+        {
+            yield return (Leaders.Key, $"{TwoSites.Count}");
+        }
+    }
+
+    /// <summary>Whether a job of two parties fails by the defaults that <see cref="AllowsTwo"/> would change.</summary>
+    private static bool LacksConsentToTwo(JobValues v)
+    {
+        bool failsByK = v.KMin > v.Parties && !v.IsGiven(KMin.Key);
+        bool failsByLeaders = v.Candidates is [] && v.Delivery.Leaders(v.Leaders) > v.Parties && !v.IsGiven(Leaders.Key);
+        return v.Parties == TwoSites.Count && (failsByK || failsByLeaders);
+    }
+
     private static string? TooFew(JobValues v)
     {
         if (!v.Task.HasServer)
         {
             return null;
+        }
+
+        if (LacksConsentToTwo(v))
+        {
+            return $"The job has two sites, so each would learn the other's totals. To accept that, {TwoSites.Remedy}.";
         }
 
         if (v.KMin > v.Parties)
@@ -96,7 +134,10 @@ internal static class AggregationKeys
             : null;
 
     private static string? TooManyLeaders(JobValues v) =>
-        v.Candidates is [] && Math.Min(v.Parties, v.Processes) is var processes && v.Delivery.Leaders(v.Leaders) > processes
+        !LacksConsentToTwo(v)
+        && v.Candidates is []
+        && Math.Min(v.Parties, v.Processes) is var processes
+        && v.Delivery.Leaders(v.Leaders) > processes
             ? $"leaders is {v.Leaders}; one process holds at most one slot, and there are {processes}. "
                 + "Lower leaders, raise processes, or name candidates without data."
             : null;

@@ -18,8 +18,15 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     /// <inheritdoc cref="OwnerTableSource.Purpose"/>
     public string Purpose { get; init; } = "";
 
+    /// <inheritdoc cref="OwnerTableSource.HasTwoSites"/>
+    public bool HasTwoSites { get; init; }
+
     /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
     public Func<string, string?> NameOfSite { get; init; } = _ => null;
+
+    /// <summary>A dataset whose log entries and requests describe this job.</summary>
+    public OwnerTableSource ForJob(OwnerTableSource dataset) =>
+        dataset with { Author = Author, Purpose = Purpose, NameOfSite = NameOfSite, HasTwoSites = HasTwoSites };
 
     public ExactAnswer Answer(RoundOrder order, TablePreparation preparation, Dataset rows, CancellationToken cancellation)
     {
@@ -53,7 +60,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     /// <exception cref="NoAnswerException">An approval is missing, or the filter singles out rows.</exception>
     public TrainTest ReadAdmitted(OwnerTableSource dataset, RunId run, TableTask task, Func<TrainTest> read)
     {
-        var source = dataset with { Author = Author, Purpose = Purpose };
+        var source = ForJob(dataset);
         string text = task.Filter is null ? "training" : $"training where {task.FilterText}";
         new TableAdmission(source, run, text).AdmitModel(task.Schema, task.Filter, CancellationToken.None);
         TrainTest? rows = null;

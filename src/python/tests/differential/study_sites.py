@@ -19,7 +19,7 @@ class Refusal(Exception):
 def ask_sites(host, run, keys, data, members=0):
     """The content of result.json, from a question at level audited."""
     policy = run.parent / "policy.yaml"
-    policy.write_text(f"subjects: [{keys['task']}]\nlevel: audited\n")
+    policy.write_text(f"subjects: [{keys['task']}]\nlevel: audited\nby-site: true\n")
     options = [f"--policy={policy}", f"--min-rows={keys.get('min-rows', 10)}", "--no-log", "--no-book"]
     commands = host.federate(run, {**keys, "level": "audited"}, data, *options, members=members)
     if commands[0].code or not (run / "result.json").exists():
