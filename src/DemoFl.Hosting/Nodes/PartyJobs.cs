@@ -55,6 +55,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
         var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
         {
+            HasTwoSites = offer.HasTwoSites,
             NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
         };
@@ -140,6 +141,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Author = offer.Brief.Author,
             Purpose = offer.Brief.Purpose,
             Filter = offer.Terms.Filter,
+            HasTwoSites = offer.HasTwoSites,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
             IsAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited,
