@@ -44,6 +44,7 @@ nav:
       - guides/experiments.md
       - guides/jobs.md
       - guides/averaging.md
+      - guides/evaluation.md
       - guides/differential-privacy.md
       - guides/robust-aggregation.md
       - guides/compression.md
@@ -105,5 +106,6 @@ nav:
       - develop/compatibility.md
       - develop/formats.md
       - develop/trainers.md
+      - develop/evaluation.md
       - develop/extending.md
       - develop/testing.md

@@ -15,7 +15,7 @@ public sealed class ErrorTableTests
 
         // These need Parquet files or gigabytes of data: tested beside their readers.
         "give all part files the same columns", "exceeds the limit on unpacked size", "rows; use a sample of it",
-        "no file of a run reaches 8 GiB",
+        "no file of a run reaches 8 GiB", "it has 8 GiB or more",
 
         // Settings of the library, which the job's own ranges are within.
         "Epochs is", "BatchSize is", "LearningRate is", "Momentum is", "WeightDecay is", "Proximal is",

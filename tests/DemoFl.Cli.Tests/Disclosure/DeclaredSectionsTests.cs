@@ -21,7 +21,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
     [Fact]
     public void Declarations_OfExactSumsThatAreRevealed_HaveATestHere() =>
         Assert.Equal(
-            ["cox", "histogram", "regression", "statistics", "study", "survival", "table-one", "training", "trees", "validate"],
+            "cox curves evaluate histogram regression statistics study survival table-one training trees validate".Split(' '),
             Declarations.All.Where(d => d is { SumsStaySecret: false, OwnLayout: null }).Select(d => d.Task).Distinct().Order()
         );
 
@@ -102,6 +102,17 @@ public sealed partial class DeclaredSectionsTests : FolderTests
     }
 
     [Fact]
+    public void Evaluation_CountOfContributors_IsDeclared() =>
+        AssertDeclared(
+            "curves-strict",
+            Analytics.Evaluations.ModelCensus.LengthOf(new([], ["dice"], HasCurves: true, 10, 1, "")),
+            (3, "number of sites with each"),
+            (3, "number of examples"),
+            (2, Constant),
+            (1, "only one class")
+        );
+
+    [Fact]
     public void Statistics_EveryKindOfSection_IsDeclared()
     {
         var words = new Dictionary<string, string>
@@ -161,12 +172,13 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["CrossCells"] = ("glm cox", "cell sizes"),
             ["ValidationAnalysis"] = ("validate", "sites with rows"),
             ["ValidatedOutcome"] = ("validate", "cell sizes"),
-            ["ScoreBins"] = ("validate", "histogram of the scores"),
-            ["RiskGroups"] = ("validate", "up to ten groups"),
-            ["RocArea"] = ("validate", "sums of ranks"),
+            ["ClassCurve"] = ("curves", "cell sizes"),
+            ["ScoreBins"] = ("validate curves", "histogram of the scores"),
+            ["RiskGroups"] = ("validate curves", "up to ten groups"),
+            ["RocArea"] = ("validate curves", "sums of ranks"),
             ["Concordance"] = ("validate", "pairs"),
             ["ScoreMeasures"] = ("validate", "errors"),
-            ["Summation"] = ("validate", "calibration fits"),
+            ["Summation"] = ("validate curves", "calibration fits"),
             ["CrossValidation"] = ("validate", "for each fold"),
         };
         var files = Directory

@@ -26,7 +26,8 @@ public sealed class PolicyMatrixTests : FolderTests
     {
         ["servers"] = _ => "another",
         ["runs"] = _ => new string('0', 32),
-        ["models"] = d => d.TrainsWeights ? "cnn" : null,
+        ["models"] = d => d.TrainsWeights || d.Evaluates ? "cnn" : null,
+        ["training"] = d => d.TrainsWeights ? "false" : null,
         ["subjects"] = d => d.IsAllowedByDefault || d.Protection == Protection.Approved ? null : "another",
         ["plans"] = d => d.Protection == Protection.Approved ? "false" : null,
         ["level"] = d =>

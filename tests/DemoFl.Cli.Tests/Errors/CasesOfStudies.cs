@@ -33,6 +33,20 @@ internal static class CasesOfStudies
         ["score is set, and outcome is not. Set it to a column, or to Surv(time, event)."] = f => Validate(f, "--score", "age"),
         ["Task validate needs exactly one of fitted (a model's file), score (an expression) and formula (to cross-validate)."] = f =>
             Validate(f),
+        ["models: {file} does not exist. Name a safetensors file, such as a job's model.safetensors."] = f =>
+            Evaluate(f, $"models={f["none"]}"),
+        ["models: {file}: '{tensor}' is not finite. Export a model whose values are finite."] = f =>
+            Evaluate(f, $"models={NotFinite(f)}"),
+        ["models has two named '{name}'. Name each, as in first=FILE,second=FILE."] = f =>
+            Evaluate(f, "models=a/model,b/model"),
+        ["{key} is set, but task evaluate takes its files from the key models. Name the file there."] = f =>
+            Evaluate(f, "start=m"),
+        ["task evaluate has no level dp and takes no epsilon. Leave them out."] = f =>
+            Evaluate(f, "models=m", "level=dp"),
+        ["level is set, which in task evaluate covers only the curves. Set curves to true, or leave level out."] = f =>
+            Evaluate(f, "models=m", "level=audited"),
+        ["metrics has {name}, which is the name of a pooled measure. Leave it out, or rename it in the trainers."] = f =>
+            Evaluate(f, "models=m", "metrics=n"),
         ["fitted: {file} is not a file of at most {n} MiB. Name a finished job's model."] = f => Validate(f, "--fitted", f["none.json"]),
         [
             "fitted: {file} is neither a fitted formula nor a model with a schema that predicts two classes or a number. "
@@ -73,4 +87,13 @@ internal static class CasesOfStudies
     }
 
     private static string Cohort(TemporaryFolder f) => f.Write("cohort.yaml", $"schema: '{f.Write("schema.json", Schema)}'");
+
+    private static string[] Evaluate(TemporaryFolder folder, params string[] settings) =>
+        ["server", "--port=0", $"--folder={folder["run"]}", "--set=task=evaluate", .. settings.Select(setting => $"--set={setting}")];
+
+    private static string NotFinite(TemporaryFolder folder)
+    {
+        Safetensors.Write(folder["model"], new ParameterLayout([new TensorShape("w", [1])]), [float.NaN]);
+        return folder["model"];
+    }
 }

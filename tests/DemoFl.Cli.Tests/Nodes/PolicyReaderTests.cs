@@ -31,6 +31,7 @@ public sealed class PolicyReaderTests : FolderTests
         { "by-site", ["true", "false"], ["ask", ""] },
         { "two-sites", ["true"], ["2", ""] },
         { "fixed-parties", ["true", "false"], ["wait", ""] },
+        { "training", ["true", "false"], ["never", ""] },
         { "hybrid-keys", ["true", "True", "false"], ["yes", ""] },
         { "max-epsilon", ["0.5", "1000"], ["0", "1001", "-1", "low"] },
         { "max-delta", ["1e-9", "0.01"], ["0", "0.1"] },
@@ -48,7 +49,8 @@ public sealed class PolicyReaderTests : FolderTests
     {
         foreach (string value in good)
         {
-            bool isDefault = (key, value) is ("standardize" or "plans" or "lead", "true") or ("hybrid-keys" or "fixed-parties", "false");
+            bool isDefault =
+                (key, value) is ("standardize" or "training" or "plans" or "lead", "true") or ("hybrid-keys" or "fixed-parties", "false");
             Assert.Equal(isDefault, Read($"{key}: {value}\n") == new OwnerPolicy());
         }
 

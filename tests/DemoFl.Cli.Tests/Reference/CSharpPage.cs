@@ -41,7 +41,7 @@ internal static partial class CSharpPage
     private static readonly (string Title, string Types)[] Topics =
     [
         ("Run, join or host", "Federation JobOptions LocalRunOptions JoinOptions FederationServerOptions"),
-        ("Parties and trainers", "Party TorchParty ModelWeights RoundPlan RoundSummary"),
+        ("Parties and trainers", "Party TorchParty ModelWeights RoundPlan RoundSummary ClassScores"),
         ("Use a service", "FederationClient FederationClientOptions"),
         ("Results", "FederationResult FederationProgress FederationException Diagnostic DiagnosticSeverity DiagnosticAudience"),
         ("Read a job", "JobFile JobFactory JobReference SettingsException"),

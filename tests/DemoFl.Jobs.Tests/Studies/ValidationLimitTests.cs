@@ -48,7 +48,7 @@ public sealed partial class ValidationLimitTests : FolderTests
     [Fact]
     public void Plot_OfProbabilitiesAlone_IsCentredAndBeginsAtZero()
     {
-        string figure = ValidationPlot.Of([], [(0, 0), (0.5, 0.4), (0.9, 0.8)], ("x", "y"));
+        string figure = ValidationPlot.Of([new("", [], [(0, 0), (0.5, 0.4), (0.9, 0.8)])], ("x", "y"));
 
         double[][] lines = [.. Points().Matches(figure).Select(match => Array.ConvertAll(match.Value.Split(',', ' '), Number))];
         double[] axis = lines[0],
