@@ -74,10 +74,10 @@ internal sealed class ClassCurve : Analysis
     /// <summary>The curve's aggregates with that round's sum.</summary>
     public double[][] SumsAfter(long[] sum) => Study.Next is { } round ? [.. Study.State.Sums, round.Decode(sum)] : Study.State.Sums;
 
-    /// <summary>The exact <see cref="Measures"/> of one site. They are undefined unless it has examples in and outside the class.</summary>
+    /// <summary>The exact <see cref="Measures"/> of one site. With one class, its AUC and its fits are undefined.</summary>
     public Measure[] At(ExampleScores? scores)
     {
-        if (scores is null || scores.CountOf(Label) == 0 || scores.CountOf(Label) == scores.Count)
+        if (scores is null)
         {
             return Array.ConvertAll(Measures, pooled => new Measure(pooled.Name, double.NaN));
         }

@@ -17,12 +17,13 @@ internal sealed record ConfusionMatrix(long[][] Least, int Slack)
     {
         bool hasSmallCell = rows.SelectMany(row => row).Any(IsSmall);
 
-        // The examples between the threshold and a group's edge are a cell too, by subtraction.
-        long distance = rows.Sum(row => row[0]);
+        // Each class's examples between the threshold and a group's edge are a cell too, by subtraction.
+        var (others, events) = (rows[0][0], rows[1][0]);
         foreach (var group in groups?.Totals ?? [])
         {
-            distance -= (long)group.Rows;
-            hasSmallCell |= IsSmall(Math.Abs(distance));
+            others -= (long)(group.Rows - group.Observed);
+            events -= (long)group.Observed;
+            hasSmallCell |= IsSmall(Math.Abs(others)) || IsSmall(Math.Abs(events));
         }
 
         return hasSmallCell ? new(Array.ConvertAll(rows, Coarse), minRows - 1) : new(rows, 0);

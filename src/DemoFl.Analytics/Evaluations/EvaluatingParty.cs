@@ -1,6 +1,5 @@
 using System.Text;
 using DemoFl.Analytics.BySite;
-using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 
@@ -41,7 +40,7 @@ internal sealed class EvaluatingParty(SiteOwner owner, OwnerTableSource? source,
         ExactGroup.Require(order, state.Parties is [] ? QueryLevels.PartiesOf(order) : state.Parties, request.MinRows, minRows);
         if (state.Parties is [])
         {
-            Log?.Admit(order, Study.DefaultMinSites);
+            Log?.Admit(order);
             await EvaluateAsync(node, request, cancellation);
             return new BlankAnswer { Book = Log?.Book };
         }
@@ -100,8 +99,10 @@ internal sealed class EvaluatingParty(SiteOwner owner, OwnerTableSource? source,
         }
 
         string terms = $"evaluation: {request.ToJson()}\nsites: {ExactGroup.Of(order)}\n";
-        var consent = SiteOwner.RequestOf(terms, $"{request}", $"Your {own.Sum(sheet => sheet.Rows):N0} validation examples", []);
-        return _release.Answer(order, self, release, [figures.Sheet], new SiteOffer(owner, consent, own, _ => Log?.Book));
+        int examples = own.Sum(sheet => sheet.Rows);
+        var consent = SiteOwner.RequestOf(terms, $"{request}", $"Your {examples:N0} validation examples", []);
+        var offer = new SiteOffer(owner, consent with { Version = $"{examples}" }, own, _ => Log?.RecordOwn(order, own[0], request.MinRows));
+        return _release.Answer(order, self, release, [figures.Sheet], offer);
     }
 
     /// <summary>Keyed by the node's identity and the run, so it tells only whether a restarted node has the same results.</summary>

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -13,13 +14,13 @@ internal sealed class EvaluationLog(OwnerTableSource source)
 
     public OwnerBook Book => _log.Book;
 
-    /// <summary>Asks the owner before a set of sites that is within k of an earlier evaluation's.</summary>
-    public void Admit(RoundOrder order, int minSites)
+    /// <summary>Asks the owner before a set of sites that differs from an earlier evaluation's by one or two.</summary>
+    public void Admit(RoundOrder order)
     {
         _log.Check(order, query: null);
         if (source.AsksOwner)
         {
-            new SiteHistory(source, Book, order).RequireApprovalOf(FitOf(order), columns: [], minSites, trains: false);
+            new SiteHistory(source, Book, order).RequireApprovalOf(FitOf(order), columns: [], Studies.Study.DefaultMinSites, trains: false);
         }
     }
 
@@ -29,12 +30,8 @@ internal sealed class EvaluationLog(OwnerTableSource source)
         var request = state.Request;
         if (_recordedGroup != ExactGroup.Of(order))
         {
-            Admit(order, Math.Max(state.MinSites, Studies.Study.DefaultMinSites));
-            int examples = int.CreateSaturating(results[0].Examples);
-            string level = Declarations.Of(order).NeedsApproval ? "approved" : ProtectionLevel.Audited.Name();
-            var rows = new RowSetSketch(examples, examples, [], []);
-            var question = new LoggedQuestion($"{order.Run}", source.Author, $"{request}", level, request.MinRows, state.Parties, [rows]);
-            ExactGroup.Enter(() => Book.EnterQuestion(question));
+            Admit(order);
+            Enter(order, $"{request}", request.MinRows, int.CreateSaturating(results[0].Examples));
             _recordedGroup = ExactGroup.Of(order);
         }
 
@@ -46,6 +43,21 @@ internal sealed class EvaluationLog(OwnerTableSource source)
 
         var query = new TableQuery(Protection.Audited, $"{request}", request.MinRows, OwnerTable.Of(0, [], salt: 0), [], []);
         _log.Steps.Enter(order, query, state.CurveSteps, state.ToState());
+    }
+
+    /// <summary>Logs the site's own figures before they leave.</summary>
+    public OwnerBook RecordOwn(RoundOrder order, OwnSheet own, int minRows)
+    {
+        Enter(order, EarlierAnswers.BySite(own.Question), minRows, own.Rows);
+        return Book;
+    }
+
+    private void Enter(RoundOrder order, string text, int minRows, int examples)
+    {
+        string level = Declarations.Of(order).NeedsApproval && source.AsksOwner ? "approved" : ProtectionLevel.Audited.Name();
+        var rows = new RowSetSketch(examples, examples, [], []);
+        var question = new LoggedQuestion($"{order.Run}", source.Author, text, level, minRows, QueryLevels.PartiesOf(order), [rows]);
+        ExactGroup.Enter(() => Book.EnterQuestion(question));
     }
 
     private static LoggedFit FitOf(RoundOrder order) => new($"{order.Run}", QueryLevels.PartiesOf(order), IsEvaluation: true);

@@ -31,7 +31,7 @@ internal sealed class EvaluationSheet
 
         Sheet = new SiteSheet("Measures by site", (long)pooled.State.Totals[0][0].Count, [.. _groups.Select(entry => entry.Group)])
         {
-            Forest = _areas is [] ? null : new SiteForest(RocArea.Name, [.. _areas]) { Origin = 0.5 },
+            Forest = _areas is [] ? ForestOfMetric() : new SiteForest(RocArea.Name, [.. _areas]) { Origin = 0.5 },
             HasSiteColumns = _groups.Sum(entry => entry.Group.Pooled.Length) > MaxColumns,
             Method = "Each site also computed the measures exactly on its own examples",
         };
@@ -41,6 +41,8 @@ internal sealed class EvaluationSheet
 
     private int MinRows => _pooled.Request.MinRows;
 
+    private string RareClass => $"fewer than {MinRows} of your examples are in a class, or outside it";
+
     public OwnSheet Of(SiteResult[] results) =>
         new($"{_pooled.Request}", int.CreateSaturating(results[0].Examples), [.. _groups.Select(entry => entry.Own(results))])
         {
@@ -48,6 +50,14 @@ internal sealed class EvaluationSheet
         };
 
     private bool IsSmall(double count) => count > 0 && count < MinRows;
+
+    /// <summary>The job's first metric, or else the accuracy, or else the loss.</summary>
+    private SiteForest ForestOfMetric()
+    {
+        string[] shown = [.. _pooled.Request.FigureNames.Where((_, figure) => _pooled.State.Census[0].IsShown[figure])];
+        string name = _pooled.Request.Metrics.Intersect(shown).FirstOrDefault(shown[^1]);
+        return new SiteForest(name, [.. _pooled.Request.Models.Select((_, model) => _pooled.NameOf(name, model))]);
+    }
 
     private void AddFigure(int model, int figure)
     {
@@ -57,7 +67,15 @@ internal sealed class EvaluationSheet
         OwnGroup Own(SiteResult[] results)
         {
             var own = results[model].Figures[figure];
-            return new OwnGroup([new(name, own.Value)], IsSmall(own.Count) ? $"your trainer's count for it is below {MinRows}" : null);
+            string? objection = IsSmall(own.Count) ? $"your trainer's count for it is below {MinRows}" : null;
+
+            // A model that predicts only the frequent class has as many errors as there are other examples.
+            if (results[model].Scores is { } scores && IsSmall(scores.Count - Enumerable.Range(0, scores.Classes).Max(scores.CountOf)))
+            {
+                objection = RareClass;
+            }
+
+            return new OwnGroup([new(name, own.Value)], objection);
         }
     }
 
@@ -75,8 +93,8 @@ internal sealed class EvaluationSheet
         {
             var scores = results[curve.Model].Scores;
             int inClass = scores?.CountOf(curve.Label) ?? 0;
-            bool isRare = scores is not null && Math.Min(inClass, scores.Count - inClass) < MinRows;
-            return new OwnGroup(Named(curve.At(scores)), isRare ? $"fewer than {MinRows} of your examples are in a class, or outside it" : null);
+            bool isRare = scores is not null && IsSmall(Math.Min(inClass, scores.Count - inClass));
+            return new OwnGroup(Named(curve.At(scores)), isRare ? RareClass : null);
         }
     }
 }

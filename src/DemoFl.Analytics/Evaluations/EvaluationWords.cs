@@ -27,7 +27,8 @@ internal sealed class EvaluationWords(PooledEvaluation pooled)
                 + "histogram of the scores, and its 95 % confidence interval approximated DeLong's on the logit scale";
             yield return "ROC and calibration curves used tenths of the examples by score, merged where a cell was too small, and average "
                 + "precision was bounded over all orders within those groups";
-            yield return "Calibration slope and intercept came from logistic regressions on the predicted log odds";
+            yield return "Calibration slope and intercept came from logistic regressions on the predicted log odds, of which any "
+                + "excess over ±27.6 was compressed logarithmically";
         }
 
         if (Request.HasCurves)

@@ -17,7 +17,7 @@ internal static class EvaluationDeclarations
     {
         Title = "Evaluating your own model",
         Server = Totals,
-        Result = "the pooled loss, accuracy and metrics",
+        Result = $"the pooled loss, accuracy and metrics; {StudyDeclarations.BySite}",
         Caveat = ChosenModel,
         Evaluates = true,
         IsLogged = true,
@@ -31,7 +31,9 @@ internal static class EvaluationDeclarations
             + "grid, which it does not store; and for each class a histogram of the scores without labels, in bins of at least m examples, "
             + "labels and predictions in up to ten groups, sums of ranks and errors, and those of the calibration fits",
         Parties = "the same without what the server does not store; each also computes its own figures",
-        Result = "the pooled measures, labels and predictions in up to ten groups, and the confusion matrix, as ranges if a cell is small",
+        Result =
+            "the pooled measures, labels and predictions in up to ten groups, and the confusion matrix, as ranges if a cell is small; "
+            + StudyDeclarations.BySite,
         Caveat = $"{ChosenModel} Minimum counts refer to examples, and not to persons.",
         Evaluates = true,
     };

@@ -17,7 +17,7 @@ internal static class StudyDeclarations
 
     private const string Sizes = $"{Rows}, and the sums of a propensity model and of its balance within sites, if there is one";
 
-    private const string BySite = "with by-site and every owner's consent, also each site's own figures";
+    public const string BySite = "with by-site and every owner's consent, also each site's own figures";
 
     private const string Differences = "sums of squares that test whether sites differ";
 

@@ -146,7 +146,8 @@ class TrainerService:
         self._states.note_commit(request.last_run, request.last_model_sha256)
         if not (job.only_evaluates or trains(self._trainer)):
             raise JobRefused(ONLY_EVALUATES)
-        self._states.begin(self._stateful, request.run, self._origin_of(request.start_sha256), job.only_evaluates)
+        start = request.start_sha256 if job.only_evaluates else self._origin_of(request.start_sha256)
+        self._states.begin(self._stateful, request.run, start, job.only_evaluates)
         shapes = self._trainer.describe(job)
         resolve_again(self._trainer)
         resolve_again(self._stateful)

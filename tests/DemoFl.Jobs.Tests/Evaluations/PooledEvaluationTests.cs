@@ -29,7 +29,7 @@ public sealed class PooledEvaluationTests
     }
 
     [Fact]
-    public async Task SiteWithOneClass_CountsInThePooledAuc_AndWithholdsThoseOfAllSites()
+    public async Task SiteWithOneClass_CountsInThePooledAuc_AndHasNoneOfItsOwn()
     {
         (uint Label, double Score)[][] sites = [Drawn(1), Drawn(2), [.. Drawn(3).Where(example => example.Label == 0)]];
         await RunAsync([.. sites.Select(ResultOf)]);
@@ -37,8 +37,16 @@ public sealed class PooledEvaluationTests
         var byClass = sites.SelectMany(site => site).ToLookup(example => example.Label, example => example.Score);
         Assert.Equal(byClass[1].Average(high => byClass[0].Average(low => high > low ? 1 : 0)), (double)RowOf("AUC")[3]!, 0.002);
         Assert.Contains(Result.Diagnostics, found => found.Is(EvaluationCodes.SiteHasOneClass));
-        var withheld = Result.Tables.Single(table => table.Name == "by-site").Rows.Where(row => row[^1] is true).Select(row => row[1]);
-        Assert.Equal((3, 0), (withheld.Count(name => name is "AUC"), withheld.Count(name => name is "loss")));
+        var undefined = BySite.Where(row => row[2] is double.NaN).Select(row => $"{row[0]} {row[1]}");
+        Assert.Equal(["site-2 AUC", "site-2 calibration slope", "site-2 calibration intercept"], undefined);
+    }
+
+    [Fact]
+    public async Task SiteWithThreeEvents_WithholdsAllButTheNumbersOfExamples()
+    {
+        await RunAsync([ResultOf(Drawn(1)), ResultOf(Drawn(2)), ResultOf([.. Drawn(3).Where((example, i) => example.Label == 0 || i < 6)])]);
+
+        Assert.All(BySite, row => Assert.Equal(row[0] is not SiteReport.Pooled && row[1] is not "n", row[^1]));
     }
 
     [Fact]
@@ -102,6 +110,16 @@ public sealed class PooledEvaluationTests
         }
     }
 
+    [Theory]
+    [InlineData(21, 9)]
+    [InlineData(30, 0)]
+    public void Confusion_WithFewEventsBesideAGroupsEdge_HasRanges(int missed, int slack)
+    {
+        var groups = new Analytics.Studies.RiskGroups(null!, [], [(100, 20, 0), (100, 50, 0)]);
+
+        Assert.Equal(slack, ConfusionMatrix.Of([[110, 20], [missed, 70 - missed]], minRows: 10, groups).Slack);
+    }
+
     [Fact]
     public void Training_WithAMetricNamedLikeAnAuc_GetsANote()
     {
@@ -109,6 +127,8 @@ public sealed class PooledEvaluationTests
 
         Assert.Equal(["auc", "val_AUROC", "rocAuc", "average_precision"], job.Task.Diagnostics(job).Select(found => found.Subject));
     }
+
+    private IEnumerable<object?[]> BySite => Result.Tables.Single(table => table.Name == "by-site").Rows;
 
     private TaskResult Result => EvaluationReport.Of(_state);
 

@@ -73,7 +73,7 @@ def delong_error(truth, scores):
 
 
 def compared(case, tables):
-    """For each curve: the AUC's error, the ratio of its standard error to DeLong's, the bounds' width, and the names of failed checks."""
+    """For each curve: the errors of the AUC and of DeLong's standard error, the bounds' width, and the names of failed checks."""
     labels, scores, name = np.concatenate(case.labels), np.concatenate(case.scores).astype(float), f"seed {case.seed}"
     if scores.ndim == 2:
         risks, predicted = dict(enumerate(special.softmax(scores, axis=1).T)), scores.argmax(1)
@@ -94,7 +94,7 @@ def compared(case, tables):
             "Brier score": abs(own.estimate["Brier score"] - metrics.brier_score_loss(truth, risk)) < 1e-9,
             "confusion matrix": ((cells.low <= counts) & (counts <= cells.high)).all()}
         failed = [check for check, holds in checks.items() if not holds]
-        yield error, own["std. error"]["AUC"] / delong_error(truth, ranked), bounds.high - bounds.low, failed
+        yield error, abs(own["std. error"]["AUC"] - delong_error(truth, ranked)), bounds.high - bounds.low, failed
 
 
 def check(draws, level):
@@ -109,10 +109,10 @@ def check(draws, level):
                     failures += 1
                     print(f"FAILED seed {case.seed} ({case.kind}): {', '.join(failed)}; the AUC is off by {numbers[0]:.5f}", flush=True)
     for kind, rows in figures.items():
-        errors, ratios, widths = np.array(rows).T
+        errors, of_delong, widths = np.array(rows).T
         print(
             f"{level}, {kind}: {len(rows)} curves, {np.isnan(errors).sum()} withheld; AUC off by at most {np.nanmax(errors):.5f}; standard "
-            f"error {np.nanmin(ratios):.2f} to {np.nanmax(ratios):.2f} times DeLong's; median width of the bounds {np.nanmedian(widths):.3f}")
+            f"error by {np.nanmax(of_delong):.5f}; median width of the bounds {np.nanmedian(widths):.3f}")
     return failures
 
 
