@@ -6,7 +6,7 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Analytics.Evaluations;
 
-/// <summary>One evaluation job's entries in the disclosure log of a trainer's data. A refusal is a <see cref="NoAnswerException"/>.</summary>
+/// <summary>An evaluation's entries in the disclosure log of a trainer's data. A refusal is a <see cref="NoAnswerException"/>.</summary>
 internal sealed class EvaluationLog(OwnerTableSource source)
 {
     private readonly QueryLog _log = new(source);

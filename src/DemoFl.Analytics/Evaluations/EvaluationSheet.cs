@@ -79,7 +79,7 @@ internal sealed class EvaluationSheet
         }
     }
 
-    /// <summary>Several classes have only their AUCs, because the calibration of the others would describe a class that is withheld.</summary>
+    /// <summary>Several classes have only their AUCs, because the calibration of the others would describe a withheld class.</summary>
     private void AddCurve(ClassCurve curve, int measures)
     {
         var pooled = Named(curve.Measures);

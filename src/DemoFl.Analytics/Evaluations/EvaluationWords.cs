@@ -23,8 +23,8 @@ internal sealed class EvaluationWords(PooledEvaluation pooled)
         if (HasCurves)
         {
             string classes = State.Census[0].Classes == 2 ? $"class {pooled.ClassName(0, 1)}" : "each class against the rest";
-            yield return $"The area under the ROC curve (AUC) of {classes} compared examples across sites, by ranks interpolated in a pooled "
-                + "histogram of the scores, and its 95 % confidence interval approximated DeLong's on the logit scale";
+            yield return $"The area under the ROC curve (AUC) of {classes} compared examples across sites, by ranks interpolated in a "
+                + "pooled histogram of the scores, and its 95 % confidence interval approximated DeLong's on the logit scale";
             yield return "ROC and calibration curves used tenths of the examples by score, merged where a cell was too small, and average "
                 + "precision was bounded over all orders within those groups";
             yield return "Calibration slope and intercept came from logistic regressions on the predicted log odds, of which any "

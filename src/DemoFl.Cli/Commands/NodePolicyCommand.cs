@@ -130,8 +130,9 @@ internal static class NodePolicyCommand
     /// <summary>The node's options without which it refuses a job that the policy does not rule out.</summary>
     private static IEnumerable<string> OptionsFor(JobValues job, OwnerPolicy policy)
     {
-        bool isPlan = job.Task.DeclarationOf(job).Protection == Protection.Approved;
-        if (job.Task.HasServer && !isPlan && policy.Subjects is null && job.Task.ConsentFor(job) is { } task)
+        var declared = job.Task.DeclarationOf(job);
+        bool isByName = declared is { Protection: not Protection.Approved, NeedsApproval: false, IsAllowedByDefault: false };
+        if (job.Task.HasServer && isByName && policy.Subjects is null && job.Task.ConsentFor(job) is { } task)
         {
             yield return $"{Flags.Allow} {task}";
         }

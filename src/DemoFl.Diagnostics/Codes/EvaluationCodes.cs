@@ -32,7 +32,7 @@ internal static class EvaluationCodes
     public static readonly DiagnosticCode SiteHasOneClass = new(
         "site-has-one-class",
         Analyst,
-        "All validation examples of a site are of one class. It has no AUC of its own, and the pooled AUC also rewards telling sites apart.",
+        "All validation examples of a site have one class. It has no AUC of its own, and the pooled AUC also rewards telling sites apart.",
         "Check that the site's labels are as intended."
     )
     {

@@ -234,8 +234,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         && !AllowedByName.Contains(declared.Task)
         && Latch.IsSet(Dataset)
             ? new PartyRefusal(
-                $"this node joined a job with an epsilon, and the server now {(declared.Evaluates ? "evaluates" : "trains")} without noise; "
-                    + $"start the node with --allow {declared.Task} to accept that",
+                $"this node joined a job with an epsilon, and the server now {(declared.Evaluates ? "evaluates" : "trains")} "
+                    + $"without noise; start the node with --allow {declared.Task} to accept that",
                 $"it joined a job with an epsilon, and its owner has not allowed '{declared.Task}' without one"
             )
             : null;

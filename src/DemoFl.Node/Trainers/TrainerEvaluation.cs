@@ -3,7 +3,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Node.Trainers;
 
-/// <summary>Has a node's trainer validate one model of an evaluation job, by the calls that a training job's evaluation round makes.</summary>
+/// <summary>Has a node's trainer validate one model of an evaluation job, by the calls of training's evaluation rounds.</summary>
 internal sealed class TrainerEvaluation(NodeOptions node, JobTerms job, RoundOrder order, EvaluationRequest request)
 {
     /// <exception cref="NoAnswerException">The model does not fit, or its figures cannot be used.</exception>
@@ -26,7 +26,8 @@ internal sealed class TrainerEvaluation(NodeOptions node, JobTerms job, RoundOrd
         {
             DiagnosticSink.Report(NodeCodes.AnswerFailed.Of(name, $"the model '{name}' does not fit: {objection}").Within(node.Name));
             throw new NoAnswerException(
-                $"the model '{name}' does not fit its trainer, as with other tensors, classes or frozen weights; its own output has the details"
+                $"the model '{name}' does not fit its trainer, as with other tensors, classes or frozen weights; "
+                    + "its own output has the details"
             );
         }
 
