@@ -7,12 +7,12 @@ namespace DemoFl.Coordinator;
 internal static class JobAnnouncement
 {
     /// <summary>An approval is bound to the whole announcement, so the default of a key that release 4 lacks must not change it.</summary>
-    private static readonly string[] UnusedKeys = ["candidates=none", "on-party-lost=auto"];
+    private static readonly string[] UnusedKeys = ["by-site=false", "candidates=none", "on-party-lost=auto", "two-sites=false"];
 
     /// <summary>These name files and processes of the server.</summary>
     private static readonly string[] ServerKeys = ["data", "schema", "start", "strategy"];
 
-    private static readonly string[] RecoveryKeys = ["candidates", "on-leader-lost", "parties"];
+    private static readonly string[] PlanKeys = ["by-site", "candidates", "on-leader-lost", "parties"];
 
     public static V1.Job Of(Job job, bool withBrief, bool withSettings)
     {
@@ -70,8 +70,8 @@ internal static class JobAnnouncement
 
     private static V1.JobBrief BriefOf(Job job, bool withSettings)
     {
-        // Every owner reviews a plan, and its request states the job's guarantee.
-        string[] ofPlans = job.Description.Plan.Length > 0 ? RecoveryKeys : [];
+        // Every owner reviews a plan, and its request states the job's guarantee. With by-site, a second request comes with it.
+        string[] ofPlans = job.Description.Plan.Length > 0 ? PlanKeys : [];
         var settings = job
             .Settings.Where(s => withSettings ? !ServerKeys.Contains(s.Key) : ofPlans.Contains(s.Key))
             .Select(s => $"{s.Key}={s.Value}")

@@ -38,6 +38,7 @@ public sealed class JobFileTests : FolderTests
             { "tenure", ["0", "1", "1000000"], ["-1", "1000001", "never"] },
             { "on-leader-lost", ["reseal", "abort"], ["ignore", "Reseal"] },
             { "on-party-lost", ["auto", "wait", "continue"], ["", "abort"] },
+            { "two-sites", ["true", "false"], ["", "2"] },
             { "hybrid-keys", ["true", "false"], ["", "yes", "1"] },
             { "heartbeat", ["50ms", "1m", "0.5s"], ["49ms", "61s", "500"] },
             { "missed-beats", ["1", "100"], ["0", "101"] },

@@ -63,7 +63,10 @@ internal sealed record SiteAnalysis(SiteSheet Sheet, Func<StudyRows, OwnGroup[]>
 
     /// <summary>The objection to cells of which one has too few of a site's persons, or null.</summary>
     private static string? TooFew(Study study, IEnumerable<long> cells, string predicate) =>
-        cells.Any(persons => persons < study.MinRows) ? $"fewer than {study.MinRows} of your persons {predicate}" : null;
+        cells.Any(persons => persons < study.MinRows) ? $"too few of your persons {predicate} ({MinimumOf(study)})" : null;
+
+    private static string MinimumOf(Study study) =>
+        $"at least {study.MinRows} are required{(study.Cohort.Unit is { } unit ? $", counting each '{unit.Name}' once" : "")}";
 
     private static Measure[] Undefined(Measure[] figures) => Array.ConvertAll(figures, figure => new Measure(figure.Name, double.NaN));
 

@@ -103,7 +103,7 @@ internal static class NodePolicyCommand
             Write(output, path, job ?? "The job", settings, refusals, unknown);
             if (options is not [])
             {
-                output.WriteLine($"The policy gives no consent to it, so the node takes part only with {string.Join(' ', options)}.");
+                output.WriteLine($"The policy alone does not suffice: the node takes part only with {string.Join(' ', options)}.");
             }
 
             if (values is not null && policy.Columns is { } allowed && PlannedColumns(values).Except(allowed).ToArray() is [_, ..] omitted)
@@ -130,10 +130,16 @@ internal static class NodePolicyCommand
     /// <summary>The node's options without which it refuses a job that the policy does not rule out.</summary>
     private static IEnumerable<string> OptionsFor(JobValues job, OwnerPolicy policy)
     {
-        bool isPlan = job.Task.DeclarationOf(job).Protection == Protection.Approved;
-        if (job.Task.HasServer && !isPlan && policy.Subjects is null && job.Task.ConsentFor(job) is { } task)
+        var declared = job.Task.DeclarationOf(job);
+        bool needsName = declared is { IsAllowedByDefault: false, Protection: not Protection.Approved };
+        if (job.Task.HasServer && needsName && policy.Subjects is null && job.Task.ConsentFor(job) is { } task)
         {
             yield return $"{Flags.Allow} {task}";
+        }
+
+        if (declared.IsLogged && !job.IsPrivate && job.Get(TreeKeys.MinRows) is < SmallestCount.Usual and int minRows)
+        {
+            yield return $"{Flags.MinRows} {minRows}";
         }
 
         if (job.Task.HasServer && !job.Delivery.HasLeaders && policy.Layouts is null)

@@ -54,9 +54,11 @@ public sealed class PolicyCheckTests : FolderTests
     public async Task Check_JobOfTwoSites_AppliesTheNodesFloorToo(string policy, string floor, string verdict) =>
         Assert.Contains(verdict, (await CheckAsync(policy, "--set", "two-sites=true", "--min-k", floor)).Output, StringComparison.Ordinal);
 
-    [Fact]
-    public async Task Check_JobThatNeedsAnOption_NamesIt() => Assert.Contains(
-        "only with --allow-plain", (await CheckAsync("min-k: 3", "--set", "layout=plain")).Output, StringComparison.Ordinal);
+    [Theory]
+    [InlineData("--set=layout=plain", "only with --allow-plain.")]
+    [InlineData("--set=task=table-one --set=schema=s.json --set=min-rows=2", "only with --allow table-one --min-rows 2.")]
+    public async Task Check_JobThatNeedsOptions_NamesThem(string job, string options) =>
+        Assert.Contains(options, (await CheckAsync("min-k: 3", job.Split(' '))).Output, StringComparison.Ordinal);
 
     [Fact]
     public async Task Check_JobBySetAlone_IsJudged() =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
@@ -179,6 +180,8 @@ public sealed class BySiteTests : FolderTests
         var sites = new PlannedSites(Folder);
         sites.Hospitals.Rows[0].RemoveRange(0, 30);
         sites.Decide(Plan);
+        var filedEarly = PlanSheets.RequestOf(sites.PlanOf(Plan), sites.Request(Plan, site: 0).Version, parties: "");
+        new SiteOwner("north").Of(sites.Hospitals.SourceOf(0)).Decide(filedEarly);
 
         Assert.Single((await sites.RunAsync(Plan)).Diagnostics, found => found.Is(StudyCodes.SiteFiguresMissing));
         foreach (var approvals in Enumerable.Range(0, 4).Select(site => sites.Hospitals.SourceOf(site).Approvals))

@@ -28,8 +28,8 @@ internal static class ForestPlot
         to = Math.Max(to, ticks.Where(tick => tick > 0).DefaultIfEmpty().Min());
         int bottom = RowHeight * (lines.Length + 1);
         var canvas = new SvgCanvas("Forest plot", bottom + 50);
-        string measure = Prose.Capitalised(ratio ?? axis);
-        canvas.Axis(Left, Right, bottom, ticks.Where(t => t >= from && t <= to).Select(t => (X(t), Shown(t))), $"{measure} (95 % CI)");
+        string measure = Prose.Capitalised(ratio ?? axis) + (Array.TrueForAll(drawn, c => double.IsNaN(c.Low)) ? "" : " (95 % CI)");
+        canvas.Axis(Left, Right, bottom, ticks.Where(t => t >= from && t <= to).Select(t => (X(t), Shown(t))), measure);
         canvas.Line([(X(0), RowHeight / 2), (X(0), bottom)], width: 0.5);
         foreach (var (index, line) in lines.Index())
         {

@@ -42,7 +42,11 @@ for (file in list.files(folder, "^[0-9]+[.]csv$")) {
   estimate("robust", "coefficient of x", coef(fit)["x"], sum(influence^2))
   if (!is.null(rows$time)) {
     fit <- coxph(Surv(time, y) ~ x + z + g, rows, control = coxph.control(eps = 1e-11, iter.max = 50))
-    estimate("cox", "coefficient of x", coef(fit)["x"], vcov(fit)["x", "x"])
+    # If the terms order all events perfectly, there is no maximum, and R only warns.
+    known <- if (fit$loglik[2] < -1e-6) 1 else NA
+    estimate("cox", "coefficient of x", known * coef(fit)["x"], known * vcov(fit)["x", "x"])
+    fit <- coxph(Surv(time, y) ~ x, rows, control = coxph.control(eps = 1e-11))
+    estimate("crude", "coefficient of x", coef(fit), vcov(fit))
     pairs <- concordance(Surv(time, y) ~ x, rows, reverse = TRUE)
     estimate("concordance", "C-index", pairs$concordance, pairs$var)
   }

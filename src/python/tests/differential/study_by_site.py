@@ -21,6 +21,7 @@ QUESTIONS = {
     "robust": {"task": "regression", "formula": "y ~ x + g", "robust": "true"},
     "score": {"task": "validate", "score": "1 / (1 + exp(3 - x / 20))", "outcome": "y"},
     "cox": {"task": "cox", "formula": "Surv(time, y) ~ x + z + g"},
+    "crude": {"task": "cox", "formula": "Surv(time, y) ~ x"},
     "concordance": {"task": "validate", "score": "x", "score-type": "points", "outcome": "Surv(time, y)"},
 }
 HOSPITALS = {"cleveland.csv": ",", "hungarian.csv": ";", "long-beach.csv": ",", "switzerland.txt": "\t"}
