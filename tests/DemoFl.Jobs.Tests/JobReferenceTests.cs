@@ -103,6 +103,10 @@ public sealed class JobReferenceTests
                     (string[])["2", "a", "a, b.c", "", "-1", "a,", "../a"],
                     t => Assert.Equal(Regex.IsMatch(t, property["pattern"]!.GetValue<string>()), Accepts(key, t)));
                 break;
+            case var _ when key == "models":
+                Assert.True(Accepts(key, "a,b,c,d,e,f,g,last=h"));
+                Assert.False(Accepts(key, "a,b,c,d,e,f,g,h,i") || Accepts(key, ""));
+                break;
             case var _ when key is "sites" or "candidates":
                 Assert.True(Accepts(key, $"a, {new string('x', 63)}"));
                 Assert.False(Accepts(key, new string('x', 64)) || Accepts(key, ""));

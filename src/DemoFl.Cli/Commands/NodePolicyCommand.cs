@@ -103,7 +103,7 @@ internal static class NodePolicyCommand
             Write(output, path, job ?? "The job", settings, refusals, unknown);
             if (options is not [])
             {
-                output.WriteLine($"The policy gives no consent to it, so the node takes part only with {string.Join(' ', options)}.");
+                output.WriteLine($"The policy alone does not suffice: the node takes part only with {string.Join(' ', options)}.");
             }
 
             if (values is not null && policy.Columns is { } allowed && PlannedColumns(values).Except(allowed).ToArray() is [_, ..] omitted)
@@ -131,10 +131,15 @@ internal static class NodePolicyCommand
     private static IEnumerable<string> OptionsFor(JobValues job, OwnerPolicy policy)
     {
         var declared = job.Task.DeclarationOf(job);
-        bool isByName = declared is { Protection: not Protection.Approved, NeedsApproval: false, IsAllowedByDefault: false };
-        if (job.Task.HasServer && isByName && policy.Subjects is null && job.Task.ConsentFor(job) is { } task)
+        bool needsName = declared is { IsAllowedByDefault: false, NeedsApproval: false, Protection: not Protection.Approved };
+        if (job.Task.HasServer && needsName && policy.Subjects is null && job.Task.ConsentFor(job) is { } task)
         {
             yield return $"{Flags.Allow} {task}";
+        }
+
+        if (declared.IsLogged && !job.IsPrivate && job.Get(TreeKeys.MinRows) is < SmallestCount.Usual and int minRows)
+        {
+            yield return $"{Flags.MinRows} {minRows}";
         }
 
         if (job.Task.HasServer && !job.Delivery.HasLeaders && policy.Layouts is null)
