@@ -61,6 +61,23 @@ def test_steps_with_the_modules_scheduler_equal_a_plain_loop(package, capfd, cap
     assert capfd.readouterr() == ("", "") and caplog.text == warned() == ""
 
 
+def test_a_module_that_only_evaluates_gives_the_scores_of_all_batches():
+    def validation_step(self, batch):
+        logits = self(batch[0])
+        return {"loss": F.cross_entropy(logits, batch[1]), "scores": demofl.Scores(batch[1], logits=logits)}
+
+    model = module(nn.Linear(3, 2), validation_step=validation_step)
+    before = model.net.weight.clone()
+    trainer = LightningTrainer(model, None, holdout=PAIRS)
+    shapes = trainer.describe(demofl.Job("a", "external", {}, only_evaluates=True))
+    ones = {name: torch.ones(shape).numpy() for name, shape in shapes.items()}
+
+    scores = trainer.evaluate(ones, plan(batch_size=5, only_evaluates=True, wants_scores=True)).scores
+
+    assert scores._values[:, 1] == pytest.approx(X.sum(1).numpy() + 1, abs=1e-6) and scores._labels.tolist() == Y.tolist()
+    assert torch.equal(model.net.weight, before)
+
+
 def test_epochs_drop_a_single_example_before_a_batch_norm_and_keep_local_tensors():
     model = module(normed())
     state = plain_loop(model, [(X[:11], Y[:11])])
