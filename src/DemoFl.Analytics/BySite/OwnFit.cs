@@ -55,13 +55,16 @@ internal sealed class OwnFit
 
     /// <summary>The rows that inform them. Each stratum spends one on its intercept.</summary>
     public int ComparedRows =>
-        _strata.Length > 1 ? _strata.Where(stratum => _model.IsInformative(_rows, stratum)).Sum(stratum => stratum.Length - 1) : _rows.Count;
+        _strata.Length > 1
+            ? _strata.Where(stratum => _model.IsInformative(_rows, stratum)).Sum(stratum => stratum.Length - 1)
+            : _rows.Count;
 
     public bool IsDominated { get; private set; }
 
     /// <summary>Its values are NaN if the site cannot estimate it.</summary>
     public Coefficient EstimateOf(RowExpression column) =>
-        _estimates.GetValueOrDefault(column.Key) ?? new(column.Name, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN);
+        _estimates.GetValueOrDefault(column.Key)
+        ?? new(column.Name, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN);
 
     /// <summary>The columns that neither the strata nor the preceding columns determine, by Gram-Schmidt on the rows.</summary>
     private RowExpression[] Independent(RowExpression[] columns)

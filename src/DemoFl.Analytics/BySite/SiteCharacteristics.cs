@@ -14,7 +14,8 @@ internal sealed class SiteCharacteristics(Study study, RowExpression[] by)
     public void Add(RowExpression number, GroupMoments pooled)
     {
         string format = TableOneLayout.FormatOf(pooled);
-        FigureLine line = new($"{study.Labels.Of(number)}, mean (SD)", own => own[0].Value == 0 ? "-" : $"{Fixed(own[1])} ({Fixed(own[2])})");
+        string label = $"{study.Labels.Of(number)}, mean (SD)";
+        FigureLine line = new(label, own => own[0].Value == 0 ? "-" : $"{Fixed(own[1])} ({Fixed(own[2])})");
         Add(number, FiguresOf(number, pooled, study.Rows), [line]);
 
         string Fixed(Measure figure) => figure.Value.ToString(format, CultureInfo.InvariantCulture);

@@ -38,7 +38,7 @@ internal sealed class SiteEstimates(FittedModel model, ExposureEffect effect)
 
     private Measure[] FiguresOf(string name, Coefficient estimate)
     {
-        var coefficient = new Measure($"coefficient of {name}", estimate.Value, estimate.Error) { Low = estimate.Low, High = estimate.High };
+        Measure coefficient = new($"coefficient of {name}", estimate.Value, estimate.Error) { Low = estimate.Low, High = estimate.High };
         var ratio = new Measure($"{model.Ratio} of {name}", Math.Exp(estimate.Value))
         {
             Low = Math.Exp(estimate.Low),

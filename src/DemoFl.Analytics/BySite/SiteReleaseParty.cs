@@ -75,7 +75,8 @@ internal sealed class SiteReleaseParty
     private static ExactAnswer WithoutFigures(RoundOrder order, NodeId self, SiteRelease release, SiteSheet[] sheets, SiteReply reply)
     {
         var places = PlacesOf(order, release, sheets);
-        long[] words = release.Replies is [] ? places.WriteConsent(order.Participants.IndexOf(self), reply) : SitePlaces.Filler(order.Length);
+        int place = order.Participants.IndexOf(self);
+        long[] words = release.Replies is [] ? places.WriteConsent(place, reply) : SitePlaces.Filler(order.Length);
         return new ExactAnswer(words) { Exemption = LogExemption.NoData };
     }
 

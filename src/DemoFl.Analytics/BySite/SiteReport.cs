@@ -7,7 +7,7 @@ namespace DemoFl.Analytics.BySite;
 internal sealed class SiteReport
 {
     /// <summary>No node can have this name.</summary>
-    public const string Pooled = "All sites";
+    private const string Pooled = "All sites";
 
     private const string Undefined =
         "A site's figure is undefined if its rows do not determine it, as when it has only one class or group, "
@@ -144,9 +144,10 @@ internal sealed class SiteReport
             foreach (var (index, pooled) in group.Pooled.Index().Where(figure => forest.Figures.Contains(figure.Item.Name)))
             {
                 lines.Add(new ModelLine(forest.IsRatio ? group.Name : pooled.Name));
-                foreach (var (name, own) in _names.Zip(figures, (name, all) => (name, all![index])))
+                foreach (var (site, name) in _names.Index())
                 {
-                    lines.Add(new ModelLine($"  {name}") { Column = estimates.Count, IsPooled = name == Pooled });
+                    var own = figures[site]![index];
+                    lines.Add(new ModelLine($"  {name}") { Column = estimates.Count, IsPooled = site == _names.Length - 1 });
                     var (value, low, high) = (own.Value - forest.Origin, own.Low - forest.Origin, own.High - forest.Origin);
                     estimates.Add(new Coefficient(name, value, own.Error, double.NaN, double.NaN, low, high));
                 }

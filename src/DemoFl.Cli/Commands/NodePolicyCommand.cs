@@ -137,7 +137,8 @@ internal static class NodePolicyCommand
             yield return $"{Flags.Allow} {task}";
         }
 
-        if (declared.IsLogged && !job.IsPrivate && job.Get(TreeKeys.MinRows) is < SmallestCount.Usual and int minRows)
+        if (declared is { IsLogged: true, Protection: not Protection.Dp }
+            && job.Get(TreeKeys.MinRows) is < SmallestCount.Usual and int minRows)
         {
             yield return $"{Flags.MinRows} {minRows}";
         }

@@ -50,7 +50,8 @@ internal static class LocalParties
         {
             throw new CliException(
                 "Secure aggregation needs three parties: of two, each can subtract its own update from the sum. "
-                    + $"Add parties, or to accept two, set `{TwoSites.Key}: true` in the job. Separate nodes also need it in their policies."
+                    + $"Add parties, or to accept two, set `{TwoSites.Key}: true` in the job. "
+                    + "Separate nodes also need it in their policies."
             );
         }
 

@@ -17,7 +17,7 @@ public sealed class ReferenceTests
         | `level` | no job at `audited` |
         | `max-epsilon`, `max-delta` | jobs with noise up to a total epsilon of 10, at a delta of 0.00001 |
         | `layouts` | `plain` only with `--allow-plain` |
-        | `min-k`, `min-leaders` | at least three parties and two leaders, unless you set `two-sites`, or lower `--min-k` or `--min-leaders` |
+        | `min-k`, `min-leaders` | at least three parties and two leaders, unless `two-sites`, `--min-k` or `--min-leaders` lowers that |
 
         The other keys set a limit only if you write them. The stricter of a key and a node's option wins, except that listing a task or
         `plain` consents to it, and `two-sites` lowers both.
