@@ -4,7 +4,10 @@ namespace DemoFl.Jobs;
 public static class JobReference
 {
     /// <summary>Plain text, one line per key.</summary>
-    public static string Text => string.Concat(JobSettings.All.Select(s => $"{s.Key, -16} {s.Default, -12} {s.Explained()} ({s.Range})\n"));
+    public static string Text =>
+        string.Concat(
+            JobSettings.All.Select(s => $"{s.Key, -16} {ListedDefaults.Of(s) ?? ListedDefaults.Unset, -12} {s.Explained()} ({s.Range})\n")
+        );
 
     /// <summary>The JSON schema of a job file, for editors and forms: docs/job.schema.json.</summary>
     public static string Schema => JobSchema.Write();

@@ -19,7 +19,7 @@ public sealed class JobReferenceTests
         Assert.All(JobSettings.All.Zip(lines), pair =>
         {
             Assert.StartsWith(pair.First.Key, pair.Second, StringComparison.Ordinal);
-            Assert.Contains($" {pair.First.Default} ", pair.Second, StringComparison.Ordinal);
+            Assert.Contains($" {ListedDefaults.Of(pair.First) ?? "unset"} ", pair.Second, StringComparison.Ordinal);
             Assert.EndsWith($"({pair.First.Range})", pair.Second, StringComparison.Ordinal);
         });
     }
@@ -36,7 +36,7 @@ public sealed class JobReferenceTests
     public void Schema_LimitsOfAKey_AreTheReaders(string key)
     {
         var property = Schema["properties"]![key]!.AsObject();
-        Assert.True(Accepts(key, property["default"]!.ToString()));
+        Assert.True(Accepts(key, property["default"]?.ToString() ?? JobSettings.Named(key).Default));
         if (property["enum"] is JsonArray choices)
         {
             Assert.All(choices, c => Assert.True(Accepts(key, c!.ToJsonString().Trim('"'))));
@@ -119,7 +119,7 @@ public sealed class JobReferenceTests
     public void Guide_EveryKeyAndRule_HasItsLine()
     {
         string guide = JobReference.Markdown;
-        Assert.All(JobSettings.All, s => Assert.Single(Regex.Matches(guide, $@"(?m)^\| `{s.Key}` \| `{Regex.Escape(s.Default)}` ({string.Concat(s.OtherDefaults().Select(d => $@"\({d.Variant.Label}: `{d.Default}`\) "))})\|.*(fixed|may change) \|$")));
+        Assert.All(JobSettings.All, s => Assert.Single(Regex.Matches(guide, $@"(?m)^\| `{s.Key}` \| {Regex.Escape(ListedDefaults.Cell(s))} \|.*(fixed|may change) \|$")));
         Assert.All(JobSettings.Rules, c => Assert.Contains($": {c.Rule}.\n", guide, StringComparison.Ordinal));
     }
 

@@ -36,7 +36,7 @@ internal static class PolicySettings
         new(
             "level",
             "audited, strict or dp; DATASET=LEVEL for one dataset, as in [strict, trial=audited]",
-            "weakest protection level accepted. Default: strict, and weaker rounds with a warning",
+            "weakest protection level accepted. If unset, the node accepts strict, and also weaker rounds with a warning",
             IsList: true,
             WithLevels
         ),
@@ -108,7 +108,8 @@ internal static class PolicySettings
         PolicySetting.Number(
             "max-epsilon",
             1_000,
-            "lifetime privacy budget per row, over all jobs; if set, jobs of any task without an epsilon are refused. Default: 10, for jobs with an epsilon",
+            "lifetime privacy budget per row, over all jobs; if set, jobs of any task without an epsilon are refused. "
+                + "If unset, they are accepted, and jobs with an epsilon share a budget of 10",
             (p, x) => p with { MaxEpsilon = x }
         ),
         PolicySetting.Number("max-delta", 0.01, "delta of the privacy budget. Default: 0.00001", (p, x) => p with { MaxDelta = x }),

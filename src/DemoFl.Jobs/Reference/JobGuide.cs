@@ -14,6 +14,11 @@ internal static class JobGuide
         - Keys marked *fixed* must have the same value when a run is resumed.
         - A default in brackets applies to jobs with that `mode`, `task`, `model`, `layout`, `solver` or `unit`, or with an `epsilon` above 0.
           The last one that fits wins. A *query* is any task but training and trees. An explicit value overrides them.
+        - Writing a listed default gives the same job as leaving the key out. Where no value does that, the default is *unset*: see the
+          key's meaning, or for a label in brackets this table.
+
+        | Label | Why the key is unset |
+        |---|---|
 
         """;
 
@@ -23,6 +28,11 @@ internal static class JobGuide
     public static string Write()
     {
         var page = new StringBuilder(Introduction);
+        foreach (var unset in ListedDefaults.Cases.Where(unset => unset.Label is not null))
+        {
+            page.Append($"| {unset.Label} | {unset.Effect} |\n");
+        }
+
         foreach (var group in JobSettings.Groups)
         {
             var (title, guide, settings) = group;
@@ -31,8 +41,9 @@ internal static class JobGuide
             page.Append(settings.Any() ? "| Key | Default | Allowed | Meaning | On resume |\n|---|---|---|---|---|\n" : "");
             foreach (var s in settings)
             {
-                string defaults = $"`{s.Default}`{string.Concat(s.OtherDefaults().Select(d => $" ({d.Variant.Label}: `{d.Default}`)"))}";
-                page.Append($"| `{s.Key}` | {defaults} | {Cell(s.Range)} | {Cell(s.Meaning)} | {(s.Shapes ? "fixed" : "may change")} |\n");
+                string defaults = ListedDefaults.Cell(s);
+                string meaning = Cell(ListedDefaults.Meaning(s));
+                page.Append($"| `{s.Key}` | {defaults} | {Cell(s.Range)} | {meaning} | {(s.Shapes ? "fixed" : "may change")} |\n");
             }
         }
 

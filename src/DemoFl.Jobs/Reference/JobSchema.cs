@@ -18,7 +18,7 @@ internal static class JobSchema
         {
             ["$schema"] = "https://json-schema.org/draft/2020-12/schema",
             ["title"] = "DemoFl job",
-            ["description"] = "A federated learning job. Every key has a default. Constraints between keys are listed in the job key reference and checked when the job is read.",
+            ["description"] = "A federated learning job. Every key is optional. Constraints between keys are listed in the job key reference and checked when the job is read.",
             ["type"] = "object",
             ["properties"] = new JsonObject(JobSettings.All.Select(s => KeyValuePair.Create(s.Key, (JsonNode?)PropertyOf(s)))),
             ["additionalProperties"] = false,
@@ -30,7 +30,11 @@ internal static class JobSchema
     {
         var property = setting.Form();
         property.Insert(0, "description", $"{setting.Explained()} ({setting.Range})");
-        property["default"] = JobSetting.Literal(setting.Default);
+        if (ListedDefaults.Of(setting) is { } listed)
+        {
+            property["default"] = JobSetting.Literal(listed);
+        }
+
         return property;
     }
 }

@@ -32,8 +32,4 @@ internal static class JobSettings
     public static bool IsDefaultIn(this JobSetting setting, IReadOnlyDictionary<string, string> texts) =>
         !texts.TryGetValue(setting.Key, out string? text)
         || text == (setting.OtherDefaults().LastOrDefault(other => other.Variant.Holds(texts)).Default ?? setting.Default);
-
-    /// <summary>The meaning, with the defaults of variants.</summary>
-    public static string Explained(this JobSetting setting) =>
-        setting.Meaning + string.Concat(setting.OtherDefaults().Select(o => $"; with {o.Variant.Condition} the default is {o.Default}"));
 }

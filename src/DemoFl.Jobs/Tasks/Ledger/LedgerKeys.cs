@@ -45,7 +45,7 @@ internal sealed partial class LedgerKeys(JobValues job)
         1e9,
         "ledger: amount that data holders owe a block's writer, in any unit"
     );
-    private static readonly JobSetting<double> Penalty = JobSetting.Number(
+    public static readonly JobSetting<double> Penalty = JobSetting.Number(
         "l2-penalty",
         0,
         0,

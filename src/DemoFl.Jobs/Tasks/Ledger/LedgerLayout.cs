@@ -51,9 +51,6 @@ internal static class LedgerLayout
         [RoundEpsilon, ExampleClip, Writers, Pseudonyms, Garbage, Liars, .. LedgerKeys.Settings]
     )
     {
-        Note =
-            "The default step, `adaptive`, has its own defaults: `lr` is 1 (0.2 for `mlp`), `example-clip` is 100 (2 with noise), and "
-            + "`l2-penalty` is 1 (5 for `mlp`) divided by the number of data holders.",
         Variants = [JobVariant.Of("layout", Name, "model=softmax rounds=200 lr=0.02 rule=nearest")],
         Rules =
         [

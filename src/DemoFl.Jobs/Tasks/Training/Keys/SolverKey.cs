@@ -33,8 +33,7 @@ internal static class SolverKey
     public static readonly KeyGroup Group = new("Linear models", "guides/jobs.md", [IsLbfgs])
     {
         Variants = [JobVariant.Of(Key, Lbfgs, $"rounds={LbfgsRounds}")],
-        Derive = v =>
-            Applies(v) && !TrainingTask.KeysExcept(Allowed).Concat(Shared).Any(v.IsGiven) ? [(Key, Lbfgs), ("rounds", LbfgsRounds)] : [],
+        Derive = v => Applies(v) && !ChoosingKeys.Any(v.IsGiven) ? [(Key, Lbfgs), ("rounds", LbfgsRounds)] : [],
         Rules =
         [
             new(
@@ -56,6 +55,9 @@ internal static class SolverKey
                 Description = job.Description with { SgdKeys = Applies(v) && !v.IsLbfgs ? [Key, .. TrainingTask.KeysExcept(Allowed)] : [] },
             },
     };
+
+    /// <summary>The keys whose presence, with any value, keeps a job from defaulting to L-BFGS.</summary>
+    public static IEnumerable<string> ChoosingKeys => TrainingTask.KeysExcept(Allowed).Concat(Shared);
 
     private static string? Objection(JobValues v)
     {
