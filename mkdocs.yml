@@ -104,4 +104,5 @@ nav:
       - develop/formats.md
       - develop/trainers.md
       - develop/extending.md
+      - develop/csharp-libraries.md
       - develop/testing.md

@@ -23,6 +23,7 @@ public sealed partial class CommandLineTests : FolderTests
     [InlineData("status --server ftp://x", "--server ftp://x is not an address", "demofl status --help")]
     [InlineData("status --proxy ada:sec#ret@one:1", "--proxy is not a valid proxy address. Write it as http://", "demofl status --help")]
     [InlineData("status --server ", "--server", "demofl status --help")]
+    [InlineData("status --wait-for-server 5", "--wait-for-server 5 is not a time to wait, such as 30s or 10m.", "demofl status --help")]
     [InlineData("run --log loud", "loud", "demofl run --help")]
     [InlineData("plan --up fast", "--up fast is not a speed from 1kbit/s to 1000Gbit/s, such as 10Mbit/s.", "demofl plan --help")]
     [InlineData("plan --up 1 --down 0", "--down 0 is not a speed", "demofl plan --help")]
@@ -93,7 +94,7 @@ public sealed partial class CommandLineTests : FolderTests
     {
         var (exitCode, output, _) = await ConsoleRun.InvokeAsync("--help");
         Assert.Equal(ExitCode.Success, exitCode);
-        Assert.All(["demo", "run", "server", "node", "status", "plan", "data", "model", "keys", "doctor"], c => Assert.Matches($@"(?m)^  {c}\b.* \S", output));
+        Assert.All(["demo", "run", "server", "node", "status", "plan", "data", "model", "kit", "doctor"], c => Assert.Matches($@"(?m)^  {c}\b.* \S", output));
         Assert.DoesNotContain("Examples:", output, StringComparison.Ordinal);
     }
 

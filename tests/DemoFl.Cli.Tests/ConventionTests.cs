@@ -34,10 +34,39 @@ public sealed class ConventionTests : FolderTests
     [Fact]
     public async Task Help_TopLevel_SaysWhereToBeginAndListsEveryCommandOnce()
     {
-        var (_, output, _) = await ConsoleRun.InvokeAsync("--help");
+        var (_, output, _) = await ConsoleRun.InvokeAsync("--help-all");
         Assert.Contains("Start here:\n  demofl demo ", output, StringComparison.Ordinal);
         Assert.All(Root.Subcommands, c => Assert.Single(output.Split('\n'), l => l.StartsWith($"  {c.Name} ", StringComparison.Ordinal)));
     }
+
+    [Theory]
+    [InlineData("", "kit", "keys")]
+    [InlineData("", "job", "stats")]
+    [InlineData("node", "--config", "--token")]
+    [InlineData("node", "log", "approve")]
+    [InlineData("job show", "--profile", "--tls-key")]
+    [InlineData("stats cox", "--formula", "--tokens")]
+    public async Task Help_OtherWay_IsOnlyNamedUntilHelpAll(string command, string common, string other)
+    {
+        string[] words = command.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var (_, brief, _) = await ConsoleRun.InvokeAsync([.. words, "--help"]);
+        var (exitCode, full, _) = await ConsoleRun.InvokeAsync([.. words, "--help-all"]);
+
+        Assert.Equal(ExitCode.Success, exitCode);
+        Assert.Contains($"\n  {common} ", brief, StringComparison.Ordinal);
+        Assert.DoesNotContain($"\n  {other} ", brief, StringComparison.Ordinal);
+        Assert.Matches($"(?s)Also explain.* {other}[,.]", brief);
+        Assert.Contains($"\n  {other} ", full, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void ShortHelp_OmittedNames_ExistAndAreOptional() => Assert.All(ShortHelp.Omitted, entry =>
+        {
+            var command = Below(Root).Append(Root).Single(c => HelpText.Name(c) == entry.Key);
+            var options = command.Action is null ? command.Subcommands.SelectMany(c => c.Options) : command.Options;
+            var parts = options.Where(option => !option.Required).Concat<Symbol>(command.Subcommands);
+            Assert.Empty(entry.Value.Split(' ').Except(parts.Select(part => part.Name)));
+        });
 
     [Fact]
     public async Task Health_JsonWithoutServer_IsUnhealthy()

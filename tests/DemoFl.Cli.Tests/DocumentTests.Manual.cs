@@ -14,6 +14,7 @@ public sealed partial class DocumentTests
         "benchmark-tables.md",
         "cli.md",
         "csharp-api.md",
+        "csharp-libraries.md",
         "diagnostics.md",
         "job-keys.md",
         "metrics.md",
@@ -24,7 +25,7 @@ public sealed partial class DocumentTests
 
     private static IEnumerable<string> Pages => Directory.EnumerateFiles(Docs, "*.md", SearchOption.AllDirectories);
 
-    private static IEnumerable<string> WrittenPages => Pages.Except(GeneratedPages.Select(page => Path.Combine(Docs, "reference", page)));
+    private static IEnumerable<string> WrittenPages => Pages.Where(page => !GeneratedPages.Contains(Path.GetFileName(page)));
 
     /// <summary>Counts words as <c>wc -w</c> does, so code and table borders count too.</summary>
     [Fact]

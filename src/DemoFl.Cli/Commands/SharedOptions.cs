@@ -89,6 +89,23 @@ internal static class SharedOptions
         },
     };
 
+    /// <summary>The longest time to wait for something; zero if the option is absent.</summary>
+    public static Option<TimeSpan> Patience(string name, string description) => new(name)
+    {
+        HelpName = "TIME",
+        Description = description,
+        CustomParser = result =>
+        {
+            string text = result.Tokens[0].Value;
+            if (!Jobs.DurationText.TryParse(text, out var time))
+            {
+                result.AddError($"{name} {text} is not a time to wait, such as 30s or 10m.");
+            }
+
+            return time;
+        },
+    };
+
     public static Option<bool> BeginWithMajority() => new("--begin-with-majority")
     {
         Description = "Bootstrap with a majority instead of waiting for all peers. For the first start only: used later, it can lose committed state.",

@@ -8,11 +8,12 @@ internal static class CommandGroups
     private static readonly (string Title, string[] Names)[] Groups =
     [
         ("Try it on one machine", ["demo", "run", "doctor"]),
-        ("Data and results", ["data", "stats", "model", "plot"]),
-        ("Run a federation", ["kit", "keys", "config", "server", "node", "institution", "job", "approve"]),
-        ("Operate", ["status", "health", "profile", "roster", "token", "backup", "audit"]),
+        ("Data and results", ["data", "model", "plot"]),
+        ("Run a federation", ["kit", "server", "node", "institution", "job", "approve"]),
+        ("Operate", ["status", "health", "profile", "config", "backup", "audit"]),
         ("Plan and assess", ["plan", "privacy", "attack"]),
         ("Ledger and market", ["ledger", "market"]),
+        ("Without kits or job files", ["keys", "roster", "token", "stats"]),
     ];
 
     /// <summary>A command's subcommands under their headings.</summary>

@@ -6,25 +6,37 @@ using System.Text.RegularExpressions;
 namespace DemoFl.Cli.Help;
 
 /// <summary>Prints <c>--help</c>. System.CommandLine's own layout cannot group commands or restyle values.</summary>
-internal sealed class CommandHelp : SynchronousCommandLineAction
+/// <param name="isFull">Whether to explain the commands and options that <see cref="ShortHelp"/> omits.</param>
+internal sealed class CommandHelp(bool isFull) : SynchronousCommandLineAction
 {
     private const int MinTextWidth = 30;
+    private const string FullFlag = "--help-all";
 
     private static readonly (string Label, string Text)[] FirstSteps =
     [
         ("demofl demo", "Watch a federation train. Needs no data or setup."),
         ("demofl data example hospitals --out hospitals", "Write the tutorial's example tables."),
-        ("demofl COMMAND --help", "Show a command's options and examples."),
+        ("demofl run job.yaml", "Train a model or ask a question on this machine."),
+        ("demofl kit --help", "Admit servers, sites and people to a federation."),
+        ("demofl job submit job.yaml --wait", "Send the same job to that federation."),
+        ("demofl approve", "As a data owner, read requests and decide on them."),
+        ("demofl COMMAND --help", "Show a command's common options and examples."),
     ];
 
     /// <summary>Required options may be omitted with <c>--help</c>.</summary>
     public override bool ClearsParseErrors => true;
 
-    public static void ApplyTo(RootCommand root) => root.Options.OfType<HelpOption>().Single().Action = new CommandHelp();
+    public static void ApplyTo(RootCommand root)
+    {
+        root.Options.OfType<HelpOption>().Single().Action = new CommandHelp(isFull: false);
+        root.Add(new HelpOption(FullFlag) { Description = "Show every command and option.", Action = new CommandHelp(isFull: true) });
+    }
 
     public override int Invoke(ParseResult parseResult)
     {
         var (command, output) = (parseResult.CommandResult.Command, parseResult.InvocationConfiguration.Output);
+        bool IsExplained(Symbol part) => isFull || !ShortHelp.Omits(command, part);
+
         output.WriteLine($"Usage: {HelpText.Usage(command)}");
         output.WriteLine();
         output.WriteLine(command.Description);
@@ -32,11 +44,14 @@ internal sealed class CommandHelp : SynchronousCommandLineAction
         WriteSection(output, "Arguments", [.. HelpText.Arguments(command)]);
         foreach (var (title, commands) in CommandGroups.Of(command))
         {
-            WriteSection(output, title, [.. commands.Select(c => (c.Name, HelpText.Summary(c)))]);
+            WriteSection(output, title, [.. commands.Where(c => IsExplained(c)).Select(c => (c.Name, HelpText.Summary(c)))]);
         }
 
-        WriteSection(output, "Options", [.. HelpText.Options(command)]);
+        WriteSection(output, "Options", [.. HelpText.Rows(command.Options.Where(option => IsExplained(option)))]);
         WriteSection(output, "Options of every command", command.Action is null ? [] : [.. HelpText.CommonOptions()]);
+        var omitted = command.Subcommands.Concat<Symbol>(command.Options).Where(part => !part.Hidden && !IsExplained(part));
+        string names = string.Join(", ", omitted.Select(part => part.Name));
+        WriteSection(output, "More", names.Length == 0 ? [] : [(FullFlag, $"Also explain {names}.")]);
         return ExitCode.Success;
     }
 

@@ -34,7 +34,7 @@ internal static class HelpText
     /// <summary>The options that every command has.</summary>
     public static IEnumerable<(string Label, string Text)> CommonOptions() => Rows(DiagnosticOptions.All);
 
-    private static IEnumerable<(string Label, string Text)> Rows(IEnumerable<Option> options) =>
+    public static IEnumerable<(string Label, string Text)> Rows(IEnumerable<Option> options) =>
         options.Where(option => !option.Hidden).Select(option => (Label(option), Explain(option)));
 
     private static string Label(Argument argument)

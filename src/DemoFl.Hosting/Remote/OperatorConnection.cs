@@ -19,6 +19,8 @@ internal sealed class OperatorConnection(Uri[] servers)
     /// <summary>For one answer.</summary>
     private static readonly TimeSpan StatusPatience = TimeSpan.FromSeconds(5);
 
+    private bool _hasAwaitedStart;
+
     /// <summary>The file of the CA that certifies the servers; null for the system's trust store.</summary>
     public string? Authority { get; init; }
     public CertificateFiles? Certificate { get; init; }
@@ -29,6 +31,12 @@ internal sealed class OperatorConnection(Uri[] servers)
 
     /// <summary>The token's default for a server on this machine, or null.</summary>
     public string? LocalTokenFile { get; init; }
+
+    /// <summary>How long the first call waits for a server that is starting.</summary>
+    public TimeSpan StartPatience { get; init; }
+
+    /// <summary>The file that <see cref="Token"/> reads, which a starting server may not have written yet; or null.</summary>
+    public string? AwaitedTokenFile { get; init; }
 
     public JobClient Jobs(TextWriter notices, CancellationToken cancellation) =>
         new(
@@ -52,13 +60,17 @@ internal sealed class OperatorConnection(Uri[] servers)
 
     /// <summary>Calls any service of the server that coordinates.</summary>
     /// <exception cref="CliException">It does not answer, or refuses; the message says why.</exception>
-    public async Task<T> AskServiceAsync<T>(Func<CallInvoker, CallOptions, Task<T>> call, CancellationToken cancellation) =>
-        await CallAsync(await CoordinatorAsync(cancellation), call, cancellation);
+    public async Task<T> AskServiceAsync<T>(Func<CallInvoker, CallOptions, Task<T>> call, CancellationToken cancellation)
+    {
+        await AwaitStartAsync(cancellation);
+        return await CallAsync(await CoordinatorAsync(cancellation), call, cancellation);
+    }
 
     /// <summary>Asks all servers at once how they stand: the answer of the one that coordinates, or else the first that came.</summary>
     /// <exception cref="CliException">None answers; the message is about the first that was named.</exception>
     public async Task<(Uri Server, FederationStatus Status)> StatusAsync(CancellationToken cancellation)
     {
+        await AwaitStartAsync(cancellation);
         var answer = await StatusAsync(servers, cancellation);
         return Token is not null && NewCoordinator(servers, answer.Status) is { } added
             ? await StatusAsync([.. servers, added], cancellation)
@@ -117,6 +129,39 @@ internal sealed class OperatorConnection(Uri[] servers)
         await enough.CancelAsync();
         await ((Task)Task.WhenAll(calls)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return first ?? await calls[0];
+    }
+
+    /// <summary>Repeats only a status request, so no job is submitted twice. The call that follows reports any failure.</summary>
+    private async Task AwaitStartAsync(CancellationToken cancellation)
+    {
+        if (_hasAwaitedStart)
+        {
+            return;
+        }
+
+        _hasAwaitedStart = true;
+        var waited = Stopwatch.StartNew();
+        while (waited.Elapsed < StartPatience && await IsStartingAsync(cancellation))
+        {
+            await Task.Delay(LookAgain, cancellation);
+        }
+    }
+
+    private async Task<bool> IsStartingAsync(CancellationToken cancellation)
+    {
+        if (AwaitedTokenFile is not null && !File.Exists(AwaitedTokenFile))
+        {
+            return true;
+        }
+
+        try
+        {
+            return !IsCoordinators((await StatusAsync(cancellation)).Status);
+        }
+        catch (CliException e)
+        {
+            return e.ExitCode == ExitCode.Unreachable;
+        }
     }
 
     private static void AddLocalWarnings(FederationStatus status, ServerConnection connection)

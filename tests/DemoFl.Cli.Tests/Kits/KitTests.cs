@@ -55,6 +55,24 @@ public sealed partial class KitTests : ConfiguredTests
     }
 
     [Fact]
+    public async Task Install_Fingerprint_MustBeTheOrganisersInFull()
+    {
+        const string Mismatch =
+            "This kit's organiser has another fingerprint, so nothing was installed. "
+            + "Check all 32 digits with the organiser by phone. If they are right, do not use this kit.";
+        string right = (await FoundAsync()).Text("organiser");
+        string[] install = ["kit", "install", Folder["kits", "north.kit"], "--folder", Folder["north"], "--fingerprint"];
+        foreach (string wrong in new[] { "", right[..^1], right[..^1] + (right[^1] == '0' ? '1' : '0') })
+        {
+            await RefusesAsync(Mismatch, [.. install, wrong]);
+        }
+
+        await RunAsync([.. install, right]);
+        await RunAsync([.. install, string.Concat(right.Split(' ')).ToUpperInvariant()]);
+        Assert.True(File.Exists(Folder["north", "node.yaml"]));
+    }
+
+    [Fact]
     public async Task Issue_Changes_SignTheNextVersionAndRevoke()
     {
         await FoundAsync();

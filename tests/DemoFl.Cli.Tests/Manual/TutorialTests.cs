@@ -26,7 +26,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
         string output = await RunAsync(tutorial);
 
         Assert.Contains(tutorial.Quote("temp_f"), output, StringComparison.Ordinal);
-        Assert.Contains(tutorial.Quote("(intercept)"), output, StringComparison.Ordinal);
+        Assert.Contains(tutorial.Quote("odds ratio"), output, StringComparison.Ordinal);
         Assert.Contains("masked vectors left this node", output, StringComparison.Ordinal);
         Assert.Equal(4, Directory.GetFiles(Folder["hospitals"], "*.book").Length);
 
@@ -65,7 +65,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
             "exactly: 7",
         ];
         Assert.All(parts, part => Assert.Contains(part, output, StringComparison.Ordinal));
-        Assert.Matches("(?s)Table 1 by arm.*Survival curves.*Forest plot", File.ReadAllText(Folder["trial", "report.html"]));
+        Assert.Matches("(?s)Table 1 by arm.*Survival curves.*Forest plot", File.ReadAllText(Folder["trial", "job-1", "result.html"]));
     }
 
     /// <summary>The page's script stops unless its Cox model is R's.</summary>

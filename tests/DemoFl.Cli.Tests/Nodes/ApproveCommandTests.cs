@@ -19,6 +19,24 @@ public sealed class ApproveCommandTests : FolderTests
 
     private string State => Directory.CreateDirectory(Folder["state"]).FullName;
 
+    [Theory]
+    [InlineData("1 --show --wait 10m")]
+    [InlineData("--wait 10m")]
+    public async Task Approve_WaitBeforeTheNodeStarts_ShowsTheRequestUndecided(string line)
+    {
+        var waiting = ApproveCommand.Create().FactsAsync([.. line.Split(' '), "--state", Folder["state"]]);
+        SourceOf("t.csv").Approvals.Submit(Plan);
+
+        var shown = Assert.Single((await waiting.WaitAsync(Started.Patience))["requests"]!.AsArray());
+        Assert.Equal("pending", shown!.AsObject().Text("state"));
+    }
+
+    [Theory]
+    [InlineData("1 --wait 1ms", "--wait would decide on a request that you have not read. Add --show, and decide afterwards.")]
+    [InlineData("1 --show --wait 1ms", "There is no request 1")]
+    public Task Approve_WaitToDecideOrInVain_IsRefused(string line, string message) =>
+        ApproveCommand.Create().RefusesAsync([.. line.Split(' '), "--state", State], ExitCode.Usage, message);
+
     [Fact]
     public async Task Approve_EveryKindOfRequest_IsListedApprovedDeniedAndRevoked()
     {

@@ -7,13 +7,21 @@ namespace DemoFl.Cli.Tests.Reference;
 /// <summary>Generates the C# API reference from the assemblies and their XML documentation.</summary>
 internal static partial class CSharpPage
 {
-    private const string Introduction = """
+    private const string SdkIntroduction = """
         # C# API
 
-        Most programs need only `DemoFl.Sdk`, which the [guide](../guides/csharp.md) introduces and the first four topics list. The other
-        topics are the libraries underneath, for [extending DemoFl](../develop/extending.md). Every type in a signature has an entry.
+        Most programs need only `DemoFl.Sdk`, which the [guide](../guides/csharp.md) introduces. Any other type in a signature is among the
+        [libraries underneath](../develop/csharp-libraries.md).
 
-        The namespace `DemoFl.V1` is generated from the [wire protocol](protocol.md). Other types are public so that
+        """;
+
+    private const string LibrariesIntroduction = """
+        # C# libraries
+
+        These libraries lie underneath the [SDK](../reference/csharp-api.md), and serve for [extending DemoFl](extending.md). Every type in
+        a signature has an entry on one of the two pages.
+
+        The namespace `DemoFl.V1` is generated from the [wire protocol](../reference/protocol.md). Other types are public so that
         DemoFl's libraries can call each other: they stay compatible once released, but are hidden from IntelliSense. Each library's
         `PublicAPI.Shipped.txt` lists its released members, including those for compatibility that this page omits.
 
@@ -38,12 +46,16 @@ internal static partial class CSharpPage
 
         """;
 
-    private static readonly (string Title, string Types)[] Topics =
+    private static readonly (string Title, string Types)[] SdkTopics =
     [
         ("Run, join or host", "Federation JobOptions LocalRunOptions JoinOptions FederationServerOptions"),
         ("Parties and trainers", "Party TorchParty ModelWeights RoundPlan RoundSummary"),
         ("Use a service", "FederationClient FederationClientOptions"),
         ("Results", "FederationResult FederationProgress FederationException Diagnostic DiagnosticSeverity DiagnosticAudience"),
+    ];
+
+    private static readonly (string Title, string Types)[] LibraryTopics =
+    [
         ("Read a job", "JobFile JobFactory JobReference SettingsException"),
         ("Embed a server", "Server ServerSettings IRunObserver RoundReport"),
         ("Embed a node", "Node NodeOptions NodePolicy ServerConnection INodeObserver"),
@@ -82,21 +94,30 @@ internal static partial class CSharpPage
             .Where(type => !type.IsNested && type.Namespace != "DemoFl.V1"),
     ];
 
-    public static IEnumerable<Type> DocumentedTypes => Topics.SelectMany(topic => topic.Types.Split(' ')).Concat(Related).Select(Find);
+    public static IEnumerable<Type> DocumentedTypes => TopicTypes.Concat(Related.Select(Find));
 
-    public static string Write()
+    private static IEnumerable<Type> TopicTypes => SdkTopics.Concat(LibraryTopics).SelectMany(topic => topic.Types.Split(' ')).Select(Find);
+
+    private static IEnumerable<Type> OtherTypes =>
+        SignatureTypes.ForUsers().Except(TopicTypes).OrderBy(type => $"{type.Name} {type.Namespace}", StringComparer.Ordinal);
+
+    public static string WriteSdk() => Write(SdkIntroduction, SdkTopics, [.. OtherTypes.Where(IsInSdk)]);
+
+    public static string WriteLibraries() =>
+        Write(LibrariesIntroduction + Notation, LibraryTopics, [.. OtherTypes.Where(type => !IsInSdk(type))]);
+
+    private static bool IsInSdk(Type type) => type.Assembly.GetName().Name is "DemoFl.Sdk" or "DemoFl.TorchSharp";
+
+    private static string Write(string introduction, (string Title, string Types)[] topics, Type[] related)
     {
-        var index = Topics.Select(topic => new[] { topic.Title, string.Join(", ", topic.Types.Split(' ').Select(Link)) });
-        var sections = Topics.SelectMany(topic =>
+        var index = topics.Select(topic => new[] { topic.Title, string.Join(", ", topic.Types.Split(' ').Select(Link)) });
+        var sections = topics.SelectMany(topic =>
             topic.Types.Split(' ').Select(name => Section(Find(name))).Prepend($"\n## {topic.Title}\n")
         );
-        var listed = Topics.SelectMany(topic => topic.Types.Split(' ')).Select(Find);
-        var related = SignatureTypes.ForUsers().Except(listed).OrderBy(type => $"{type.Name} {type.Namespace}", StringComparer.Ordinal);
-        return Introduction
+        return introduction
             + GeneratedPage.Table(["Purpose", "Types"], index)
-            + Notation
             + string.Concat(sections)
-            + "\n## Related types\n"
+            + (related is [] ? "" : "\n## Related types\n")
             + string.Concat(related.Select(Section))
             + GeneratedPage.Footer;
     }

@@ -10,7 +10,8 @@ internal static partial class CliPage
     private const string Introduction = """
         # Commands and options
 
-        - `--help` prints a command's section of this page, and `demofl --version` the version.
+        - `--help` explains a command's common options, and `--help-all` all of them. `demofl --version` prints the version.
+        - An option that several commands share is explained once, and the other commands link to it.
         - `DATA` is the path of a table or [another dataset](../guides/jobs.md#datasets). A path may begin with `~/`.
         - `--json` prints one object, or one per line for lists and events. [Warnings](diagnostics.md) and errors go to standard error.
         - [Exit codes](../operate/troubleshooting.md#exit-codes) tell wrong input from failed runs and unreachable servers.
@@ -21,7 +22,9 @@ internal static partial class CliPage
     {
         var groups = CommandGroups.Of(CommandLine.Parse([]).RootCommandResult.Command).ToArray();
         var index = groups.Select(group => new[] { group.Title, string.Join(", ", group.Commands.Select(Link)) });
-        var sections = groups.SelectMany(group => group.Commands).Select(command => Section(command, "##"));
+        Command[] commands = [.. groups.SelectMany(group => group.Commands).SelectMany(WithSubcommands)];
+        var users = commands.SelectMany(HelpText.Options, (command, row) => (command, row)).ToLookup(use => use.row, use => use.command);
+        var sections = commands.Select(command => Section(command, users));
         var common = HelpText.CommonOptions().Select(row => new[] { $"`{row.Label}`", row.Text });
         return Introduction
             + GeneratedPage.Table(["Purpose", "Commands"], index)
@@ -30,19 +33,31 @@ internal static partial class CliPage
             + GeneratedPage.Footer;
     }
 
-    private static string Section(Command command, string heading)
+    private static IEnumerable<Command> WithSubcommands(Command command) =>
+        command.Subcommands.SelectMany(WithSubcommands).Prepend(command);
+
+    /// <summary>A command's section. It explains the options of which it is the first user.</summary>
+    private static string Section(Command command, ILookup<(string Label, string Text), Command> users)
     {
-        var options = HelpText.Arguments(command).Concat(HelpText.Options(command)).Select(row => new[] { $"`{row.Label}`", row.Text });
+        string heading = command.Parents.First() is RootCommand ? "##" : "###";
+        var byFirstUser = HelpText.Options(command).ToLookup(row => users[row].First());
+        var own = HelpText.Arguments(command).Concat(byFirstUser[command]).Select(row => new[] { $"`{row.Label}`", row.Text });
+        var shared =
+            from rows in byFirstUser
+            where rows.Key != command
+            let names = string.Join(", ", rows.Select(row => $"`{row.Label.Split(' ')[0]}`"))
+            select new[] { names, $"As for [{HelpText.Name(rows.Key)["demofl ".Length..]}]({Anchor(rows.Key)})." };
         return $"\n{heading} {HelpText.Name(command)}\n\n`{HelpText.Usage(command)}`\n\n{Description(command)}\n"
-            + GeneratedPage.Table(["Argument or option", "Meaning"], options)
-            + GeneratedPage.Table(["Command", "Purpose"], command.Subcommands.Select(c => new[] { Link(c), HelpText.Summary(c) }))
-            + string.Concat(command.Subcommands.Select(c => Section(c, "###")));
+            + GeneratedPage.Table(["Argument or option", "Meaning"], own.Concat(shared))
+            + GeneratedPage.Table(["Command", "Purpose"], command.Subcommands.Select(c => new[] { Link(c), HelpText.Summary(c) }));
     }
 
     /// <summary>The help text, with its indented lines as code blocks.</summary>
     private static string Description(Command command) => Indented().Replace($"{command.Description}\n", "\n```text\n$0```\n").TrimEnd();
 
-    private static string Link(Command command) => $"[{command.Name}](#{HelpText.Name(command).Replace(' ', '-')})";
+    private static string Link(Command command) => $"[{command.Name}]({Anchor(command)})";
+
+    private static string Anchor(Command command) => $"#{HelpText.Name(command).Replace(' ', '-')}";
 
     [GeneratedRegex(@"(?:^  .*\n)+", RegexOptions.Multiline)]
     private static partial Regex Indented();

@@ -24,7 +24,7 @@ public sealed class PublicSurfaceTests
     [Fact]
     public void PublicType_InADocumentedSignature_HasASection()
     {
-        string page = CSharpPage.Write();
+        string page = CSharpPage.WriteSdk() + CSharpPage.WriteLibraries();
         Assert.All(SignatureTypes.ForUsers(), type =>
             Assert.Contains($"### {type.Name.Split('`')[0]}\n\nNamespace `{type.Namespace}`", page, StringComparison.Ordinal)
         );

@@ -15,7 +15,7 @@ public sealed class ReferenceTests
         |---|---|
         | `subjects` | only training, the tasks of `--allow`, and plans that you approve |
         | `level` | no job at `audited` |
-        | `max-epsilon`, `max-delta` | jobs with noise up to a total epsilon of 10, at a delta of 0.00001 |
+        | `max-epsilon`, `max-delta` | jobs without noise, and jobs with noise up to a total epsilon of 10, at a delta of 0.00001 |
         | `layouts` | `plain` only with `--allow-plain` |
         | `min-k`, `min-leaders` | at least three parties and two leaders, unless you lower `--min-k` or `--min-leaders` |
 
@@ -36,7 +36,10 @@ public sealed class ReferenceTests
     public void PythonCodes_IsUpToDate() => GeneratedPage.Verify("../src/python/demofl/_codes.py", DiagnosticsPage.WritePython());
 
     [Fact]
-    public void Page_CSharpApi_IsUpToDate() => GeneratedPage.Verify("reference/csharp-api.md", CSharpPage.Write());
+    public void Page_CSharpApi_IsUpToDate() => GeneratedPage.Verify("reference/csharp-api.md", CSharpPage.WriteSdk());
+
+    [Fact]
+    public void Page_CSharpLibraries_IsUpToDate() => GeneratedPage.Verify("develop/csharp-libraries.md", CSharpPage.WriteLibraries());
 
     [Fact]
     public void Page_PolicyKeys_IsUpToDate()

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Learning;
@@ -9,12 +10,18 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl approve</c>: shows an owner every request of their nodes and datasets, and records a decision.</summary>
 internal static class ApproveCommand
 {
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
     private static readonly Argument<string?> Id = new("ID")
     {
         Description = "The number or ID of the request to approve. Without it, or with a table's path instead, the requests are listed.",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private static readonly Option<bool> Show = new("--show") { Description = "Only show the request." };
+    private static readonly Option<TimeSpan> Wait = SharedOptions.Patience(
+        "--wait",
+        "Wait up to this long, such as 5m, for the request to --show, or without an ID for any pending request."
+    );
     private static readonly Option<bool> Deny = new("--deny") { Description = "Deny the request." };
     private static readonly Option<string?> Note = new("--note")
     {
@@ -60,6 +67,7 @@ internal static class ApproveCommand
         {
             Id,
             Show,
+            Wait,
             Deny,
             Note,
             Revoke,
@@ -69,7 +77,7 @@ internal static class ApproveCommand
             Config,
             Json,
         };
-        command.SetRefusingAction((parsed, _) => Run(parsed));
+        command.SetRefusingAction(RunAsync);
         return command;
     }
 
@@ -89,7 +97,7 @@ internal static class ApproveCommand
     private static CliException Changed(string id) =>
         new($"The request {id} has changed or ended since it was shown, so nothing was decided. List the requests, and read it again.");
 
-    private static void Run(ParseResult parsed)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var (id, table, state) = (parsed.GetValue(Id), parsed.GetValue(Table), StateOf(parsed));
         (id, table) = table is null && File.Exists(id) ? (null, id) : (id, table);
@@ -101,8 +109,27 @@ internal static class ApproveCommand
             );
         }
 
-        var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(Name));
-        var found = Array.FindAll(RequestsIn(state, [.. places], isOneTable: table is not null), shown => IsNamed(shown, id));
+        var patience = parsed.GetValue(Wait);
+        if (patience > TimeSpan.Zero && id is not null && !parsed.GetValue(Show))
+        {
+            throw new CliException("--wait would decide on a request that you have not read. Add --show, and decide afterwards.");
+        }
+
+        ShownRequest[] Find()
+        {
+            var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(Name));
+            return Array.FindAll(RequestsIn(state, [.. places], isOneTable: table is not null), shown => IsNamed(shown, id));
+        }
+
+        bool HasArrived() => Array.Exists(Find(), shown => id is not null || shown.IsPending);
+
+        var waited = Stopwatch.StartNew();
+        while (waited.Elapsed < patience && !HasArrived())
+        {
+            await Task.Delay(PollInterval, cancellation);
+        }
+
+        var found = Find();
         string note = NoteOf(parsed, found);
         if (id is not null && found is [])
         {

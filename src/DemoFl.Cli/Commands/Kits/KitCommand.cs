@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Kits;
 using DemoFl.Hosting.Runs;
+using DemoFl.Identity;
 
 namespace DemoFl.Cli.Commands;
 
@@ -20,6 +21,12 @@ internal static class KitCommand
     {
         Description = "Your folder, for the keys, the request and the installed files. Default: the working directory.",
         DefaultValueFactory = _ => new DirectoryInfo("."),
+    };
+
+    private static readonly Option<string?> Fingerprint = new("--fingerprint")
+    {
+        HelpName = "HEX",
+        Description = "The organiser's fingerprint, as you got it by phone, with or without spaces. Anyone else's kit is refused.",
     };
 
     public static Command Create()
@@ -40,6 +47,7 @@ internal static class KitCommand
         )
         {
             KitFile,
+            Fingerprint,
             Folder,
             Json,
         };
@@ -53,7 +61,7 @@ internal static class KitCommand
             Examples:
               demofl kit request site north
               demofl kit issue federation.yaml
-              demofl kit install north.kit
+              demofl kit install north.kit --fingerprint 5d41402abc4b2a76b9719d911017c592
             """
         )
         {
@@ -75,9 +83,22 @@ internal static class KitCommand
         });
     }
 
+    private static string WithoutSpaces(string text) => string.Concat(text.Where(c => !char.IsWhiteSpace(c)));
+
     private static void Install(ParseResult parsed)
     {
         var kit = Kit.Load(parsed.GetRequiredValue(KitFile));
+        string fingerprint = KitFormat.Fingerprint(SignedRoster.Parse(kit.Roster).Organiser.Span);
+        string? expected = parsed.GetValue(Fingerprint);
+        if (expected is not null && !WithoutSpaces(expected).Equals(WithoutSpaces(fingerprint), StringComparison.OrdinalIgnoreCase))
+        {
+            // The message omits the kit's fingerprint, which would invite pasting it.
+            throw new CliException(
+                "This kit's organiser has another fingerprint, so nothing was installed. "
+                    + "Check all 32 digits with the organiser by phone. If they are right, do not use this kit."
+            );
+        }
+
         string folder = parsed.GetValue(Folder)!.FullName;
         var done = new KitFolder(folder, kit.Name).Install(kit, federation => Profiles.PathOf($"{kit.Name}@{federation}"));
         string? profile = done.Kind == ParticipantKind.Person ? $"{kit.Name}@{done.Roster.Content.Federation}" : null;
@@ -92,7 +113,6 @@ internal static class KitCommand
             DiagnosticSink.Report(ServerCodes.CertificateExpires.Of(expiry.Subject, expiry.Warning(now)));
         }
 
-        string fingerprint = KitFormat.Fingerprint(done.Roster.Organiser.Span);
         var facts = new JsonObject
         {
             ["name"] = kit.Name,
@@ -117,7 +137,11 @@ internal static class KitCommand
                 output.WriteLine("The kit's systemd unit runs as root. For a real deployment, install the kit as a dedicated user.");
             }
 
-            output.WriteLine($"Confirm the organiser's fingerprint by phone before first use: {fingerprint}");
+            output.WriteLine(
+                expected is null
+                    ? $"Confirm the organiser's fingerprint by phone before first use: {fingerprint}"
+                    : "The organiser's fingerprint matches."
+            );
             output.WriteLine(
                 done.Kind switch
                 {

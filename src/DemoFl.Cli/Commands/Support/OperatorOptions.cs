@@ -23,6 +23,9 @@ internal sealed class OperatorOptions
         Description = $"File with your access token or the admin token. Default for a local server: {OwnToken}.",
     };
 
+    private readonly Option<TimeSpan> _wait = SharedOptions.Patience(
+        "--wait-for-server", "Wait up to this long, such as 1m, for a starting server, its token file and a cluster's election.");
+
     /// <param name="own">The options of a command that can also run a server, whose certificate options are shared.</param>
     public OperatorOptions(ServerOptions? own = null)
     {
@@ -34,10 +37,10 @@ internal sealed class OperatorOptions
     }
 
     /// <summary>The options that apply only with <c>--server</c>.</summary>
-    public IEnumerable<Option> ClientOptions => [_proxy, _authority, _token];
+    public IEnumerable<Option> ClientOptions => [_proxy, _authority, _token, _wait];
 
     /// <summary>The options that a profile may hold.</summary>
-    public IEnumerable<Option> Connection => [_servers, .. ClientOptions, .. _tls.Options];
+    public IEnumerable<Option> Connection => [_servers, _proxy, _authority, _token, .. _tls.Options];
 
     public bool HasServer(ParseResult parsed) => parsed.GetValue(_servers) is { Length: > 0 };
 
@@ -51,6 +54,7 @@ internal sealed class OperatorOptions
         command.Add(_proxy);
         command.Add(_authority);
         command.Add(_token);
+        command.Add(_wait);
         if (!_sharesTls)
         {
             _tls.AddTo(command);
@@ -69,5 +73,6 @@ internal sealed class OperatorOptions
     {
         Authority = parsed.GetValue(_authority)?.FullName, Certificate = _tls.Files(parsed), Proxy = parsed.GetValue(_proxy)!,
         Token = parsed.GetValue(_token) is { } file ? () => AdminToken.Read(file.FullName) : null, LocalTokenFile = OwnToken,
+        StartPatience = parsed.GetValue(_wait), AwaitedTokenFile = parsed.GetValue(_token)?.FullName,
     };
 }
