@@ -131,7 +131,7 @@ internal sealed class OperatorConnection(Uri[] servers)
         return first ?? await calls[0];
     }
 
-    /// <summary>Repeats only a status request, so no job is submitted twice. The call that follows reports any failure.</summary>
+    /// <summary>Repeats only calls that read, so no job is submitted twice. The call that follows reports any failure.</summary>
     private async Task AwaitStartAsync(CancellationToken cancellation)
     {
         if (_hasAwaitedStart)
@@ -156,7 +156,21 @@ internal sealed class OperatorConnection(Uri[] servers)
 
         try
         {
-            return !IsCoordinators((await StatusAsync(cancellation)).Status);
+            var (server, status) = await StatusAsync(cancellation);
+            if (!IsCoordinators(status))
+            {
+                return true;
+            }
+
+            // A newly elected coordinator reports its status before it can check named tokens.
+            var deadline = DateTime.UtcNow + StatusPatience;
+            await CallAsync(
+                server,
+                (invoker, options) =>
+                    new V1.Jobs.JobsClient(invoker).ListAsync(new JobListRequest(), options.WithDeadline(deadline)).ResponseAsync,
+                cancellation
+            );
+            return false;
         }
         catch (CliException e)
         {
