@@ -252,7 +252,7 @@ public sealed class CoordinatorLoop(
 
                 break;
             case CoordinatorEffect.AcceptVectors m:
-                vectors.Open(m.Spec);
+                vectors.Open(m.Spec, machine.Leaders);
                 work.Opened(m.Spec);
                 break;
             case CoordinatorEffect.AcceptSums m:

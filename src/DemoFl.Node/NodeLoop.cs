@@ -70,6 +70,7 @@ internal sealed class NodeLoop : IDisposable
             HasData = options.HasData,
             HasFixedParties = session.Job.HasFixedParties,
             StoredParties = options.PartySets.Find(session.Run),
+            StandingNonceOf = (party, round) => _channels!.NonceOf(party, round),
             JobRule = (order, leaders) => AnnouncedJob.AggregationObjection(session.Job, order, leaders?.Seats.Length ?? 0),
             Judge = order => _subjects.Objection(order) ?? gate.Objection(order),
             PartyRule = (order, leaders) => gate.AsParty(AtItsShortest(order), leaders) ?? _subjects.Refusal(order),
@@ -339,6 +340,9 @@ internal sealed class NodeLoop : IDisposable
             case NodeEffect.SignDigest m:
                 byte[] signature = Sign(RoundDigest.Domain, m.Digest.Statement());
                 _inbox.Owe(new NodeInput.DigestSigned(new SignedDigest(_machine.OwnSlot!.Value, m.Digest, signature)));
+                break;
+            case NodeEffect.UploadLocked m:
+                _rounds.UploadLocked(m);
                 break;
             case NodeEffect.ReleaseSum m:
                 _rounds.Release(m);

@@ -135,6 +135,9 @@ public sealed record NodeOptions
     /// <summary>A list of so many parties, 64 KiB, is fetched, once for all nodes that share connections, and not told to each.</summary>
     internal uint FetchesPartiesFrom { get; init; } = 2048;
 
+    /// <summary>False to join as a node that knows only <see cref="ReleasePath.Separate"/>.</summary>
+    internal bool LocksSums { get; init; } = true;
+
     /// <inheritdoc cref="TrainingPlan.IsRepeatable"/>
     internal bool IsRepeatable { get; init; }
 

@@ -89,7 +89,7 @@ internal sealed class PeerMail(
         foreach (var (offer, own) in answers)
         {
             await SendAsync((offer.Holder, new PeerFrame { Answer = Records.ToWire(own) }));
-            await SendAsync(channels.SealToHolder(offer.Slot, SealedKind.Confirm, null, default, PeerContents.ToBytes(new PeerMessage.Confirm())));
+            await SendToHolderAsync(offer.Slot, new PeerMessage.Confirm { Nonce = channels.StandingNonce });
         }
     }
 

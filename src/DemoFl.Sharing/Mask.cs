@@ -40,8 +40,9 @@ public static class Mask
         Apply(seed.LanesKey, lanes, subtract: true);
     }
 
-    /// <summary>Subtracts the masks of all seeds and hashes the result, in one pass over the vector's memory.</summary>
-    internal static void SubtractAll(ReadOnlySpan<MaskSeed> seeds, RingVector vector, RingVector lanes, IncrementalHash? hash)
+    /// <summary>Subtracts the masks of some seeds, adds those of others and hashes the result, in one pass over the vector's memory.</summary>
+    internal static void ApplyAll(
+        ReadOnlySpan<MaskSeed> seeds, ReadOnlySpan<MaskSeed> added, RingVector vector, RingVector lanes, IncrementalHash? hash)
     {
         Lanes.RequireShape(lanes);
         for (long offset = 0; offset < vector.LongByteLength;)
@@ -49,11 +50,13 @@ public static class Mask
             var chunk = vector.ChunkFrom(offset).Span;
             var part = chunk[..Math.Min(chunk.Length, CachedBytes)];
             foreach (var seed in seeds) ApplyAt(seed.VectorKey, vector.Ring, offset, part, subtract: true);
+            foreach (var seed in added) ApplyAt(seed.VectorKey, vector.Ring, offset, part, subtract: false);
             hash?.AppendData(part);
             offset += part.Length;
         }
 
         foreach (var seed in seeds) Apply(seed.LanesKey, lanes, subtract: true);
+        foreach (var seed in added) Apply(seed.LanesKey, lanes, subtract: false);
         hash?.AppendData(lanes.Bytes);
     }
 

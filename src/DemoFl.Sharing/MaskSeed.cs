@@ -31,6 +31,9 @@ public sealed class MaskSeed : IDisposable
 
     internal ReadOnlySpan<byte> LanesKey => Key(Size / 2);
 
+    /// <summary>A copy, for a seed that is to become public.</summary>
+    internal byte[] Reveal() => [.. VectorKey, .. LanesKey];
+
     /// <summary>Clears the seed.</summary>
     public void Dispose()
     {

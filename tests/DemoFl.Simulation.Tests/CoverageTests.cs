@@ -27,6 +27,22 @@ public class CoverageTests
         "seeds that gave up, as they must or may", "seeds that succeeded", "seeds with an evil server", "views with a sum", "views beyond c + R",
     ];
 
+    [Fact]
+    public void Run_SeedsWithLocks_CoverEveryKindOfRelease()
+    {
+        var report = new Campaign(Subject.Federation, keepsGoing: true)
+            .Run(LockPlan.FirstSeed, LockPlan.FirstSeed + 199, TimeSpan.MaxValue, Environment.ProcessorCount, CancellationToken.None);
+
+        string[] kinds =
+        [
+            "keys after folded locked sums", "differences after folded locked sums", "whole sums after folded locked sums",
+            "keys after uploaded locked sums", "differences after uploaded locked sums", "whole sums after uploaded locked sums",
+            "immediate releases", "immediate releases to an evil server",
+        ];
+        Assert.Null(report.Failure);
+        Assert.All(kinds, kind => Assert.True(report.Tally.Of(kind) > 0, kind));
+    }
+
     [Theory]
     [MemberData(nameof(Everything))]
     public void Run_ManySeeds_Cover(string what) =>

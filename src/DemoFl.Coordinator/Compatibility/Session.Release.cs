@@ -22,6 +22,7 @@ public sealed partial class Session
         {
             ServerMessage.PartiesExpected => SignsEarly,
             ServerMessage.RoundOpened { Spec.HasChecksum: true } when !KnowsChecksum => false,
+            ServerMessage.RoundOpened { Spec.LocksSums: true } when !LocksSums => false,
             ServerMessage.PartyExposed => HearsOfExposure,
             ServerMessage.RoundOpened { Spec: SubjectOrder { Terms.Contributors.Withheld.Count: > 0 } } => KnowsContributors,
             ServerMessage.RoundOpened { Spec: RoundSpec { Details: not null } } => !IsLegacy,

@@ -28,6 +28,10 @@ public sealed class RingAggregate : Aggregate
         {
             vector.ReadChunks(Vector.AddChunk);
             Lanes.AddAt(0, vector.Lanes);
+            if (vector.Key is { } key)
+            {
+                Mask.Subtract(key, Vector, Lanes);
+            }
         }
 
         return this;
@@ -38,6 +42,10 @@ public sealed class RingAggregate : Aggregate
     {
         vector.ReadChunks(Vector.SubtractChunk);
         Lanes.SubtractAt(0, vector.Lanes);
+        if (vector.Key is { } key)
+        {
+            Mask.Add(key, Vector, Lanes);
+        }
     }
 
     public override RoundSum Over(int parties) => new(parties, Vector, Lanes, []);

@@ -151,7 +151,9 @@ public sealed class RoundWork(
         _closing = sum is null ? Aggregate.OfUploads(effect.Spec, uploads) : await sum.OfAsync(uploads);
 
         // A calibration is of no use after a restart: parties keep their updates only while they stay connected.
-        if (effect.Leaders is not null && !effect.Spec.IsCalibration() && _closing is RingAggregate ring)
+        // An immediate round has no release to resume.
+        bool awaitsRelease = effect.Leaders is not null && effect.Spec.Path != ReleasePath.Immediate;
+        if (awaitsRelease && !effect.Spec.IsCalibration() && _closing is RingAggregate ring)
         {
             await durable.KeepAsync(effect, ring);
         }

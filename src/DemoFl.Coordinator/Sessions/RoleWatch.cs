@@ -77,6 +77,7 @@ internal sealed class RoleWatch
         NodeMessage.KeysEstablished m when m.Term > term => $"term {m.Term} has not been opened",
         NodeMessage.OfferMade or NodeMessage.LeaderRefused when !_leaders.Contains(node) => "it holds no slot, and has held none",
         NodeMessage.HoldingsReported m => AsLeader(node, m.Round, round),
+        NodeMessage.DigestSigned m => AsLeader(node, m.Signed.Digest.Round, round),
         NodeMessage.DigestsReported m => AsLeader(node, m.Round, round),
         NodeMessage.ReplacementAgreed m => AsLeader(node, m.Round, round),
         NodeMessage.VectorDelivered m => AsParty(node, m.Round, round),

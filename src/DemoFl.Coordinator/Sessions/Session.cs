@@ -69,6 +69,9 @@ public sealed partial class Session
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.KnowsChecksum"/>
     internal bool KnowsChecksum { get; init; }
 
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.LocksSums"/>
+    internal bool LocksSums { get; init; }
+
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.HasData"/>
     internal bool HasData { get; init; } = true;
 

@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Sharing;
 using DemoFl.Wire;
 
 namespace DemoFl.Coordinator.Vectors;
@@ -17,7 +18,19 @@ public sealed class ReceivedVector(IVectorBuffer buffer, byte[] lanes, Hash256 n
     /// <summary><see cref="Received"/> of a vector that may exceed 2 GiB.</summary>
     public long LongReceived => buffer.LongWritten;
 
-    public bool IsComplete => LongReceived == buffer.LongLength;
+    public bool IsComplete => LongReceived == buffer.LongLength && (!HasKey || Key is not null);
+
+    /// <summary>Whether the key of its sender's lock ends the upload.</summary>
+    internal bool HasKey { get; init; }
+
+    /// <summary>That key, once it is here. Its mask is subtracted when the vector is added.</summary>
+    internal MaskSeed? Key { get; private set; }
+
+    /// <inheritdoc cref="SumTerms.CompletesLocked"/>
+    internal bool CompletesLocked { get; init; }
+
+    /// <inheritdoc cref="CoordinatorInput.VectorReceived.Unlocked"/>
+    internal Hash256? Unlocked { get; init; }
 
     public ReadOnlySpan<byte> Lanes => lanes;
 
@@ -40,6 +53,20 @@ public sealed class ReceivedVector(IVectorBuffer buffer, byte[] lanes, Hash256 n
         }
 
         buffer.Append(piece);
+    }
+
+    /// <summary>Takes the next frame of the upload: a piece, or the key after the last piece.</summary>
+    internal void Take(V1.VectorFrame frame)
+    {
+        if (!HasKey || LongReceived < buffer.LongLength)
+        {
+            Append(frame.Piece.Span);
+            return;
+        }
+
+        Key = frame.LockKey.Length == MaskSeed.Size
+            ? new MaskSeed(frame.LockKey.Span)
+            : throw new WireFormatException($"The upload must end with a lock_key of {MaskSeed.Size} bytes.");
     }
 
     /// <summary>Hands the complete vector over, piece by piece with its offset in bytes; a piece is whole words.</summary>

@@ -17,7 +17,10 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
     /// <summary>Bytes of vectors in memory, and what may be there.</summary>
     public (long Taken, long Total) Memory => (_memory.Taken, _memory.Total);
 
-    public void Open(RoundOrder spec)
+    public void Open(RoundOrder spec) => Open(spec, leaders: null);
+
+    /// <summary>Opens a round in which these leaders may upload locked sums.</summary>
+    internal void Open(RoundOrder spec, LeaderSet? leaders)
     {
         lock (_gate)
         {
@@ -26,7 +29,7 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
             {
                 MaxBytes = VectorMemory.AllowanceOf(spec, _memory.Total),
             };
-            _open = new OpenRound(spec, space);
+            _open = new OpenRound(spec, space) { FirstLeaders = leaders };
         }
     }
 
@@ -91,25 +94,35 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
         lock (_gate)
         {
             var open = OpenFor(sender, key);
-            long byteLength = open.ByteLength;
+            bool isSum = key.Kind == V1.VectorKind.Sum;
+            if (header.HasKey && open.Spec.Path != (isSum ? ReleasePath.Locked : ReleasePath.Immediate))
+            {
+                throw new WireFormatException($"header.has_key is set; a {key.Kind} vector of this round has no key.");
+            }
+
+            bool isKeyAlone = isSum && header.HasKey;
+            long byteLength = isKeyAlone ? 0 : open.ByteLength;
             if (header.ByteLength != (ulong)byteLength)
             {
                 throw new WireFormatException($"header.byte_length is {header.ByteLength}; a vector of this round has {byteLength} bytes.");
             }
 
-            int laneBytes = open.Spec.SentLaneCount() * sizeof(ulong);
+            int laneBytes = isKeyAlone ? 0 : open.Spec.SentLaneCount() * sizeof(ulong);
             if (header.Lanes.Length != laneBytes)
             {
                 throw new WireFormatException($"header.lanes has {header.Lanes.Length} bytes, not {laneBytes}.");
             }
 
-            bool isSum = key.Kind == V1.VectorKind.Sum;
-            var nonceHash = isSum ? default : Field.Hash(header.NonceHash, "header.nonce_hash");
-            var vectors = isSum ? open.Sums : open.Uploads;
+            var nonceHash = isSum || key.Kind == V1.VectorKind.Locked ? default : Field.Hash(header.NonceHash, "header.nonce_hash");
+            Hash256? unlocked = header.HasKey && !isSum ? Field.Hash(header.SummedParties, "header.summed_parties") : null;
+            var vectors = open.VectorsOf(key.Kind);
             if (!vectors.TryGetValue(sender, out var vector))
             {
-                var buffer = isSum && open.Release?.Attempt.Number == key.Attempt ? open.Release.Open() : open.Space.Allocate(byteLength);
-                vectors[sender] = vector = new ReceivedVector(buffer, header.Lanes.ToByteArray(), nonceHash);
+                var buffer = isKeyAlone ? new MemoryBuffer([]) : open.BufferFor(key);
+                vectors[sender] = vector = new ReceivedVector(buffer, header.Lanes.ToByteArray(), nonceHash)
+                {
+                    HasKey = header.HasKey, CompletesLocked = header.CompletesLocked, Unlocked = unlocked,
+                };
             }
 
             return vector.Matches(header.Lanes.Span, nonceHash)
@@ -138,9 +151,7 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
     {
         lock (_gate)
         {
-            var open = OpenFor(sender, key);
-            var vectors = key.Kind == V1.VectorKind.Sum ? open.Sums : open.Uploads;
-            return vectors.GetValueOrDefault(sender)?.LongReceived ?? 0;
+            return OpenFor(sender, key).VectorsOf(key.Kind).GetValueOrDefault(sender)?.LongReceived ?? 0;
         }
     }
 
@@ -163,12 +174,14 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
         }
     }
 
-    /// <summary>The complete sums of the leaders.</summary>
+    /// <summary>The complete sums of the leaders, and the locked sums that they build on.</summary>
     public IReadOnlyList<ReceivedVector> SumsOf(Round round)
     {
         lock (_gate)
         {
-            return [.. Require(round).Sums.Values];
+            var open = Require(round);
+            var locked = open.Locked.Where(sum => sum.Value.IsComplete && open.Sums.GetValueOrDefault(sum.Key)?.CompletesLocked == true);
+            return [.. open.Sums.Values, .. locked.Select(sum => sum.Value)];
         }
     }
 
@@ -185,6 +198,7 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
         bool admitted = key.Kind switch
         {
             V1.VectorKind.Masked or V1.VectorKind.Plain => key.Kind == VectorKinds.Of(_open.Spec.Delivery) && _open.Participants.Contains(sender),
+            V1.VectorKind.Locked => _open.Spec.Path == ReleasePath.Locked && _open.FirstLeaders?.SeatOf(sender) is not null,
             V1.VectorKind.Sum => _open.Releasing is { } releasing && releasing.Attempt.Number == key.Attempt && releasing.Leaders.SeatOf(sender) is not null,
             _ => false,
         };
@@ -195,7 +209,7 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
     {
         public RoundOrder Spec => spec;
 
-        public RoundSpace Space => space;
+        public LeaderSet? FirstLeaders { get; init; }
 
         public UploadSum? Sum { get; } = spec.Delivery is { HasLeaders: true, ToLeaders: false } ? new UploadSum(spec) : null;
 
@@ -205,11 +219,23 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
 
         public Dictionary<NodeId, ReceivedVector> Sums { get; } = [];
 
+        public Dictionary<NodeId, ReceivedVector> Locked { get; } = [];
+
         public (Attempt Attempt, LeaderSet Leaders)? Releasing { get; set; }
 
         public Release? Release { get; set; }
 
         public long ByteLength => spec.LongByteLength;
+
+        public Dictionary<NodeId, ReceivedVector> VectorsOf(V1.VectorKind kind) => kind switch
+        {
+            V1.VectorKind.Sum => Sums,
+            V1.VectorKind.Locked => Locked,
+            _ => Uploads,
+        };
+
+        public IVectorBuffer BufferFor(V1.VectorKey key) =>
+            key.Kind == V1.VectorKind.Sum && Release?.Attempt.Number == key.Attempt ? Release.Open() : space.Allocate(ByteLength);
 
         public void Dispose() => space.Dispose();
     }

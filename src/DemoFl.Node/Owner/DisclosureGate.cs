@@ -127,6 +127,11 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             return "the round has a checksum, which would describe a sum that must stay secret";
         }
 
+        if (order.LocksSums && (declared.SumsStaySecret || handler is IJointSubject))
+        {
+            return "the round has locked sums, whose keys would reveal a sum that must stay secret";
+        }
+
         // An unknown task whose vectors go to the leaders may also be one whose sums must stay secret.
         bool cannotLead = declared.SumsStaySecret
             ? handler is not IJointSubject

@@ -22,6 +22,12 @@ internal sealed class LeaderNoise
     /// <summary>The noise for a round; null if the request specifies none.</summary>
     public static LeaderNoise? For(RoundOrder order) => order.Noise is { } terms ? new LeaderNoise(order, terms) : null;
 
+    /// <summary>The noise of the vector.</summary>
+    public RingVector Vector => _noise.Value.Vector;
+
+    /// <summary>Its checksum, behind counters of zero.</summary>
+    public RingVector Lanes => _noise.Value.Lanes;
+
     /// <summary>Adds the same noise vector on every call, with its checksum if the round has one.</summary>
     public void AddTo(RingVector sum, RingVector lanes)
     {

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using DemoFl.Node.Sealing;
 using DemoFl.Sharing;
 
 namespace DemoFl.Node.Rounds;
@@ -17,6 +19,7 @@ internal sealed class OpenRound(RoundOrder spec, SpareVectors spares) : IAsyncDi
     private readonly List<KeeperDelivery> _deliveries = [];
     private readonly List<Task> _work = [];
     private MaskSum? _sum;
+    private MaskSeed? _lockKey;
 
     public RoundOrder Spec => spec;
 
@@ -25,6 +28,15 @@ internal sealed class OpenRound(RoundOrder spec, SpareVectors spares) : IAsyncDi
 
     /// <summary>A leader's sum.</summary>
     public MaskSum Masks => _sum ??= new MaskSum(spec, spares, _noise, Closed);
+
+    /// <summary>The key t_j of this leader's locked sum.</summary>
+    public MaskSeed LockKey => _lockKey ??= NodeChannels.Taken(RandomNumberGenerator.GetBytes(MaskSeed.Size));
+
+    /// <summary>The end of the upload of a locked sum that is not folded.</summary>
+    public Task LockedUpload { get; set; } = Task.CompletedTask;
+
+    /// <summary>Whether that upload has succeeded. A later connection may reach a server that lacks it.</summary>
+    public bool IsLockedUploaded { get; set; }
 
     /// <summary>What other leaders have said to this one where all compute together.</summary>
     public LeaderInbox LeaderInbox { get; } = new();
@@ -75,7 +87,7 @@ internal sealed class OpenRound(RoundOrder spec, SpareVectors spares) : IAsyncDi
         {
             seed.Dispose();
         }
-        else if (!StreamedSum.Serves(spec))
+        else if (!spec.LocksSums && !StreamedSum.Serves(spec))
         {
             _work.Add(Masks.BeginAsync(seed));
         }
@@ -103,6 +115,17 @@ internal sealed class OpenRound(RoundOrder spec, SpareVectors spares) : IAsyncDi
     /// <summary>The seed held for a party; cleared when the round closes.</summary>
     public MaskSeed MaskOf(NodeId party, Nonce nonce) => _masks[(party, nonce)];
 
+    /// <summary>Looks up the seeds of a sum. Called from the node's loop.</summary>
+    public SumSeeds SeedsOf(SumTerms terms)
+    {
+        var added = terms.Added.Select(term => _masks[term]);
+        var subtracted = terms.Subtracted.Select(term => _masks[term]);
+        return new SumSeeds(
+            [.. terms.Lock > 0 ? added.Append(LockKey) : added],
+            [.. terms.Lock < 0 ? subtracted.Append(LockKey) : subtracted],
+            terms.CompletesLocked ? null : _noise);
+    }
+
     /// <summary>
     /// What a leader holds of others, for a later connection of the process; the work under way is cancelled and the node's own update cleared.
     /// </summary>
@@ -110,8 +133,8 @@ internal sealed class OpenRound(RoundOrder spec, SpareVectors spares) : IAsyncDi
     {
         await _closed.CancelAsync();
         await Task.WhenAll(_work);
-        var next = new OpenRound(spec, spares) { _assemblies = _assemblies, _masks = _masks, _noise = _noise };
-        (_assemblies, _masks, _noise) = ([], [], null);
+        var next = new OpenRound(spec, spares) { _assemblies = _assemblies, _masks = _masks, _noise = _noise, _lockKey = _lockKey };
+        (_assemblies, _masks, _noise, _lockKey) = ([], [], null, null);
         await DisposeAsync();
         return next;
     }
@@ -124,6 +147,7 @@ internal sealed class OpenRound(RoundOrder spec, SpareVectors spares) : IAsyncDi
         Update?.Clear();
         _sum?.Clear();
         _noise?.Clear();
+        _lockKey?.Dispose();
         foreach (var assembly in _assemblies.Values)
         {
             assembly.Clear();

@@ -7,5 +7,11 @@ namespace DemoFl.Node.Rounds;
 /// <param name="ReadAsync">Returns at least one byte from an offset on, valid until the next call.</param>
 internal sealed record OutgoingVector(long Length, Func<long, ValueTask<ReadOnlyMemory<byte>>> ReadAsync)
 {
+    /// <summary>No words, for a key that is sent alone.</summary>
+    public static readonly OutgoingVector Empty = new(0, _ => default);
+
+    /// <summary>The key that is revealed after the last piece, or null.</summary>
+    public MaskSeed? LockKey { get; init; }
+
     public static OutgoingVector Of(RingVector vector) => new(vector.LongByteLength, offset => new(vector.ChunkFrom(offset)));
 }

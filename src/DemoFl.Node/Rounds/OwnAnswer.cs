@@ -17,7 +17,7 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
     /// <summary>Whether the answer is independent of the data.</summary>
     public bool IsBlank => answer is BlankAnswer;
 
-    /// <summary>nonce_i.</summary>
+    /// <summary>nonce_i, unless the round uses the standing one.</summary>
     public Nonce Nonce { get; } = new(new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size)));
 
     /// <inheritdoc cref="OwnerBook.RefusalAfter"/>
@@ -26,9 +26,10 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
     /// <summary>Encodes the answer and subtracts its masks. Allowed once: reusing the nonce would make a two-time pad.</summary>
     /// <param name="shares">One seed per leader that gets a share; none in plain mode.</param>
     /// <param name="isHashed">Whether the hash will be needed. It is cheaper in the same pass.</param>
+    /// <param name="folded">This node's locked sum as a leader, or null.</param>
     /// <exception cref="NonFiniteUpdateException">Training diverged.</exception>
     /// <exception cref="InvalidOperationException">It is written already.</exception>
-    public PreparedUpdate Mask(IEnumerable<MaskSeed> shares, bool isHashed = false)
+    public PreparedUpdate Mask(IEnumerable<MaskSeed> shares, bool isHashed = false, SumSeeds? folded = null)
     {
         if (_isWritten)
         {
@@ -39,7 +40,8 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
         var vector = answer.TakeVector(spares, order.IsInRing ? (RingWidth)order.RingBits : RingWidth.Bits32, order.Length);
         var lanes = Encode(vector);
         using var hash = isHashed ? IncrementalHash.CreateHash(HashAlgorithmName.SHA256) : null;
-        Sharing.Mask.SubtractAll([.. shares], vector, lanes, hash);
+        folded?.Noise?.AddTo(vector, lanes);
+        Sharing.Mask.ApplyAll([.. shares], folded?.Added, vector, lanes, hash);
         return new PreparedUpdate(vector, lanes, spares, hash is null ? null : new Hash256(hash.GetHashAndReset()));
     }
 

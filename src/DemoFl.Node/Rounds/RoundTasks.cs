@@ -9,7 +9,6 @@ using DemoFl.Sharing;
 using DemoFl.Sharing.Replicated;
 using DemoFl.V1;
 using DemoFl.Wire;
-using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Node.Rounds;
@@ -31,6 +30,7 @@ internal sealed class RoundTasks(
     private readonly VectorStreams _streams = new(session, spares);
     private readonly VectorHandover _handover = new(options.Name, session, channels, background, times, logger);
     private readonly RoundDiagnostics _diagnostics = new(logger);
+    private readonly AcknowledgementNeed _acknowledgements = new();
     private readonly List<Task> _closing = [];
     private Task _training = Task.CompletedTask;
     private Task _summing = Task.CompletedTask;
@@ -47,6 +47,8 @@ internal sealed class RoundTasks(
 
     /// <inheritdoc cref="OwnAnswer.RefusalAfter"/>
     public string? RefusalAfter(BookHead seen) => _open?.Answer?.RefusalAfter(seen);
+
+    private LockedSums Locked => field ??= new LockedSums(_streams, _gate, background, times);
 
     public void Open(RoundOrder spec)
     {
@@ -78,7 +80,11 @@ internal sealed class RoundTasks(
             var answer = await training.AnswerAsync(subjects.Of(spec)!, spec, content, cancellation);
             cancellation.ThrowIfCancellationRequested();
             round.Answer = new OwnAnswer(spec, answer, spares, _gate.Charge(spec, answer));
-            return new NodeInput.UpdatePrepared(spec.Round, round.Answer.Nonce);
+            var trained = spec.AsksForTraining ? training.TimeOf(spec.Run) : TimeSpan.Zero;
+            return new NodeInput.UpdatePrepared(spec.Round, spec.LocksSums ? channels.StandingNonce : round.Answer.Nonce)
+            {
+                NeedsAcknowledgements = _acknowledgements.Applies(round.Answer.Book, channels.Leaders, trained),
+            };
         }));
     }
 
@@ -95,15 +101,17 @@ internal sealed class RoundTasks(
             return;
         }
 
+        var folded = effect.Folded is { } locked ? round.SeedsOf(SumTerms.Of(locked)) : null;
+        int passes = 1 + seeds.Length + (folded?.Added.Length ?? 0);
         round.Masking = background.StartAnswer("masking the vector", round, NoUpdate, async cancellation =>
         {
             try
             {
                 await (spec.AsksForTraining ? round.Submitted.Task.WaitAsync(cancellation) : Task.CompletedTask);
                 cancellation.ThrowIfCancellationRequested();
-                round.Update = await times.OfAsync("mask", spec, () => HeavyWork.IsLight(spec, vectors: 1 + seeds.Length)
-                    ? Task.FromResult(Masked(round.Answer!, seeds))
-                    : HeavyWork.RunAsync(() => Masked(round.Answer!, seeds), cancellation));
+                round.Update = await times.OfAsync("mask", spec, () => HeavyWork.IsLight(spec, passes)
+                    ? Task.FromResult(Masked(round.Answer!, seeds, folded))
+                    : HeavyWork.RunAsync(() => Masked(round.Answer!, seeds, folded), cancellation));
                 return null;
             }
             finally
@@ -118,6 +126,7 @@ internal sealed class RoundTasks(
         var (spec, round) = (effect.Spec, _open!);
 
         training.Send(spec);
+        _acknowledgements.Passed(Book, effect.Leaders);
         round.Submitted.TrySetResult();
 
         // The round after a calibration reuses its update, and an institution has the model already.
@@ -141,8 +150,16 @@ internal sealed class RoundTasks(
             }
 
             var key = new VectorKey { Round = spec.Round.Value, Kind = kind };
+            var header = new VectorHeader { Key = key, Lanes = Field.Of(update.Lanes), NonceHash = Field.Of(effect.Nonce.Hash) };
             var words = OutgoingVector.Of(update.Words);
-            await times.OfAsync("send", spec, () => _streams.SubmitAsync(key, words, update.Lanes, Field.Of(effect.Nonce.Hash), cancellation));
+            if (effect.Release is { } release)
+            {
+                _gate.ReleaseSum(spec, release.Attempt, release.Parties.Length, MaskSeed.Size);
+                header.SummedParties = Field.Of(PartySet.Of(release.Parties).Digest);
+                words = words with { LockKey = round.LockKey };
+            }
+
+            await times.OfAsync("send", spec, () => _streams.SubmitAsync(header, words, cancellation));
             return new NodeInput.VectorSubmitted(spec.Round);
         });
     }
@@ -236,6 +253,9 @@ internal sealed class RoundTasks(
         }
     }
 
+    /// <inheritdoc cref="LockedSums.Upload"/>
+    public void UploadLocked(NodeEffect.UploadLocked effect) => Locked.Upload(_open!, effect.Sum);
+
     /// <summary>A_j: the masks of B, and in the rotating layout the vectors that this leader keeps.</summary>
     public void Release(NodeEffect.ReleaseSum effect)
     {
@@ -246,6 +266,12 @@ internal sealed class RoundTasks(
         }
 
         var (spec, round, leaders) = (effect.Spec, _open!, effect.Leaders);
+        if (spec.LocksSums)
+        {
+            _summing = Locked.Release(round, effect);
+            return;
+        }
+
         var byKeeping = effect.Parties.ToLookup(p => Keeps(spec, leaders, effect.Slot, p.Nonce));
         var kept = byKeeping[true].Select(p => round.AssemblyOf(p.Party)!).ToArray();
         var masks = byKeeping[false].Select(p => round.MaskOf(p.Party, p.Nonce)).ToArray();
@@ -253,7 +279,7 @@ internal sealed class RoundTasks(
         {
             if (StreamedSum.Serves(spec))
             {
-                using var streamed = new StreamedSum(spec, masks, kept);
+                using var streamed = new StreamedSum(spec, new SumSeeds(masks, []), kept);
                 return await times.OfAsync("sum", spec, () => SendAsync(streamed.Vector, streamed.SumLanes(), cancellation));
             }
 
@@ -271,7 +297,7 @@ internal sealed class RoundTasks(
         {
             _gate.ReleaseSum(spec, effect.Attempt, effect.Parties.Length, sum.Length + lanes.ByteLength);
             var key = new VectorKey { Round = spec.Round.Value, Attempt = (uint)effect.Attempt.Number, Kind = VectorKind.Sum };
-            await _streams.SubmitAsync(key, sum, lanes.Memory, ByteString.Empty, cancellation);
+            await _streams.SubmitAsync(new VectorHeader { Key = key, Lanes = Field.Of(lanes.Memory) }, sum, cancellation);
             return null;
         }
     }
@@ -351,7 +377,8 @@ internal sealed class RoundTasks(
 
     private static bool Keeps(RoundOrder spec, LeaderSet leaders, Slot slot, Nonce nonce) => spec.Delivery.KeeperOf(nonce, leaders) == slot;
 
-    private PreparedUpdate Masked(OwnAnswer answer, MaskSeed[] seeds) => answer.Mask(seeds, isHashed: options.Record is not null);
+    private PreparedUpdate Masked(OwnAnswer answer, MaskSeed[] seeds, SumSeeds? folded) =>
+        answer.Mask(seeds, isHashed: options.Record is not null, folded);
 
     /// <summary>
     /// The masked update, which may leave now: the round counts, and the vector is written down, before its first byte does. Null where it could not be masked; the

@@ -4,23 +4,36 @@ using DemoFl.Sharing;
 
 namespace DemoFl.Node.Rounds;
 
-/// <summary>A leader's sum A_j for a large model, computed from the seeds one chunk at a time while it is uploaded.</summary>
-internal sealed class StreamedSum(RoundOrder spec, IReadOnlyList<MaskSeed> masks, IReadOnlyList<VectorAssembly> kept) : IDisposable
+/// <summary>The seeds and the noise for which <see cref="SumTerms"/> stand. The round owns and clears them.</summary>
+internal sealed record SumSeeds(MaskSeed[] Added, MaskSeed[] Subtracted, LeaderNoise? Noise = null);
+
+/// <summary>A leader's sum, computed from the seeds one chunk at a time while it is uploaded.</summary>
+internal sealed class StreamedSum(RoundOrder spec, SumSeeds seeds, IReadOnlyList<VectorAssembly> kept) : IDisposable
 {
-    private readonly byte[] _sum = new byte[LargeVectors.ChunkBytes];
-    private readonly byte[] _other = new byte[LargeVectors.ChunkBytes];
+    private readonly byte[] _sum = new byte[Math.Min(LargeVectors.ChunkBytes, spec.LongByteLength)];
+    private readonly byte[] _other = new byte[kept.Count == 0 ? 0 : LargeVectors.ChunkBytes];
 
     public OutgoingVector Vector => new(spec.LongByteLength, offset => new(HeavyWork.OnThreadOfItsOwn(() => ChunkFrom(offset))));
 
-    /// <summary>Whether a round's sums are streamed. Other tasks add noise to the whole sum, or compute on it.</summary>
+    /// <summary>Whether a round's separate sums are streamed. Other tasks add noise to the whole sum, or compute on it.</summary>
     public static bool Serves(RoundOrder order) => order.HasLargeUpdates();
 
     public RingVector SumLanes()
     {
         var lanes = new RingVector(RingWidth.Bits64, spec.SentLaneCount());
-        foreach (var seed in masks)
+        foreach (var seed in seeds.Added)
         {
             Mask.ApplyAt(seed.LanesKey, lanes.Ring, 0, lanes.Bytes, subtract: false);
+        }
+
+        foreach (var seed in seeds.Subtracted)
+        {
+            Mask.ApplyAt(seed.LanesKey, lanes.Ring, 0, lanes.Bytes, subtract: true);
+        }
+
+        if (seeds.Noise is { } noise)
+        {
+            lanes.Add(noise.Lanes);
         }
 
         foreach (var vector in kept)
@@ -42,14 +55,24 @@ internal sealed class StreamedSum(RoundOrder spec, IReadOnlyList<MaskSeed> masks
         var (ring, start) = ((RingWidth)spec.RingBits, offset - (offset % _sum.Length));
         var sum = _sum.AsMemory(0, (int)Math.Min(_sum.Length, spec.LongByteLength - start));
         sum.Span.Clear();
-        foreach (var seed in masks)
+        foreach (var seed in seeds.Added)
         {
             Mask.ApplyAt(seed.VectorKey, ring, start, sum.Span, subtract: false);
         }
 
-        var other = _other.AsSpan(0, sum.Length);
+        foreach (var seed in seeds.Subtracted)
+        {
+            Mask.ApplyAt(seed.VectorKey, ring, start, sum.Span, subtract: true);
+        }
+
+        if (seeds.Noise is { } noise)
+        {
+            RingWords.Add(ring, sum.Span, noise.Vector.Bytes.Slice((int)start, sum.Length));
+        }
+
         foreach (var vector in kept)
         {
+            var other = _other.AsSpan(0, sum.Length);
             vector.Spilled!.Read(start, other);
             RingWords.Add(ring, sum.Span, other);
         }

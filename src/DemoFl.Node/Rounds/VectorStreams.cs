@@ -96,28 +96,27 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     }
 
     /// <summary>Sends a vector; after a broken stream asks how far it came and goes on there.</summary>
-    public async Task SubmitAsync(VectorKey key, OutgoingVector words, ReadOnlyMemory<byte> lanes, ByteString nonceHash, CancellationToken cancellation)
+    public async Task SubmitAsync(VectorHeader header, OutgoingVector words, CancellationToken cancellation)
     {
         long offset = 0;
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                await SendAsync(key, words, lanes, nonceHash, offset, cancellation);
+                await SendAsync(header, words, offset, cancellation);
                 return;
             }
             catch (RpcException e) when (CallFailure.MayPass(e) && attempt < MaxTries)
             {
                 await Task.Delay(Backoff.Delay(attempt), cancellation);
-                session.Record?.Count(key);
-                var progress = await session.Vectors.VectorStateAsync(key, session.Call(cancellation));
+                session.Record?.Count(header.Key);
+                var progress = await session.Vectors.VectorStateAsync(header.Key, session.Call(cancellation));
                 offset = checked((long)progress.ReceivedBytes);
             }
         }
     }
 
-    private async Task SendAsync(
-        VectorKey key, OutgoingVector words, ReadOnlyMemory<byte> lanes, ByteString nonceHash, long offset, CancellationToken cancellation)
+    private async Task SendAsync(VectorHeader header, OutgoingVector words, long offset, CancellationToken cancellation)
     {
         using var call = session.Vectors.SubmitVector(session.Call(cancellation));
 
@@ -127,9 +126,9 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         {
             await WriteAsync(call.RequestStream, new VectorFrame
             {
-                Header = new VectorHeader
+                Header = new VectorHeader(header)
                 {
-                    Key = key, ByteLength = (ulong)words.Length, Offset = (ulong)offset, NonceHash = nonceHash, Lanes = Field.Of(lanes),
+                    ByteLength = (ulong)words.Length, Offset = (ulong)offset, HasKey = words.LockKey is not null,
                 },
             }, cancellation);
             ReadOnlyMemory<byte> rest = default;
@@ -139,6 +138,11 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
                 var piece = rest[..Math.Min(WireLimits.PieceBytes, rest.Length)];
                 (rest, at) = (rest[piece.Length..], at + piece.Length);
                 await WriteAsync(call.RequestStream, new VectorFrame { Piece = UnsafeByteOperations.UnsafeWrap(piece) }, cancellation);
+            }
+
+            if (words.LockKey is { } lockKey)
+            {
+                await WriteAsync(call.RequestStream, new VectorFrame { LockKey = Field.Of(lockKey.Reveal()) }, cancellation);
             }
 
             await call.RequestStream.CompleteAsync();

@@ -22,6 +22,12 @@ public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId
     /// <inheritdoc cref="ChannelBook{TKeys}.Leaders"/>
     public LeaderSet? Leaders => Ask(b => b.Leaders);
 
+    /// <inheritdoc cref="PeerMessage.Confirm.Nonce"/>
+    internal Nonce StandingNonce { get; } = new(new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size)));
+
+    /// <inheritdoc cref="ChannelBook{TKeys}.NonceOf"/>
+    internal Nonce? NonceOf(NodeId party, Round round) => Ask(b => b.NonceOf(party, round));
+
     /// <inheritdoc cref="ChannelBook{TKeys}.Seat"/>
     public void Seat(LeaderSet leaders, bool roundIsOpen) => Do(b => b.Seat(leaders, roundIsOpen));
 

@@ -95,8 +95,14 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
     /// and restart from the offer that the leader seals to the party.
     /// </summary>
     /// <remarks>The host sends the leader's final message, then calls <see cref="Close"/>.</remarks>
-    public ChannelFault? Hear(PeerChannel<TKeys> channel, bool toHolder, PeerMessage.Confirm said) =>
-        (channel.IsHybrid, !said.IsClassical && keyring.KnowsHybrid) switch
+    public ChannelFault? Hear(PeerChannel<TKeys> channel, bool toHolder, PeerMessage.Confirm said)
+    {
+        if (toHolder && said.Nonce is { } nonce)
+        {
+            _parties.KeepNonce(channel.Peer, nonce);
+        }
+
+        return (channel.IsHybrid, !said.IsClassical && keyring.KnowsHybrid) switch
         {
             (true, _) => null,
             (_, true) => new ChannelFault(
@@ -107,6 +113,10 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
             ),
             _ => hybridOnly ? new ChannelFault("the node's release does not know the hybrid suite", null) : null,
         };
+    }
+
+    /// <summary>The standing nonce that a party has confirmed its channel with; null if its mask of a round cannot be derived.</summary>
+    public Nonce? NonceOf(NodeId party, Round round) => ToParty(party)?.Keys.Reaches(round) == true ? _parties.NonceOf(party) : null;
 
     /// <summary>Erases a channel.</summary>
     public void Close(PeerChannel<TKeys> channel)

@@ -6,6 +6,7 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
 {
     private readonly Dictionary<NodeId, PeerChannel<TKeys>> _parties = [];
     private readonly Dictionary<NodeId, int> _counts = [];
+    private readonly Dictionary<NodeId, Nonce> _nonces = [];
     private readonly HashSet<Hash256> _answers = [];
     private IHalfKey<TKeys>? _key;
     private KeyOffer? _offer;
@@ -18,6 +19,11 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
     public SignedOffer? Published { get; private set; }
 
     public PeerChannel<TKeys>? Find(NodeId party) => _parties.GetValueOrDefault(party);
+
+    /// <summary>Keeps the first standing nonce of a party's present channel.</summary>
+    public void KeepNonce(NodeId party, Nonce nonce) => _nonces.TryAdd(party, nonce);
+
+    public Nonce? NonceOf(NodeId party) => _nonces.TryGetValue(party, out var nonce) ? nonce : null;
 
     /// <summary>Starts a seat with a fresh key and erases the previous seat's state.</summary>
     public SignedOffer Offer(Func<ReadOnlyMemory<byte>, KeyOffer> offer)
@@ -74,6 +80,7 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
         _answers.Add(hash);
         _counts[sender] = taken + 1;
         Find(sender)?.Keys.Dispose();
+        _nonces.Remove(sender);
         _parties[sender] = new PeerChannel<TKeys>(keys, sender, _offer.Seat, signed.Signer.PublicKey) { IsHybrid = answer.IsHybrid };
         return null;
     }
@@ -88,6 +95,7 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
         _parties.Erase();
         _answers.Clear();
         _counts.Clear();
+        _nonces.Clear();
         _key?.Dispose();
         (_key, _offer, Published) = (null, null, null);
     }

@@ -27,6 +27,9 @@ public abstract partial record CoordinatorInput
         /// <summary>Whether the node knows <see cref="RoundOrder.HasChecksum"/>.</summary>
         public bool KnowsChecksum { get; init; }
 
+        /// <summary>Whether the node knows <see cref="RoundOrder.Path"/>.</summary>
+        public bool LocksSums { get; init; }
+
         /// <summary>How long the node's newest training of this run has taken, by its own word; zero if it does not say.</summary>
         public TimeSpan TrainingTime { get; init; }
 
@@ -44,7 +47,11 @@ public abstract partial record CoordinatorInput
     public sealed record NodeSaid(NodeId Node, NodeMessage Message) : CoordinatorInput;
 
     /// <summary>A party's vector is complete at the coordinator.</summary>
-    public sealed record VectorReceived(NodeId Party, Round Round, Hash256 NonceHash) : CoordinatorInput;
+    public sealed record VectorReceived(NodeId Party, Round Round, Hash256 NonceHash) : CoordinatorInput
+    {
+        /// <summary>H(B) of the folded sum whose key ended the upload; null if it had no key.</summary>
+        public Hash256? Unlocked { get; init; }
+    }
 
     /// <summary>More bytes of a party's vector or a leader's sum have arrived. The host may leave out most of these inputs.</summary>
     public sealed record TransferAdvanced(NodeId Sender, Round Round) : CoordinatorInput;

@@ -194,7 +194,7 @@ public sealed class CoordinatorMachine
         _leaders.OnDeparture(m.Node);
         var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.Release, m.IsSgdOnly, m.SignsEarly)
         {
-            HasData = m.HasData, AcceptedLeaders = m.AcceptedLeaders.ToHashSet(), KnowsChecksum = m.KnowsChecksum,
+            HasData = m.HasData, AcceptedLeaders = m.AcceptedLeaders.ToHashSet(), KnowsChecksum = m.KnowsChecksum, LocksSums = m.LocksSums,
         };
         _members.Arrive(member);
         if (Phase == CoordinatorPhase.Gathering)
@@ -380,7 +380,8 @@ public sealed class CoordinatorMachine
 
         _run.ChooseSolver(_members, effects);
         Member[] eligible = [.. _members.Everyone.Where(m => IsEligible(m.Node))];
-        _round.Open(_run.OpenNext(eligible, m => _candidacy.Objects(m, _leaders.Seated), effects), _pace.Usual, now, effects);
+        var request = _run.OpenNext(eligible, m => _candidacy.Objects(m, _leaders.Seated), effects);
+        _round.Open(request, _run.NextQuestion!, _pace.Usual, now, effects);
         _pace.Open(_round.Spec!.Participants, now);
         Enter(CoordinatorPhase.InRound);
     }

@@ -16,6 +16,7 @@ internal sealed class CoordinatorRound
     private readonly TimeSpan _openedAt;
     private readonly List<CoordinatorEvent.Refused> _lastingRefusals = [];
     private readonly Dictionary<NodeId, Decline> _declines = [];
+    private readonly Dictionary<NodeId, Hash256?> _unlocked = [];
     private LeaderSet? _leaders;
     private EarlyAttempt? _early;
     private RoundClosing? _closing;
@@ -102,7 +103,8 @@ internal sealed class CoordinatorRound
     public int IntersectionCount => _closing?.Intersection.Count ?? 0;
 
     /// <summary>No leader has handed out its sum: a slot can still be filled anew.</summary>
-    public bool CanReorganise => Stage is not (RoundStage.Committing or RoundStage.Ended) && _closing is not { AnyReleased: true };
+    public bool CanReorganise => Stage is not (RoundStage.Committing or RoundStage.Ended) && _closing is not { AnyReleased: true }
+        && Spec.Path != ReleasePath.Immediate;
 
     /// <summary>The holder of this slot has given all that the round needs of it.</summary>
     public bool HasSumOf(Slot slot) => _closing?.HasSumOf(slot) ?? false;
@@ -158,6 +160,7 @@ internal sealed class CoordinatorRound
         switch (input)
         {
             case CoordinatorInput.VectorReceived m when m.Round == Spec.Round && !Spec.Delivery.ToLeaders:
+                _unlocked.TryAdd(m.Party, m.Unlocked);
                 OnUploaded(m.Party, m.NonceHash, now, effects);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.VectorDelivered m } said when m.Round == Spec.Round && Spec.Delivery.ToLeaders:
@@ -375,6 +378,13 @@ internal sealed class CoordinatorRound
             string refused = _refusal is null ? "" : $"; a party refused: {_refusal}";
             int complete = uploaded.Count + _rollCall.Holding.Count;
             Abort($"{complete} complete vectors, fewer than k_min = {Spec.KMin}{deserted}{refused}", _refusal);
+            return;
+        }
+
+        // A party may have uploaded and joined again before a leader heard of the round.
+        if (Spec.Path == ReleasePath.Immediate && _leaders!.Seats.Any(seat => _unlocked[seat.Holder] != uploaded.Digest))
+        {
+            Abort("a leader has summed other masks than those of the uploaded vectors");
             return;
         }
 

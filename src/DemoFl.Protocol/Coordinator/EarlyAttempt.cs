@@ -44,6 +44,10 @@ internal sealed class EarlyAttempt(RoundOrder spec, LeaderSet leaders)
             case CoordinatorInput.NodeSaid { Message: NodeMessage.DigestsReported m } said when IsOwn(m.Round, m.Attempt):
                 Reports.AddDigests(said.Node, m.Digests);
                 return true;
+            case CoordinatorInput.NodeSaid { Message: NodeMessage.DigestSigned { Signed: var own } } said
+                when IsOwn(own.Digest.Round, own.Digest.Attempt):
+                Reports.AddOwnDigest(said.Node, own);
+                return true;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.HoldingsReported m } said when IsOwn(m.Round, m.Attempt):
                 Reports.AddHoldings(said.Node, m.Holdings);
                 return true;

@@ -7,24 +7,30 @@ internal sealed class LeaderReports(LeaderSet? leaders)
 {
     private readonly Dictionary<Slot, HashSet<NodeId>> _holdings = [];
     private readonly SortedDictionary<int, ImmutableArray<SignedDigest>> _digests = [];
+    private readonly SortedDictionary<int, SignedDigest> _ownDigests = [];
     private readonly HashSet<Slot> _released = [];
 
     private int Seats => leaders?.Seats.Length ?? 0;
 
-    public bool AllAgree => _digests.Count == Seats;
+    private bool HaveExchanged => _digests.Count == Seats;
+
+    public bool AllAgree => HaveExchanged || _ownDigests.Count == Seats;
 
     public bool HaveAllHoldings => _holdings.Count == Seats;
 
     public bool AnyReleased => _released.Count > 0;
 
-    /// <summary>All leaders' digests, as one of them reported them.</summary>
-    public ImmutableArray<SignedDigest> Digests => _digests.Count == 0 ? [] : _digests.Values.First();
+    /// <summary>All leaders' digests, as one of them reported them, or each its own.</summary>
+    public ImmutableArray<SignedDigest> Digests => _digests.Count == 0 ? [.. _ownDigests.Values] : _digests.Values.First();
 
     /// <summary>True when this was the last leader's.</summary>
     public bool AddHoldings(NodeId leader, ImmutableArray<NodeId> holdings) =>
         leaders?.SeatOf(leader) is { } seat && _holdings.TryAdd(seat.Slot, [.. holdings]) && _holdings.Count == Seats;
 
     public bool IsHeldByAll(Contribution contribution) => _holdings.Values.All(h => h.Contains(contribution.Party));
+
+    public bool AddOwnDigest(NodeId leader, SignedDigest own) =>
+        leaders?.SeatOf(leader)?.Slot == own.Slot && _ownDigests.TryAdd(own.Slot.Index, own);
 
     public bool AddDigests(NodeId leader, ImmutableArray<SignedDigest> digests) =>
         leaders?.SeatOf(leader) is { } seat && _digests.TryAdd(seat.Slot.Index, digests);
@@ -52,7 +58,8 @@ internal sealed class LeaderReports(LeaderSet? leaders)
             }
         }
 
-        return null;
+        ImmutableArray<Seat> dissenters = [.. _ownDigests.Where(d => d.Value.Digest != expected).Select(d => leaders!.Seats[d.Key])];
+        return dissenters.IsEmpty ? null : (dissenters[0], dissenters);
     }
 
     /// <summary>True when this was the last leader's.</summary>
@@ -73,5 +80,5 @@ internal sealed class LeaderReports(LeaderSet? leaders)
     /// Who has not done what the stage waits for. Nobody while digests are exchanged: who keeps its own from the others makes them look silent.
     /// </summary>
     public ImmutableArray<Seat> Silent(RoundStage stage) =>
-        stage == RoundStage.Agreeing ? [] : [.. leaders?.Seats.Where(s => Awaits(stage, s.Slot)) ?? []];
+        stage >= RoundStage.Agreeing && !HaveExchanged ? [] : [.. leaders?.Seats.Where(s => Awaits(stage, s.Slot)) ?? []];
 }

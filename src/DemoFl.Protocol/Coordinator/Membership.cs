@@ -11,6 +11,8 @@ internal sealed record Member(
 
     public bool KnowsChecksum { get; init; }
 
+    public bool LocksSums { get; init; }
+
     public required IReadOnlySet<string> AcceptedLeaders { get; init; }
 
     /// <summary>Whether its owner limits the leaders. A node without data has nothing to protect, and no say.</summary>

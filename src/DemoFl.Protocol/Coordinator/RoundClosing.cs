@@ -51,11 +51,14 @@ internal sealed class RoundClosing(
 
     public bool Awaits(Slot slot) => _reports.Awaits(Stage, slot);
 
-    public bool HasSumOf(Slot slot) => _reports.HasReleased(slot);
+    public bool HasSumOf(Slot slot) => !NeedsRelease || _reports.HasReleased(slot);
+
+    /// <summary>False if the uploads alone give the sum.</summary>
+    private bool NeedsRelease => leaders is not null && spec.Path != ReleasePath.Immediate;
 
     public void Begin(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        if (leaders is null)
+        if (!NeedsRelease)
         {
             Intersection = uploaded;
             PrepareClosing(effects);
@@ -93,7 +96,11 @@ internal sealed class RoundClosing(
                 OnHoldings(said.Node, m.Holdings, effects);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.DigestsReported m } said when m.Round == spec.Round && m.Attempt == attempt:
-                OnDigests(said.Node, m.Digests, effects);
+                OnDigests(isNew: AwaitsDigests && _reports.AddDigests(said.Node, m.Digests), effects);
+                break;
+            case CoordinatorInput.NodeSaid { Message: NodeMessage.DigestSigned { Signed: var own } } said
+                when own.Digest.Round == spec.Round && own.Digest.Attempt == attempt:
+                OnDigests(isNew: AwaitsDigests && _reports.AddOwnDigest(said.Node, own), effects);
                 break;
             case CoordinatorInput.ClosingPrepared m when m.Round == spec.Round && m.Attempt == attempt && Stage == RoundStage.Closing:
                 OnClosingPrepared(now, effects);
@@ -177,11 +184,19 @@ internal sealed class RoundClosing(
         }
     }
 
-    private void OnDigests(NodeId leader, ImmutableArray<SignedDigest> digests, List<CoordinatorEffect> effects)
+    /// <summary>
+    /// Where the leaders intersect, one may be done before another's B is here. Where sums are locked, their exchange may end last.
+    /// </summary>
+    private bool AwaitsDigests => Stage switch
     {
-        // Where the leaders intersect, one may be done before another's B is here.
-        bool awaited = Stage == RoundStage.Agreeing || (Stage == RoundStage.Intersecting && rules.Care.LeadersIntersect);
-        if (awaited && _reports.AddDigests(leader, digests) && Stage == RoundStage.Agreeing)
+        RoundStage.Intersecting => rules.Care.LeadersIntersect,
+        RoundStage.Closing or RoundStage.Releasing => spec.Path == ReleasePath.Locked,
+        _ => Stage == RoundStage.Agreeing,
+    };
+
+    private void OnDigests(bool isNew, List<CoordinatorEffect> effects)
+    {
+        if (isNew && Stage >= RoundStage.Agreeing)
         {
             JudgeDigests(effects);
         }
@@ -195,7 +210,7 @@ internal sealed class RoundClosing(
             Culprits = disagreement.Culprits;
             Failure = $"leader {disagreement.Reporter.Holder} reported digests that differ from the round's";
         }
-        else if (_reports.AllAgree)
+        else if (_reports.AllAgree && Stage == RoundStage.Agreeing)
         {
             PrepareClosing(effects);
         }
@@ -211,7 +226,7 @@ internal sealed class RoundClosing(
 
     private void OnClosingPrepared(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        if (leaders is null)
+        if (!NeedsRelease)
         {
             CommitNow(effects);
             return;

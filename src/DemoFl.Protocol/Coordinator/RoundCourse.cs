@@ -30,16 +30,17 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
 
     public bool Awaits(Seat leader) => _round?.Awaits(leader) ?? false;
 
-    public void Open(RoundOrder spec, TimeSpan usual, TimeSpan now, List<CoordinatorEffect> effects)
+    public void Open(RoundOrder spec, Question question, TimeSpan usual, TimeSpan now, List<CoordinatorEffect> effects)
     {
         // Every connected node verifies the request, and may replace a leader.
-        spec = spec with { HasChecksum = !rules.SumsStaySecret && members.Unsorted.All(m => m.KnowsChecksum) };
+        spec = spec with { HasChecksum = !rules.SumsStaySecret && members.Unsorted.All(m => m.KnowsChecksum), Path = PathOf(spec, question) };
         _round = new CoordinatorRound(spec, rules, parties, leaders.Seated, now, usual);
         _round.Open(effects);
         _attendance.Open(spec);
 
         // Where leaders intersect, an older replacement would drop shares of a third attempt that overtake its control stream.
-        if (leaders.Seated?.Seats.All(s => members.Find(s.Holder) is { SignsEarly: true }) == true
+        if (spec.Path != ReleasePath.Immediate
+            && leaders.Seated?.Seats.All(s => members.Find(s.Holder) is { SignsEarly: true }) == true
             && (!rules.Care.LeadersIntersect || members.CandidatesSignEarly))
         {
             _round.BeginEarlyAttempt(effects);
@@ -88,6 +89,17 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
         _attendance.Close(ended, effects);
         Judge(ended);
         return ended;
+    }
+
+    private ReleasePath PathOf(RoundOrder spec, Question question)
+    {
+        if (rules.SumsStaySecret || !spec.Admits(ReleasePath.Locked, leaders.Seated) || !members.Unsorted.All(m => m.LocksSums))
+        {
+            return ReleasePath.Separate;
+        }
+
+        bool isImmediate = spec.Admits(ReleasePath.Immediate, leaders.Seated) && parties.CountsAsReleased(spec, question);
+        return isImmediate ? ReleasePath.Immediate : ReleasePath.Locked;
     }
 
     /// <summary>Who made a round fail does not lead the next one, if enough others can; where nobody can say who it was, all slots are open.</summary>

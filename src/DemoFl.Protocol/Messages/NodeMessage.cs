@@ -42,6 +42,9 @@ public abstract record NodeMessage
     /// <summary>A leader's B_j, within B_0.</summary>
     public sealed record HoldingsReported(Round Round, Attempt Attempt, ImmutableArray<NodeId> Holdings) : NodeMessage;
 
+    /// <summary>A leader's own digest, so that the request to release need not wait for the leaders' exchange.</summary>
+    public sealed record DigestSigned(SignedDigest Signed) : NodeMessage;
+
     /// <summary>A leader holds equal digests of all N_l leaders.</summary>
     public sealed record DigestsReported(Round Round, Attempt Attempt, ImmutableArray<SignedDigest> Digests) : NodeMessage;
 

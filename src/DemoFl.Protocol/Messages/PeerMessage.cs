@@ -18,6 +18,9 @@ public abstract record PeerMessage
 
         /// <summary>A holder's last word over a channel that both ends know better than: its offer, whole, to be answered anew.</summary>
         public SignedOffer? Offer { get; init; }
+
+        /// <summary>A party's standing nonce, the same on all channels of its connection; null from a holder or an older node.</summary>
+        public Nonce? Nonce { get; init; }
     }
 
     /// <summary>

@@ -19,18 +19,59 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
     private bool _signedEarly;
     private bool _byLeaders;
     private bool _reported;
+    private bool _isReleaseAsked;
+    private NodeId[] _absent = [];
+    private LockedSum? _locked;
 
     public bool HasReleased { get; private set; }
 
     /// <summary>The sum that the present attempt's digests of all leaders allow to hand out, or null.</summary>
     public NodeEffect.ReleaseSum? Agreed => _reported && _intersection is { } b
         ? new NodeEffect.ReleaseSum(spec, _leaders, slot, _attempt, [.. b.Contributions.Select(c => (c.Party, holdings.NonceOf(c.Party)))])
+        {
+            Locked = _locked,
+        }
         : null;
 
     private NodeId Self => _leaders.Seats[slot.Index].Holder;
 
+    /// <summary>Locks the sum of the parties that are still expected. Null if this leader has locked or released a sum already.</summary>
+    public LockedSum? Lock(bool isFolded)
+    {
+        if (_locked is not null || HasReleased)
+        {
+            return null;
+        }
+
+        var expected = spec.Participants.Except(_absent).Where(party => holdings.HasMaskOf(party) && (isFolded || party != Self));
+        _locked = new LockedSum([.. expected.Select(party => (party, holdings.NonceOf(party)))], isFolded);
+        return _locked;
+    }
+
+    /// <summary>Releases the locked sum if the request admits no other B, and so is itself the agreement. Otherwise null.</summary>
+    public NodeEffect.ReleaseSum? ReleaseImmediately()
+    {
+        if (spec.Path != ReleasePath.Immediate || _locked?.Parties.Length != spec.Participants.Length)
+        {
+            return null;
+        }
+
+        HasReleased = true;
+        return new NodeEffect.ReleaseSum(spec, _leaders, slot, Attempt.First, _locked.Parties) { Locked = _locked };
+    }
+
     public void OnServer(ServerMessage message, List<NodeEffect> effects)
     {
+        if (spec.Path == ReleasePath.Immediate)
+        {
+            return;
+        }
+
+        if (message is ServerMessage.PartiesExpected expected && expected.Round == spec.Round)
+        {
+            _absent = [.. expected.Absent];
+        }
+
         switch (message)
         {
             case ServerMessage.PartiesExpected m when m.Round == spec.Round && _attempt == default:
@@ -84,6 +125,13 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
         {
             _digests.Set(Self, _attempt, own);
             SendToLeaders(new PeerMessage.DigestShare(own), effects);
+
+            // A round with noise closes only when every leader could release after a coordinator's restart.
+            if (spec is { LocksSums: true, Noise: null })
+            {
+                effects.Add(new NodeEffect.Tell(new NodeMessage.DigestSigned(own)));
+            }
+
             ReportWhenComplete(effects);
         }
     }
@@ -103,7 +151,7 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
         _digests.Void(_attempt);
         _shares.Void(_attempt);
         (_uploaded, _intersection, _signed, _reported) = (null, null, null, false);
-        (_expected, _signedEarly) = (null, false);
+        (_expected, _signedEarly, _isReleaseAsked) = (null, false, false);
     }
 
     /// <summary>A slot has a new holder; the next attempt is among these.</summary>
@@ -200,10 +248,16 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
                 effects.Add(new NodeEffect.Report(new NodeEvent.Declined(spec.Round, reason)));
             }
         }
+        else if (_isReleaseAsked)
+        {
+            OnReleaseAsked(_attempt, effects);
+        }
     }
 
     private void OnReleaseAsked(Attempt attempt, List<NodeEffect> effects)
     {
+        // The request may overtake the other leaders' digests.
+        _isReleaseAsked |= spec.LocksSums && attempt == _attempt;
         if (attempt == _attempt && Agreed is { } sum)
         {
             HasReleased = true;

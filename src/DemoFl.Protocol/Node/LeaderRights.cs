@@ -3,6 +3,9 @@ namespace DemoFl.Protocol;
 /// <summary>What a leader must not put its name to, whatever the coordinator asks.</summary>
 internal static class LeaderRights
 {
+    /// <summary>Without digests, two leaders could each be replaced for some parties, and release for the others.</summary>
+    public const string NoReplacement = "no leader is replaced in a round with one possible set";
+
     /// <summary>Why not to sign B, or null. Promise P6, and that B is within B_0 and this leader's own B_j.</summary>
     public static string? Objection(PartySet b, RoundOrder spec, PartySet uploaded, MaskHoldings holdings)
     {
@@ -20,6 +23,11 @@ internal static class LeaderRights
     /// <summary>Why not to agree that another slot than its own is filled anew like this, or null.</summary>
     public static string? Objection(ServerMessage.ReplacementAsked asked, RoundOrder spec, LeaderSet leaders, Slot own)
     {
+        if (spec.Path == ReleasePath.Immediate)
+        {
+            return NoReplacement;
+        }
+
         var offer = asked.Offer.Offer;
         bool sound = leaders.ReplacedIn(asked.Leaders) is { } lost && lost != own && asked.Leaders.Seats[lost.Index].Made(offer) && offer.Run == spec.Run
             && offer.FirstRound == spec.Round;

@@ -24,6 +24,24 @@ internal sealed class LeaderRound
     /// <summary>The sum that this leader may hand out now, or null.</summary>
     public NodeEffect.ReleaseSum? Agreed => _closing.Agreed;
 
+    /// <summary>Holds the masks of all parties with a standing nonce, as if announced under the round's first leaders.</summary>
+    public void HoldStanding(Func<NodeId, Round, Nonce?> nonceOf, List<NodeEffect> effects)
+    {
+        foreach (var party in _spec.Participants)
+        {
+            if (nonceOf(party, _spec.Round) is { } nonce && _holdings.Hold(party, nonce, _leaders.Digest) == true)
+            {
+                effects.Add(new NodeEffect.HoldMask(_spec, _leaders, _slot, party, nonce));
+            }
+        }
+    }
+
+    /// <inheritdoc cref="LeaderClosing.Lock"/>
+    public LockedSum? Lock(bool isFolded) => _closing.Lock(isFolded);
+
+    /// <inheritdoc cref="LeaderClosing.ReleaseImmediately"/>
+    public NodeEffect.ReleaseSum? ReleaseImmediately() => _closing.ReleaseImmediately();
+
     public void Step(NodeInput input, List<NodeEffect> effects)
     {
         switch (input)

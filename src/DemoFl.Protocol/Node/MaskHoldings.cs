@@ -73,6 +73,8 @@ internal sealed class MaskHoldings(RoundOrder spec, LeaderSet leaders, Slot slot
     public Contribution? ContributionOf(NodeId party) =>
         _held.TryGetValue(party, out var held) && new Contribution(party, held.Nonce.Hash) is var own && Holds(own) ? own : null;
 
+    public bool HasMaskOf(NodeId party) => _held.ContainsKey(party);
+
     public Nonce NonceOf(NodeId party) => _held[party].Nonce;
 
     private bool HasAffirmed(NodeId party) =>

@@ -46,13 +46,24 @@ public abstract record NodeEffect
     /// Encode the update, once, and take the shares of these leaders off, to whom it is announced now: by the time they have answered, the vector is ready. Plain: no
     /// leaders. Answered by UpdateFailed where it cannot be done.
     /// </summary>
-    public sealed record MaskUpdate(RoundOrder Spec, LeaderSet? Leaders, Nonce Nonce) : NodeEffect;
+    public sealed record MaskUpdate(RoundOrder Spec, LeaderSet? Leaders, Nonce Nonce) : NodeEffect
+    {
+        /// <summary>This node's locked sum as a leader, to be added to the vector; or null.</summary>
+        public LockedSum? Folded { get; init; }
+    }
+
+    /// <summary>Upload the locked sum of a leader that sends no vector of its own. After a failure, it releases its whole sum.</summary>
+    public sealed record UploadLocked(RoundOrder Spec, LockedSum Sum) : NodeEffect;
 
     /// <summary>
     /// Send the masked vector; answered by VectorSubmitted or UpdateFailed. <paramref name="Leaders"/> are those it was announced under; rotating: the present
     /// holder of the keeper's slot gets it. Plain: no leaders.
     /// </summary>
-    public sealed record SubmitVector(RoundOrder Spec, LeaderSet? Leaders, Nonce Nonce) : NodeEffect;
+    public sealed record SubmitVector(RoundOrder Spec, LeaderSet? Leaders, Nonce Nonce) : NodeEffect
+    {
+        /// <summary>The release whose key ends the upload, on <see cref="ReleasePath.Immediate"/>; otherwise null.</summary>
+        public ReleaseSum? Release { get; init; }
+    }
 
     /// <summary>
     /// Derive a party's mask seed now and keep it until the round closes: a party that joins again in mid-round makes a new channel, and its vector
@@ -75,7 +86,11 @@ public abstract record NodeEffect
 
     /// <summary>Add up the masks (rotating: and vectors) of B and send the sum with all digests.</summary>
     public sealed record ReleaseSum(
-        RoundOrder Spec, LeaderSet Leaders, Slot Slot, Attempt Attempt, ImmutableArray<(NodeId Party, Nonce Nonce)> Parties) : NodeEffect;
+        RoundOrder Spec, LeaderSet Leaders, Slot Slot, Attempt Attempt, ImmutableArray<(NodeId Party, Nonce Nonce)> Parties) : NodeEffect
+    {
+        /// <summary>The sum that this leader has locked in the round, or null. <see cref="SumTerms"/> gives the rest to send.</summary>
+        public LockedSum? Locked { get; init; }
+    }
 
     /// <summary>Erase what belongs to rounds up to this one: chain keys, vectors, sums.</summary>
     public sealed record CloseRound(Round Round, bool Committed) : NodeEffect;

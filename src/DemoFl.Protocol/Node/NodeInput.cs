@@ -21,7 +21,11 @@ public abstract record NodeInput
     public sealed record FromParty(NodeId Party, PeerMessage Message) : NodeInput;
 
     /// <summary>The update is trained and encoded, once, and is masked under this nonce.</summary>
-    public sealed record UpdatePrepared(Round Round, Nonce Nonce) : NodeInput;
+    public sealed record UpdatePrepared(Round Round, Nonce Nonce) : NodeInput
+    {
+        /// <summary>Whether the vector waits for the leaders' acknowledgements although they know its standing nonce.</summary>
+        public bool NeedsAcknowledgements { get; init; }
+    }
 
     /// <summary>
     /// The update could not be made or sent. <paramref name="Undelivered"/>: it is made, and the holder that is to keep it does not take it (rotating).

@@ -234,6 +234,11 @@ public sealed class NodeMachine(NodeSettings settings, ulong entropy)
             return Decline.NoKeysYet;
         }
 
+        if (!spec.Admits(spec.Path, leaders))
+        {
+            return new Decline(DeclineCause.Refused, "the round does not meet the conditions of its release path");
+        }
+
         return settings.Objection(spec, leaders) is { } reason ? new Decline(DeclineCause.Refused, reason) : null;
     }
 

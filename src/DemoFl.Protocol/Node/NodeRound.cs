@@ -33,10 +33,20 @@ internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSetting
             _leader = new LeaderRound(spec, _leaders, slot);
         }
 
-        if (participates)
+        var locking = spec.LocksSums ? _leader : null;
+        locking?.HoldStanding(settings.StandingNonceOf, effects);
+        if (participates && LacksMaskOfOnlySet())
         {
-            _party = new PartyRound(spec, _leaders);
+            Decline(Protocol.Decline.NoKeysYet, participates: true, leads: false, effects);
+        }
+        else if (participates)
+        {
+            _party = new PartyRound(spec, _leaders, locking);
             _party.Open(effects);
+        }
+        else if (spec.Path == ReleasePath.Locked && locking?.Lock(isFolded: false) is { } locked)
+        {
+            effects.Add(new NodeEffect.UploadLocked(spec, locked));
         }
     }
 
@@ -84,6 +94,11 @@ internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSetting
     /// </summary>
     public string? Objection(ServerMessage.Replaced replaced)
     {
+        if (spec.Path == ReleasePath.Immediate)
+        {
+            return LeaderRights.NoReplacement;
+        }
+
         if (_leaders?.ReplacedIn(replaced.Leaders) is not { } lost)
         {
             return "the new leader set does not fill one lost slot of the round's";
@@ -113,6 +128,7 @@ internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSetting
         if (ownSlot is null)
         {
             _leader = null;
+            _party?.LoseOwnSlot(effects);
         }
         else if (taken)
         {
@@ -148,6 +164,10 @@ internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSetting
             effects.Add(new NodeEffect.Tell(new NodeMessage.LeaderRefused(spec.Round, objection.Reason)));
         }
     }
+
+    /// <summary>A party has joined again since the coordinator chose it, so this leader's key would open no sum.</summary>
+    private bool LacksMaskOfOnlySet() =>
+        Leads && spec.Path == ReleasePath.Immediate && spec.Participants.Any(party => settings.StandingNonceOf(party, spec.Round) is null);
 
     /// <summary>Whether the owner's data may be in a sum of these leaders; says so if not. The node may still lead.</summary>
     private bool MayTakePart(List<NodeEffect> effects)

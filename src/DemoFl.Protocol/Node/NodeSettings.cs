@@ -16,6 +16,9 @@ public sealed record NodeSettings(
     /// <summary>The digest from this run's <see cref="NodeEffect.StoreParties"/>, also of an earlier process; or null.</summary>
     public Hash256? StoredParties { get; init; }
 
+    /// <inheritdoc cref="ChannelBook{TKeys}.NonceOf"/>
+    public Func<NodeId, Round, Nonce?> StandingNonceOf { get; init; } = (_, _) => null;
+
     /// <summary>What the host has against a round, by what it knows of its subject, or null. Asked once for every round.</summary>
     public Func<RoundOrder, string?>? Judge { get; init; }
 

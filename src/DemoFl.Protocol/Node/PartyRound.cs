@@ -5,7 +5,11 @@ namespace DemoFl.Protocol;
 /// acknowledging holders can unmask it (DESIGN section 6). When a slot is filled anew, the party gives its new holder what the lost one had,
 /// and neither trains nor sends its vector again (section 7).
 /// </summary>
-internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
+/// <remarks>
+/// Where sums are locked, the holders know the standing nonce and need no announcement. The party then always masks under the round's first
+/// leaders, and folds in the sum of <paramref name="ownLeader"/>, its node's other role.
+/// </remarks>
+internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders, LeaderRound? ownLeader)
 {
     /// <summary>For an acknowledgement to come; after it the party reports the holder.</summary>
     public static readonly TimeSpan AcknowledgementPatience = TimeSpan.FromSeconds(2);
@@ -13,9 +17,13 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
     private readonly HashSet<Slot> _acknowledged = [];
     private readonly HashSet<Slot> _receipts = [];
     private readonly HashSet<Slot> _reported = [];
+    private readonly LeaderSet? _firstLeaders = leaders;
     private LeaderSet? _leaders = leaders;
+    private LeaderRound? _ownLeader = ownLeader;
+    private LockedSum? _folded;
     private LeaderSet? _announcedUnder;
     private Nonce? _nonce;
+    private bool _announces;
     private bool _paused;
     private bool _affirming;
     private bool _submitting;
@@ -49,6 +57,7 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
         {
             case NodeInput.UpdatePrepared m when m.Round == spec.Round && _nonce is null:
                 _nonce = m.Nonce;
+                _announces = !spec.LocksSums || spec.Noise is not null || m.NeedsAcknowledgements;
                 Announce(now, effects);
                 break;
             case NodeInput.FromServer { Message: ServerMessage.Paused }:
@@ -70,9 +79,7 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
                 break;
             case NodeInput.UpdateFailed m when m.Round == spec.Round && (!_delivered || _resealing is not null):
                 // Nothing more of it leaves, in particular to nobody who takes a lost slot: it may be that the owner's record or count refused it.
-                (_over, Deadline) = (true, null);
-                effects.Add(new NodeEffect.Report(new NodeEvent.Declined(spec.Round, m.Reason)));
-                effects.Add(new NodeEffect.Tell(new Decline(m.Cause, m.Reason).ToMessage(spec.Round)));
+                Leave(new Decline(m.Cause, m.Reason), effects);
                 break;
             case NodeInput.CameBack m when _leaders?.SeatOf(m.Peer) is { } seat:
                 Report(seat.Slot, effects);
@@ -85,6 +92,16 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
                 }
 
                 break;
+        }
+    }
+
+    /// <summary>The node leads no more. A vector that contains its locked sum cannot be unmasked without it.</summary>
+    public void LoseOwnSlot(List<NodeEffect> effects)
+    {
+        _ownLeader = null;
+        if (_folded is not null && !_over)
+        {
+            Leave(new Decline(DeclineCause.NoKeys, "it was replaced as a leader, and its vector contains its locked sum"), effects);
         }
     }
 
@@ -112,6 +129,11 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
             return;
         }
 
+        Reseal(announced, next, slot, nonce, now, effects);
+    }
+
+    private void Reseal(LeaderSet announced, LeaderSet next, Slot slot, Nonce nonce, TimeSpan now, List<NodeEffect> effects)
+    {
         _acknowledged.Remove(slot);
         _receipts.Clear();
         (_affirming, Deadline) = (true, now + AcknowledgementPatience);
@@ -138,12 +160,28 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
             return;
         }
 
-        (_announcedUnder, Deadline) = (_leaders, now + AcknowledgementPatience);
-        effects.Add(new NodeEffect.MaskUpdate(spec, _leaders, _nonce!.Value));
-        foreach (var seat in _leaders.Seats)
+        var (under, nonce) = (spec.LocksSums ? _firstLeaders! : _leaders, _nonce!.Value);
+        (_announcedUnder, Deadline) = (under, now + AcknowledgementPatience);
+        _folded = _ownLeader?.Lock(isFolded: true);
+        effects.Add(new NodeEffect.MaskUpdate(spec, under, nonce) { Folded = _folded });
+        foreach (var seat in under.Seats.Intersect(_leaders.Seats))
         {
-            effects.Add(new NodeEffect.ToHolder(seat.Slot, new PeerMessage.Announcement(spec.Round, _nonce!.Value, spec.Digest, _leaders.Digest)));
+            if (_announces)
+            {
+                effects.Add(new NodeEffect.ToHolder(seat.Slot, new PeerMessage.Announcement(spec.Round, nonce, spec.Digest, under.Digest)));
+            }
+            else
+            {
+                _acknowledged.Add(seat.Slot);
+            }
         }
+
+        if (under.ReplacedIn(_leaders) is { } replaced)
+        {
+            Reseal(under, _leaders, replaced, nonce, now, effects);
+        }
+
+        Proceed(effects);
     }
 
     private void OnAcknowledged(Slot slot, bool vector, List<NodeEffect> effects)
@@ -206,7 +244,14 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
     private void Submit(List<NodeEffect> effects)
     {
         _submitting = true;
-        effects.Add(new NodeEffect.SubmitVector(spec, _announcedUnder, _nonce!.Value));
+        effects.Add(new NodeEffect.SubmitVector(spec, _announcedUnder, _nonce!.Value) { Release = _ownLeader?.ReleaseImmediately() });
+    }
+
+    private void Leave(Decline decline, List<NodeEffect> effects)
+    {
+        (_over, Deadline) = (true, null);
+        effects.Add(new NodeEffect.Report(new NodeEvent.Declined(spec.Round, decline.Reason)));
+        effects.Add(new NodeEffect.Tell(decline.ToMessage(spec.Round)));
     }
 
     private void Report(Slot slot, List<NodeEffect> effects)

@@ -46,6 +46,10 @@ public sealed record PartySet
     /// <summary>|B|.</summary>
     public int Count => Contributions.Length;
 
+    /// <summary>The set of the parties in a leader's sum.</summary>
+    public static PartySet Of(IEnumerable<(NodeId Party, Nonce Nonce)> parties) =>
+        new(parties.Select(p => new Contribution(p.Party, p.Nonce.Hash)));
+
     /// <summary>The canonical bytes that the coordinator signs over B_0.</summary>
     public byte[] UploadStatement(RunId run, Round round, Attempt attempt) =>
         new CanonicalWriter(UploadDomain).UInt128(run.Value).UInt64(round.Value).Int32(attempt.Number).Hash(Digest).ToArray();

@@ -44,6 +44,12 @@ public abstract record RoundOrder
     /// <summary>Whether a checksum follows the counters of every answer and every leader's sum. Tasks never see it.</summary>
     public bool HasChecksum { get; init; }
 
+    /// <summary>The way in which the leaders' sums reach the coordinator.</summary>
+    public ReleasePath Path { get; init; }
+
+    /// <summary>Whether parties mask under their standing nonces, and leaders send locked sums in advance.</summary>
+    public bool LocksSums => Path != ReleasePath.Separate;
+
     /// <summary>k: sums are taken in Z_2^k.</summary>
     public abstract int RingBits { get; }
 
@@ -74,8 +80,27 @@ public abstract record RoundOrder
     /// <summary>The canonical bytes that the coordinator signs.</summary>
     public abstract byte[] Statement();
 
-    /// <summary>Ends a statement. The switch is signed, because a checksum from only some parties would describe their inputs.</summary>
-    private protected CanonicalWriter WithChecksumSwitch(CanonicalWriter writer) => HasChecksum ? writer.Text("checksum") : writer;
+    /// <summary>Whether the round may take a path. A round with noise must be able to outlive a crash, since it is paid for.</summary>
+    internal bool Admits(ReleasePath path, LeaderSet? leaders)
+    {
+        if (Layout != Layout.Masked || leaders is null)
+        {
+            return path == ReleasePath.Separate;
+        }
+
+        return path != ReleasePath.Immediate
+            || (KMin == Participants.Length && Noise is null && leaders.Seats.All(seat => Participants.Contains(seat.Holder)));
+    }
+
+    /// <summary>
+    /// Ends a statement. The switches are signed: a checksum from only some parties would describe their inputs, and the rules of each
+    /// path hold only if all nodes follow them.
+    /// </summary>
+    private protected CanonicalWriter WithSwitches(CanonicalWriter writer)
+    {
+        writer = HasChecksum ? writer.Text("checksum") : writer;
+        return LocksSums ? writer.Text(Path == ReleasePath.Locked ? "locked" : "immediate") : writer;
+    }
 
     /// <summary>Leaves out <see cref="ByteLength"/>, which throws above 2 GiB.</summary>
     protected virtual bool PrintMembers(StringBuilder builder)

@@ -85,6 +85,6 @@ public sealed record SubjectOrder(
             writer = withheld.Aggregate(writer.Text("withheld").Int32(withheld.Count), (w, figure) => w.Int32(figure));
         }
 
-        return WithChecksumSwitch(Noise?.AddTo(writer) ?? writer);
+        return WithSwitches(Noise?.AddTo(writer) ?? writer);
     }
 }

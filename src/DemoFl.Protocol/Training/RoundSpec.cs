@@ -142,6 +142,6 @@ public sealed record RoundSpec(
         // Behind the participants, where both may be missing: earlier releases know neither.
         writer = Training.Table is { } table ? writer.Hash(table) : writer;
         writer = Encoding.IsRotated ? writer.Int32(1) : writer;
-        return WithChecksumSwitch(Details?.AddTo(writer) ?? writer);
+        return WithSwitches(Details?.AddTo(writer) ?? writer);
     }
 }

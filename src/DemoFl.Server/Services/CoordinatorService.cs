@@ -69,7 +69,7 @@ internal sealed class CoordinatorService(
             session.Node, session.Credentials.Name, session.Incarnation, session.CanLead, session.Number)
         {
             Release = session.Release, IsSgdOnly = session.IsSgdOnly, SignsEarly = session.SignsEarly, TrainingTime = session.TrainingTime,
-            KnowsChecksum = session.KnowsChecksum,
+            KnowsChecksum = session.KnowsChecksum, LocksSums = session.LocksSums,
             HasData = session.HasData, AcceptedLeaders = session.AcceptedLeaders,
         });
         var reading = Answer.ReadingAsync(context, () => ReadAsync(session, requests, context, ended.Token));
@@ -228,6 +228,7 @@ internal sealed class CoordinatorService(
     {
         NodeMessage.OfferMade { Offer: var signed } => signed.Signer.PublicKey.Span.SequenceEqual(session.Credentials.PublicKey.Span)
             && Signature.Verify(session.Credentials.PublicKey.Span, KeyOffer.Domain, signed.Offer.Statement(), signed.Signature.Span),
+        NodeMessage.DigestSigned own => _digests.IsSignedBy(session.Credentials.PublicKey, own.Signed),
         NodeMessage.DigestsReported report => report.Digests.All(d => loop.Leaders is { } leaders && d.Slot.Index < leaders.Seats.Length
             && sessions.Find(leaders.Seats[d.Slot.Index].Holder) is { } leader
             && _digests.IsSignedBy(leader.Credentials.PublicKey, d)),

@@ -73,7 +73,7 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
             throw new WireFormatException("A vector begins with its header.");
         }
 
-        var account = header.Key?.Kind == VectorKind.Sum ? Traffic.SumUp : Traffic.VectorUp;
+        var account = header.Key?.Kind is VectorKind.Sum or VectorKind.Locked ? Traffic.SumUp : Traffic.VectorUp;
         traffic.Count(account, requests.Current);
         var vector = vectors.Accept(session.Node, header);
         if (!vector.TryBegin())
@@ -94,7 +94,7 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
             {
                 traffic.Count(account, requests.Current);
                 bool advances = !requests.Current.Piece.IsEmpty;
-                vector.Append(requests.Current.Piece.Span);
+                vector.Take(requests.Current);
                 PooledPieces.Release(requests.Current);
                 if (advances && TimeProvider.System.GetElapsedTime(reported) >= ProgressInterval)
                 {
@@ -108,7 +108,13 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
             vector.End();
         }
 
-        if (vector.IsComplete && !wasComplete)
+        // A receipt counts only bytes, and would pass for a complete upload.
+        if (vector is { HasKey: true, Key: null })
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, "The upload ended before its key."));
+        }
+
+        if (vector.IsComplete && !wasComplete && header.Key!.Kind != VectorKind.Locked)
         {
             if (account == Traffic.VectorUp)
             {
@@ -117,7 +123,10 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
 
             await loop.PostAsync(header.Key!.Kind == VectorKind.Sum
                 ? new CoordinatorInput.SumReceived(session.Node, new Round(header.Key.Round), new Attempt((int)header.Key.Attempt))
-                : new CoordinatorInput.VectorReceived(session.Node, new Round(header.Key.Round), vector.NonceHash));
+                : new CoordinatorInput.VectorReceived(session.Node, new Round(header.Key.Round), vector.NonceHash)
+                {
+                    Unlocked = vector.Unlocked,
+                });
         }
 
         return new VectorReceipt { ReceivedBytes = (ulong)vector.LongReceived };

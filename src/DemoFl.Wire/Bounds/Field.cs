@@ -102,6 +102,9 @@ public static class Field
     /// <summary>Wraps without a copy; the caller does not change the bytes afterwards.</summary>
     public static ByteString Of(ReadOnlyMemory<byte> value) => UnsafeByteOperations.UnsafeWrap(value);
 
+    internal static ReleasePath Path(V1.SumPath value, string field) =>
+        Enum.IsDefined(value) ? (ReleasePath)value : throw Wrong(field, "a known release path", $"{value}");
+
     private static ulong Counted(ulong value, string field, long max) => value <= (ulong)max ? value : throw Wrong(field, $"at most {max}", $"{value}");
 
     private static ByteString Of(UInt128 value)

@@ -34,6 +34,7 @@ public static class NodeFrames
                 Round = m.Round.Value, Attempt = (uint)m.Attempt.Number, Holdings = { m.Holdings.Select(Field.Of) },
             },
         },
+        NodeMessage.DigestSigned m => new Frame { DigestSigned = Records.ToWire(m.Signed) },
         NodeMessage.DigestsReported m => new Frame
         {
             DigestsReported = new V1.DigestsReported
@@ -68,6 +69,7 @@ public static class NodeFrames
         Frame.FrameOneofCase.HoldingsReported => new NodeMessage.HoldingsReported(
             new Round(frame.HoldingsReported.Round), Field.Attempt(frame.HoldingsReported.Attempt, "attempt"),
             Field.List(frame.HoldingsReported.Holdings, "holdings", WireLimits.MaxParties, h => Field.Node(h, "holdings"))),
+        Frame.FrameOneofCase.DigestSigned => new NodeMessage.DigestSigned(Records.FromWire(frame.DigestSigned)),
         Frame.FrameOneofCase.DigestsReported => new NodeMessage.DigestsReported(
             new Round(frame.DigestsReported.Round), Field.Attempt(frame.DigestsReported.Attempt, "attempt"),
             Field.List(frame.DigestsReported.Digests, "digests", WireLimits.MaxSlots, Records.FromWire)),

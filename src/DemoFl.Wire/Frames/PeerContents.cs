@@ -14,7 +14,14 @@ public static class PeerContents
     /// <summary>What is sealed.</summary>
     public static Content ToContent(PeerMessage message) => message switch
     {
-        PeerMessage.Confirm m => new Content { Confirm = new V1.Confirm { Hybrid = !m.IsClassical, Offer = m.Offer is { } offer ? Records.ToWire(offer) : null } },
+        PeerMessage.Confirm m => new Content
+        {
+            Confirm = new V1.Confirm
+            {
+                Hybrid = !m.IsClassical, Offer = m.Offer is { } offer ? Records.ToWire(offer) : null,
+                Nonce = m.Nonce is { } nonce ? Field.Of(nonce.Value) : ByteString.Empty,
+            },
+        },
         PeerMessage.Announcement m => new Content
         {
             Announcement = new V1.Announcement { Nonce = Field.Of(m.Nonce.Value), Spec = Field.Of(m.Spec), Leaders = Field.Of(m.Leaders) },
@@ -37,6 +44,7 @@ public static class PeerContents
         (Content.ContentOneofCase.Confirm, SealedKind.Confirm) => new PeerMessage.Confirm
         {
             IsClassical = !content.Confirm.Hybrid, Offer = content.Confirm.Offer is { } offer ? Records.FromWire(offer) : null,
+            Nonce = content.Confirm.Nonce.IsEmpty ? null : new Nonce(Field.Hash(content.Confirm.Nonce, "confirm.nonce")),
         },
         (Content.ContentOneofCase.Announcement, SealedKind.Announcement) => new PeerMessage.Announcement(
             context.Round, new Nonce(Field.Hash(content.Announcement.Nonce, "announcement.nonce")), Field.Hash(content.Announcement.Spec, "announcement.spec"),

@@ -26,7 +26,7 @@ public static class RoundSpecs
         Participants = { value.Participants.Select(Field.Of) },
         KMin = (uint)value.KMin, UploadDeadlineMs = (ulong)value.UploadDeadline.TotalMilliseconds,
         CloseDeadlineMs = (ulong)value.CloseDeadline.TotalMilliseconds, Signature = Field.Of(signature),
-        Details = TrainingRecords.ToWire(value.Details), Checksum = value.HasChecksum,
+        Details = TrainingRecords.ToWire(value.Details), Checksum = value.HasChecksum, Path = (V1.SumPath)value.Path,
     };
 
     /// <summary>The spec; the caller verifies the signature.</summary>
@@ -45,7 +45,7 @@ public static class RoundSpecs
             Field.Int(value.KMin, "round_spec.k_min", WireLimits.MaxParties), Field.Milliseconds(value.UploadDeadlineMs, "round_spec.upload_deadline_ms"),
             Field.Milliseconds(value.CloseDeadlineMs, "round_spec.close_deadline_ms"))
         {
-            Details = TrainingRecords.FromWire(value.Details), HasChecksum = value.Checksum,
+            Details = TrainingRecords.FromWire(value.Details), HasChecksum = value.Checksum, Path = Field.Path(value.Path, "round_spec.path"),
         };
     }
 

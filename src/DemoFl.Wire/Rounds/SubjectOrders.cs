@@ -32,6 +32,7 @@ public static class SubjectOrders
             Signature = Field.Of(signature),
             Noise = ToWire(value.Noise),
             Checksum = value.HasChecksum,
+            Path = (V1.SumPath)value.Path,
         };
 
     /// <summary>Encodes differential privacy parameters; null for none.</summary>
@@ -102,6 +103,7 @@ public static class SubjectOrders
         )
         {
             HasChecksum = value.Checksum,
+            Path = Field.Path(value.Path, "subject_order.path"),
         };
     }
 

@@ -80,7 +80,7 @@ public sealed class LargeVectorTests
         using var seed = new MaskSeed(RandomNumberGenerator.GetBytes(MaskSeed.Size));
         var (whole, lanes) = (new RingVector(RingWidth.Bits32, Length), new RingVector(RingWidth.Bits64, Lanes.Count));
         Mask.Add(seed, whole, lanes);
-        using var sum = new StreamedSum(Some.Spec(dimension: Length), [seed], []);
+        using var sum = new StreamedSum(Some.Spec(dimension: Length), new SumSeeds([seed], []), []);
         const int Offset = (2 * LargeVectors.ChunkBytes) + 13;
 
         Assert.Equal(whole.Memory[Offset..].ToArray(), (await sum.Vector.ReadAsync(Offset)).ToArray());

@@ -15,6 +15,7 @@ internal sealed class Conversation
     private readonly List<string> _lines = [];
     private readonly List<CoordinatorEffect> _effects = [];
     private string? _older;
+    private bool _locks;
     private CoordinatorRules _rules = null!;
     private CoordinatorMachine _server = null!;
 
@@ -89,6 +90,7 @@ internal sealed class Conversation
         int Number(string key, int otherwise) =>
             given.TryGetValue(key, out string? value) ? int.Parse(value, CultureInfo.InvariantCulture) : otherwise;
         _older = given.GetValueOrDefault("older");
+        _locks = given.ContainsKey("locks");
         var care = new LeaderCare(
             TimeSpan.FromMilliseconds(500),
             Tenure: Number("tenure", 10),
@@ -102,6 +104,7 @@ internal sealed class Conversation
             layout: given.ContainsKey("rotating") ? Layout.Rotating : Layout.Masked,
             care: care
         );
+        _rules = given.ContainsKey("sample") ? _rules with { Fraction = 0.5 } : _rules;
         _server = new CoordinatorMachine(_rules, new Standing(default, default, 0, Some.Hash("model"), 0.5).Under(_rules), entropy: 1);
         Array.ForEach(Speaker.Names[..Number("nodes", 4)], Join);
     }
@@ -110,7 +113,8 @@ internal sealed class Conversation
     {
         var node = new Speaker(this, name);
         _nodes.Add(node);
-        Hear(new CoordinatorInput.NodeArrived(node.Id, name, node.Incarnation, CanLead: true) { SignsEarly = name != _older });
+        var arrived = new CoordinatorInput.NodeArrived(node.Id, name, node.Incarnation, CanLead: true);
+        Hear(arrived with { SignsEarly = name != _older, LocksSums = _locks && name != _older });
     }
 
     private Speaker NodeOf(string name) => _nodes.Single(n => n.Name == name);
@@ -198,7 +202,11 @@ internal sealed class Conversation
                 _nodes.ForEach(n => Tell(n, m.Message));
                 break;
             case CoordinatorEffect.PrepareClosing m:
-                _lines.Add($"server writes what {Together(m.Intersection.Contributions.Select(c => NameOf(c.Party)))} sent, added up");
+                if (m.Spec.Path != ReleasePath.Immediate)
+                {
+                    _lines.Add($"server writes what {Together(m.Intersection.Contributions.Select(c => NameOf(c.Party)))} sent, added up");
+                }
+
                 Send(new Letter("server", "server", "", () => Hear(new CoordinatorInput.ClosingPrepared(m.Spec.Round, m.Attempt))));
                 break;
             case CoordinatorEffect.CommitRound m:

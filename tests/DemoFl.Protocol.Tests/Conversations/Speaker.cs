@@ -9,11 +9,16 @@ internal sealed class Speaker
     private readonly int _number;
     private readonly NodeMachine _machine;
     private LeaderSet? _leaders;
+    private LockedSum? _folded;
 
     public Speaker(Conversation world, string name)
     {
         (_world, Name, _number) = (world, name, Array.IndexOf(Names, name));
-        _machine = new NodeMachine(new NodeSettings(Some.Run, Id, Incarnation, CanLead: true, new NodePolicy()), (ulong)_number);
+        var settings = new NodeSettings(Some.Run, Id, Incarnation, CanLead: true, new NodePolicy())
+        {
+            StandingNonceOf = (party, _) => Some.Nonce(Some.NumberOf(party)),
+        };
+        _machine = new NodeMachine(settings, (ulong)_number);
     }
 
     public string Name { get; }
@@ -76,6 +81,12 @@ internal sealed class Speaker
             case NodeEffect.PrepareUpdate m:
                 Itself(new NodeInput.UpdatePrepared(m.Spec.Round, Some.Nonce(_number)));
                 break;
+            case NodeEffect.MaskUpdate m:
+                _folded = m.Folded;
+                break;
+            case NodeEffect.UploadLocked m:
+                _world.Send(new Letter(Name, "server", $"locked sum of {NamesOf(m.Sum.Parties)}", () => { }));
+                break;
             case NodeEffect.SubmitVector m:
                 Submit(m);
                 break;
@@ -89,10 +100,7 @@ internal sealed class Speaker
                 Itself(new NodeInput.DigestSigned(new SignedDigest(_machine.OwnSlot!.Value, m.Digest, default)));
                 break;
             case NodeEffect.ReleaseSum m:
-                ToServer(
-                    $"sum of the masks of {_world.Together(m.Parties.Select(p => _world.NameOf(p.Party)))}",
-                    new CoordinatorInput.SumReceived(Id, m.Spec.Round, m.Attempt)
-                );
+                ToServer(Describe(SumTerms.Of(m, isUploaded: true)), new CoordinatorInput.SumReceived(Id, m.Spec.Round, m.Attempt));
                 break;
         }
     }
@@ -106,11 +114,27 @@ internal sealed class Speaker
         }
         else
         {
-            ToServer($"masked vector, round {round}", new CoordinatorInput.VectorReceived(Id, round, submit.Nonce.Hash));
+            string folded = _folded is null ? "" : $", plus the locked sum of {NamesOf(_folded.Parties)}";
+            var received = new CoordinatorInput.VectorReceived(Id, round, submit.Nonce.Hash)
+            {
+                Unlocked = submit.Release is { } release ? PartySet.Of(release.Parties).Digest : null,
+            };
+            ToServer($"masked vector, round {round}{folded}{(submit.Release is null ? "" : ", then its key")}", received);
         }
 
         Itself(new NodeInput.VectorSubmitted(round));
     }
+
+    private string Describe(SumTerms terms) =>
+        terms switch
+        {
+            { SendsKey: true } => "key of the locked sum",
+            { CompletesLocked: true } => $"one vector that takes off the lock and the masks of {NamesOf(terms.Subtracted)}",
+            _ => $"sum of the masks of {NamesOf(terms.Added)}",
+        };
+
+    private string NamesOf(IEnumerable<(NodeId Party, Nonce Nonce)> parties) =>
+        _world.Together(parties.Select(p => _world.NameOf(p.Party)));
 
     private void Itself(NodeInput input) => _world.Send(new Letter(Name, Name, "", () => Hear(input)));
 

@@ -28,6 +28,7 @@ internal static class Words
             ImmutableArray<NodeId> nodes => $"{name.ToLowerInvariant()} {Names(nodes, world)}",
             PartySet set => $"{name.ToLowerInvariant()} {Names(set.Contributions.Select(c => c.Party), world)}",
             LeaderSet leaders => $"term {leaders.Term}: {string.Join(' ', leaders.Seats.Select(s => world.NameOf(s.Holder)))}",
+            RoundOrder { LocksSums: true } order => $"round {order.Round}, k_min {order.KMin}, {order.Path}",
             RoundOrder order => $"round {order.Round}, k_min {order.KMin}",
             SignedDigest digest => $"attempt {digest.Digest.Attempt}",
             _ => null,

@@ -10,7 +10,7 @@ internal static class SimulateCommand
 
     public static RootCommand Create()
     {
-        var seeds = new Option<string>("--seeds") { Description = "The seeds to run, A..B, both included", DefaultValueFactory = _ => "0..9999" };
+        var seeds = new Option<string>("--seeds") { Description = "The seeds to run, A..B, both included", DefaultValueFactory = _ => "0..19999" };
         var minutes = new Option<double>("--minutes")
         {
             Description = "Stop after so many minutes", DefaultValueFactory = _ => double.PositiveInfinity,

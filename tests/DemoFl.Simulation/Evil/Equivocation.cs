@@ -87,6 +87,11 @@ internal sealed class Equivocation(EvilServer server, Federation federation)
 
     private RoundOrder Spec(RoundOrder order)
     {
+        if (federation.Scenario.Locks is not null && server.Strikes(Tampering.EquivocatesOnSpec, Odds))
+        {
+            return order with { Path = _randomness.Pick(Enum.GetValues<ReleasePath>()) };
+        }
+
         if (order is not RoundSpec spec)
         {
             return Order((SubjectOrder)order);

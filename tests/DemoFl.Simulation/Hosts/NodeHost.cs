@@ -31,9 +31,13 @@ internal sealed class NodeHost
         (_federation, Resident, Incarnation) = (federation, resident, incarnation);
         IsLegacy = federation.Scenario.Exact?.IsLegacy(resident, federation.Events.Now) ?? false;
         var randomness = Randomness.For(federation.Scenario.Seed, $"{resident.Name} {session}");
+        var locking = Randomness.For(federation.Scenario.Seed, $"{resident.Name} {session} locks");
+        bool locks = SignsEarly && federation.Scenario.Locks is { } plan && (plan.Changing != resident.Index || locking.OneIn(2));
+        StandingNonce = locks ? new Nonce(locking.Next256()) : null;
         var settings = new NodeSettings(federation.Scenario.Rules.Run, resident.Id, incarnation, resident.CanLead, resident.Policy, memory)
         {
             HasData = resident.HasData,
+            StandingNonceOf = (party, round) => Channels.NonceOf(party, round),
 
             // An evil server stops announcing fixed parties to a node that has stored them.
             HasFixedParties = FixesParties && (federation.Scenario.Evil is null || resident.StoredParties is null),
@@ -62,6 +66,9 @@ internal sealed class NodeHost
 
     /// <summary>Whether the session stands for a release that knows neither round details nor round 0.</summary>
     public bool IsLegacy { get; }
+
+    /// <summary>Null for a session that stands for a release without locked sums.</summary>
+    public Nonce? StandingNonce { get; }
 
     public bool SignsEarly => !IsLegacy && !_federation.Scenario.OlderNodes.Contains(Resident.Index);
 
@@ -129,6 +136,9 @@ internal sealed class NodeHost
         {
             case ServerMessage.RoundOpened { Spec: RoundSpec { Details: not null } spec } when IsLegacy:
                 Promise.Require(_federation.Evil is not null, $"L4: the legacy node {Resident.Name} cannot verify round {spec.Round}");
+                break;
+            case ServerMessage.RoundOpened { Spec.LocksSums: true } when StandingNonce is null:
+                Promise.Require(_federation.Evil is not null, $"L4: the older node {Resident.Name} is asked to lock sums");
                 break;
             case ServerMessage.PartiesExpected when !SignsEarly:
                 Promise.Require(_federation.Evil is not null, $"L4: the older node {Resident.Name} is asked to sign early");
@@ -310,7 +320,7 @@ internal sealed class NodeHost
             {
                 _federation.Promises.OnAnswered(this, offer.Offer);
                 _federation.Relay(this, offer.Offer.Holder, new PeerFrame.Answered(answer));
-                Send(offer.Offer.Slot, null, new SealedContent.Said(new PeerMessage.Confirm()));
+                Send(offer.Offer.Slot, null, new SealedContent.Said(new PeerMessage.Confirm { Nonce = StandingNonce }));
             }
         }
     }

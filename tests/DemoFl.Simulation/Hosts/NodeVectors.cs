@@ -7,6 +7,7 @@ internal sealed class NodeVectors(ChannelBook<PairKeys> book, SplitMix64 randomn
     private readonly Dictionary<Round, (ulong[] Words, (Seat Seat, Hash256 Mask)[] Masks)> _masked = [];
     private readonly Dictionary<(Round Round, NodeId Party), (Nonce Nonce, Hash256? Mask)> _masks = [];
     private readonly Dictionary<(Round Round, NodeId Party), ulong[]> _vectors = [];
+    private readonly Dictionary<Round, Hash256> _lockKeys = [];
 
     /// <summary>The round this session takes part in, or null.</summary>
     public RoundOrder? Open { get; private set; }
@@ -22,6 +23,11 @@ internal sealed class NodeVectors(ChannelBook<PairKeys> book, SplitMix64 randomn
         foreach (var (key, mask) in earlier._masks.Where(m => m.Key.Round == round))
         {
             _masks[key] = mask;
+        }
+
+        if (earlier._lockKeys.TryGetValue(round, out var lockKey))
+        {
+            _lockKeys[round] = lockKey;
         }
 
         foreach (var (key, vector) in earlier._vectors.Where(v => v.Key.Round == round))
@@ -64,6 +70,11 @@ internal sealed class NodeVectors(ChannelBook<PairKeys> book, SplitMix64 randomn
             Ring.Subtract(masked, Ring.Words(mask));
         }
 
+        if (effect.Folded is { } locked)
+        {
+            Ring.Add(masked, Transmit(effect.Spec.Round, SumTerms.Of(locked)).Words());
+        }
+
         _masked[effect.Spec.Round] = (masked, masks);
         return true;
     }
@@ -98,12 +109,21 @@ internal sealed class NodeVectors(ChannelBook<PairKeys> book, SplitMix64 randomn
         return (sum, of);
     }
 
+    /// <summary>The masks and the key that a leader's terms stand for.</summary>
+    public Transmission Transmit(Round round, SumTerms terms)
+    {
+        _lockKeys.TryAdd(round, randomness.Next256());
+        var signed = terms.Added.Select(t => (t.Party, Sign: 1)).Concat(terms.Subtracted.Select(t => (t.Party, Sign: -1)));
+        return new Transmission([.. signed.Select(t => (t.Party, _masks[(round, t.Party)].Mask!.Value, t.Sign))], _lockKeys[round], terms);
+    }
+
     public void Forget(Round upTo)
     {
         Open = Open?.Round <= upTo ? null : Open;
         Remove(_masks, k => k.Round <= upTo);
         Remove(_vectors, k => k.Round <= upTo);
         Remove(_updates, k => k <= upTo);
+        Remove(_lockKeys, k => k <= upTo);
         Remove(_masked, k => k <= upTo);
     }
 
@@ -114,5 +134,16 @@ internal sealed class NodeVectors(ChannelBook<PairKeys> book, SplitMix64 randomn
         {
             from.Remove(key);
         }
+    }
+}
+
+/// <summary>A leader's locked sum, or the release that follows it.</summary>
+internal sealed record Transmission((NodeId Party, Hash256 Mask, int Sign)[] Masks, Hash256 LockKey, SumTerms Terms)
+{
+    /// <summary>The words that the server adds, after it has applied any key.</summary>
+    public ulong[] Words()
+    {
+        var signed = Masks.Select(m => (m.Mask, m.Sign)).Append((Mask: LockKey, Sign: Terms.Lock - (Terms.SendsKey ? 1 : 0)));
+        return Ring.Sum(signed.Select(m => Array.ConvertAll(Ring.Words(m.Mask), word => unchecked(word * (ulong)m.Sign))));
     }
 }

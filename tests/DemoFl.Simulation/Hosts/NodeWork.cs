@@ -6,6 +6,9 @@ internal sealed class NodeWork(
 {
     private static readonly TimeSpan LongestTraining = TimeSpan.FromMilliseconds(800);
 
+    /// <summary>The round whose locked sum this session has uploaded. The link delivers it before the release, or neither.</summary>
+    private Round? _uploadedLocked;
+
     public Link Uploads => uploads;
 
     public NodeVectors Vectors { get; } = new(book, randomness)
@@ -38,6 +41,13 @@ internal sealed class NodeWork(
                 break;
             case NodeEffect.MaskUpdate m when !Vectors.Mask(m):
                 host.Step(new NodeInput.UpdateFailed(m.Spec.Round, "there are no keys with one of the leaders"));
+                break;
+            case NodeEffect.MaskUpdate { Folded: { } locked } m:
+                // The adversary is given the locked sum by itself, which is more than it sees.
+                Transmit(m.Spec.Round, SumTerms.Of(locked));
+                break;
+            case NodeEffect.UploadLocked m:
+                UploadLocked(m.Spec.Round, m.Sum);
                 break;
             case NodeEffect.HoldMask m:
                 Vectors.HoldMask(m);
@@ -74,11 +84,13 @@ internal sealed class NodeWork(
         {
             ulong[] update = Ring.Draw(randomness);
             var nonce = new Nonce(randomness.Next256());
+            nonce = spec.LocksSums ? host.StandingNonce!.Value : nonce;
+            bool waits = spec.LocksSums && (federation.Scenario.Outages is not null || randomness.OneIn(5));
             var length = habit == Habit.Late ? (2 * spec.UploadDeadline) + prompt : prompt;
             length += federation.Scenario.Outages is null ? TimeSpan.Zero : OutagePlan.TrainingTime(host.Resident);
             host.Resident.LastTraining = length;
             var call = Begin(new LocalTraining(spec, update, federation.Events.Now, length));
-            federation.Promises.Training.OnAnswered(host, nonce, call);
+            federation.Promises.Training.OnAnswered(host, spec.Round, nonce, call);
             update = call.Words;
             if (spec is RoundSpec training && ExactAnswer.IsAskedBy(training))
             {
@@ -93,7 +105,7 @@ internal sealed class NodeWork(
             federation.Promises.OnTrained(host, spec, update, nonce);
             host.After(
                 call.Ends > federation.Events.Now ? call.Ends - federation.Events.Now : TimeSpan.Zero,
-                () => host.Step(new NodeInput.UpdatePrepared(spec.Round, nonce)));
+                () => host.Step(new NodeInput.UpdatePrepared(spec.Round, nonce) { NeedsAcknowledgements = waits }));
         }
     }
 
@@ -133,14 +145,17 @@ internal sealed class NodeWork(
             return;
         }
 
-        long life = server.Life;
-        uploads.Send(() =>
+        Hash256? unlocked = null;
+        if (submit.Release is { } release)
         {
-            if (server.Life == life && host.Control is not null)
-            {
-                server.ReceiveVector(host.Resident.Id, round, submit.Nonce.Hash, words);
-                host.Deliver(() => host.Step(new NodeInput.VectorSubmitted(round)));
-            }
+            words = Ring.Sum([words, Released(release).Words]);
+            unlocked = PartySet.Of(release.Parties).Digest;
+        }
+
+        Upload(() =>
+        {
+            server.ReceiveVector(host.Resident.Id, round, submit.Nonce.Hash, words, unlocked);
+            host.Deliver(() => host.Step(new NodeInput.VectorSubmitted(round)));
         });
     }
 
@@ -159,17 +174,56 @@ internal sealed class NodeWork(
         }
     }
 
+    private void UploadLocked(Round round, LockedSum locked)
+    {
+        if (randomness.OneIn(10))
+        {
+            federation.Tally.Count("uploads of locked sums that failed");
+            return;
+        }
+
+        ulong[] sum = Transmit(round, SumTerms.Of(locked));
+        _uploadedLocked = round;
+        Upload(() => federation.Server.ReceiveLocked(host.Resident.Id, round, sum));
+    }
+
     private void Release(NodeEffect.ReleaseSum release)
+    {
+        var (sum, completesLocked) = Released(release);
+        Upload(() => federation.Server.ReceiveSum(host.Resident.Id, release.Spec.Round, release.Attempt, sum, completesLocked));
+    }
+
+    private (ulong[] Words, bool CompletesLocked) Released(NodeEffect.ReleaseSum release)
     {
         var (sum, of) = Vectors.Sum(release);
         federation.Promises.OnReleased(host, release, of);
+        if (release.Locked is not { } locked)
+        {
+            return (sum, false);
+        }
+
+        var terms = SumTerms.Of(release, isUploaded: _uploadedLocked == release.Spec.Round);
+        string vectors = terms.CompletesLocked ? "differences" : "whole sums";
+        federation.Tally.Count($"{(terms.SendsKey ? "keys" : vectors)} after {(locked.IsFolded ? "folded" : "uploaded")} locked sums");
+        return (Transmit(release.Spec.Round, terms), terms.CompletesLocked);
+    }
+
+    private ulong[] Transmit(Round round, SumTerms terms)
+    {
+        var sent = Vectors.Transmit(round, terms);
+        federation.Promises.OnTransmitted(host, round, sent);
+        return sent.Words();
+    }
+
+    private void Upload(Action arrive)
+    {
         var server = federation.Server;
         long life = server.Life;
         uploads.Send(() =>
         {
             if (server.Life == life && host.Control is not null)
             {
-                server.ReceiveSum(host.Resident.Id, release.Spec.Round, release.Attempt, sum);
+                arrive();
             }
         });
     }

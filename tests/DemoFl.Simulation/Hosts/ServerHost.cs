@@ -56,7 +56,7 @@ internal sealed class ServerHost
         Step(new CoordinatorInput.NodeArrived(resident.Id, resident.Name, stream.Node.Incarnation, resident.CanLead, stream.Connection)
         {
             IsLegacy = stream.Node.IsLegacy, SignsEarly = stream.Node.SignsEarly, TrainingTime = resident.LastTraining,
-            HasData = resident.HasData, AcceptedLeaders = resident.AcceptedLeaders,
+            HasData = resident.HasData, AcceptedLeaders = resident.AcceptedLeaders, LocksSums = stream.Node.StandingNonce is not null,
         });
     });
 
@@ -81,17 +81,19 @@ internal sealed class ServerHost
         }
     });
 
-    public void ReceiveVector(NodeId party, Round round, Hash256 nonceHash, ulong[] words) => Deliver(() =>
+    public void ReceiveVector(NodeId party, Round round, Hash256 nonceHash, ulong[] words, Hash256? unlocked) => Deliver(() =>
     {
         if (_round.TakeVector(party, round, nonceHash, words) && _federation.Evil?.Uploaded(round, party, nonceHash) != false)
         {
-            Step(new CoordinatorInput.VectorReceived(party, round, nonceHash));
+            Step(new CoordinatorInput.VectorReceived(party, round, nonceHash) { Unlocked = unlocked });
         }
     });
 
-    public void ReceiveSum(NodeId leader, Round round, Attempt attempt, ulong[] sum) => Deliver(() =>
+    public void ReceiveLocked(NodeId leader, Round round, ulong[] sum) => Deliver(() => _round.TakeLocked(leader, round, sum));
+
+    public void ReceiveSum(NodeId leader, Round round, Attempt attempt, ulong[] sum, bool completesLocked) => Deliver(() =>
     {
-        if (_round.TakeSum(leader, round, attempt, sum))
+        if (_round.TakeSum(leader, round, attempt, sum, completesLocked))
         {
             Step(new CoordinatorInput.SumReceived(leader, round, attempt));
         }

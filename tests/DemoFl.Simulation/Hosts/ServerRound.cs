@@ -8,6 +8,7 @@ internal sealed class ServerRound(Federation federation, ServerHost server)
     private readonly SplitMix64 _disk = Randomness.For(federation.Scenario.Seed, "disk");
     private readonly Dictionary<NodeId, (Hash256 NonceHash, ulong[] Words)> _vectors = [];
     private readonly Dictionary<Slot, ulong[]> _sums = [];
+    private readonly Dictionary<(NodeId Leader, Round Round), ulong[]> _locked = [];
     private RoundOrder? _accepting;
     private CoordinatorEffect.AcceptSums? _summing;
     private (PartySet B, ulong[] Sum)? _closing;
@@ -15,9 +16,11 @@ internal sealed class ServerRound(Federation federation, ServerHost server)
     public bool TakeVector(NodeId party, Round round, Hash256 nonceHash, ulong[] words) =>
         _accepting is { } open && open.Round == round && open.Participants.Contains(party) && _vectors.TryAdd(party, (nonceHash, words));
 
-    public bool TakeSum(NodeId leader, Round round, Attempt attempt, ulong[] sum) =>
+    public void TakeLocked(NodeId leader, Round round, ulong[] sum) => _locked.TryAdd((leader, round), sum);
+
+    public bool TakeSum(NodeId leader, Round round, Attempt attempt, ulong[] sum, bool completesLocked) =>
         _summing is { } wanted && wanted.Round == round && wanted.Attempt == attempt && wanted.Leaders.SeatOf(leader) is { } seat
-        && _sums.TryAdd(seat.Slot, sum);
+        && _sums.TryAdd(seat.Slot, completesLocked ? Ring.Sum([sum, _locked.GetValueOrDefault((leader, round), Ring.Zero)]) : sum);
 
     public void Do(CoordinatorEffect effect)
     {
@@ -48,6 +51,7 @@ internal sealed class ServerRound(Federation federation, ServerHost server)
     {
         (_accepting, _summing, _closing) = (null, null, null);
         _vectors.Clear();
+        _locked.Clear();
         _sums.Clear();
     }
 
@@ -62,7 +66,8 @@ internal sealed class ServerRound(Federation federation, ServerHost server)
         server.After(_disk.UpTo(SlowestDisk), () =>
         {
             _closing = (closing.Intersection, sum);
-            if (closing.Leaders is null || closing.Spec is RoundSpec { Purpose: RoundPurpose.Calibration }
+            if (closing.Leaders is null || closing.Spec.Path == ReleasePath.Immediate
+                || closing.Spec is RoundSpec { Purpose: RoundPurpose.Calibration }
                 || server.Append(new UnfinishedRound(closing.Spec, closing.Leaders, closing.Attempt, closing.Intersection), sum))
             {
                 server.Step(new CoordinatorInput.ClosingPrepared(closing.Spec.Round, closing.Attempt));

@@ -16,6 +16,8 @@ internal sealed class LeaderPromises(Federation federation, PartyWords words)
     private readonly Dictionary<(NodeHost Leader, Round Round, NodeId Party), Nonce> _announced = [];
     private readonly Dictionary<(NodeHost Leader, Round Round), ImmutableArray<NodeId>> _absent = [];
     private readonly Dictionary<(Round Round, NodeId Leader), ImmutableArray<NodeId>> _signedEarlyWithout = [];
+    private readonly HashSet<(Round Round, NodeId Leader, Hash256 Leaders)> _openedUnder = [];
+    private readonly HashSet<(Round Round, NodeId Leader, Incarnation Process)> _releasedImmediately = [];
 
     public void AfterStep(NodeHost node, NodeInput input, IReadOnlyList<NodeEffect> effects)
     {
@@ -43,7 +45,10 @@ internal sealed class LeaderPromises(Federation federation, PartyWords words)
             case NodeEffect.SignDigest m:
                 OnSigning(node, m.Digest);
                 break;
-            case NodeEffect.HoldMask m when words.AnnouncementOf(m.Party, m.Nonce) is { } said:
+            case NodeEffect.OpenRound { Spec.LocksSums: true } m:
+                _openedUnder.Add((m.Spec.Round, node.Resident.Id, node.Leaders!.Digest));
+                break;
+            case NodeEffect.HoldMask m when !m.Spec.LocksSums && words.AnnouncementOf(m.Party, m.Nonce) is { } said:
                 Promise.Require(
                     said.Spec == m.Spec.Digest && said.Leaders == m.Leaders.Digest,
                     $"C3: {node.Resident.Name} derives a mask of another round or set than was announced to it");
@@ -60,6 +65,12 @@ internal sealed class LeaderPromises(Federation federation, PartyWords words)
 
     public void OnReleased(NodeHost leader, NodeEffect.ReleaseSum release)
     {
+        if (release.Spec.Path == ReleasePath.Immediate)
+        {
+            RequireOnePossibleSet(leader, release);
+            return;
+        }
+
         var (round, parties, name) = (release.Spec.Round, release.Parties, leader.Resident.Name);
         var key = (round, leader.Resident.Id);
         if (_signed.GetValueOrDefault(key)?.Find(d => d.Attempt == release.Attempt) is not { } digest)
@@ -90,7 +101,24 @@ internal sealed class LeaderPromises(Federation federation, PartyWords words)
 
         RequireUploaded(leader, release);
         RequireEverybodySigned(leader, release, digest);
-        RequireWord(leader, release, digest);
+
+        // A standing nonce is a party's word only for the leaders with which the round was opened.
+        if (!_openedUnder.Contains((round, leader.Resident.Id, digest.Leaders)))
+        {
+            RequireWord(leader, release, digest);
+        }
+    }
+
+    private void RequireOnePossibleSet(NodeHost leader, NodeEffect.ReleaseSum release)
+    {
+        var (spec, name) = (release.Spec, leader.Resident.Name);
+        Promise.Require(
+            spec.KMin == spec.Participants.Length && release.Leaders.Seats.All(seat => spec.Participants.Contains(seat.Holder)),
+            $"P5: {name} releases without digests in round {spec.Round}, which has more than one possible set");
+        Promise.Require(release.Parties.Select(p => p.Party).SequenceEqual(spec.Participants), $"P6: {name} releases a partial sum");
+        Promise.Require(spec.KMin >= leader.Resident.Policy.MinKMin, $"P6: {name} released a sum of {spec.KMin}");
+        Promise.Require(_releasedImmediately.Add((spec.Round, leader.Resident.Id, leader.Incarnation)), $"P5: {name} releases twice");
+        federation.Tally.Count(federation.Evil is null ? "immediate releases" : "immediate releases to an evil server");
     }
 
     private static bool Answers(NodeEffect effect, ServerMessage.HoldingsAsked asked) => effect switch

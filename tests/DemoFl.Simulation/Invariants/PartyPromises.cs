@@ -10,6 +10,7 @@ internal sealed class PartyPromises(Federation federation, PartyWords words)
     private readonly HashSet<(NodeId Party, Incarnation Life, Round Round)> _submitted = [];
     private readonly HashSet<(NodeHost Party, Round Round, Slot Slot)> _acknowledged = [];
     private readonly Dictionary<(NodeHost Party, Round Round), Nonce> _nonces = [];
+    private readonly HashSet<(NodeHost Party, Round Round)> _mustWait = [];
     private readonly HashSet<Hash256> _noncesEver = [];
     private readonly HashSet<Hash256> _masks = [];
     private readonly HashSet<(NodeHost Party, Round Round)> _resealed = [];
@@ -21,6 +22,9 @@ internal sealed class PartyPromises(Federation federation, PartyWords words)
         {
             case NodeInput.FromHolder { Message: PeerMessage.Acknowledgement { Vector: false } m } from:
                 _acknowledged.Add((node, m.Round, from.Slot));
+                break;
+            case NodeInput.UpdatePrepared { NeedsAcknowledgements: true } m:
+                _mustWait.Add((node, m.Round));
                 break;
             case NodeInput.FromServer { Message: ServerMessage.Replaced m }:
                 if (!_replaced.TryGetValue(node, out var told))
@@ -94,14 +98,21 @@ internal sealed class PartyPromises(Federation federation, PartyWords words)
         Promise.Require(_submitted.Add(Key(node, round)), $"C2: {node.Resident.Name} sent its vector of round {round} twice");
         Promise.Require(submit.Leaders is not null || submit.Spec.Layout == Layout.Plain, $"P4: {node.Resident.Name} sends a vector without a mask");
         Promise.Require(
-            submit.Leaders is null || submit.Leaders.Seats.All(s => _acknowledged.Contains((node, round, s.Slot))),
+            submit.Leaders?.Seats.All(seat => node.Resident.Accepts(federation.Population.NameOf(seat.Holder))) != false,
+            $"P10: {node.Resident.Name} masks its vector for a leader that its owner has excluded");
+        bool needsNone = submit.Spec.LocksSums && !_mustWait.Contains((node, round));
+        Promise.Require(
+            submit.Leaders is null || needsNone || submit.Leaders.Seats.All(s => _acknowledged.Contains((node, round, s.Slot))),
             $"C2: {node.Resident.Name} sent its vector of round {round} before every holder had acknowledged");
-        Promise.Require(submit.Spec.Layout == Layout.Plain || _noncesEver.Add(submit.Nonce.Value), $"P4: {node.Resident.Name} uses a nonce again");
+        Promise.Require(
+            submit.Spec.Layout == Layout.Plain || submit.Spec.LocksSums || _noncesEver.Add(submit.Nonce.Value),
+            $"P4: {node.Resident.Name} uses a nonce again");
     }
 
     private void OnResealing(NodeHost node, NodeEffect.Reseal reseal)
     {
         var round = reseal.Spec.Round;
+        Promise.Require(reseal.Spec.Path != ReleasePath.Immediate, $"P5: {node.Resident.Name} reseals in a round with one possible set");
         Promise.Require(_resealed.Add((node, round)), $"P3: {node.Resident.Name} reseals a second slot in round {round}");
         Promise.Require(
             _replaced.GetValueOrDefault(node)?.Exists(m => m.Round == round && m.Offer.Offer.Slot == reseal.Slot && EverySurvivorSigned(reseal, m)) ?? false,

@@ -155,6 +155,14 @@ internal sealed class Promises
         }
     }
 
+    public void OnTransmitted(NodeHost leader, Round round, Transmission sent)
+    {
+        if (!leader.Resident.IsCorrupt)
+        {
+            _views?.OnTransmitted(round, sent);
+        }
+    }
+
     public void OnCommit(CoordinatorEffect.CommitRound commit, ulong[] total)
     {
         if (IsHonest)

@@ -79,6 +79,7 @@ internal sealed class StalePromises
             NodeMessage.Declined s => s.Round,
             NodeMessage.HoldingsReported s => s.Round,
             NodeMessage.DigestsReported s => s.Round,
+            NodeMessage.DigestSigned s => s.Signed.Digest.Round,
             NodeMessage.ReplacementAgreed s => s.Round,
             NodeMessage.Resealed s => s.Round,
             NodeMessage.HolderSilent s => s.Round,

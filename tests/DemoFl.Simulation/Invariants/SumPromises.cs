@@ -99,7 +99,7 @@ internal sealed class SumPromises(Scenario scenario, PartyWords words, Tally tal
         Promise.Require(b.Count >= closing.Spec.KMin && b.Count <= closing.Spec.Participants.Length, $"P6: |B| is {b.Count} in round {round}");
         Promise.Require(
             b.Contributions.All(c => closing.Spec.Participants.Contains(c.Party)), $"P6: B names a party that was not selected in round {round}");
-        if (closing.Spec.Layout == Layout.Plain)
+        if (closing.Spec.Layout == Layout.Plain || closing.Spec.Path == ReleasePath.Immediate)
         {
             return;
         }

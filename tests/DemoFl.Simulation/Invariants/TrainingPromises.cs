@@ -6,7 +6,7 @@ namespace DemoFl.Simulation;
 /// </summary>
 internal sealed class TrainingPromises(Tally tally)
 {
-    private readonly Dictionary<Contribution, LocalTraining> _answers = [];
+    private readonly Dictionary<(Round Round, Contribution From), LocalTraining> _answers = [];
     private readonly HashSet<LocalTraining> _all = [];
     private readonly HashSet<LocalTraining> _committed = [];
     private readonly Dictionary<(LocalTraining Training, bool IsCalibration), Round> _sent = [];
@@ -14,16 +14,16 @@ internal sealed class TrainingPromises(Tally tally)
     /// <summary>The time of all training, and of the training that reached a committed model.</summary>
     public (TimeSpan All, TimeSpan Committed) Spent => (CostOf(_all), CostOf(_committed));
 
-    public void OnAnswered(NodeHost party, Nonce nonce, LocalTraining training)
+    public void OnAnswered(NodeHost party, Round round, Nonce nonce, LocalTraining training)
     {
-        _answers[new Contribution(party.Resident.Id, nonce.Hash)] = training;
+        _answers[(round, new Contribution(party.Resident.Id, nonce.Hash))] = training;
         _all.Add(training);
     }
 
     public void OnSubmitted(NodeHost party, NodeEffect.SubmitVector submit)
     {
         var (name, asked) = (party.Resident.Name, submit.Spec);
-        var training = _answers[new Contribution(party.Resident.Id, submit.Nonce.Hash)];
+        var training = _answers[(asked.Round, new Contribution(party.Resident.Id, submit.Nonce.Hash))];
         var key = (training, asked is RoundSpec { Purpose: RoundPurpose.Calibration });
         Promise.Require(
             _sent.TryAdd(key, asked.Round) || _sent[key] == asked.Round,
@@ -40,7 +40,7 @@ internal sealed class TrainingPromises(Tally tally)
     }
 
     public void OnCommit(CoordinatorEffect.CommitRound commit) =>
-        _committed.UnionWith(commit.Intersection.Contributions.Select(c => _answers[c]));
+        _committed.UnionWith(commit.Intersection.Contributions.Select(c => _answers[(commit.Spec.Round, c)]));
 
     private static TimeSpan CostOf(IEnumerable<LocalTraining> trainings) => TimeSpan.FromTicks(trainings.Sum(t => t.Cost.Ticks));
 }

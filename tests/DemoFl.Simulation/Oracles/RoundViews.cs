@@ -53,6 +53,16 @@ internal sealed class RoundViews(Federation federation)
         view.Released.Add([.. release.Parties.Select(p => p.Party).Where(p => !IsCorrupt(p))]);
     }
 
+    public void OnTransmitted(Round round, Transmission sent)
+    {
+        var honest = sent.Masks.Where(m => !IsCorrupt(m.Party)).Select(m => ((object)m.Mask, m.Sign));
+        Of(round).Transmitted.Add([.. honest, (sent.LockKey, sent.Terms.Lock)]);
+        if (sent.Terms.SendsKey)
+        {
+            Of(round).Known.Add(sent.LockKey);
+        }
+    }
+
     public void Check()
     {
         foreach (var (round, view) in _rounds)
@@ -75,6 +85,7 @@ internal sealed class RoundViews(Federation federation)
             linear.Learn([((party, nonce), 1)], vector.Masks.Select(m => ((object)m, -1)));
         }
 
+        view.Transmitted.ForEach(masks => linear.Learn([], masks));
         foreach (var sum in view.Sums)
         {
             var honest = sum.Where(t => !IsCorrupt(t.Party)).ToArray();
@@ -163,6 +174,9 @@ internal sealed class RoundView
 
     /// <summary>What honest leaders have released.</summary>
     public List<(NodeId Party, Nonce Nonce, Hash256? Mask)[]> Sums { get; } = [];
+
+    /// <summary>Their locked sums, and the vectors that complete them.</summary>
+    public List<(object Mask, int Times)[]> Transmitted { get; } = [];
 
     /// <summary>Honest parties of each released sum.</summary>
     public List<HashSet<NodeId>> Released { get; } = [];

@@ -48,6 +48,7 @@ internal sealed record OutagePlan(ImmutableArray<Outage> Outages)
         {
             Outages = plan,
             KeepsTraining = isPatient,
+            Locks = new LockPlan(),
         };
 
         // Lengths are uniform in their logarithm.

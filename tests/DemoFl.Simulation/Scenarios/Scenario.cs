@@ -66,6 +66,9 @@ internal sealed record Scenario(
     /// <summary>Null for a run that is exempt from the rules on changing parties.</summary>
     public PartyPlan? Parties { get; init; }
 
+    /// <summary>Null if no node locks its sum.</summary>
+    public LockPlan? Locks { get; init; }
+
     public int Processes => (Nodes + NodesPerProcess - 1) / NodesPerProcess;
 
     public int Diligent => Habits.Count(h => h == Habit.Diligent);
@@ -119,6 +122,7 @@ internal sealed record Scenario(
         + $"[{string.Join("; ", Swarm.Disturbances)}]{(Evil is null ? "" : $"\n  {Evil}")}"
         + (Leadership == LeaderPlan.None ? "" : $"\n  candidates {Rules.Candidates}, {Leadership}")
         + (Parties is null ? "" : $"\n  {Parties}")
+        + (Locks is null ? "" : $"\n  {Locks}")
         + (KeepsTraining ? "\n  training is kept" : "")
         + (Rules.DeadlineCap is { } cap ? $"\n  deadlines follow progress up to {cap}" : "")
         + (Outages is null ? "" : $"\n  {string.Join("\n  ", Outages.Outages)}")

@@ -10,6 +10,7 @@ internal static class ScenarioDraw
     public static Scenario From(ulong seed)
     {
         var scenario = WithAnyLeaders(seed);
+        scenario = seed < LockPlan.FirstSeed ? scenario : LockPlan.AddTo(scenario, Randomness.For(seed, "locks"));
         bool limitsLeaders = seed % 6 == 1 && scenario.Rules.Delivery.HasLeaders;
         scenario = limitsLeaders ? LeaderPlan.AddTo(scenario, Randomness.For(seed, "candidates")) : scenario;
         var draw = Randomness.For(seed, "parties");

@@ -127,10 +127,18 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
     {
         if (TracksExposure)
         {
-            var summed = intersection.Contributions.Select(contribution => contribution.Party).ToHashSet();
-            bool isEvaluation = round is RoundSpec { Purpose: RoundPurpose.Evaluation };
-            Store(_record.Including(summed.Select(Named)).AfterSum(summed, isEvaluation), effects);
+            Store(RecordAfter(round, [.. intersection.Contributions.Select(contribution => contribution.Party)]), effects);
         }
+    }
+
+    /// <summary>
+    /// Whether the sum of all participants may be revealed even if its round aborts: the record accounts for it already, and the
+    /// task does not repeat it with fewer parties.
+    /// </summary>
+    public bool CountsAsReleased(RoundOrder round, Question question)
+    {
+        bool mayShrink = question.Exactly.IsEmpty ? round.Participants.Length > rules.KMin : question.Without?.Then is NextStep.Ask;
+        return !mayShrink && (!TracksExposure || RecordAfter(round, [.. round.Participants]) == _record);
     }
 
     /// <summary>Notes the parties that made a roll call fail.</summary>
@@ -156,6 +164,9 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
         _names[member.Node] = member.Name;
         _notices.OnArrived(member, _record, effects);
     }
+
+    private PartyRecord RecordAfter(RoundOrder round, HashSet<NodeId> summed) =>
+        _record.Including(summed.Select(Named)).AfterSum(summed, isEvaluation: round is RoundSpec { Purpose: RoundPurpose.Evaluation });
 
     private int MissesOf(Member member) => _missedRollCalls.GetValueOrDefault(member.Node);
 

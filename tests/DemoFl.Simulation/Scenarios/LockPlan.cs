@@ -1,0 +1,28 @@
+namespace DemoFl.Simulation;
+
+/// <summary>Nodes that lock their sums, beside some that do not.</summary>
+/// <param name="Changing">The index of a node that lacks locked sums in half of its sessions, or null.</param>
+internal sealed record LockPlan(int? Changing = null)
+{
+    /// <summary>Lower seeds keep their scenarios, because mutants and regressions name them.</summary>
+    public const ulong FirstSeed = 10_000;
+
+    public static Scenario AddTo(Scenario scenario, SplitMix64 draw)
+    {
+        scenario = scenario with
+        {
+            Locks = new LockPlan(draw.OneIn(3) ? draw.Below(scenario.Nodes) : null),
+            OlderNodes = draw.OneIn(4) ? scenario.OlderNodes : [],
+        };
+        return scenario is { Nodes: <= 5, MustFail: false } && draw.OneIn(2) ? WithOnePossibleSet(scenario) : scenario;
+    }
+
+    private static Scenario WithOnePossibleSet(Scenario scenario) =>
+        ScenarioDraw.WithEnoughAttempts(
+            scenario with
+            {
+                Rules = scenario.Rules with { KMin = scenario.Nodes, Fraction = 1 },
+                Habits = [.. scenario.Habits.Select(_ => Habit.Diligent)],
+            }
+        );
+}
