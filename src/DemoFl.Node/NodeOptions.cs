@@ -135,8 +135,8 @@ public sealed record NodeOptions
     /// <summary>A list of so many parties, 64 KiB, is fetched, once for all nodes that share connections, and not told to each.</summary>
     internal uint FetchesPartiesFrom { get; init; } = 2048;
 
-    /// <summary>False to join as a node that knows only <see cref="ReleasePath.Separate"/>.</summary>
-    internal bool LocksSums { get; init; } = true;
+    /// <summary>Beyond this, a round trip costs less than the risk of spending the update on a dead connection or leader.</summary>
+    internal TimeSpan LongTraining { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <inheritdoc cref="TrainingPlan.IsRepeatable"/>
     internal bool IsRepeatable { get; init; }

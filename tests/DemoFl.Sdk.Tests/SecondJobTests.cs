@@ -78,7 +78,7 @@ public sealed class SecondJobTests : FolderTests
         fit["on-party-lost"] = "wait";
 
         Assert.Contains((await RunAsync(service, fit, Three)).Diagnostics, found => found.Is(TrainingCodes.JobsExposeSite));
-        Assert.DoesNotContain("Releasing", File.ReadAllText(Folder["server", "jobs", "0002", "events.jsonl"]), StringComparison.Ordinal);
+        Assert.DoesNotContain("Closing", File.ReadAllText(Folder["server", "jobs", "0002", "events.jsonl"]), StringComparison.Ordinal);
         await nodes.StopAsync();
     }
 

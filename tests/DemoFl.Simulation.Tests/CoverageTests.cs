@@ -35,7 +35,7 @@ public class CoverageTests
 
         string[] kinds =
         [
-            "keys after folded locked sums", "differences after folded locked sums", "whole sums after folded locked sums",
+            "keys after folded locked sums", "differences after folded locked sums",
             "keys after uploaded locked sums", "differences after uploaded locked sums", "whole sums after uploaded locked sums",
             "immediate releases", "immediate releases to an evil server",
         ];

@@ -66,6 +66,7 @@ internal static class Samples
         new ServerMessage.LeadersAnnounced(Leaders, new Round(12)),
         new ServerMessage.OffersPublished(new Term(7), [Offer, Offer]),
         new ServerMessage.RoundOpened(Spec),
+        new ServerMessage.RoundOpened(Spec with { Path = ReleasePath.Immediate }),
         new ServerMessage.RoundOpened(Spec with { Details = Details }),
         new ServerMessage.Paused(new Round(42), new Term(8), new Slot(2)),
         new ServerMessage.SlotOffered(new Round(42), Leaders),
@@ -95,6 +96,7 @@ internal static class Samples
         new NodeMessage.Declined(new Round(42), "k_min is 2, below this node's floor of 3"),
         new NodeMessage.HoldingsReported(new Round(42), new Attempt(2), [Node(1), Node(2)]),
         new NodeMessage.DigestsReported(new Round(42), new Attempt(2), [Digest, Digest]),
+        new NodeMessage.DigestSigned(Digest),
         new NodeMessage.LeaderRefused(new Round(42), "no"),
         new NodeMessage.ReplacementAgreed(new Round(42), Agreement),
         new NodeMessage.Resealed(new Round(42), new Term(8)),
@@ -107,6 +109,7 @@ internal static class Samples
     public static readonly ImmutableArray<PeerMessage> FromPeer =
     [
         new PeerMessage.Confirm(),
+        new PeerMessage.Confirm { Nonce = new Nonce(Hash256.Of([1])) },
         new PeerMessage.Confirm { IsClassical = true, Offer = Offer },
         new PeerMessage.Announcement(new Round(42), new Nonce(Hash("nonce")), Hash("spec"), Hash("leaders")),
         new PeerMessage.Acknowledgement(new Round(42), Vector: false),

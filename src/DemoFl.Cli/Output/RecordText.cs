@@ -27,6 +27,8 @@ internal static class RecordText
         LogKind.Calibration or LogKind.Vector =>
             $"round {line.Text(LogField.Round)}: {Vector(line)}, {Bytes.Show(line.Count(LogField.Length))}, to {Receiver(line)}, "
                 + $"SHA-256 {line.Text(LogField.Sha256)}",
+        LogKind.Sum when line.Count(LogField.Attempt) == 0 => $"round {line.Text(LogField.Round)}: as a leader, the locked sum of "
+            + $"{line.Text(LogField.Parties)} parties' masks, {Bytes.Show(line.Count(LogField.Length))}, to {Receiver(line)}",
         LogKind.Sum => $"round {line.Text(LogField.Round)}, attempt {line.Text(LogField.Attempt)}: as a leader, the sum of "
             + $"{line.Text(LogField.Parties)} parties' masks, {Bytes.Show(line.Count(LogField.Length))}, to {Receiver(line)}",
         LogKind.Declined => $"round {line.Text(LogField.Round)}: {line.Text(LogField.Reason)}",

@@ -301,7 +301,7 @@ internal sealed class ServerSession : IDisposable
         SgdOnly = options.HasData && (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
         Datasets = options.Jobs is not null, SignsEarly = true, HearsOfExposure = true, AdaptiveTables = true,
         Checksums = !HasUndeclaredSecretSums(options),
-        Locks = options.LocksSums && !HasUndeclaredSecretSums(options),
+        Locks = !HasUndeclaredSecretSums(options),
         WithoutData = !options.HasData,
         AcceptedLeaders = { LeadersOf(options) },
         WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },

@@ -3,16 +3,13 @@ using DemoFl.Privacy;
 namespace DemoFl.Node.Rounds;
 
 /// <summary>Decides whether a party waits for acknowledgements, although its leaders know its standing nonce. Thread-safe.</summary>
-internal sealed class AcknowledgementNeed
+internal sealed class AcknowledgementNeed(TimeSpan longTraining)
 {
-    /// <summary>Beyond this, a round trip costs less than the risk of spending the update on a dead connection or leader.</summary>
-    private static readonly TimeSpan LongTraining = TimeSpan.FromSeconds(5);
-
     private volatile CheckedHead? _checked;
 
     /// <summary>True after a long training, and for a disclosure log that these leaders have yet to check for a rollback.</summary>
     public bool Applies(BookHead? head, LeaderSet? leaders, TimeSpan training) =>
-        training > LongTraining || (head is not null && Describe(head, leaders) != _checked);
+        training > longTraining || (head is not null && Describe(head, leaders) != _checked);
 
     /// <summary>Notes that a vector may leave, so every leader has acknowledged this head, now or before.</summary>
     public void Passed(BookHead? head, LeaderSet? leaders)

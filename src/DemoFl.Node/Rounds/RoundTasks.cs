@@ -30,7 +30,7 @@ internal sealed class RoundTasks(
     private readonly VectorStreams _streams = new(session, spares);
     private readonly VectorHandover _handover = new(options.Name, session, channels, background, times, logger);
     private readonly RoundDiagnostics _diagnostics = new(logger);
-    private readonly AcknowledgementNeed _acknowledgements = new();
+    private readonly AcknowledgementNeed _acknowledgements = new(options.LongTraining);
     private readonly List<Task> _closing = [];
     private Task _training = Task.CompletedTask;
     private Task _summing = Task.CompletedTask;

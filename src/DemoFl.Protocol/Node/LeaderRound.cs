@@ -49,6 +49,9 @@ internal sealed class LeaderRound
             case NodeInput.FromParty { Message: PeerMessage.Announcement m } from when m.Round == _spec.Round:
                 OnAnnouncement(from.Party, m, effects);
                 break;
+            case NodeInput.FromParty { Message: PeerMessage.Confirm } from:
+                _holdings.OnNewChannel(from.Party);
+                break;
             case NodeInput.SeedHeld m when m.Round == _spec.Round && _holdings.Hold(m.Party, m.Nonce, announcedUnder: null) != false:
                 effects.Add(new NodeEffect.ToParty(m.Party, new PeerMessage.Acknowledgement(_spec.Round, Vector: false)));
                 break;

@@ -11,6 +11,7 @@ internal sealed class MaskHoldings(RoundOrder spec, LeaderSet leaders, Slot slot
     private readonly Dictionary<NodeId, (Nonce Nonce, Hash256? AnnouncedUnder)> _held = [];
     private readonly Dictionary<NodeId, PeerMessage.Affirmation> _affirmed = [];
     private readonly HashSet<NodeId> _vectorsHeld = [];
+    private readonly HashSet<NodeId> _rejoined = [];
     private LeaderSet _leaders = leaders;
 
     /// <summary>The leaders whom a party announced under, if they are of this round and nothing stands against it; null otherwise.</summary>
@@ -40,12 +41,28 @@ internal sealed class MaskHoldings(RoundOrder spec, LeaderSet leaders, Slot slot
     /// <summary>Takes a party's word; true when it is of this leader's own set. One that came early counts once that set is seated.</summary>
     public bool Affirm(NodeId party, PeerMessage.Affirmation affirmation)
     {
-        if (_participants.Contains(party) && affirmation.Term >= _leaders.Term)
+        if (_participants.Contains(party) && !_rejoined.Contains(party) && affirmation.Term >= _leaders.Term)
         {
             _affirmed[party] = affirmation;
         }
 
         return HasAffirmed(party);
+    }
+
+    /// <summary>
+    /// A party has a new channel. An affirmation counts only for a mask of the same channel: a restarted process does not know which slot
+    /// its predecessor resealed.
+    /// </summary>
+    public void OnNewChannel(NodeId party)
+    {
+        if (_held.ContainsKey(party))
+        {
+            _rejoined.Add(party);
+        }
+        else
+        {
+            _affirmed.Remove(party);
+        }
     }
 
     /// <summary>A slot has a new holder; returns the parties whose affirmation of the new set is here already.</summary>

@@ -87,11 +87,11 @@ public sealed class OtlpTests : FolderTests
             [("/own-metrics", "metrics"), ("/own-traces", "traces")], receiver.Requests.Where(r => r.Signal != "").Distinct().Order());
         var traces = receiver.Spans.GroupBy(s => s.Trace).OrderBy(trace => trace.Min(s => s.Began)).ToArray();
 
-        // Round 0 trains and calibrates. Round 1 sends that update.
+        // Round 0 trains and calibrates. Round 1 sends that update. From then on the parties are known, so each key ends its upload.
         Assert.Equal(3, traces.Length);
         AssertWhole([.. traces[0]], "calibrated", ["fetch", "mask", "send", "sum", "train"]);
-        AssertWhole([.. traces[1]], "committed", ["mask", "send", "sum"]);
-        AssertWhole([.. traces[2]], "committed", ["fetch", "mask", "send", "sum", "train"]);
+        AssertWhole([.. traces[1]], "committed", ["mask", "send"]);
+        AssertWhole([.. traces[2]], "committed", ["fetch", "mask", "send", "train"]);
         Assert.Contains(receiver.Received, m => m.AsSpan().IndexOf("demofl.round.duration"u8) >= 0);
         Assert.Contains(receiver.Received, m => m.AsSpan().IndexOf("demofl.node.step.duration"u8) >= 0);
     }
@@ -113,7 +113,8 @@ public sealed class OtlpTests : FolderTests
         var root = Assert.Single(trace, s => s.Parent.Length == 0);
         Assert.Equal(("demofl-server", "round", outcome), (root.Service, root.Name, root.Tags["demofl.outcome"]));
         var beneath = trace.Where(s => s.Parent == root.Id).ToLookup(s => s.Service);
-        Assert.Equal(AtTheCoordinator, beneath["demofl-server"].Select(s => s.Name).Order(StringComparer.Ordinal));
+        string[] phases = [.. AtTheCoordinator.Where(phase => phase != "release" || steps.Contains("sum"))];
+        Assert.Equal(phases, beneath["demofl-server"].Select(s => s.Name).Order(StringComparer.Ordinal));
         Assert.Equal(["alice", "bob", "carol"], beneath["demofl-node"].Select(s => s.Tags["demofl.node.name"]).Order(StringComparer.Ordinal));
 
         // All three lead.
@@ -122,7 +123,7 @@ public sealed class OtlpTests : FolderTests
             Assert.Equal(steps, trace.Where(s => s.Parent == node.Id).Select(s => s.Name).Order(StringComparer.Ordinal));
         }
 
-        Assert.Equal(1 + 4 + (3 * (1 + steps.Length)), trace.Length);
+        Assert.Equal(1 + phases.Length + (3 * (1 + steps.Length)), trace.Length);
         Assert.All(trace, s => Assert.InRange(s.Began, root.Began, s.Ended));
     }
 }

@@ -32,6 +32,35 @@ public sealed class VectorIntakeTests : IDisposable
     }
 
     [Fact]
+    public void Accept_KeyOrLockedSumThatTheRoundDoesNotExpect_IsRefused()
+    {
+        _store.Open(Some.Spec() with { Path = ReleasePath.Locked });
+        var withKey = new V1.VectorHeader(Some.Header(ByteLength)) { HasKey = true, SummedParties = Some.Header(ByteLength).NonceHash };
+        var locked = Some.Header(ByteLength);
+        locked.Key.Kind = V1.VectorKind.Locked;
+
+        Assert.Throws<WireFormatException>(() => _store.Accept(Some.Node(0), withKey));
+        Assert.Throws<VectorRefusedException>(() => _store.Accept(Some.Node(0), locked));
+    }
+
+    [Fact]
+    public void Take_UploadWithAKey_IsCompleteOnlyWithAWholeKeyAtItsEnd()
+    {
+        _store.Open(Some.Spec() with { Path = ReleasePath.Immediate });
+        var header = new V1.VectorHeader(Some.Header(ByteLength)) { HasKey = true, SummedParties = Some.Header(ByteLength).NonceHash };
+        var key = new V1.VectorFrame { LockKey = Field.Of(new byte[32]) };
+        var vector = _store.Accept(Some.Node(0), header);
+
+        Assert.Throws<WireFormatException>(() => vector.Take(key));
+        vector.Append(new byte[ByteLength]);
+        Assert.Throws<WireFormatException>(() => vector.Take(new V1.VectorFrame { LockKey = Field.Of(new byte[31]) }));
+        Assert.False(vector.IsComplete);
+
+        _store.Accept(Some.Node(0), header).Take(key);
+        Assert.True(vector.IsComplete);
+    }
+
+    [Fact]
     public void Accept_FromANonParticipant_IsRefused()
     {
         _store.Open(Some.Spec(parties: 4));

@@ -81,7 +81,7 @@ internal sealed class ServerCluster : IAsyncDisposable
             });
 
     /// <summary>Servers that are not started yet.</summary>
-    public static ServerCluster Of(int servers, int rounds) => new(servers, Rules.JobOf(Rules.Of(nodes: 3, rounds)));
+    public static ServerCluster Of(int servers, int rounds, int nodes = 3) => new(servers, Rules.JobOf(Rules.Of(nodes, rounds)));
 
     public static ServerCluster Of(int servers, Job job) => new(servers, job);
 
@@ -98,12 +98,12 @@ internal sealed class ServerCluster : IAsyncDisposable
         );
     }
 
-    /// <summary>Starts all servers and three nodes.</summary>
-    public static async Task<ServerCluster> StartAsync(int servers, int rounds, Func<ITrainer>? trainer = null)
+    /// <summary>Starts all servers and the nodes.</summary>
+    public static async Task<ServerCluster> StartAsync(int servers, int rounds, Func<ITrainer>? trainer = null, int nodes = 3)
     {
-        var cluster = Of(servers, rounds);
+        var cluster = Of(servers, rounds, nodes);
         await cluster.StartAllAsync();
-        cluster.Join(3, trainer);
+        cluster.Join(nodes, trainer);
         return cluster;
     }
 

@@ -51,7 +51,7 @@ public sealed class ServerClusterTests
     [Fact]
     public async Task Coordinator_ThatDiesWhileARoundCloses_LeavesTheRoundToTheNext()
     {
-        await using var cluster = await ServerCluster.StartAsync(3, rounds: 4);
+        await using var cluster = await ServerCluster.StartAsync(3, rounds: 4, nodes: 4);
         int dead = await StrikeAsync(cluster, RoundStage.Releasing);
         await cluster.Servers[dead].StopAsync();
         int[] left = [.. Enumerable.Range(0, 3).Where(s => s != dead)];
@@ -66,7 +66,7 @@ public sealed class ServerClusterTests
     [InlineData(RoundStage.Committing)]
     public async Task All_StoppedWhileARoundCloses_FinishItWhenTheyAreStartedAgain(RoundStage stage)
     {
-        await using var cluster = await ServerCluster.StartAsync(3, rounds: 4);
+        await using var cluster = await ServerCluster.StartAsync(3, rounds: 4, nodes: 4);
         await StrikeAsync(cluster, stage);
         await Task.WhenAll(cluster.Servers.Select(s => s.StopAsync()));
         await cluster.StartAllAsync();

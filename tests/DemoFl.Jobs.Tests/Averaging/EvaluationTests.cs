@@ -77,7 +77,7 @@ public sealed class EvaluationTests
     public async Task Run_ServerCrashesAfterTheBestRound_KeepsItsPatience()
     {
         await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "patience=2", "config={warmup: 3}"));
-        var crash = federation.StrikeServerAsync(new Round(7), RoundStage.Intersecting);
+        var crash = federation.StrikeServerAsync(new Round(7), RoundStage.Closing);
         var members = federation.JoinAll(Enumerable.Range(1, 3).Select(count => new ValidatingTrainer(count, MetricSource.Training, true)));
         await crash;
 

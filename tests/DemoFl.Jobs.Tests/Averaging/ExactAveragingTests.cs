@@ -75,14 +75,18 @@ public sealed class ExactAveragingTests
     }
 
     [Theory]
-    [InlineData(0, RoundStage.Releasing)]
-    [InlineData(1, RoundStage.Releasing)]
-    [InlineData(2, RoundStage.Intersecting)]
-    public async Task Run_ServerCrashes_ResumesExactly(ulong round, RoundStage stage)
+    [InlineData(0, RoundStage.Releasing, 2)]
+    [InlineData(1, RoundStage.Releasing, 2)]
+    [InlineData(2, RoundStage.Intersecting, 2)]
+    [InlineData(2, RoundStage.Committing, 3)]
+    public async Task Run_ServerCrashes_ResumesExactly(ulong round, RoundStage stage, int kMin)
     {
-        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "rounds=2"));
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "rounds=2", $"k-min={kMin}"));
         var crash = federation.StrikeServerAsync(new Round(round), stage);
-        federation.JoinAll(Counts.Select(count => StubTrainer.Moving((_, _) => 100, count)));
+        federation.JoinAll(
+            Counts.Select(count => StubTrainer.Moving((_, _) => 100, count)),
+            (options, _) => options with { Policy = new NodePolicy(MinKMin: kMin) }
+        );
         await crash;
 
         await federation.ReviveServerAsync();

@@ -58,7 +58,8 @@ public sealed class CorruptSumTests
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1));
         federation.JoinAll(3, (options, i) => i == 0 ? options with { Subjects = own } : options);
 
-        Assert.False((await federation.Events.WhenAsync<CoordinatorEvent.RoundStarted>()).Spec.HasChecksum);
+        var request = (await federation.Events.WhenAsync<CoordinatorEvent.RoundStarted>()).Spec;
+        Assert.False(request.HasChecksum || request.LocksSums);
         await federation.CompleteAsync();
     }
 

@@ -33,7 +33,7 @@ public sealed class KeptTrainingTests
         var silent = federation.Join("silent", StubTrainer.Steady(), options => options with { Server = wire.Address });
         silent.Meanwhile = happened => (happened is NodeEvent.RoundJoined ? _finish.Task : Task.CompletedTask).GetAwaiter().GetResult();
         SlowTrainer[] trainers = [new(Task.CompletedTask), new(Task.CompletedTask)];
-        federation.JoinAll(trainers);
+        federation.JoinAll(trainers, (options, _) => options with { LongTraining = TimeSpan.Zero });
         await Task.WhenAll(trainers.Select(t => t.Started));
 
         wire.Cut();

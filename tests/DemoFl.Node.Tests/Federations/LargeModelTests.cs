@@ -28,8 +28,10 @@ public sealed class LargeModelTests
     [Fact]
     public async Task Run_ServerCrashesWhileClosing_FinishesThatRoundAndIsBackedUp()
     {
-        await using var federation = await StartAsync(Rules.Of(nodes: 3, rounds: 2) with { Options = new(Tensors: 1) });
+        // With a leader that is no party, the round has a closing record.
+        await using var federation = await StartAsync(Rules.Of(nodes: 3, rounds: 2) with { Options = new(Tensors: 1), Leaders = 4 });
         var struck = federation.StrikeServerAsync(new Round(2), RoundStage.Committing);
+        federation.Join("spare", StubTrainer.Steady(), options => options with { HasData = false });
         Join(federation, samples: 3000);
         await struck;
         await federation.ReviveServerAsync();

@@ -11,7 +11,7 @@ public sealed class OutdatedRunTests
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 4));
         federation.JoinAll(3);
-        await federation.StrikeServerAsync(new Round(2), RoundStage.Intersecting);
+        await federation.StrikeServerAsync(new Round(2), RoundStage.Closing);
         using var copy = new TemporaryFolder();
         TemporaryFolder.Copy(federation.RunFile(""), copy.Path);
         await federation.ReviveServerAsync();

@@ -18,7 +18,7 @@ public sealed class TakeOverTests
         var servers = new ServerGroup([elsewhere, here], federation.LoggerOf<ServerGroup>());
         federation.JoinAll(3, (options, _) => options with { Servers = servers });
         var run = federation.Server.Run;
-        await federation.StrikeServerAsync(new Round(2), RoundStage.Intersecting);
+        await federation.StrikeServerAsync(new Round(2), RoundStage.Closing);
 
         using var key = IdentityKey.Create();
         await federation.StartServerAsync(s => s with { Resume = true, Port = federation.Address.Port, Key = key });

@@ -98,6 +98,7 @@ public sealed class DisclosureGateTests : FolderTests
 
         Assert.Null(gate.Objection(OrderOf(subject)));
         Assert.Contains("checksum", gate.Objection(OrderOf(subject) with { HasChecksum = true }), StringComparison.Ordinal);
+        Assert.Contains("locked", gate.Objection(OrderOf(subject) with { Path = ReleasePath.Locked }), StringComparison.Ordinal);
     }
 
     [Fact]

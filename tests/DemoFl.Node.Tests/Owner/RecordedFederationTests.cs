@@ -130,7 +130,7 @@ public sealed class RecordedFederationTests : IDisposable
             var alice = federation.Join(Alice, trainer, o => o with { Server = wire.Address, Record = record, CanLead = false });
             federation.JoinAll(3);
             var declined = await alice.Events.WhenAsync<NodeEvent.Declined>();
-            Assert.Equal((new Round(1), "this node cannot record what it sends"), (declined.Round, declined.Reason));
+            Assert.Equal((new Round(1), "sending the vector failed: this node cannot record what it sends"), (declined.Round, declined.Reason));
             await alice.Events.WhenAsync<NodeEvent.RoundEnded>(e => e.Round == new Round(1));
             Directory.Delete(block!);
             writable.SetResult();
@@ -169,7 +169,7 @@ public sealed class RecordedFederationTests : IDisposable
         string[] perRound = [.. lines.Where(l => l.Event == "announcement").Select(l => l.Text("to"))];
         Assert.Equal(layout == Layout.Plain ? 0 : 3, holders.Length);
         Assert.Equal(holders, lines.Where(l => l.Event == "answer").OrderBy(l => l.Count("slot")).Select(l => l.Text("to")));
-        Assert.Equal(Enumerable.Repeat(holders, rounds).SelectMany(h => h), perRound);
+        Assert.Equal(Enumerable.Repeat(holders, layout == Layout.Rotating ? rounds : 0).SelectMany(h => h), perRound);
         int led = seats.Any(s => s.Holder == self) ? rounds : 0;
         Assert.Equal(led, lines.Count(l => l.Event == "sum" && l.Count("parties") == 4));
         Assert.Equal(led > 0 ? 1 : 0, lines.Count(l => l.Event == "offer"));

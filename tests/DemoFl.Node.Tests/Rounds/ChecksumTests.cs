@@ -131,6 +131,7 @@ public sealed class ChecksumTests
         var session = new Coordinator.Sessions.Session(default, new("old", default, default), default, canLead: true);
 
         Assert.False(session.Understands(new ServerMessage.RoundOpened(OrderOf("trees"))));
+        Assert.False(session.Understands(new ServerMessage.RoundOpened(Some.Spec() with { Path = ReleasePath.Locked })));
         Assert.True(session.Understands(new ServerMessage.RoundOpened(OrderOf("trees") with { HasChecksum = false })));
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using DemoFl.Node.Rounds;
 using DemoFl.Sharing;
 
@@ -47,6 +48,32 @@ public sealed class LeaderNoiseTests
         await using var other = Open(Order);
         long[] difference = [.. (await ReleaseAsync(one)).Zip(await ReleaseAsync(other), (a, b) => a - b)];
         Assert.InRange(Math.Sqrt(difference.Average(n => (double)n * n)) / Deviation, 1.37, 1.46);
+    }
+
+    /// <summary>The second connection reaches a server that has lost the locked sum.</summary>
+    [Fact]
+    public async Task Release_AfterALockedSumAndADropout_HasTheSameNoiseOnce()
+    {
+        var round = Open(Order);
+        long[] expected = await ReleaseAsync(round);
+        round.Hold(Some.Node(4), default, SeedOf(Some.Node(4)));
+        var all = new LockedSum([.. Order.Participants.Add(Some.Node(4)).Select(party => (party, default(Nonce)))], IsFolded: false);
+        var leaders = new LeaderSet(Some.Run, new Term(1), [new Seat(new Slot(0), Some.Node(9), default, new Term(1))]);
+        var release = new NodeEffect.ReleaseSum(Order, leaders, new Slot(0), Attempt.First, all.Parties[..3]) { Locked = all };
+
+        long[] locked = await StreamAsync(round, SumTerms.Of(all));
+        await using var next = await round.HandOnAsync();
+        long[] rest = await StreamAsync(next, SumTerms.Of(release, isUploaded: true));
+
+        Assert.Equal(expected, locked.Zip(rest, (a, b) => a + b));
+        Assert.Equal(expected, await StreamAsync(next, SumTerms.Of(release, isUploaded: false)));
+        Assert.Empty(locked.Intersect(await StreamAsync(next, new SumTerms(all.Parties, []))));
+    }
+
+    private static async Task<long[]> StreamAsync(OpenRound round, SumTerms terms)
+    {
+        using var sum = new StreamedSum(Order, round.SeedsOf(terms), []);
+        return MemoryMarshal.Cast<byte, long>((await sum.Vector.ReadAsync(0)).Span).ToArray();
     }
 
     private static Task<long[]> MasksAloneAsync()

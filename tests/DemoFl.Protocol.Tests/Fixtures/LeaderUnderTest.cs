@@ -5,9 +5,9 @@ internal sealed class LeaderUnderTest
 {
     private readonly NodeUnderTest _node = new();
 
-    public LeaderUnderTest(Layout layout = Layout.Masked)
+    public LeaderUnderTest(Layout layout = Layout.Masked, ReleasePath path = ReleasePath.Separate)
     {
-        Spec = Some.Spec(layout: layout);
+        Spec = Some.Spec(layout: layout) with { Path = path };
         _node.OpenRound(Spec);
     }
 

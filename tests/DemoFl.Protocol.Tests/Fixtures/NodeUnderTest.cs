@@ -4,7 +4,11 @@ namespace DemoFl.Protocol.Tests;
 internal sealed class NodeUnderTest(NodePolicy? policy = null, bool canLead = true, ulong entropy = 1, NodeMemory memory = default)
 {
     public NodeMachine Machine { get; } = new(
-        new NodeSettings(Some.Run, Some.Node(0), Some.Incarnation(0), canLead, policy ?? new NodePolicy(AllowPlain: true), memory), entropy);
+        new NodeSettings(Some.Run, Some.Node(0), Some.Incarnation(0), canLead, policy ?? new NodePolicy(AllowPlain: true), memory)
+        {
+            StandingNonceOf = (party, _) => Some.Nonce(Some.NumberOf(party)),
+        },
+        entropy);
 
     public List<NodeEffect> Step(NodeInput input, TimeSpan now = default)
     {

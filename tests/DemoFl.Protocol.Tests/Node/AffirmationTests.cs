@@ -67,6 +67,21 @@ public class AffirmationTests
     }
 
     [Fact]
+    public void Affirmed_OnAnotherChannelThanTheMask_DoesNotCount()
+    {
+        _leader.Reorganise();
+        _leader.Affirm(1, 4);
+        foreach (int restarted in new[] { 1, 2, 4 })
+        {
+            _leader.Step(new NodeInput.FromParty(Some.Node(restarted), new PeerMessage.Confirm()));
+        }
+
+        _leader.Affirm(2, 3);
+        _leader.Announce(4);
+        Assert.Equal(Sorted(1, 3), _leader.Ask(2, 1, 2, 3, 4).Tells<NodeMessage.HoldingsReported>().Holdings.AsEnumerable());
+    }
+
+    [Fact]
     public void Affirmed_ButNeverAnnounced_CountsForNothing()
     {
         _leader.Reorganise();

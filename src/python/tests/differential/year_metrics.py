@@ -119,11 +119,14 @@ def coordinator_counters(events):
     whole = max(0, len(rounds) - len(events["roundTakenUp"]))
     begun = len(events["roundStarted"]) + len(events["roundTakenUp"]) + len(events["reorganising"])
     for phase in ("upload", "closing", "release", "commit"):
-        expected[f"round_phase_duration_seconds_count {phase}"] = Between(whole, begun)
+        expected[f"round_phase_duration_seconds_count {phase}"] = Between(0 if phase == "release" else whole, begun)
     # The softmax model has 650 parameters of at least four bytes each.
-    for account in ("vectors receive", "sums receive", "models transmit"):
+    for account in ("vectors receive", "models transmit"):
         expected[f"relay_io_bytes_total {account}"] = Between(whole * 650 * 4)
-    for account in ("relay receive", "relay transmit", "control receive", "control transmit"):
+    # A round with one possible set has no release of its own, and relays nothing.
+    for account in ("sums receive", "relay receive", "relay transmit"):
+        expected[f"relay_io_bytes_total {account}"] = Between(0)
+    for account in ("control receive", "control transmit"):
         expected[f"relay_io_bytes_total {account}"] = Between(whole)
     return expected
 

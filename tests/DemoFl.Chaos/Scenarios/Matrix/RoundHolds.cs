@@ -11,6 +11,9 @@ internal sealed class RoundHolds(ProcessFederation federation, FaultyLinks links
     /// <summary>A vector of the matrix's model takes many seconds; a message of the protocol does not.</summary>
     private const long SlowBytesPerSecond = 8 * 1024;
 
+    /// <summary>Parties announce only after a training of more than five seconds.</summary>
+    private static readonly TimeSpan LongTraining = TimeSpan.FromSeconds(5.5);
+
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(10);
 
     /// <summary>All parties train: the trainer does not answer.</summary>
@@ -24,6 +27,7 @@ internal sealed class RoundHolds(ProcessFederation federation, FaultyLinks links
     public async Task<HeldPhase> AnnounceAsync(Role role, CancellationToken cancellation)
     {
         ulong round = await federation.HoldTrainingAsync(cancellation);
+        await Task.Delay(LongTraining, cancellation);
         string still = federation.Leaders[^1];
         federation.Freeze(still);
         federation.Trainer.Release();
@@ -76,6 +80,9 @@ internal sealed class RoundHolds(ProcessFederation federation, FaultyLinks links
         federation.Trainer.Release([slow]);
         await up.UntilPassedAsync(withVector, cancellation).WaitAsync(patience, cancellation);
         up.BytesPerSecond = SlowBytesPerSecond;
+
+        // A key would pass at once. After a dropout, the leader has a vector to send.
+        federation.Trainer.Fail(federation.Followers.Last());
         federation.Trainer.Release();
         await ReachedAsync(from, round, "Releasing", cancellation);
         await SentAsync(round, "sum", federation.Leaders, cancellation);
