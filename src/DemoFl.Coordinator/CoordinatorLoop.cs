@@ -66,6 +66,9 @@ public sealed class CoordinatorLoop(
     /// <summary>The leader set L after the last step.</summary>
     public LeaderSet? Leaders => _snapshot.Leaders;
 
+    /// <summary>The highest term opened, after the last step.</summary>
+    internal Term Term => _snapshot.Term;
+
     /// <inheritdoc cref="CoordinatorMachine.SgdOnlyObjection"/>
     public string? SgdOnlyObjection => _snapshot.SgdOnlyObjection;
 
@@ -253,7 +256,7 @@ public sealed class CoordinatorLoop(
                 break;
             case CoordinatorEffect.AcceptVectors m:
                 vectors.Open(m.Spec, machine.Leaders);
-                work.Opened(m.Spec);
+                work.Opened(m.Spec, machine.Leaders);
                 break;
             case CoordinatorEffect.AcceptSums m:
                 vectors.AcceptSums(m.Round, m.Attempt, m.Leaders);

@@ -31,7 +31,9 @@ internal static class RecordTotals
         RecordLine[] sums = [.. lines.Where(l => l.Event == LogKind.Sum)];
         if (sums.Length > 0)
         {
-            yield return $"As a leader it released the sum of others' masks in {Rounds(sums)}, "
+            // A locked sum has attempt 0, and is no release.
+            RecordLine[] releases = [.. sums.Where(s => s.Count(LogField.Attempt) > 0)];
+            yield return $"As a leader it released the sum of others' masks in {Rounds(releases)}, "
                 + $"{Bytes.Show(sums.Sum(s => s.Count(LogField.Length)))}.";
         }
 

@@ -23,7 +23,7 @@ internal sealed class DiskCheck(long models, long vectorMemory, Func<long?> free
         return (checkpoints * (1 + Moments.PerParameter(optimizer))) + BestModels;
     }
 
-    public Diagnostic? Check(RoundOrder order)
+    public Diagnostic? Check(RoundOrder order, LeaderSet? leaders = null)
     {
         if (_isDone || !order.HasLargeUpdates())
         {
@@ -31,7 +31,7 @@ internal sealed class DiskCheck(long models, long vectorMemory, Func<long?> free
         }
 
         _isDone = true;
-        long needed = (models * order.Length * sizeof(float)) + SpilledBytes(order);
+        long needed = (models * order.Length * sizeof(float)) + SpilledBytes(order, leaders);
         return freeBytes() is { } free && free < needed
             ? TrainingCodes.CoordinatorDiskLow.Of(
                 $"the run may need {Bytes.Show(needed)} in the coordinator's run folder, where {Bytes.Show(free)} are free. "
@@ -40,9 +40,11 @@ internal sealed class DiskCheck(long models, long vectorMemory, Func<long?> free
             : null;
     }
 
-    private long SpilledBytes(RoundOrder order)
+    private long SpilledBytes(RoundOrder order, LeaderSet? leaders)
     {
         long inMemory = Math.Min(vectorMemory, VectorMemory.AllowanceOf(order, vectorMemory)) / order.LongByteLength;
-        return order.Delivery.ToLeaders ? 0 : Math.Max(0, order.Participants.Length - inMemory) * order.LongByteLength;
+        var locking = order.LocksSums ? leaders?.Seats.Select(seat => seat.Holder) : null;
+        int uploads = order.Participants.Union(locking ?? []).Count();
+        return order.Delivery.ToLeaders ? 0 : Math.Max(0, uploads - inMemory) * order.LongByteLength;
     }
 }

@@ -64,7 +64,7 @@ public sealed class RoundWork(
     internal ModelAttendance? Attendance { get; set; }
 
     /// <summary>Takes a round that has opened.</summary>
-    internal void Opened(RoundOrder order) => Warn(Disk?.Check(order));
+    internal void Opened(RoundOrder order, LeaderSet? leaders) => Warn(Disk?.Check(order, leaders));
 
     /// <summary>Takes the end of a run that was stopped or has failed.</summary>
     internal void Interrupted() => Enqueue(() =>

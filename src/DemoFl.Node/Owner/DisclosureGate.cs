@@ -171,15 +171,16 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     /// <param name="order">The round request.</param>
     /// <param name="counts">False for a blank answer, and for a vector that is sent again to a replacement leader.</param>
     /// <param name="note">Describes the vector; called only if the owner keeps a record.</param>
+    /// <param name="key">Describes the release that ends the upload, or null.</param>
     /// <exception cref="RecordException">Nothing can be written, so the vector must not leave.</exception>
-    public void ReleaseVector(RoundOrder order, bool counts, Func<RecordNote> note)
+    public void ReleaseVector(RoundOrder order, bool counts, Func<RecordNote> note, RecordNote? key = null)
     {
         if (counts)
         {
             _rules.Budget?.Take(isRoundZero: order.Round == default);
         }
 
-        record?.Require(note());
+        record?.Require(key is null ? [note()] : [note(), key]);
     }
 
     /// <summary>Records a leader's sum before it leaves.</summary>

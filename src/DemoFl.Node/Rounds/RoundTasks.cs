@@ -101,8 +101,8 @@ internal sealed class RoundTasks(
             return;
         }
 
-        var folded = effect.Folded is { } locked ? round.SeedsOf(SumTerms.Of(locked)) : null;
-        int passes = 1 + seeds.Length + (folded?.Added.Length ?? 0);
+        var (shares, folded) = Fold(round, effect, seeds);
+        int passes = 1 + shares.Length + (folded?.Added.Length ?? 0);
         round.Masking = background.StartAnswer("masking the vector", round, NoUpdate, async cancellation =>
         {
             try
@@ -110,8 +110,8 @@ internal sealed class RoundTasks(
                 await (spec.AsksForTraining ? round.Submitted.Task.WaitAsync(cancellation) : Task.CompletedTask);
                 cancellation.ThrowIfCancellationRequested();
                 round.Update = await times.OfAsync("mask", spec, () => HeavyWork.IsLight(spec, passes)
-                    ? Task.FromResult(Masked(round.Answer!, seeds, folded))
-                    : HeavyWork.RunAsync(() => Masked(round.Answer!, seeds, folded), cancellation));
+                    ? Task.FromResult(Masked(round.Answer!, shares, folded))
+                    : HeavyWork.RunAsync(() => Masked(round.Answer!, shares, folded), cancellation));
                 return null;
             }
             finally
@@ -144,7 +144,7 @@ internal sealed class RoundTasks(
 
         background.Start("sending the vector", round, NoUpdate, async cancellation =>
         {
-            if (await TakeLeaveAsync(round, RecordNote.Coordinator) is not { } update)
+            if (await TakeLeaveAsync(round, RecordNote.Coordinator, effect.Release) is not { } update)
             {
                 return null;
             }
@@ -154,7 +154,6 @@ internal sealed class RoundTasks(
             var words = OutgoingVector.Of(update.Words);
             if (effect.Release is { } release)
             {
-                _gate.ReleaseSum(spec, release.Attempt, release.Parties.Length, MaskSeed.Size);
                 header.SummedParties = Field.Of(PartySet.Of(release.Parties).Digest);
                 words = words with { LockKey = round.LockKey };
             }
@@ -377,6 +376,20 @@ internal sealed class RoundTasks(
 
     private static bool Keeps(RoundOrder spec, LeaderSet leaders, Slot slot, Nonce nonce) => spec.Delivery.KeeperOf(nonce, leaders) == slot;
 
+    /// <summary>The masks to subtract, and any locked sum to add. A leader's mask with itself is in both, so neither expands it.</summary>
+    private (MaskSeed[] Shares, SumSeeds? Folded) Fold(OpenRound round, NodeEffect.MaskUpdate effect, MaskSeed[] shares)
+    {
+        if (effect.Folded is not { } locked)
+        {
+            return (shares, null);
+        }
+
+        var own = effect.Leaders!.SeatOf(new PartyNode(options).Id)!;
+        var others = locked with { Parties = locked.Parties.Remove((own.Holder, effect.Nonce)) };
+        bool cancels = others.Parties.Length < locked.Parties.Length;
+        return ([.. shares.Where((_, slot) => !cancels || slot != own.Slot.Index)], round.SeedsOf(SumTerms.Of(others)));
+    }
+
     private PreparedUpdate Masked(OwnAnswer answer, MaskSeed[] seeds, SumSeeds? folded) =>
         answer.Mask(seeds, isHashed: options.Record is not null, folded);
 
@@ -384,12 +397,13 @@ internal sealed class RoundTasks(
     /// The masked update, which may leave now: the round counts, and the vector is written down, before its first byte does. Null where it could not be masked; the
     /// machine knows.
     /// </summary>
-    private async Task<PreparedUpdate?> TakeLeaveAsync(OpenRound round, string to)
+    private async Task<PreparedUpdate?> TakeLeaveAsync(OpenRound round, string to, NodeEffect.ReleaseSum? release = null)
     {
         await round.Masking;
         if (round.Update is { } update)
         {
-            _gate.ReleaseVector(round.Spec, counts: round.Answer is not { IsBlank: true }, () => NoteOf(round, update, to));
+            var key = release is null ? null : RecordNote.Sum(round.Spec, release.Attempt, release.Parties.Length, MaskSeed.Size);
+            _gate.ReleaseVector(round.Spec, counts: round.Answer is not { IsBlank: true }, () => NoteOf(round, update, to), key);
         }
 
         return round.Update;

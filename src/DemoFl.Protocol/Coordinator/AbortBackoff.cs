@@ -37,7 +37,7 @@ internal sealed class AbortBackoff(CoordinatorRules rules)
     }
 
     /// <summary>
-    /// Whether an abort is exempt from the limit. Such a round lacked k_min, so no leader was asked for its sum and nothing was revealed.
+    /// Whether an abort is exempt from the limit. Such a round lacked k_min, so no leader was asked for its sum.
     /// </summary>
     public bool IsOutage(CoordinatorRound round, Question question) =>
         rules.Backoff is { } backoff

@@ -61,7 +61,7 @@ internal sealed class CoordinatorRound
     /// <summary>The time until the last vector arrived, or until a fault aborted the round while parties were training.</summary>
     public TimeSpan UploadTime { get; private set; }
 
-    /// <summary>Whether the round ended early because parties left while the others were training. Nothing was revealed.</summary>
+    /// <summary>Whether the round ended early because parties left while others were training. Nobody was asked for a sum.</summary>
     public bool WasDeserted { get; private set; }
 
     /// <summary>Whether uploads were awaited until <see cref="CoordinatorRules.DeadlineCap"/>.</summary>

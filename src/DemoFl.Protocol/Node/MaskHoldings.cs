@@ -51,7 +51,7 @@ internal sealed class MaskHoldings(RoundOrder spec, LeaderSet leaders, Slot slot
 
     /// <summary>
     /// A party has a new channel. An affirmation counts only for a mask of the same channel: a restarted process does not know which slot
-    /// its predecessor resealed.
+    /// its predecessor resealed. The server cannot hide the change, since a node accepts no round before its channels are confirmed.
     /// </summary>
     public void OnNewChannel(NodeId party)
     {

@@ -197,7 +197,7 @@ internal sealed class CoordinatorService(
             {
                 await loop.PostAsync(new CoordinatorInput.NodeSaid(session.Node, message));
             }
-            else
+            else if (!IsOfEarlierLeaders(message))
             {
                 audit.Record(
                     new AuditEvent(AuditKind.BadSignature, context.Peer, session, message.GetType().Name, "the signature does not verify"),
@@ -222,6 +222,10 @@ internal sealed class CoordinatorService(
 
         return _longFrames.SendAsync(length, () => responses.WriteInTimeAsync(message, cancellation), cancellation);
     }
+
+    /// <summary>A leader's key can overtake its report, which then arrives after the commit and perhaps after an election.</summary>
+    private bool IsOfEarlierLeaders(NodeMessage message) =>
+        message is NodeMessage.DigestsReported report && report.Digests.All(signed => signed.Digest.Term < loop.Term);
 
     /// <summary>Signatures within messages: an offer and an agreement are their sender's, each digest its leader's.</summary>
     private bool Verified(Session session, NodeMessage message) => message switch

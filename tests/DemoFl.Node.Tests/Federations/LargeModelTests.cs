@@ -29,9 +29,10 @@ public sealed class LargeModelTests
     public async Task Run_ServerCrashesWhileClosing_FinishesThatRoundAndIsBackedUp()
     {
         // With a leader that is no party, the round has a closing record.
-        await using var federation = await StartAsync(Rules.Of(nodes: 3, rounds: 2) with { Options = new(Tensors: 1), Leaders = 4 });
+        await using var federation = await StartAsync(Rules.Of(nodes: 4, rounds: 2) with { Options = new(Tensors: 1), Leaders = 4 });
         var struck = federation.StrikeServerAsync(new Round(2), RoundStage.Committing);
-        federation.Join("spare", StubTrainer.Steady(), options => options with { HasData = false });
+        var onlyLeads = new NodePolicy(PartyRule: (_, _) => new PartyRefusal("it only leads", "it only leads"));
+        federation.Join("leader", StubTrainer.Steady(), options => options with { Policy = onlyLeads });
         Join(federation, samples: 3000);
         await struck;
         await federation.ReviveServerAsync();

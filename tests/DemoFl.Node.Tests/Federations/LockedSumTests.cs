@@ -19,11 +19,10 @@ public sealed class LockedSumTests
     }
 
     [Fact]
-    public async Task Run_ALeaderWithoutData_UploadsOneVectorToo()
+    public async Task Run_ALeaderThatIsNoParty_UploadsOneVectorToo()
     {
-        await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1) with { Leaders = 4 }, Wide);
-        federation.Join("spare", StubTrainer.Steady(), options => options with { HasData = false });
-        federation.JoinAll(3);
+        await using var federation = await Federation.StartAsync(Rules.Of(4, rounds: 1) with { Leaders = 4, Fraction = 0.75 }, Wide);
+        federation.JoinAll(4);
 
         Assert.InRange(await VectorsUploadedAsync(federation), 4, 4 * 1.03);
         Assert.Equal([ReleasePath.Locked], PathsOf(federation));
@@ -32,12 +31,12 @@ public sealed class LockedSumTests
     [Fact]
     public async Task Run_APartyDropsOut_EachLeaderUploadsAtMostOneMore()
     {
-        await using var federation = await Federation.StartAsync(Rules.Of(nodes: 4, rounds: 1) with { Leaders = 4 }, Wide);
-        federation.Join("spare", StubTrainer.Steady(), options => options with { HasData = false });
-        federation.Join("failing", StubTrainer.Moving((_, _) => float.NaN, 100), options => options with { CanLead = false });
-        federation.JoinAll(3);
+        await using var federation = await Federation.StartAsync(Rules.Of(5, rounds: 1) with { Leaders = 5, Fraction = 0.8 }, Wide);
+        int moved = 0;
+        var firstFails = StubTrainer.Moving((_, _) => Interlocked.Increment(ref moved) == 1 ? float.NaN : StubTrainer.Step, 100);
+        federation.JoinAll(Enumerable.Repeat(firstFails, 5));
 
-        Assert.InRange(await VectorsUploadedAsync(federation), 5, 4 * 2.03);
+        Assert.InRange(await VectorsUploadedAsync(federation), 6, 9 * 1.03);
     }
 
     [Fact]

@@ -130,7 +130,8 @@ public sealed class RecordedFederationTests : IDisposable
             var alice = federation.Join(Alice, trainer, o => o with { Server = wire.Address, Record = record, CanLead = false });
             federation.JoinAll(3);
             var declined = await alice.Events.WhenAsync<NodeEvent.Declined>();
-            Assert.Equal((new Round(1), "sending the vector failed: this node cannot record what it sends"), (declined.Round, declined.Reason));
+            Assert.Equal(
+                (new Round(1), "sending the vector failed: this node cannot record what it sends"), (declined.Round, declined.Reason));
             await alice.Events.WhenAsync<NodeEvent.RoundEnded>(e => e.Round == new Round(1));
             Directory.Delete(block!);
             writable.SetResult();
@@ -138,7 +139,7 @@ public sealed class RecordedFederationTests : IDisposable
             await alice.Completion.WaitAsync(TimeSpan.FromSeconds(10));
         }
 
-        await federation.Log.WhenAsync<LogLine>(l => l.Id == 112 && l.Text.Contains("--no-log", StringComparison.Ordinal));
+        await federation.Log.WhenAsync<LogLine>(l => l.Id == 107 && l.Text.Contains("--no-log", StringComparison.Ordinal));
         Assert.Equal([3, 4], federation.Reports.All.Select(r => r.Intersection).Order());
         var (lines, messages) = (_place.LinesOf(Alice), wire.Messages());
         Assert.Equal([2L], lines.Where(l => l.Event == "vector").Select(l => l.Count("round")));

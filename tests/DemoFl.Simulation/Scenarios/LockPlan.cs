@@ -14,8 +14,17 @@ internal sealed record LockPlan(int? Changing = null)
             Locks = new LockPlan(draw.OneIn(3) ? draw.Below(scenario.Nodes) : null),
             OlderNodes = draw.OneIn(4) ? scenario.OlderNodes : [],
         };
+        scenario = scenario.Evil is not null && draw.OneIn(3) ? WithFalseDeaths(scenario) : scenario;
         return scenario is { Nodes: <= 5, MustFail: false } && draw.OneIn(2) ? WithOnePossibleSet(scenario) : scenario;
     }
+
+    /// <summary>These rounds end too soon for most false replacements, unless the server holds them open and does nothing else.</summary>
+    private static Scenario WithFalseDeaths(Scenario scenario) =>
+        scenario with
+        {
+            Evil = new EvilPlan(Tampering.DeclaresDead, [0]) { SecondLives = true },
+            Rules = scenario.Rules with { Layout = Layout.Masked, Election = ElectionMode.Appointed },
+        };
 
     private static Scenario WithOnePossibleSet(Scenario scenario) =>
         ScenarioDraw.WithEnoughAttempts(

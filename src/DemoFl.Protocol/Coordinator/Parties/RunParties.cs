@@ -132,13 +132,15 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
     }
 
     /// <summary>
-    /// Whether the sum of all participants may be revealed even if its round aborts: the record accounts for it already, and the
-    /// task does not repeat it with fewer parties.
+    /// Whether the sum of all participants may be revealed even if its round aborts: the record accounts for it already, and its
+    /// repeat has the same parties, or counts under the run's policy. Sampling and a query's first round choose theirs anew.
     /// </summary>
     public bool CountsAsReleased(RoundOrder round, Question question)
     {
-        bool mayShrink = question.Exactly.IsEmpty ? round.Participants.Length > rules.KMin : question.Without?.Then is NextStep.Ask;
-        return !mayShrink && (!TracksExposure || RecordAfter(round, [.. round.Participants]) == _record);
+        bool keepsParties = question.Exactly.IsEmpty
+            ? question is TrainingQuestion && round.Participants.Length == members.PartyCount
+            : question.Without?.Then is not NextStep.Ask;
+        return keepsParties && (!TracksExposure || RecordAfter(round, [.. round.Participants]) == _record);
     }
 
     /// <summary>Notes the parties that made a roll call fail.</summary>
