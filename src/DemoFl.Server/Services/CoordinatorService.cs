@@ -69,7 +69,7 @@ internal sealed class CoordinatorService(
             session.Node, session.Credentials.Name, session.Incarnation, session.CanLead, session.Number)
         {
             Release = session.Release, IsSgdOnly = session.IsSgdOnly, SignsEarly = session.SignsEarly, TrainingTime = session.TrainingTime,
-            KnowsChecksum = session.KnowsChecksum,
+            KnowsChecksum = session.KnowsChecksum, LocksSums = session.LocksSums,
             HasData = session.HasData, AcceptedLeaders = session.AcceptedLeaders,
         });
         var reading = Answer.ReadingAsync(context, () => ReadAsync(session, requests, context, ended.Token));
@@ -197,7 +197,7 @@ internal sealed class CoordinatorService(
             {
                 await loop.PostAsync(new CoordinatorInput.NodeSaid(session.Node, message));
             }
-            else
+            else if (!IsOfEarlierLeaders(message))
             {
                 audit.Record(
                     new AuditEvent(AuditKind.BadSignature, context.Peer, session, message.GetType().Name, "the signature does not verify"),
@@ -223,11 +223,16 @@ internal sealed class CoordinatorService(
         return _longFrames.SendAsync(length, () => responses.WriteInTimeAsync(message, cancellation), cancellation);
     }
 
+    /// <summary>A leader's key can overtake its report, which then arrives after the commit and perhaps after an election.</summary>
+    private bool IsOfEarlierLeaders(NodeMessage message) =>
+        message is NodeMessage.DigestsReported report && report.Digests.All(signed => signed.Digest.Term < loop.Term);
+
     /// <summary>Signatures within messages: an offer and an agreement are their sender's, each digest its leader's.</summary>
     private bool Verified(Session session, NodeMessage message) => message switch
     {
         NodeMessage.OfferMade { Offer: var signed } => signed.Signer.PublicKey.Span.SequenceEqual(session.Credentials.PublicKey.Span)
             && Signature.Verify(session.Credentials.PublicKey.Span, KeyOffer.Domain, signed.Offer.Statement(), signed.Signature.Span),
+        NodeMessage.DigestSigned own => _digests.IsSignedBy(session.Credentials.PublicKey, own.Signed),
         NodeMessage.DigestsReported report => report.Digests.All(d => loop.Leaders is { } leaders && d.Slot.Index < leaders.Seats.Length
             && sessions.Find(leaders.Seats[d.Slot.Index].Holder) is { } leader
             && _digests.IsSignedBy(leader.Credentials.PublicKey, d)),
