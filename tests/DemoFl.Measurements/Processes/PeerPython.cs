@@ -23,14 +23,15 @@ internal static class PeerPython
 
     private static string? _lastReleases;
 
+    public static string Program => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } named ? named : Debians;
+
     /// <summary>Returns the numbers on each output line; empty, with a notice, if a package is missing.</summary>
     /// <param name="script">The program.</param>
     /// <param name="arguments">The values of <c>sys.argv[1:]</c>.</param>
     public static async Task<double[][]> RunAsync(string script, params string[] arguments)
     {
-        string program = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } named ? named : Debians;
         using var python = Process.Start(
-            new ProcessStartInfo("/usr/bin/env", [program, "-c", script + Releases, .. arguments])
+            new ProcessStartInfo("/usr/bin/env", [Program, "-c", script + Releases, .. arguments])
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
@@ -42,7 +43,7 @@ internal static class PeerPython
         await python.WaitForExitAsync();
         if (python.ExitCode != 0)
         {
-            await Console.Error.WriteLineAsync($"  a peer is left out: {Advice(lastRemark, program)}");
+            await Console.Error.WriteLineAsync($"  a peer is left out: {Advice(lastRemark, Program)}");
             return [];
         }
 

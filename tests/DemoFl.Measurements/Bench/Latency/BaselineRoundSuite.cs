@@ -19,8 +19,7 @@ internal sealed class BaselineRoundSuite : ISuite
 
         // 1,270 hidden units make a million parameters.
         var (parties, units, pairs) = isQuick ? (8, 16, 1) : (100, 1270, 3);
-        var federation = new DelayedFederation(
-            TimeSpan.Zero,
+        var federation = new ProcessFederation(
             [$"data={Data}", $"model=mlp:{units}", $"parties={parties}", "rounds=8", "missed-beats=20"],
             [.. Enumerable.Repeat<string[]>(["--data", Data, "--count", $"{parties / Processes}", "--no-log"], Processes)]
         );

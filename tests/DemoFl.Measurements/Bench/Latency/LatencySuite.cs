@@ -1,35 +1,41 @@
+using System.Diagnostics;
+using System.Text.Json;
+
 namespace DemoFl.Measurements.Bench.Latency;
 
-/// <summary>A training round of five distant parties, in round trips and beside an earlier release.</summary>
-internal sealed class LatencySuite : ISuite
+/// <summary>A suite of <c>latency.py</c>, which runs DemoFl and Flower over the same links, each with a delay and rates.</summary>
+internal sealed class LatencySuite(string name) : ISuite
 {
-    private const int Parties = 5;
-    private const string Data = "generated:train=60,test=30";
-    private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(200);
+    private static readonly string[] Names = ["latency", "latency-rate", "latency-bytes", "latency-window", "latency-trees", "latency-cox"];
 
-    public string Name => "latency";
+    public static IEnumerable<ISuite> All => Names.Select(name => new LatencySuite(name));
+
+    public string Name => name;
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
-        var federation = new DelayedFederation(
-            Delay,
-            [$"data={Data}", $"parties={Parties}", $"rounds={(isQuick ? 4 : 11)}"],
-            [.. Enumerable.Repeat<string[]>(["--data", Data], Parties)]
-        );
+        string script = Path.GetFullPath("../../../Bench/Latency/latency.py", AppContext.BaseDirectory);
+        var start = new ProcessStartInfo(PeerPython.Program, [script, name, "--json", "--turns", isQuick ? "1" : "3"])
+        {
+            RedirectStandardOutput = true,
+            Environment = { ["DEMOFL"] = Demofl.Program },
+        };
+        using var python = Process.Start(start)!;
+        string output = await python.StandardOutput.ReadToEndAsync();
+        await python.WaitForExitAsync();
+        if (python.ExitCode != 0)
+        {
+            throw new MeasurementException($"{name} failed; its output is above.");
+        }
 
-        // Both mostly wait, so they run side by side.
-        double[][] runs = await Task.WhenAll(new[] { Demofl.Program, Demofl.Baseline }.OfType<string>().Select(federation.RunAsync));
-        return
-        [
-            Row.AtMost("latency-round-trips", "trips", 4.5, [.. runs[0].Select(seconds => seconds / (2 * Delay.TotalSeconds))]),
-            .. runs.Skip(1)
-                .SelectMany(before =>
-                    new[]
-                    {
-                        Row.Compare("latency-round", "s", runs[0], before, Budget.AtMost(1)),
-                        Row.Compare("latency-round-mean", "s", [runs[0].Average()], [before.Average()]),
-                    }
-                ),
-        ];
+        return [.. output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(RowOf)];
     }
+
+    private static Row RowOf(string line)
+    {
+        var series = JsonSerializer.Deserialize<Series>(line, JsonSerializerOptions.Web)!;
+        return Row.Compare(series.Name, series.Unit, series.Ours, series.Reference, series.Most is { } most ? Budget.AtMost(most) : null);
+    }
+
+    private sealed record Series(string Name, string Unit, double[] Ours, double[] Reference, double? Most);
 }

@@ -48,6 +48,6 @@ internal sealed class ExactRoundSuite : ISuite
 
         return rows;
 
-        double UploadOf(TrafficCount traffic) => traffic.PartiesUp / 1e3 / federation.Nodes;
+        double UploadOf(TrafficCount traffic) => traffic.Up / 1e3 / federation.Nodes;
     }
 }

@@ -40,8 +40,8 @@ internal sealed class RoundsRole : IWorkerRole
             Row.Compare($"round-{many}-cpu", "CPU-s", [.. secure.Select(r => r.CpuSeconds)], [.. plain.Select(r => r.CpuSeconds)]),
             Added("security-cpu", secure, plain, Budget.AtMost(1)).BoundBy(leastCpu.Name, leastCpu.Ratio),
             leastCpu,
-            Bytes("party-upload", ours.Traffic.PartiesUp, open.Traffic.PartiesUp, 1.01),
-            Bytes("party-upload-16-bits", half.PartiesUp, open.Traffic.PartiesUp, 0.51),
+            Bytes("party-upload", ours.Traffic.Up, open.Traffic.Up, 1.01),
+            Bytes("party-upload-16-bits", half.Up, open.Traffic.Up, 0.51),
             Bytes("server-traffic", ours.Traffic.Up + ours.Traffic.Down, vector * ((2 * many) + IdleFederation.Leaders), 1.01),
         };
     }

@@ -1,15 +1,12 @@
 using System.Diagnostics;
-using System.Net;
 using System.Text.Json.Nodes;
-using DemoFl.Chaos.Network;
 
 namespace DemoFl.Measurements.Bench.Latency;
 
-/// <summary>A server and node processes on this machine, with a delay on every node's connections.</summary>
-/// <param name="Delay">In each direction; zero for direct connections.</param>
+/// <summary>A server and node processes on this machine.</summary>
 /// <param name="Settings">The job's settings.</param>
 /// <param name="Nodes">The further arguments of each node process.</param>
-internal sealed record DelayedFederation(TimeSpan Delay, string[] Settings, string[][] Nodes)
+internal sealed record ProcessFederation(string[] Settings, string[][] Nodes)
 {
     /// <summary>Runs the job to its end. Returns the seconds from each commit to the next, so elections count too.</summary>
     /// <param name="program">The program of the server and the nodes.</param>
@@ -18,8 +15,6 @@ internal sealed record DelayedFederation(TimeSpan Delay, string[] Settings, stri
     {
         var folder = Directory.CreateTempSubdirectory("demofl-latency-");
         using var failed = new CancellationTokenSource();
-        await using var proxy = TcpFaultProxy.Start(new IPEndPoint(IPAddress.Loopback, 0));
-        (proxy.Up.Delay, proxy.Down.Delay) = (Delay, Delay);
         var (commits, nodes) = (new List<long>(), new List<Task>());
         string run = Path.Combine(folder.FullName, "run");
         var server = StartAsync(["server", "--json", "--port", "0", "--folder", run, .. Settings.Select(s => $"--set={s}")], OnEvent);
@@ -39,9 +34,7 @@ internal sealed record DelayedFederation(TimeSpan Delay, string[] Settings, stri
             var happened = JsonNode.Parse(line)!;
             if ((string?)happened["event"] == "listening")
             {
-                proxy.Target = new IPEndPoint(IPAddress.Loopback, new Uri((string)happened["address"]!).Port);
-                var address = Delay == TimeSpan.Zero ? proxy.Target : proxy.Address;
-                string[] node = ["node", "--server", $"http://{address}", "--keys", Path.Combine(folder.FullName, "keys")];
+                string[] node = ["node", "--server", (string)happened["address"]!, "--keys", Path.Combine(folder.FullName, "keys")];
                 nodes.AddRange(Nodes.Select((own, i) => StartAsync([.. node, "--name", $"site{i}", .. own], _ => Task.CompletedTask)));
             }
             else if ((string?)happened["event"] == "round")
