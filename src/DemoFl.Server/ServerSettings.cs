@@ -91,6 +91,9 @@ public sealed record ServerSettings
     /// <summary>Whether the server belongs to a local run, which does not wait for a faulty party.</summary>
     internal bool IsLocalRun { get; init; }
 
+    /// <summary>The parties of the server's only job; 0 for a service.</summary>
+    internal int ExpectedNodes { get; init; }
+
     /// <summary>What peers may take of the ports.</summary>
     internal HostLimits Limits { get; init; } = new();
 

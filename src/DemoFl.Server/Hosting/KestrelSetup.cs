@@ -34,7 +34,7 @@ internal static class KestrelSetup
         })
         .ConfigureKestrel(kestrel =>
         {
-            Limit(kestrel.Limits, settings.Limits);
+            Limit(kestrel.Limits, settings.Limits, UploadWindow.BytesOf(settings));
             Listen(kestrel, settings);
         });
 
@@ -93,7 +93,7 @@ internal static class KestrelSetup
     /// For both ports. Streams of gRPC lift the limits on a body's size and pace for themselves: each of their messages has its own limit, and
     /// each read and write its own deadline.
     /// </summary>
-    private static void Limit(KestrelServerLimits kestrel, HostLimits limits)
+    private static void Limit(KestrelServerLimits kestrel, HostLimits limits, int streamWindowBytes)
     {
         kestrel.MaxConcurrentConnections = limits.MaxConnections + limits.MaxPageConnections + ConnectionsBeingRefused;
         kestrel.MaxConcurrentUpgradedConnections = 0;
@@ -111,8 +111,8 @@ internal static class KestrelSetup
         kestrel.Http2.MaxFrameSize = limits.MaxFrameBytes;
         kestrel.Http2.HeaderTableSize = limits.HeaderTableBytes;
         kestrel.Http2.MaxRequestHeaderFieldSize = limits.MaxHeadersBytes;
-        kestrel.Http2.InitialStreamWindowSize = limits.StreamWindowBytes;
-        kestrel.Http2.InitialConnectionWindowSize = limits.ConnectionWindowBytes;
+        kestrel.Http2.InitialStreamWindowSize = streamWindowBytes;
+        kestrel.Http2.InitialConnectionWindowSize = UploadWindow.StreamsPerConnection * streamWindowBytes;
         kestrel.Http2.KeepAlivePingDelay = limits.Ping;
         kestrel.Http2.KeepAlivePingTimeout = limits.Ping;
     }

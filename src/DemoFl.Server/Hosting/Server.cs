@@ -62,6 +62,7 @@ public sealed class Server : IAsyncDisposable
         try
         {
             var time = clock ?? TimeProvider.System;
+            settings = settings with { ExpectedNodes = job.Rules.MinimumNodes };
             var listener = await Listener.StartAsync(settings, folder.AuditPath, logging, time);
             var report = new ReportFile(settings.Folder, job.Settings, time);
             var observers = settings.IsLocalRun ? report.And(observer) : report.And(observer, job);

@@ -100,12 +100,6 @@ internal sealed record HostLimits
     /// <summary>HPACK's table of each connection, in bytes.</summary>
     public int HeaderTableBytes { get; init; } = 4096;
 
-    /// <summary>A stream moves at most one window per round trip; Kestrel's default is made for short ones.</summary>
-    public int StreamWindowBytes { get; init; } = 4 * 1024 * 1024;
-
-    /// <summary>The window of a connection, in bytes.</summary>
-    public int ConnectionWindowBytes { get; init; } = 16 * 1024 * 1024;
-
     /// <summary>What bytes of requests and responses that are no streams must keep up, in bytes per second, and the time to get there.</summary>
     public double MinBytesPerSecond { get; init; } = 240;
 
