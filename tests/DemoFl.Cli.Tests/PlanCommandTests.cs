@@ -19,6 +19,19 @@ public sealed class PlanCommandTests
         Assert.Equal(recommended, facts.Text("recommended"));
     }
 
+    /// <summary>Of six parties' vectors, each of three rotating leaders receives two.</summary>
+    [Theory]
+    [InlineData("masked", 31_440, 31_400, "a party sends")]
+    [InlineData("rotating", 62_880, 94_280, "a leader sends")]
+    public async Task Plan_PartyThatLeads_IncludesItsSum(string layout, long up, long down, string heading)
+    {
+        string[] line = ["--set", "model=softmax", "--set", "parties=6", "--set", $"layout={layout}", "--up", "8Mbit/s"];
+        var way = (await PlanCommand.Create().FactsAsync(line))["ways"]![0]!;
+        Assert.Equal((31_440, up, down), ((long)way["partyBytesUp"]!, (long)way["busiestBytesUp"]!, (long)way["busiestBytesDown"]!));
+        Assert.Equal((up + down) / 1e6, (double)way["busiestSeconds"]!, 1e-9);
+        Assert.Contains(heading, (await PlanCommand.Create().RunAsync(line)).Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Plan_WhereTheJobHasNoChoice_SaysWhyAndStillEstimates()
     {

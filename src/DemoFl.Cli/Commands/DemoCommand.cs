@@ -161,6 +161,7 @@ internal static class DemoCommand
         {
             ["accuracy"] = secure.Last!.Accuracy, ["plainAccuracy"] = plain.Last!.Accuracy, ["maxAbsParameterDifference"] = difference,
             ["uploadRatio"] = secure.BytesPerParty / plain.BytesPerParty, ["electionSeconds"] = secure.Report.ElectionSeconds, ["keySeconds"] = secure.Report.KeySeconds,
+            ["totalUploadRatio"] = secure.TotalBytesPerParty / plain.TotalBytesPerParty,
         },
         ["recovery"] = recovery?.ToJson(),
     };
@@ -168,13 +169,14 @@ internal static class DemoCommand
     private static void Summarise(RunResult secure, RunResult plain, double difference, Recovery? recovery, string folder, TimeSpan took)
     {
         string lost = recovery is null ? "" : $"  {recovery}\n\n";
-        double ratio = secure.BytesPerParty / plain.BytesPerParty;
+        double sent = secure.TotalBytesPerParty;
+        double plainSent = plain.TotalBytesPerParty;
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"""
 
                                   secure      plain
               rounds           {secure.Rounds.Count,9}  {plain.Rounds.Count,9}
               accuracy         {secure.Last!.Accuracy,9:0.00 %}  {plain.Last!.Accuracy,9:0.00 %}
-              sent by a party  {Bytes.Show(secure.BytesPerParty),9}  {Bytes.Show(plain.BytesPerParty),9}   ratio {ratio:0.0000}
+              sent by a party  {Bytes.Show(sent),9}  {Bytes.Show(plainSent),9}   ratio {sent / plainSent:0.0000}, with the leaders' sums
               seconds a round  {Median(secure),9:0.000}  {Median(plain),9:0.000}   median
 
               largest difference of a parameter {difference:0.0e+0}; leaders elected in {secure.Report.ElectionSeconds:0.00} s, keys agreed in {secure.Report.KeySeconds:0.00} s; {took.TotalSeconds:0} s in all

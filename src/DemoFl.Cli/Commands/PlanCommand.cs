@@ -63,7 +63,7 @@ internal static class PlanCommand
         int parameters = JobFactory.Make(values).Parameters.Length;
         CompressionChoice[] ways = [.. Values.Select(value => WayOf(value))];
         var best = CompressionChoice.Best(ways);
-        bool isLate = best.Seconds > Math.Max(values.UploadDeadline.TotalSeconds, values.DeadlineCap?.TotalSeconds ?? 0);
+        bool isLate = best.Party.Seconds > Math.Max(values.UploadDeadline.TotalSeconds, values.DeadlineCap?.TotalSeconds ?? 0);
         var facts = new JsonObject
         {
             ["model"] = values.Model,
@@ -83,6 +83,7 @@ internal static class PlanCommand
             output.WriteLine();
             Write(ways, output);
             output.WriteLine();
+            LeaderTraffic.Write(values, best.Party.BytesUp, output);
             output.WriteLine(IRunPlan.Line("advice", $"compress: {best.Compress}"));
             if (showsWarning)
             {
@@ -94,7 +95,7 @@ internal static class PlanCommand
         Diagnostic SlowLink()
         {
             string deadline = values.Texts[DeadlineKeys.Upload.Key];
-            return SetupCodes.SlowLink.Of($"upload-deadline is {deadline}, and transfers alone take {best.Seconds:0} s of it: raise it.");
+            return SetupCodes.SlowLink.Of($"upload-deadline is {deadline}, and transfers alone take {best.Party.Seconds:0} s of it: raise it.");
         }
 
         CompressionChoice WayOf(string value)
@@ -103,8 +104,12 @@ internal static class PlanCommand
             int bits = way is null ? int.Parse(value, CultureInfo.InvariantCulture) : 8 * way.Delivery.ValueBytes(way.ValueBits);
             long bytesUp = ((long)parameters * bits / 8) + (Lanes.Count * sizeof(ulong)),
                 bytesDown = (long)parameters * sizeof(float);
-            return new CompressionChoice(value, bits, bytesUp, bytesDown, up.SecondsFor(bytesUp) + down.SecondsFor(bytesDown), objection);
+            var leader = TransferOf(LeaderTraffic.Sent(values) * bytesUp, bytesDown + (long)(LeaderTraffic.Received(values) * bytesUp));
+            return new CompressionChoice(value, bits, TransferOf(bytesUp, bytesDown), leader, objection);
         }
+
+        RoundTransfer TransferOf(long bytesUp, long bytesDown) =>
+            new(bytesUp, bytesDown, up.SecondsFor(bytesUp) + down.SecondsFor(bytesDown));
 
         (JobValues? Values, string? Objection) Read(string[] overrides)
         {
@@ -121,15 +126,16 @@ internal static class PlanCommand
 
     private static void Write(CompressionChoice[] ways, TextWriter output)
     {
-        var table = new TextTable("compress", "bits", "a party sends", "receives", "seconds a round");
+        string sender = ways[0].Busiest == ways[0].Party ? "a party" : "a leader";
+        var table = new TextTable("compress", "bits", $"{sender} sends", "receives", "seconds a round");
         foreach (var way in ways.Where(w => w.Objection is null))
         {
             table.Add(
                 way.Compress,
                 $"{way.Bits}",
-                Bytes.Show(way.BytesUp),
-                Bytes.Show(way.BytesDown),
-                way.Seconds.ToString(way.Seconds < 10 ? "0.0" : "0", CultureInfo.InvariantCulture)
+                Bytes.Show(way.Busiest.BytesUp),
+                Bytes.Show(way.Busiest.BytesDown),
+                way.Busiest.Seconds.ToString(way.Busiest.Seconds < 10 ? "0.0" : "0", CultureInfo.InvariantCulture)
             );
         }
 

@@ -14,4 +14,7 @@ internal sealed record RunResult(int ExitCode, RunReport Report, string Folder)
 
     /// <summary>Bytes that one party sent in all rounds, on average.</summary>
     public double BytesPerParty => Rounds.Sum(r => (double)r.PartyBytesUp / Math.Max(1, r.Parties));
+
+    /// <summary>The same with the leaders' sums that travelled alone.</summary>
+    public double TotalBytesPerParty => Rounds.Sum(r => (double)r.BytesUp / Math.Max(1, r.Parties));
 }

@@ -30,6 +30,7 @@ internal sealed record QueryPlan(JobValues Values, Relay.Job Job, string Folder)
         output.WriteLine(IRunPlan.Line("task", $"{Job.Definition.Task.Name}, in up to {Job.Rules.Rounds:N0} secure aggregations"));
         output.WriteLine(IRunPlan.Line("data", $"{TextTable.Printable(Values.Data)}, dealt to {Values.Parties:N0} parties"));
         output.WriteLine(IRunPlan.Line("party", $"up to {Bytes.Show(BytesUp)} a round"));
+        LeaderTraffic.Write(Values, BytesUp, output);
         output.WriteLine(IRunPlan.Line("folder", $"{TextTable.Printable(Folder)}"));
     }
 }

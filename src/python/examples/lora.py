@@ -55,7 +55,7 @@ def main(folder: str) -> None:
 
     expected, model_bytes = plain_fedavg(parties, folder)
     adapter_bytes = sum(array.nbytes for array in expected.values())
-    uploaded = max(row["partyBytesUp"] // PARTIES for row in result.report["rounds"])
+    uploaded = max(row["bytesUp"] // PARTIES for row in result.report["rounds"])
     print(f"model {model_bytes:,} bytes, adapters {adapter_bytes:,}; upload per party in the largest round {uploaded:,}")
     if result.model is None or set(result.model) != set(expected) or not adapter_bytes <= uploaded <= adapter_bytes + PROTOCOL_BYTES:
         raise SystemExit("The parties did not send exactly the adapters.")

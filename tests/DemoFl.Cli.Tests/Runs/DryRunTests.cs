@@ -25,6 +25,18 @@ public sealed class DryRunTests : FolderTests
         Assert.Equal((plan.Number("parameters") * wordBytes) + 40, plan.Number("partyBytesUp"));
     }
 
+    [Theory]
+    [InlineData("fraction=1", 8)]
+    [InlineData("fraction=0.5", 4 + 3)]
+    [InlineData("layout=rotating", 8 + 3)]
+    public async Task DryRun_RoundsUpload_IncludesTheLeadersSums(string setting, int vectors)
+    {
+        string[] line = ["--dry-run", "--folder", Folder["run"], .. Small.Job("parties=8", setting)];
+        var plan = await RunCommand.Create().FactsAsync(line);
+        var (output, _) = await RunCommand.Create().RunAsync(line);
+        Assert.Contains($"\nround     {Bytes.Show(vectors * plan.Number("partyBytesUp"))} up", output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task DryRun_ForPeople_NamesEveryPartOfThePlan()
     {

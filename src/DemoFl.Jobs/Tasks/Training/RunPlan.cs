@@ -115,7 +115,10 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
         }
 
         output.WriteLine(IRunPlan.Line("party", $"{Bytes.Show(BytesUp)} up and {Bytes.Show(ModelBytes)} down a round"));
-        output.WriteLine(IRunPlan.Line("round", $"{Bytes.Show(RoundBytesUp)} up and {Bytes.Show(RoundBytesDown)} down over all its parties"));
+        LeaderTraffic.Write(Job, BytesUp, output);
+        long up = RoundBytesUp + (LeaderTraffic.SeparateSums(Job, Selected) * BytesUp);
+        long down = RoundBytesDown + (Job.Delivery.ToLeaders ? RoundBytesUp : 0);
+        output.WriteLine(IRunPlan.Line("round", $"{Bytes.Show(up)} up and {Bytes.Show(down)} down over all its parties and leaders"));
         output.WriteLine(IRunPlan.Line("memory", $"about {Bytes.Show(Memory)}: server {Bytes.Show(ServerMemory)}, a node process up to {Bytes.Show(NodeMemory)}"));
         output.WriteLine(IRunPlan.Line("folder", $"{TextTable.Printable(Folder)}, about {Bytes.Show(FolderBytes)}"));
     }

@@ -66,6 +66,7 @@ internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder, R
         }
 
         output.WriteLine(IRunPlan.Line("party", $"up to {Bytes.Show(BytesUp)} a round"));
+        LeaderTraffic.Write(Job, BytesUp, output);
         output.WriteLine(IRunPlan.Line("memory", $"up to {Bytes.Show(Memory)}"));
         output.WriteLine(IRunPlan.Line("folder", $"{TextTable.Printable(Folder)}, up to {Bytes.Show(FolderBytes)}"));
     }
