@@ -23,7 +23,7 @@ public static class JobFactory
             HasTestFile = job.HeldOut is not null && task.ServerResources(values).Any(resource => resource.Path is not null),
             ConvertsDurations = values.HasSchema && values.ReadSchema(values.Schema).ConvertsDurations,
             Submission = new() { GivenKeys = [.. values.Given.Keys] },
-            Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds) { IsBuiltIn = true },
+            Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds) { IsBuiltIn = true, HasShortRounds = task.HasShortRounds },
             Description = QueueKeys.Apply(job.Description, values) with
             {
                 Diagnostics = [.. task.Diagnostics(values), .. job.Description.Diagnostics],

@@ -93,6 +93,9 @@ internal sealed record TaskTraits(string Name, bool HasModel, bool RunsBetweenRo
 {
     /// <summary>Whether the job comes from the task registry. A program's own task may have the same name.</summary>
     public bool IsBuiltIn { get; init; }
+
+    /// <summary>Whether a round takes little more than its round trips.</summary>
+    public bool HasShortRounds { get; init; }
 }
 
 /// <summary>The data that is stored with a round's state.</summary>

@@ -50,6 +50,9 @@ internal abstract class JobTask
     /// <summary>Whether it is so short that a service runs it between two rounds of another job.</summary>
     public virtual bool RunsBetweenRounds => false;
 
+    /// <summary>Whether a round takes little more than its round trips.</summary>
+    public virtual bool HasShortRounds => false;
+
     /// <summary>Whether every party needs a table. Otherwise images or a trainer will do.</summary>
     public virtual bool NeedsTables => true;
 

@@ -46,6 +46,8 @@ internal abstract class QueryTask : JobTask
 
     public override bool RunsBetweenRounds => true;
 
+    public override bool HasShortRounds => true;
+
     public override bool NeedsEveryParty => true;
 
     protected override IEnumerable<JobTask> Strangers => TaskRegistry.All.Where(task => task.HasServer);

@@ -424,7 +424,7 @@ public sealed class CoordinatorMachine
         {
             if (round.Spec is not RoundSpec { Purpose: not RoundPurpose.Update })
             {
-                _tenure.ServeRound(effects);
+                _tenure.ServeRound(now, effects);
             }
 
             GoOn(now, effects);

@@ -47,6 +47,9 @@ public sealed record LeaderCare(
 
     /// <summary>DESIGN section 13.</summary>
     public static readonly LeaderCare Default = new(TimeSpan.FromMilliseconds(500));
+
+    /// <summary>The time that must also have passed, since the first of the <see cref="Tenure"/> rounds ended; zero by default.</summary>
+    public TimeSpan MinimumTenure { get; init; }
 }
 
 /// <summary>

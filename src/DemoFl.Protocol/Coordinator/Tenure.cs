@@ -4,12 +4,16 @@ namespace DemoFl.Protocol;
 internal sealed class Tenure(CoordinatorRules rules, LeaderTerm leaders, Candidacy candidacy)
 {
     private int _roundsServed;
+    private TimeSpan _since;
 
     /// <summary>A round is over.</summary>
-    public void ServeRound(List<CoordinatorEffect> effects)
+    public void ServeRound(TimeSpan now, List<CoordinatorEffect> effects)
     {
+        _since = _roundsServed == 0 ? now : _since;
+        _roundsServed++;
+        bool isOver = rules.Care.Tenure > 0 && _roundsServed >= rules.Care.Tenure && now - _since >= rules.Care.MinimumTenure;
         bool another = rules.EffectiveLeaders > 0 && candidacy.RegularsWithout([]) > rules.EffectiveLeaders;
-        if (++_roundsServed >= rules.Care.Tenure && rules.Care.Tenure > 0 && another && leaders.Seated is not null)
+        if (isOver && another && leaders.Seated is not null)
         {
             _roundsServed = 0;
             var relieved = leaders.Relieve();

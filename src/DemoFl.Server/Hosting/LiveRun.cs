@@ -59,6 +59,7 @@ internal sealed class LiveRun : IDisposable
         }
 
         job = job with { Rules = job.Rules with { OnPartyLost = PartyLossChoice.Of(job, progress, settings.IsLocalRun) } };
+        job = job with { Rules = job.Rules with { Care = TenureChoice.Of(job) } };
         WaitsForParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait;
         var backoff = settings.IsLocalRun ? RunBackoff.Local : RunBackoff.SingleRun;
         job = job with { Rules = job.Rules with { Sites = job.Description.Sites, AuthenticatesNodes = settings.Trust.VouchesForKeys } };

@@ -69,6 +69,20 @@ public class TenureTests
     }
 
     [Fact]
+    public void Committed_BeforeTheMinimumTime_KeepsTheLeaders()
+    {
+        var coordinator = InRound(tenure: 2, minimum: TimeSpan.FromSeconds(5));
+        for (int i = 0; i < 5; i++)
+        {
+            coordinator.Wait(TimeSpan.FromSeconds(1));
+            coordinator.CommitOpenRound().Says<ServerMessage.RoundOpened>();
+        }
+
+        coordinator.Wait(TimeSpan.FromSeconds(1));
+        Assert.Equal(new Slot(0), coordinator.CommitOpenRound().Reports<CoordinatorEvent.TenureOver>().Slot);
+    }
+
+    [Fact]
     public void Committed_TenureOfZero_NeverHandsOn()
     {
         var coordinator = InRound(tenure: 0);
@@ -111,9 +125,10 @@ public class TenureTests
         Array.ForEach([0, 1, 2, 3, 4, 5], i => _coordinator.Keyed(i));
     }
 
-    private static CoordinatorUnderTest InRound(int tenure, int canLead = 6)
+    private static CoordinatorUnderTest InRound(int tenure, int canLead = 6, TimeSpan minimum = default)
     {
-        var coordinator = new CoordinatorUnderTest(ReorganisationUnderTest.Rules(Some.Care(tenure: tenure)) with { Rounds = 100 });
+        var care = Some.Care(tenure: tenure) with { MinimumTenure = minimum };
+        var coordinator = new CoordinatorUnderTest(ReorganisationUnderTest.Rules(care) with { Rounds = 100 });
         Array.ForEach([0, 1, 2, 3, 4, 5], i => coordinator.Arrive(i, canLead: i < canLead));
         Array.ForEach([0, 1, 2], i => coordinator.Recommend(i));
         Array.ForEach([0, 1, 2], i => coordinator.Offer(i));

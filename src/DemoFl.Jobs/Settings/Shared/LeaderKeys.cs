@@ -1,3 +1,4 @@
+using DemoFl.Coordinator;
 using DemoFl.Protocol;
 using DemoFl.Wire;
 using static DemoFl.Jobs.JobSetting;
@@ -28,11 +29,11 @@ internal static class LeaderKeys
         [("coordinator", false), ("leaders", true)]
     );
     public static readonly JobSetting<int> Tenure = Integer(
-        "tenure",
+        JobKeyNames.Tenure,
         10,
         0,
         JobValues.MaxRounds,
-        "rounds after which the longest-serving leader is replaced; 0 for never",
+        "rounds after which the longest-serving leader is replaced; 0 for never; unless it is set, queries and trees also wait a minute",
         shapes: false
     );
     public static readonly JobSetting<LossPolicy> OnLeaderLost = Choice(

@@ -16,6 +16,8 @@ internal sealed class TreesTask : JobTask
 
     public override bool EvaluatesBeforeRound => true;
 
+    public override bool HasShortRounds => true;
+
     public override IReadOnlyList<KeyGroup> Groups => [TreeKeys.Group];
 
     public override IEnumerable<(string Name, Layout Value)> Layouts => [(TreeKeys.Coopetitive, Layout.Rotating)];
