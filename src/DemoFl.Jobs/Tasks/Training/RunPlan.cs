@@ -48,13 +48,16 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
     /// <summary>What a round's parties send together; with the rotating layout it passes on to the leaders.</summary>
     public long RoundBytesUp => BytesUp * Selected;
 
+    /// <summary>The same with the leaders' sums that travel alone.</summary>
+    private long TotalBytesUp => RoundBytesUp + (LeaderTraffic.SeparateSums(Job, Selected) * BytesUp);
+
     public long RoundBytesDown => ModelBytes * Selected;
 
     /// <summary>The rounds that measure columns are everyone's, in the widest ring, as is a table's first exact update.</summary>
     private long LargestRoundBytesUp => (Job.Standardize || Job is { HasSchema: true, IsExact: true, IsPrivate: false })
         && Job.Delivery.HasLeaders
         ? Job.Parties * (((long)Model.Layout.Length * StatisticsEncoding.RingBits / 8) + (Lanes.Count * sizeof(ulong)))
-        : RoundBytesUp;
+        : TotalBytesUp;
 
     /// <summary>Vectors beyond the server's memory for them, which lie in the run folder until the round closes.</summary>
     public long SpillBytes => Job.Delivery.ToLeaders ? 0 : Math.Max(0, LargestRoundBytesUp - VectorMemoryBudget);
@@ -116,9 +119,8 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
 
         output.WriteLine(IRunPlan.Line("party", $"{Bytes.Show(BytesUp)} up and {Bytes.Show(ModelBytes)} down a round"));
         LeaderTraffic.Write(Job, BytesUp, output);
-        long up = RoundBytesUp + (LeaderTraffic.SeparateSums(Job, Selected) * BytesUp);
         long down = RoundBytesDown + (Job.Delivery.ToLeaders ? RoundBytesUp : 0);
-        output.WriteLine(IRunPlan.Line("round", $"{Bytes.Show(up)} up and {Bytes.Show(down)} down over all its parties and leaders"));
+        output.WriteLine(IRunPlan.Line("round", $"{Bytes.Show(TotalBytesUp)} up and {Bytes.Show(down)} down over all its parties and leaders"));
         output.WriteLine(IRunPlan.Line("memory", $"about {Bytes.Show(Memory)}: server {Bytes.Show(ServerMemory)}, a node process up to {Bytes.Show(NodeMemory)}"));
         output.WriteLine(IRunPlan.Line("folder", $"{TextTable.Printable(Folder)}, about {Bytes.Show(FolderBytes)}"));
     }
