@@ -95,7 +95,7 @@ class LinkedRun:
             for burst, sizes in zip(np.split(times - begin, gaps), np.split(lengths, gaps)):
                 if sizes.max() > PING_BYTES:
                     bursts.append(f"{burst[0]:7.3f} to {burst[-1]:.3f} s {name:>4} {sizes.sum():12,.0f} bytes")
-        title = f"{self.setup}, {len(self.links)} sites, the last of {len(self.commits)} rounds"
+        title = f"{self.setup}, {len(self.links)} sites, rounds of {self.seconds().round(2).tolist()} s; the last:"
         return "\n".join([title, *sorted(bursts), f"{end - begin:7.3f} s commit"])
 
     def _call(self, command):

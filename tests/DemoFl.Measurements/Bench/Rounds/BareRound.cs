@@ -4,20 +4,16 @@ namespace DemoFl.Measurements.Bench.Rounds;
 
 /// <summary>
 /// Transfer baseline of a secure round over bare Kestrel and HttpClient: each party downloads a model and uploads a vector on its own
-/// connection, then each leader uploads another.
+/// connection.
 /// </summary>
-internal sealed class BareRound(Worker server, Uri address, BareFlow[] nodes, int pieces) : IDisposable
+internal sealed class BareRound(Worker server, BareFlow[] nodes, int pieces) : IDisposable
 {
-    public Worker Server => server;
-
-    public Uri Address => address;
-
     public static async Task<BareRound> StartAsync(int nodes, int parameters)
     {
         var server = Worker.Start(WorkerHost.Server);
         var address = await server.AskAsync<Uri>("twin");
         int pieces = (int)Math.Ceiling((double)parameters * sizeof(float) / Payload.Piece.Length);
-        return new BareRound(server, address, [.. Enumerable.Range(0, nodes).Select(_ => new BareFlow(address))], pieces);
+        return new BareRound(server, [.. Enumerable.Range(0, nodes).Select(_ => new BareFlow(address))], pieces);
     }
 
     /// <summary>Runs one round, with <paramref name="arithmetic"/> between the transfers if given.</summary>
@@ -35,12 +31,8 @@ internal sealed class BareRound(Worker server, Uri address, BareFlow[] nodes, in
             );
             await Task.WhenAll(transfers, arithmetic?.SumAsync() ?? Task.CompletedTask);
             arithmetic?.Close();
-            await SendSumsAsync();
             arithmetic?.Commit();
         });
-
-    /// <summary>The leaders' part alone.</summary>
-    public Task SendSumsAsync() => Task.WhenAll(nodes.Take(IdleFederation.Leaders).Select(node => node.UploadAsync(pieces)));
 
     public void Dispose()
     {

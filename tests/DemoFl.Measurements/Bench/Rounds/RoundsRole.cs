@@ -26,8 +26,7 @@ internal sealed class RoundsRole : IWorkerRole
         var half = await TrafficAsync(masked with { RingBits = 16 });
         await using var ours = await PacedFederation.StartAsync(masked, warmUps + rounds);
         await using var open = await PacedFederation.StartAsync(masked with { Layout = Layout.Plain }, warmUps + (2 * rounds));
-        using var bare = await BareRound.StartAsync(IdleFederation.Leaders, parameters);
-        using var unavoidable = new LeastSecurity(open, bare, many, parameters);
+        using var unavoidable = new LeastSecurity(open, many, parameters);
         await InTurn.RunAsync(warmUps, turns: 0, ours.RoundAsync, unavoidable.RoundAsync);
         var taken = await InTurn.RunAsync(warmUps: 0, rounds, ours.RoundAsync, open.RoundAsync, unavoidable.RoundAsync);
         var (secure, plain, least) = (taken[0], taken[1], taken[2]);
@@ -42,7 +41,7 @@ internal sealed class RoundsRole : IWorkerRole
             leastCpu,
             Bytes("party-upload", ours.Traffic.Up, open.Traffic.Up, 1.01),
             Bytes("party-upload-16-bits", half.Up, open.Traffic.Up, 0.51),
-            Bytes("server-traffic", ours.Traffic.Up + ours.Traffic.Down, vector * ((2 * many) + IdleFederation.Leaders), 1.01),
+            Bytes("server-traffic", ours.Traffic.Up + ours.Traffic.Down, vector * 2 * many, 1.01),
         };
     }
 
