@@ -94,8 +94,10 @@ internal static class PlanCommand
 
         Diagnostic SlowLink()
         {
+            // A leader's separate sum follows the upload deadline.
+            double seconds = best.Party.Seconds;
             string deadline = values.Texts[DeadlineKeys.Upload.Key];
-            return SetupCodes.SlowLink.Of($"upload-deadline is {deadline}, and transfers alone take {best.Party.Seconds:0} s of it: raise it.");
+            return SetupCodes.SlowLink.Of($"upload-deadline is {deadline}, and transfers alone take {seconds:0} s of it: raise it.");
         }
 
         CompressionChoice WayOf(string value)

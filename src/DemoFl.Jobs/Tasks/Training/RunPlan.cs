@@ -120,7 +120,7 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
         output.WriteLine(IRunPlan.Line("party", $"{Bytes.Show(BytesUp)} up and {Bytes.Show(ModelBytes)} down a round"));
         LeaderTraffic.Write(Job, BytesUp, output);
         long down = RoundBytesDown + (Job.Delivery.ToLeaders ? RoundBytesUp : 0);
-        output.WriteLine(IRunPlan.Line("round", $"{Bytes.Show(TotalBytesUp)} up and {Bytes.Show(down)} down over all its parties and leaders"));
+        output.WriteLine(IRunPlan.Line("round", $"{Bytes.Show(TotalBytesUp)} up and {Bytes.Show(down)} down over all its nodes"));
         output.WriteLine(IRunPlan.Line("memory", $"about {Bytes.Show(Memory)}: server {Bytes.Show(ServerMemory)}, a node process up to {Bytes.Show(NodeMemory)}"));
         output.WriteLine(IRunPlan.Line("folder", $"{TextTable.Printable(Folder)}, about {Bytes.Show(FolderBytes)}"));
     }
