@@ -9,7 +9,8 @@
 
 /* The bounds, and the switches that each remove a rule. view.h reads them from the environment, so that one build serves all. */
 hidden byte honest_slots, attempts, restarts, equivocation;
-hidden byte no_lock, key_with_correction, correction_without_lock, second_vector, channel_survives_restart, no_affirmations, affirmation_of_any_life;
+hidden byte no_lock, key_with_correction, correction_without_lock, second_vector, channel_survives_restart;
+hidden byte no_affirmations, affirmation_of_any_life;
 hidden byte reseal_in_one_set, replace_in_one_set, one_set_unchecked, sign_after_key, no_digests, seeds_ignore_leaders;
 
 typedef Life {

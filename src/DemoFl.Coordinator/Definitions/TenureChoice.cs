@@ -1,6 +1,6 @@
 namespace DemoFl.Coordinator.Definitions;
 
-/// <summary>Completes the default of <c>tenure</c>. An election costs as much as several of the short rounds of queries and trees.</summary>
+/// <summary>Completes the default of <c>tenure</c>. An election costs as much as several rounds of queries and trees.</summary>
 internal static class TenureChoice
 {
     private static readonly TimeSpan Minimum = TimeSpan.FromMinutes(1);
