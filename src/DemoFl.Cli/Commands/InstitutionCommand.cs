@@ -117,7 +117,8 @@ internal static class InstitutionCommand
             Subjects = handlers, AllowedByName = parsed.GetValue(Allow)!, Books = books,
             Stays = parsed.GetValue(Json) ? null : Console.WriteLine,
             SealedModels = (owner.ModelsOf(name), path => Console.Error.WriteLine($"Saved the model as {path}")),
-            Policy = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin)), Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
+            Policy = owner.Applied(new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin))),
+            Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
         };
         if (settings.Errors() is { Count: > 0 } errors)
         {
@@ -164,6 +165,7 @@ internal static class InstitutionCommand
     private static IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, DataOwner owner, ParseResult parsed)
     {
         var view = Data.Read(parsed).ViewFor(owner, OwnData.InRange(parsed, MinRows, 1, int.MaxValue));
+        view = view with { Owner = view.Owner with { Consents = owner.Policy?.BySite } };
         var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view.ForOwnJob(job, parsed.GetValue(Name)!));
         return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(Allow)!).Contains(task)
             ? throw new CliException($"The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy.")

@@ -32,6 +32,12 @@ internal static class PolicyPanels
             : "Training and the allowed tasks start without asking you.";
         string[] tasks = [.. (policy.Subjects ?? host.Allowed).Except(["training"])];
         yield return tasks is [] ? "Outside study plans, only training is allowed." : $"Besides training, you allow {Prose.List(tasks)}.";
+        yield return (host.KeepsBook ? policy.BySite : policy.BySite ?? false) switch
+        {
+            true => "Your site's own figures are released without asking you, if a job asks for them and all sites consent.",
+            false => "Requests for your site's own figures are declined.",
+            null => "Releasing your site's own figures needs a separate approval.",
+        };
         yield return policy switch
         {
             _ when !policy.Plans || host.Data.Specs.Keys.All(name => LevelOf(policy, name) == ProtectionLevel.Dp) =>
@@ -71,7 +77,13 @@ internal static class PolicyPanels
     {
         bool allowsPlain = policy.Layouts?.Any(layout => !Delivery.Of(layout).HasLeaders) ?? floors.AllowPlain;
         yield return allowsPlain ? "The server may ask for your answers unmasked." : "Your answers are masked before they leave.";
-        yield return $"Every sum has at least {Math.Max(floors.MinKMin, policy.MinKMin ?? 0)} sites.";
+        int sites = Math.Max(floors.MinKMin, policy.LowestKMin);
+        yield return $"Every sum has at least {sites} sites.";
+        if (sites <= TwoSites.Count)
+        {
+            yield return "In a sum over two sites, the other site learns your site's totals.";
+        }
+
         yield return $"The masks are divided among at least {Math.Max(floors.MinLeaders, policy.MinLeaders ?? 0)} nodes, the leaders.";
         yield return policy.Leads ? "Your node may be a leader." : "Your node is never a leader.";
         if (policy.FixedParties)

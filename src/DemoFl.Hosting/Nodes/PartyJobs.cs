@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -48,6 +49,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var view = ViewOf(dataset, offer);
         var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
         {
+            HasTwoSites = offer.HasTwoSites,
             NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
         };
@@ -128,8 +130,18 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Author = offer.Brief.Author,
             Purpose = offer.Brief.Purpose,
             Filter = offer.Terms.Filter,
+            HasTwoSites = offer.HasTwoSites,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
+            Owner = new SiteOwner(_name)
+            {
+                Consents = Policy?.BySite,
+                Book = host.KeepsBook ? () => host.Owner.TrainerBookOf(_name, offer.Dataset ?? DataSettings.Unnamed) : null,
+                Author = offer.Brief.Author,
+                Purpose = offer.Brief.Purpose,
+                OnRequest = request => host.Owner.Notifier?.AnnounceAt(_name, request),
+                Tell = line => host.Owner.Notifier?.Say(line),
+            },
         };
 
     private static string? FailureOf(Action work)

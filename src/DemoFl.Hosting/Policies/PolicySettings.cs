@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node.Owner;
@@ -46,6 +47,11 @@ internal static class PolicySettings
                 Plans = b,
             }
         ),
+        PolicySetting.Truth(
+            SiteRelease.Key,
+            "release this site's own figures to jobs that set by-site, if all sites do. Default: the owner is asked about each question",
+            (p, b) => p with { BySite = b }
+        ),
         PolicySetting.Choices(
             "layouts",
             "allowed aggregation modes; listing plain lets the server see this node's updates",
@@ -70,6 +76,11 @@ internal static class PolicySettings
             {
                 MinKMin = (int)n,
             }
+        ),
+        PolicySetting.Truth(
+            TwoSites.Key,
+            "accept sums over two sites, from which the other learns this site's totals; lowers a min-k and --min-k of 3 to 2",
+            (p, b) => p with { AllowsTwoSites = b }
         ),
         PolicySetting.Texts(
             "leaders",
