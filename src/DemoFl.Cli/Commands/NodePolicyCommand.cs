@@ -131,7 +131,7 @@ internal static class NodePolicyCommand
     private static IEnumerable<string> OptionsFor(JobValues job, OwnerPolicy policy)
     {
         var declared = job.Task.DeclarationOf(job);
-        bool needsName = declared is { IsAllowedByDefault: false, Protection: not Protection.Approved };
+        bool needsName = declared is { IsAllowedByDefault: false, NeedsApproval: false, Protection: not Protection.Approved };
         if (job.Task.HasServer && needsName && policy.Subjects is null && job.Task.ConsentFor(job) is { } task)
         {
             yield return $"{Flags.Allow} {task}";

@@ -49,7 +49,7 @@ internal static partial class CSharpPage
     private static readonly (string Title, string Types)[] SdkTopics =
     [
         ("Run, join or host", "Federation JobOptions LocalRunOptions JoinOptions FederationServerOptions"),
-        ("Parties and trainers", "Party TorchParty ModelWeights RoundPlan RoundSummary"),
+        ("Parties and trainers", "Party TorchParty ModelWeights RoundPlan RoundSummary ClassScores"),
         ("Use a service", "FederationClient FederationClientOptions"),
         ("Results", "FederationResult FederationProgress FederationException Diagnostic DiagnosticSeverity DiagnosticAudience"),
     ];
