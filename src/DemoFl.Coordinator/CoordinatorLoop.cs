@@ -127,6 +127,7 @@ public sealed class CoordinatorLoop(
             Session = Google.Protobuf.ByteString.CopyFromUtf8(session.Token),
             Server = new V1.Credentials { Name = self.Name, PublicKey = Field.Of(self.Key.PublicKey) },
             Job = JobAnnouncement.Of(job, session.ChoosesDataset, session.WantsSettings),
+            Code = Field.Of(session is { TakesCode: true, HasData: true } && job.Description.Code is { } code ? code.Bytes : default),
             KeepAlive = session.TakesKeepAlives,
             Prefetch = true,
             WithoutData = !session.HasData,

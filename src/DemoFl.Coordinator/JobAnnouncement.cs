@@ -10,7 +10,7 @@ internal static class JobAnnouncement
     private static readonly string[] UnusedKeys = ["candidates=none", "on-party-lost=auto"];
 
     /// <summary>These name files and processes of the server.</summary>
-    private static readonly string[] ServerKeys = ["data", "schema", "start", "strategy"];
+    private static readonly string[] ServerKeys = ["code", "data", "schema", "start", "strategy"];
 
     private static readonly string[] RecoveryKeys = ["candidates", "on-leader-lost", "parties"];
 
@@ -32,6 +32,7 @@ internal static class JobAnnouncement
             Subject = job.Definition.Handler,
             Table = job.Table?.Text ?? "",
             Plan = job.Description.Plan,
+            CodeSha256 = job.Description.Code?.Hash ?? "",
             Noise = SubjectOrders.ToWire(job.Rules.Noise),
             HybridOnly = job.Rules.HybridKeys,
             FixedParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait,

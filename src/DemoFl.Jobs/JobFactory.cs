@@ -16,7 +16,7 @@ public static class JobFactory
     {
         values = StartDefaults.Apply(values);
         var task = values.Task;
-        var job = PartyLossKey.Apply(task.Create(values), values);
+        var job = PartyLossKey.Apply(CodeKey.Apply(task.Create(values), values), values);
         return job with
         {
             Settings = values.Texts,

@@ -57,6 +57,9 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>The job keys that the job sets explicitly; null if the server does not say.</summary>
     internal ValueList<string>? GivenKeys { get; init; }
 
+    /// <summary>The hash of the job's own code in hex, or empty.</summary>
+    internal string CodeSha256 { get; init; } = "";
+
     /// <summary>The hash of the start model in hex, or empty.</summary>
     internal string StartSha256 { get; init; } = "";
 

@@ -25,7 +25,8 @@ internal static class Links
     /// <summary>Whether two paths lead to the same place, which need not exist.</summary>
     public static bool AreSame(string one, string other) => RealPath(one) == RealPath(other);
 
-    private static string RealPath(string path)
+    /// <summary>The full path without any link in it.</summary>
+    public static string RealPath(string path)
     {
         var names = new Stack<string>();
         string resolved = Push(Path.GetFullPath(path), folder: "");

@@ -6,7 +6,8 @@ namespace DemoFl.Cli.Tests;
 public sealed class DoctorTests : FolderTests
 {
     private static readonly string[] Names =
-        ["runtime", "order", "cores", "memory", "simd", "aes", "crypto", "loopback", "disk", "fsync", "time", "sdk", "python3", "protoc", "node"];
+        ["runtime", "order", "cores", "memory", "simd", "aes", "crypto", "loopback", "disk", "fsync", "time", "sdk", "python3", "protoc", "node",
+            "sandbox"];
 
     [Fact]
     public async Task Doctor_ThisMachine_FailsNothingAndLeavesNothing()

@@ -63,11 +63,11 @@ internal sealed class TrialSites : IDisposable
         Folder.Dispose();
     }
 
-    private static async Task<JsonNode> EventAsync(Started process, string kind) =>
+    public static async Task<JsonNode> EventAsync(Started process, string kind) =>
         JsonNode.Parse(await process.LineAsync(line => line.Contains($"\"event\":\"{kind}\"", StringComparison.Ordinal)))!;
 
     /// <summary>The tested program may also be the published single file.</summary>
-    private Started Start(string line)
+    public Started Start(string line)
     {
         string[] program = Path.GetExtension(TestedProgram.Path) == ".dll" ? [Started.Host, TestedProgram.Path] : [TestedProgram.Path];
         var start = Started.Command(program[0], [.. program[1..], .. line.Split(' '), "--json"]);

@@ -37,6 +37,7 @@ public sealed class JobFileTests : FolderTests
             { "candidates", ["none", "a,b,c", $"a,b,{new string('0', 64)}"], ["", "a,B,c", "a,b,b", "a,,b"] },
             { "tenure", ["0", "1", "1000000"], ["-1", "1000001", "never"] },
             { "on-leader-lost", ["reseal", "abort"], ["ignore", "Reseal"] },
+            { "code", ["none"], [""] },
             { "on-party-lost", ["auto", "wait", "continue"], ["", "abort"] },
             { "hybrid-keys", ["true", "false"], ["", "yes", "1"] },
             { "heartbeat", ["50ms", "1m", "0.5s"], ["49ms", "61s", "500"] },

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Configuration;
+using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Runs;
 using DemoFl.Lab.Doctor;
 
@@ -92,7 +93,12 @@ internal static class DoctorCommand
             MachineChecks.Memory(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes), MachineChecks.Simd(), MachineChecks.Aes(), MachineChecks.Cryptography(),
             await LoopbackCheck.RunAsync(cancellation), DiskChecks.Space(folder, RunPlace.FreeBytes(folder)), DiskChecks.Sync(folder),
             MachineChecks.Time(DateTime.UtcNow, File.GetLastWriteTimeUtc(Path.Combine(AppContext.BaseDirectory, "demofl.dll"))),
-            ToolChecks.Sdk(path), .. ToolChecks.All(path),
+            ToolChecks.Sdk(path), .. ToolChecks.All(path), await CheckSandboxAsync(cancellation),
         ];
     }
+
+    private static async Task<Finding> CheckSandboxAsync(CancellationToken cancellation) =>
+        await Sandbox.ObstacleAsync(cancellation) is { } obstacle
+            ? Finding.Warn("sandbox", $"{obstacle}; optional, to run a job's code", $"{Sandbox.Remedy}.") with { IsOptional = true }
+            : Finding.Ok("sandbox", "bubblewrap starts, to run a job's code");
 }

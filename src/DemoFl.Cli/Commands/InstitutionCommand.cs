@@ -99,6 +99,11 @@ internal static class InstitutionCommand
 
         string folder = parsed.GetValue(Folder)?.FullName ?? Config.Resolve(parsed, Path.Combine("runs", name));
         var values = JobAmong(peers, parsed);
+        if (CodeKey.IsSetIn(values.Texts))
+        {
+            throw new CliException("code is set, but institutions run no job's code. Leave it out, and start the code as a --trainer.");
+        }
+
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
         var job = StoredJob.Make(folder, values, JobFactory.Make);

@@ -73,11 +73,13 @@ internal static class NodeCommand
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly TrustOptions Trust = new();
     private static readonly OwnData Data = new();
+    private static readonly CodeOptions Code = new();
 
     private static readonly Option<string[]> Dataset = new PathOption<string[]>("--dataset", ValuePaths.NamedData)
     {
         HelpName = "NAME=DATA",
-        Description = "Offer a dataset to jobs that set `dataset: NAME` (repeatable). DATA is as for --data, or trainer:ADDRESS.",
+        Description = "Offer a dataset to jobs that set `dataset: NAME` (repeatable). DATA is as for --data, or trainer:ADDRESS. "
+            + "With code:PATH, here or in --data, a job's own code may read that path once you have approved the code.",
         DefaultValueFactory = _ => [],
     };
 
@@ -130,6 +132,7 @@ internal static class NodeCommand
         };
         command.Options.Insert(0, new ConfigOption());
         Data.AddTo(command);
+        Code.AddTo(command);
         Trust.AddTo(command);
         NodeOwner.AddTo(command);
         PageOptions.AddTo(command);
@@ -146,11 +149,13 @@ internal static class NodeCommand
         if (!parsed.GetValue(NoData))
         {
             string[] named = parsed.GetValue(Dataset)!;
-            return Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
+            var data = Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
+            var code = Code.Read(parsed, data.TakesCode, "data given as code:PATH");
+            return data with { Code = code with { Hidden = parsed.GetValue<string?>(Flags.Config) is { } config ? [config] : [] } };
         }
 
         Option[] ofParties = [.. Data.Options, Dataset, ListDataset, Count, Beside, Allow, AllowPlain, MinRows, RequireApproval, KeepModel];
-        return Array.Find(ofParties, option => parsed.GetResult(option) is { Implicit: false }) is { } given
+        return Array.Find([.. ofParties, .. Code.Options], option => parsed.GetResult(option) is { Implicit: false }) is { } given
             ? throw new CliException($"{given.Name} is for a node with data, and this one has --no-data. Leave one of them out.")
             : DataSettings.Empty;
     }

@@ -35,7 +35,8 @@ internal static class RunCommand
     private static readonly Option<string[]> Party = new("--party")
     {
         HelpName = "[NAME=]DATA",
-        Description = "A party with its own table, or with trainer:TRAINER (repeatable). Default: the job's data is split.",
+        Description = "A party with its own table, or with trainer:TRAINER (repeatable). Default: the job's data is split. "
+            + "With the job key code, DATA is the file or folder that the code reads.",
         DefaultValueFactory = _ => [],
     };
 
@@ -52,6 +53,8 @@ internal static class RunCommand
         Description = "Also start this many nodes without data, which only lead. They take the names of the job's candidates that are "
             + "not parties; without candidates they stand by as spare-1, spare-2 and so on.",
     };
+
+    private static readonly CodeOptions Code = new();
 
     public static Command Create()
     {
@@ -82,6 +85,7 @@ internal static class RunCommand
             JobPath, Set, Party, Trainer, Spares, WithText, ExitWithInput,
             Folder, Resume, AllowPlain, MinLeaders, MinKMin, HttpPort, KeepCheckpoints, Report, DryRun, ListSettings, Format, Json, Verbose, Level,
         };
+        Code.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
@@ -154,6 +158,7 @@ internal static class RunCommand
         var options = new RunOptions(
             folder, parsed.GetValue(Resume), parsed.GetValue(AllowPlain), parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(HttpPort),
             parsed.GetValue(Level)) { OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older, Parties = parties };
+        options = options with { Code = Code.Read(parsed, CodeKey.IsSetIn(job.Texts), "the job key code") };
         options = options with { Spares = OwnData.InRange(parsed, Spares, 0, LocalLeaders.MaxSpares) };
         if (parties.Length > 0 && !JobFile.Peek(file?.FullName, parsed.GetValue(Set)!).ContainsKey(CommonKeys.Processes.Key))
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DemoFl.Cli.Commands;
+using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Jobs;
@@ -116,9 +117,19 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
                     ["doctor"]
                 );
                 await catalog.OpenAsync(isForOneJob: false, NullLoggerFactory.Instance, cancellation);
-                return DataSettings.IsTrainer(spec) || Learning.Datasets.PlaceOf(spec) is not null
+                return DataSettings.IsTrainer(spec) || (DataSettings.CodePathOf(spec) ?? Learning.Datasets.PlaceOf(spec)) is not null
                     ? Finding.Ok("data", spec)
                     : Finding.Warn("data", $"{spec} is synthetic.", "name your own data with the key data.");
+            });
+        }
+
+        foreach (string path in owner is not null && data?.Code.Python is not null ? data.CodePaths : [])
+        {
+            await CheckAsync("code", "until then, the node refuses jobs with code.", async () =>
+            {
+                using var site = new CodeSite(data!.CodeFor(owner!), path, owner!.State);
+                await site.CheckAsync(cancellation);
+                return Finding.Ok("code", $"{data.Code.Python} starts {(data.MayLead ? "in" : "without")} a sandbox, for {path}");
             });
         }
 

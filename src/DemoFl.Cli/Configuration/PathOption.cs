@@ -30,9 +30,13 @@ internal static class ValuePaths
         address.Split(':', 2) is ["unix", not "" and var path] ? $"unix:{File(path, folder)}" : address;
 
     public static string Data(string spec, string folder) =>
-        DataSettings.IsTrainer(spec)
-            ? DataSettings.TrainerPrefix + Trainer(spec[DataSettings.TrainerPrefix.Length..], folder)
-            : Datasets.Resolve(spec, folder);
+        spec switch
+        {
+            _ when DataSettings.IsTrainer(spec) => DataSettings.TrainerPrefix + Trainer(spec[DataSettings.TrainerPrefix.Length..], folder),
+            _ when DataSettings.CodePathOf(spec) is not null =>
+                DataSettings.CodePrefix + File(spec[DataSettings.CodePrefix.Length..], folder),
+            _ => Datasets.Resolve(spec, folder),
+        };
 
     public static string NamedData(string text, string folder) =>
         text.Split('=', 2) is [var name, not "" and var spec] ? $"{name}={Data(spec, folder)}" : text;

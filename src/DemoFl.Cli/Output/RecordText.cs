@@ -15,6 +15,8 @@ internal static class RecordText
         LogKind.Join => $"to {line.Text(LogField.Server)}: name, key and proof of node {Short(line, LogField.Id)}",
         LogKind.Joined => $"run {line.Text(LogField.Run)} of server '{line.Text(LogField.Name)}', key {Short(line, LogField.Key)}"
             + (line.Text(LogField.Where) is { Length: > 0 } filter ? $", rows where {filter}" : ""),
+        LogKind.Code => $"run {line.Text(LogField.Run)}: started the code {line.Text(LogField.Sha256)} on {line.Text(LogField.Name)}, "
+            + $"sandbox {line.Text(LogField.Sandbox)}",
         LogKind.Refused => line.Text(LogField.Reason),
         LogKind.Decision => $"{line.Text(LogField.Outcome)} by {line.Text(LogField.By)}: {line.Text(LogField.Name)} ({line.Text(LogField.Id)})",
         LogKind.Offer => $"term {line.Text(LogField.Term)}: a public key for slot {line.Text(LogField.Slot)}, for every node",

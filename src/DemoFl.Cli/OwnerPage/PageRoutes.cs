@@ -80,7 +80,9 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
             ("GET", "/api/decisions") => WriteAsync([_log.Decisions()]),
             ("GET", "/api/sent") => WriteAsync([.. datasets.Select(dataset => dataset.Questions()).OfType<Panel>(), _log.Transmissions()]),
             ("GET", "/api/data") => WriteAsync([.. datasets.SelectMany(dataset => dataset.Overview())]),
-            ("GET", "/api/diagnostics") => WriteAsync([new DiagnosticPanel(_sink).Read()]),
+            ("GET", "/api/diagnostics") => WriteAsync([new DiagnosticPanel(_sink).Read(), .. CodePanel.Of(node.Host)]),
+            ("GET", "/api/code") when Requests(problems: []).Find(shown => shown.Digest == http.Request.Query["open"]) is { } open =>
+                http.Response.WriteAsJsonAsync(CodeReview.Of(open), Json.RequestSectionArray),
             ("GET", "/api/policy") => WriteAsync(PolicyPanels.Of(node.Host)),
             _ => RefuseAsync(http, StatusCodes.Status404NotFound, "Not found."),
         };

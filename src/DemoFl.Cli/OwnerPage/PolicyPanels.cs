@@ -19,7 +19,7 @@ internal static class PolicyPanels
         [
             new("Your approval", [.. Consent(host, policy)]),
             new("Protection of answers", [.. Protection(host, policy)]),
-            new("Secure aggregation", [.. Aggregation(host.FloorsNow, policy)]),
+            new("Secure aggregation", [.. Aggregation(host.FloorsNow, policy with { Leads = policy.Leads && host.Data.MayLead })]),
             new("Limits", [.. Limits(policy).OfType<string>()]),
         ];
         return [new Panel("Rules for the next job", $"{source} The node's operator can change them.", entries)];
@@ -30,6 +30,11 @@ internal static class PolicyPanels
         yield return host.RequiresApproval
             ? "Every job waits for your approval."
             : "Training and the allowed tasks start without asking you.";
+        foreach (string path in host.Data.CodePaths)
+        {
+            yield return $"A job's own code may read {path} once you have approved it, {(host.Data.MayLead ? "in" : "without")} a sandbox.";
+        }
+
         string[] tasks = [.. (policy.Subjects ?? host.Allowed).Except(["training"])];
         yield return tasks is [] ? "Outside study plans, only training is allowed." : $"Besides training, you allow {Prose.List(tasks)}.";
         yield return policy switch

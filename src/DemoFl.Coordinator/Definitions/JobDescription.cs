@@ -30,6 +30,9 @@ internal sealed record JobDescription
     /// <summary>The time that a queued job may wait for its parties; zero for no limit.</summary>
     public TimeSpan GatherDeadline { get; init; }
 
+    /// <summary>The code that nodes must train with, or null. A server only passes it on.</summary>
+    public DemoFl.Storage.CodeArchive? Code { get; init; }
+
     /// <summary>The hash of the start model, if it came from a file.</summary>
     public Hash256? StartHash { get; init; }
 

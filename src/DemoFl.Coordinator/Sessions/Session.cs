@@ -96,6 +96,9 @@ public sealed partial class Session
     /// <summary>Like <see cref="OnlyLooks"/>, for every task.</summary>
     internal bool Previews { get; set; }
 
+    /// <summary>Whether the node's owner reviews jobs' code.</summary>
+    internal bool TakesCode { get; init; }
+
     /// <summary>Whether it chooses its dataset by the job's brief.</summary>
     internal bool ChoosesDataset { get; init; }
 

@@ -9,9 +9,10 @@ namespace DemoFl.Coordinator.Storage;
 internal sealed record JobInput(string Key, string Name, string Absent)
 {
     public static readonly JobInput Schema = new("schema", "inputs/schema.json", "none");
+    public static readonly JobInput Code = new("code", "inputs/code.txt", "none");
     public static readonly JobInput Start = new("start", "inputs/start.safetensors", "random");
     public static readonly JobInput Fitted = new("fitted", "inputs/fitted.model", "none");
-    public static readonly IReadOnlyList<JobInput> All = [Schema, Start, Fitted];
+    public static readonly IReadOnlyList<JobInput> All = [Schema, Start, Fitted, Code];
 
     /// <summary>The inputs of a job, with their paths as the settings have them.</summary>
     public static IEnumerable<(JobInput Input, string Path)> NamedBy(IReadOnlyDictionary<string, string> settings) =>
@@ -20,17 +21,29 @@ internal sealed record JobInput(string Key, string Name, string Absent)
     /// <summary>The path of the folder's copy, or null if it has none.</summary>
     public string? CopyIn(string folder) => Path.Combine(folder, Name) is var path && File.Exists(path) ? path : null;
 
+    /// <summary>The content of the copy. A folder of code is packed.</summary>
+    public Stream Open(string original) =>
+        this == Code ? new MemoryStream(CodeArchive.Load(original).Bytes.ToArray()) : JobFolder.OpenRead(original);
+
+    /// <summary>The name, size and hash that a copy would have.</summary>
+    public V1.JobFileInfo Describe(string original)
+    {
+        using var content = Open(original);
+        return JobFolder.Describe(content, Name);
+    }
+
     /// <summary>Copies a file into the folder, durably. Devices and pipes are skipped, since they may never end.</summary>
     public void Keep(string original, string folder)
     {
         var file = new FileInfo(original);
-        if (!file.Exists || (file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is not FileInfo { Exists: true, Length: > 0 })
+        bool isFile = file.Exists && (file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is FileInfo { Exists: true, Length: > 0 };
+        if (!isFile && this != Code)
         {
             return;
         }
 
         string path = Path.Combine(folder, Name);
-        using var source = new FileStream(original, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
+        using var source = Open(original);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         DurableFile.Write(path, source.CopyTo);
         DurableFile.SyncDirectory(folder);

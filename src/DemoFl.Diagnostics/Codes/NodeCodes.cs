@@ -21,6 +21,33 @@ internal static class NodeCodes
         "Lower the learning rate, and check the data for missing or extreme values."
     );
 
+    public static readonly DiagnosticCode CodeFailed = new(
+        "code-failed",
+        Owner,
+        "A job's own code has failed at this node. The server gets none of its output, which may quote the data.",
+        "Read the output on the owner's page, and tell the job's author as much as you may."
+    );
+
+    public static readonly DiagnosticCode CodeWithoutSandbox = new(
+        "code-without-sandbox",
+        Analyst,
+        "Bubblewrap cannot start on this machine, so a rehearsal runs the job's code with your own files and network.",
+        "To rehearse as the nodes will run it, install bubblewrap on Linux."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
+    public static readonly DiagnosticCode CodeSent = new(
+        "code-sent",
+        Analyst,
+        "A submission sends these files of the job's code to the server and the owners.",
+        "To leave a file out, list it in the folder's `.gitignore`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode TrainerAwaited = new(
         "trainer-awaited",
         Owner,

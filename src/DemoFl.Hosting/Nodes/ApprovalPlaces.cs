@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Code;
 using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -23,7 +24,7 @@ internal sealed class ApprovalPlaces(string state)
     public IEnumerable<ApprovalPlace> All()
     {
         var datasets = new DatasetIndex(state).All.Select(log => PlaceOf(log.Table, log.Beside));
-        return Nodes(only: null).Concat(datasets).Append(new ApprovalPlace(RosterFolder, OfRosters()));
+        return Nodes(only: null).Concat(datasets).Concat(OfCode()).Append(new ApprovalPlace(RosterFolder, OfRosters()));
     }
 
     /// <summary>The nodes that have run with <c>--require-approval</c>, or only the named one of them.</summary>
@@ -39,8 +40,11 @@ internal sealed class ApprovalPlaces(string state)
     public IEnumerable<ApprovalPlace> Dataset(string table)
     {
         var logs = new DatasetIndex(state).All.Where(log => log.Table == table).Select(log => log.Beside);
-        return logs.Prepend(OwnerTableSource.BookOf(table, parts: 1, part: 0)).Distinct().Select(beside => PlaceOf(table, beside));
+        var places = logs.Prepend(OwnerTableSource.BookOf(table, parts: 1, part: 0)).Distinct().Select(beside => PlaceOf(table, beside));
+        return places.Concat(OfCode().Where(place => place.Name == table));
     }
+
+    private IEnumerable<ApprovalPlace> OfCode() => CodeStore.AllIn(state).Select(store => store.Place);
 
     private ApprovalPlace PlaceOf(string table, string beside)
     {

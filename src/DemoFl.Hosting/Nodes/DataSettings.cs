@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Code;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -16,6 +17,9 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
 
     public const string TrainerPrefix = "trainer:";
 
+    /// <summary>Marks a file or folder that only jobs' own code reads.</summary>
+    public const string CodePrefix = "code:";
+
     /// <summary>Stands for one of <see cref="NodeHost.OwnTrainers"/>.</summary>
     public const string OwnTrainer = "trainer:in-process";
 
@@ -31,12 +35,41 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
 
     public static bool IsTrainer(string spec) => spec.StartsWith(TrainerPrefix, StringComparison.Ordinal);
 
+    public CodeSettings Code { get; init; } = new();
+
+    public IEnumerable<string> CodePaths => Specs.Values.Select(CodePathOf).OfType<string>().Distinct();
+
+    public bool TakesCode => CodePaths.Any();
+
+    /// <summary>False if a job's code could read the node's keys.</summary>
+    public bool MayLead => Code.Sandbox != SandboxKind.None;
+
+    /// <summary>The full path of a dataset for jobs' code; null for any other.</summary>
+    public static string? CodePathOf(string spec) =>
+        spec.StartsWith(CodePrefix, StringComparison.Ordinal) && spec.Length > CodePrefix.Length
+            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Tables.HomePath.Expand(spec[CodePrefix.Length..])))
+            : null;
+
+    /// <exception cref="CliException">There is no such path.</exception>
+    public static string RequireCodeData(string path) =>
+        Path.Exists(path) ? path : throw new CliException($"There is no {path}. Name the file or folder that the job's code reads.");
+
+    /// <summary><see cref="Code"/>, with the owner's files hidden. A key may be a link, and a table's log need not exist yet.</summary>
+    public CodeSettings CodeFor(DataOwner owner)
+    {
+        string[] keys = Directory.Exists(owner.Keys) ? Directory.GetFiles(owner.Keys, "*.key") : [];
+        var logs = Specs.Values.Select(Datasets.PlaceOf).Where(Path.Exists).Select(table => OwnerTableSource.BookOf(table!, 1, 0));
+        var sockets = Specs.Values.Where(IsTrainer).Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
+        string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets];
+        return Code with { Hidden = [.. Code.Hidden, .. own.OfType<string>().Select(Tables.HomePath.Expand)] };
+    }
+
     /// <summary>A dataset, by default the unnamed one; null if a trainer holds it.</summary>
     public DataSource? SourceFor(DataOwner owner, string name = Unnamed) => SourceFor(owner, owner.Policy, name);
 
     /// <summary>A dataset under a given policy; null if a trainer holds it.</summary>
     public DataSource? SourceFor(DataOwner owner, Node.Owner.OwnerPolicy? policy, string name) =>
-        IsTrainer(Specs[name])
+        IsTrainer(Specs[name]) || CodePathOf(Specs[name]) is not null
             ? null
             : new DataSource(Specs[name], Partition, new(policy?.Columns, policy?.DataShare ?? 1), owner.State)
             {

@@ -40,6 +40,12 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     {
         foreach (var (name, spec) in settings.Specs)
         {
+            if (DataSettings.CodePathOf(spec) is { } path)
+            {
+                _datasets[name] = OpenForCode(name, path);
+                continue;
+            }
+
             _datasets[name] = DataSettings.IsTrainer(spec)
                 ? await OpenTrainersAsync(name, [spec, .. OtherTrainers], logging, cancellation)
                 : new LocalDataset(settings.SourceFor(owner, name)!, parties, _turns, isForOneJob);
@@ -83,6 +89,17 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     {
         _trainers.ForEach(trainer => trainer.Dispose());
         _turns.Dispose();
+    }
+
+    private TrainerDataset OpenForCode(string name, string path)
+    {
+        if (settings.Code.Python is null || parties.Count > 1 || settings.Partition.Parts > 1)
+        {
+            throw new CliException("Data for a job's code needs `demofl node` with --code-python, and without --count or --parts.");
+        }
+
+        DataSettings.RequireCodeData(path);
+        return new TrainerDataset([SpareJobs.Trainer], [owner.TrainerBookOf(parties[0], name)], line => owner.Notifier?.Say(line));
     }
 
     private async Task<TrainerDataset> OpenTrainersAsync(

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Plans;
+using DemoFl.Hosting.Code;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -99,11 +100,25 @@ internal sealed class JobConsent(NodeHost host, string name)
     /// <summary>Deletes the requests of the jobs that have ended, by run and number.</summary>
     public void Forget(Func<string, uint, bool> hasEnded) => _jobs.RemoveAll(request => hasEnded(request.Job!.Run, request.Job.Job));
 
-    private void RequireJob(OwnerRequest request)
+    /// <summary>Returns if the owner has approved this version of a job's code for its dataset.</summary>
+    /// <exception cref="NodeRefusedException">The code is denied, or waits for the owner.</exception>
+    public void RequireCode(CodeRun run) => Storing(() =>
+        {
+            var store = run.Store with { Arrived = Notify };
+            store.Keep(run.Code);
+            RequireApproved(store.Place, run.Request, isOutdated: () => false);
+
+            void Notify(OwnerRequest asked) => host.Owner.Notifier?.Call(asked.Id, asked.Kind, asked.Title, asked.Author, run.Store.Data);
+        });
+
+    private void RequireJob(OwnerRequest request) =>
+        Storing(() => RequireApproved(new ApprovalPlace(name, _jobs), request, isOutdated: () => false));
+
+    private void Storing(Action submit)
     {
         try
         {
-            RequireApproved(new ApprovalPlace(name, _jobs), request, isOutdated: () => false);
+            submit();
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -156,11 +171,12 @@ internal sealed class JobConsent(NodeHost host, string name)
             {
                 IsLifted = () => IsLifted() || approvals.NoteOf(request) != note,
             };
-            throw denied.ToException(name, $"its owner has denied {request.Job?.Title ?? $"the plan {request.Id}"}");
+            throw denied.ToException(name, $"its owner has denied {request.Job?.Title ?? $"the {request.Kind} {request.Id}"}");
         }
 
         string review = $"review it with {new RequestNumbers(host.Owner.State).CommandFor(place.Name, approvals.Find(request) ?? request)}";
-        throw (Waiting with { IsLifted = IsLifted }).ToException(name, $"{request.Job?.Title ?? "the plan"} waits for approval; {review}");
+        string title = request.Job?.Title ?? $"the {request.Kind}";
+        throw (Waiting with { IsLifted = IsLifted }).ToException(name, $"{title} waits for approval; {review}");
 
         bool IsLifted() => isOutdated() || HasChanged(approvals, request, state);
     }

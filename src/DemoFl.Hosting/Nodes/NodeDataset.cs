@@ -1,7 +1,6 @@
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node;
-using DemoFl.Node.Trainers;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
@@ -24,10 +23,10 @@ internal abstract class NodeDataset
 }
 
 /// <summary>Data that the owner's own trainer holds.</summary>
-/// <param name="trainers">One for each party; owned by the caller.</param>
+/// <param name="trainers">One for each party; owned by the caller. A job's own code takes their place.</param>
 /// <param name="books">The parties' disclosure logs, in the state folder because the data has no path here.</param>
 /// <param name="tell">Shows the owner a line.</param>
-internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IReadOnlyList<string> books, Action<string> tell)
+internal sealed class TrainerDataset(IReadOnlyList<ITrainer> trainers, IReadOnlyList<string> books, Action<string> tell)
     : NodeDataset
 {
     private const string NoTable = "its trainer holds the data";

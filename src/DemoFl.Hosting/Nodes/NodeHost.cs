@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Policies;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
@@ -124,6 +125,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         try
         {
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
+            await using var code = new CodeRuns(this, logging);
             var parties = new List<(Node.Node Node, JobAttendance Jobs)>();
             var boundaries = new JobBoundaries(Stays ? DiagnosticSink.Current : null);
 
@@ -135,7 +137,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
                 var trainer = Data.IsEmpty ? SpareJobs.Trainer : datasets.First.TrainerFor(party, default, MinRows, log: null);
                 var options = WithState(OptionsOf(party, keys[party], trainer, connections[0].Address, group, incarnation));
                 options = options with { Spares = spares };
-                IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : new PartyJobs(this, datasets, party);
+                IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : new PartyJobs(this, datasets, code, party);
                 var jobs = new JobAttendance(options, connections, owner, Stays) { Announced = boundaries.Announce };
                 var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
                 parties.Add((node, jobs));
@@ -192,6 +194,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public bool Owns(string place) =>
         Enumerable.Range(0, Count).Any(party => NameOf(party) == place)
         || Data.Specs.Values.Any(spec => Learning.Datasets.PlaceOf(spec) is { } path && Path.GetFullPath(path) == place)
+        || Data.CodePaths.Contains(place)
         || place == Path.Combine(Owner.State, RosterStore.FolderName);
 
     /// <summary>Writes a message that may quote the server.</summary>
@@ -248,7 +251,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             CertificateNow = () => certificate.Current,
             Insecure = Insecure,
             Token = Token,
-            CanLead = party == 0,
+            CanLead = party == 0 && Data.MayLead,
             HasData = !Data.IsEmpty,
             Incarnation = incarnation,
             Policy = FloorsNow,

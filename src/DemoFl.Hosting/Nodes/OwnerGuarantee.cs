@@ -41,7 +41,8 @@ internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
     {
         var nodes = _trust?.Roster.Entries.Where(entry => !entry.IsServer) ?? [];
         var policy = host.Owner.Policy;
-        RosterEntry[] accepted = [.. nodes.Where(entry => entry.Name == name ? policy?.Leads != false : Allows(policy?.Leaders, entry))];
+        bool leads = policy?.Leads != false && host.Data.MayLead;
+        RosterEntry[] accepted = [.. nodes.Where(entry => entry.Name == name ? leads : Allows(policy?.Leaders, entry))];
         var guarantee = TermsWith(accepted.Where(entry => entry.IsSpare ? !job.Declaration.SumsStaySecret : Allows(sites, entry)))
             .ToGuarantee();
         string[] spares = [.. accepted.Where(entry => entry.IsSpare).Select(entry => entry.Name)];

@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Code;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -7,7 +8,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Hosting.Nodes;
 
 /// <summary>Supplies one party of a <see cref="NodeHost"/> with datasets and approvals, and keeps its models.</summary>
-internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int party) : IJobOwner
+internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns codeRuns, int party) : IJobOwner
 {
     private readonly string _name = host.NameOf(party);
 
@@ -20,6 +21,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public bool ApprovesJobs => host.RequiresApproval;
 
     public bool KeepsModels => host.KeepsModels;
+
+    public bool TakesCode => host.Data.TakesCode;
 
     public OwnerPolicy? Policy => host.Owner.Policy;
 
@@ -51,7 +54,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
         };
-        var trainer = dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
+        var code = codeRuns.Open(offer);
+        var trainer = code?.Trainer ?? dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
         var decidedByJob = TaskRegistry.All.Where(task => task.HasOwnApproval(view)).Select(task => task.Name);
         SpendingRule? spending = null;
         return new JobData(
@@ -68,6 +72,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
         void BeforeAnswer(JobOffer current)
         {
+            code?.RequireApproved();
             Consent.RequireStillApproved(current, view);
 
             // A plan reads the table for each question, and asks again if it has changed.
@@ -85,7 +90,14 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public void RequireApproval(JobOffer offer)
     {
         var dataset = datasets.Find(offer.Dataset)!;
+        var code = codeRuns.Open(offer);
+        if (code is not null)
+        {
+            Consent.RequireCode(code);
+        }
+
         Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
+        code?.RequireStarted();
         if (party == 0)
         {
             host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon: offer.Terms.Noise is not null);
@@ -96,8 +108,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         }
     }
 
+    public void EndCode(Func<uint, bool> hasEnded) => codeRuns.Close((_, job) => hasEnded(job));
+
     public void Close(Func<string, uint, bool> hasEnded)
     {
+        codeRuns.Close(hasEnded);
         if (ApprovesJobs && FailureOf(() => Consent.Forget(hasEnded)) is { } failure)
         {
             string text = $"{_name} cannot remove the approval of a job that has ended: {failure}";

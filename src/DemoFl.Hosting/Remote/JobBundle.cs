@@ -14,7 +14,7 @@ internal sealed class JobBundle
     /// <exception cref="InvalidDataException">A file is not a schema or a model. It may be a table, so it is not sent.</exception>
     public JobBundle(JobValues values, string name)
     {
-        _files = [.. values.Inputs.Where(file => File.Exists(file.Path))];
+        _files = [.. values.Inputs.Where(file => file.Input == JobInput.Code || File.Exists(file.Path))];
         Submission = new JobSubmission
         {
             Name = name,
@@ -27,7 +27,12 @@ internal sealed class JobBundle
                 input == JobInput.Schema ? values.ReadSchema(path)
                 : input == JobInput.Fitted ? FittedFile.Read(path)
                 : (object?)StartModel.Of(values);
-            Submission.Inputs.Add(new JobFileInfo(JobFolder.Describe("", path)) { Name = input.Name });
+            Submission.Inputs.Add(input.Describe(path));
+        }
+
+        if (CodeKey.Of(values) is { } code)
+        {
+            DiagnosticSink.Report(NodeCodes.CodeSent.Of(code.Hash, $"Sending the code {code.Hash}: {string.Join(", ", code.Files.Keys)}"));
         }
     }
 
@@ -64,9 +69,9 @@ internal sealed class JobBundle
         try
         {
             await call.RequestStream.WriteAsync(new JobUpload { Submission = Submission });
-            foreach (var (_, path) in _files)
+            foreach (var (input, path) in _files)
             {
-                await using var content = JobFolder.OpenRead(path);
+                await using var content = input.Open(path);
                 await JobFileStream.SendAsync(
                     content,
                     piece => call.RequestStream.WriteAsync(new() { Piece = piece }),

@@ -191,6 +191,13 @@ internal sealed class JobClient(
                         files.Add(isWhole ? file : throw Damaged(number, sent.Name));
                     }
 
+                    if (JobInput.Code.CopyIn(part) is { } archive)
+                    {
+                        var code = Storage.CodeArchive.Load(archive);
+                        code.Unpack(Path.Combine(part, "code"));
+                        await File.WriteAllTextAsync(Path.Combine(part, "code.sha256"), $"{code.Hash}  {JobInput.Code.Name}\n");
+                    }
+
                     async Task<JobFilePart?> NextAsync() =>
                         await call.ResponseStream.MoveNext(cancellation) ? call.ResponseStream.Current : null;
                 });

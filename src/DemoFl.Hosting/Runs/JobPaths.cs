@@ -59,7 +59,7 @@ internal static class JobPaths
     }
 
     /// <summary>0 for a missing file, and for a pipe, which cannot be read twice.</summary>
-    private static long LengthOf(string path)
+    public static long LengthOf(string path)
     {
         var target = File.Exists(path) ? File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path) : null;
         return target is FileInfo { Exists: true } file ? file.Length : 0;

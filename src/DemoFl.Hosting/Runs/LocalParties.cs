@@ -2,6 +2,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
+using DemoFl.Tables;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -37,6 +38,11 @@ internal static class LocalParties
     {
         JobPaths.Warn(path, set);
         LocalParty[] parties = [.. data.Concat(trainers.Select(trainer => DataSettings.TrainerPrefix + trainer)).Select(LocalParty.Parse)];
+        if (CodeKey.IsSetIn(PeekAtFile(path, set)))
+        {
+            parties = ForCode(parties);
+        }
+
         if (parties.Length == 0)
         {
             return (LocalJob.Read(path, set), []);
@@ -65,6 +71,22 @@ internal static class LocalParties
         return Objection(job, parties, given) is { } objection
             ? throw new CliException(objection)
             : (LocalJob.Read(path, [.. set, $"processes={processes}"], parties), parties);
+    }
+
+    /// <summary>A job in a pipe can be read only once.</summary>
+    private static Dictionary<string, string> PeekAtFile(string? path, string[] set) =>
+        JobFile.Peek(path is not null && JobPaths.LengthOf(path) > 0 ? path : null, set);
+
+    /// <summary>Gives each party the job's code as its trainer.</summary>
+    private static LocalParty[] ForCode(LocalParty[] parties)
+    {
+        if (parties is [] || Array.Exists(parties, party => party.Trainer is not null))
+        {
+            throw new CliException("code is set, so each party needs data and no trainer. Use `demofl run` with --party PATH for each.");
+        }
+
+        const string Prefix = DataSettings.TrainerPrefix + DataSettings.CodePrefix;
+        return Array.ConvertAll(parties, party => party with { Data = Prefix + DataSettings.RequireCodeData(HomePath.Expand(party.Data)) });
     }
 
     /// <summary>

@@ -34,7 +34,9 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
 
         await using var trainers = new LocalTrainers(options, Console.Error, OnDiagnostic);
         string? start = !options.Resume && job.Start == LocalParties.StartIn(options.Folder) ? job.Start : null;
-        var parties = await trainers.StartAsync(options.Parties, start, cancellation);
+        var parties = CodeKey.Of(options.Resume ? job.WithInputsIn(options.Folder) : job) is { } code
+            ? await trainers.StartAsync(code, start, cancellation)
+            : await trainers.StartAsync(options.Parties, start, cancellation);
         _inProcess = SmallRun.FitsOneProcess(job, options) ? options.InProcess : null;
         if (_inProcess is not null)
         {

@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Events;
+using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Processes;
+using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -13,6 +15,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
     private const string Failed = "demofl trainer failed ";
 
     private readonly List<ChildProcess> _processes = [];
+    private readonly List<CodeRehearsal> _rehearsals = [];
     private readonly TaskCompletionSource<CliException> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _reporter;
 
@@ -32,8 +35,31 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
         return await Task.WhenAny(ready, Failure).WaitAsync(cancellation) == ready ? await ready : throw await Failure;
     }
 
+    /// <summary>The same for a job's own code, which trains every party.</summary>
+    public async Task<LocalParty[]> StartAsync(CodeArchive code, string? start, CancellationToken cancellation)
+    {
+        RunPlace.MakePrivate(options.Folder);
+        var settings = await CodeRehearsal.CompleteAsync(options.Code with { Hidden = [options.Folder] }, cancellation);
+        var ready = Task.WhenAll(options.Parties.Select((party, i) => Start(party, code, settings, i == 0 ? start : null)));
+        return await Task.WhenAny(ready, Failure).WaitAsync(cancellation) == ready ? await ready : throw await Failure;
+    }
+
+    /// <summary>Passes on a line of a trainer's output, which may be a diagnostic.</summary>
+    public static void Show(string line, string party, TextWriter messages, Action<Diagnostic> report)
+    {
+        if (DiagnosticIn(line) is { } diagnostic)
+        {
+            report(diagnostic.ForOwner());
+        }
+        else if (line.Length > 0)
+        {
+            messages.WriteLine($"{party}: {line}");
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
+        await Task.WhenAll(_rehearsals.Select(rehearsal => rehearsal.DisposeAsync().AsTask()));
         await Task.WhenAll(_processes.Select(process => process.StopAsync()));
         if (_processes.Find(process => process.Name == _reporter) is { } failed)
         {
@@ -44,7 +70,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
     }
 
     /// <summary>DEMOFL_PYTHON, or the virtual environment's that this program is installed in, or the PATH's.</summary>
-    private static string Interpreter()
+    public static string Interpreter()
     {
         string name = OperatingSystem.IsWindows() ? "python.exe" : "python3";
         return Environment.GetEnvironmentVariable("DEMOFL_PYTHON") is { Length: > 0 } named ? named
@@ -74,6 +100,23 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
         {
             messages.WriteLine($"{process.Name}: {line}");
         }
+    }
+
+    private Task<LocalParty> Start(LocalParty party, CodeArchive code, CodeSettings settings, string? start)
+    {
+        var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var site = new CodeSite(settings, DataSettings.CodePathOf(party.Trainer!)!, Path.Combine(options.Folder, "local", party.Name))
+        {
+            Threads = Math.Max(1, Environment.ProcessorCount / options.Parties.Count),
+            StartFile = start,
+            Rehearsal = line => Show(line, party.Name, messages, report),
+        };
+        _rehearsals.Add(new CodeRehearsal(code, site));
+        _rehearsals[^1].Start(
+            () => ready.SetResult(party with { Data = DataSettings.TrainerPrefix + site.Address }),
+            why => _failure.TrySetResult(FailureOf(party.Name, why, ready.Task.IsCompleted ? ExitCode.Failed : ExitCode.Usage))
+        );
+        return ready.Task;
     }
 
     private Task<LocalParty> Start(LocalParty party, int index, int count, string? start)
@@ -112,13 +155,9 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
                     _reporter = party.Name;
                 }
             }
-            else if (DiagnosticIn(line) is { } diagnostic)
+            else
             {
-                report(diagnostic.ForOwner());
-            }
-            else if (line.Length > 0)
-            {
-                messages.WriteLine($"{party.Name}: {line}");
+                Show(line, party.Name, messages, report);
             }
         }
     }

@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Code;
 using DemoFl.Relay;
 using Microsoft.Extensions.Logging;
 
@@ -12,6 +13,9 @@ internal sealed record RunOptions(
 
     /// <summary>The parties with their own data; empty if the run splits the job's.</summary>
     public IReadOnlyList<LocalParty> Parties { get; init; } = [];
+
+    /// <summary>The interpreter and the sandbox for the job's own code.</summary>
+    public CodeSettings Code { get; init; } = new();
 
     /// <summary>The number of nodes without data.</summary>
     public int Spares { get; init; }

@@ -20,7 +20,7 @@ internal static partial class StoredJob
             {
                 input.Keep(original, folder);
             }
-            else if (OrNull(() => JobFolder.Describe("", original)) is { } now && now.Sha256 != JobFolder.Describe("", copy).Sha256)
+            else if (OrNull(() => input.Describe(original)) is { } now && now.Sha256 != JobFolder.Describe("", copy).Sha256)
             {
                 string text = $"{original} has changed since the run began. It resumes with its own copy, {copy}.";
                 DiagnosticSink.Report(GeneralCodes.InputChanged.Of(input.Key, text));

@@ -92,6 +92,7 @@ internal static class AnnouncedJob
                 AveragingKeys = new(
                     Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
                 GivenKeys = job.KnowsGivenKeys ? new ValueList<string>(givenKeys) : null,
+                CodeSha256 = Field.Text(job.CodeSha256, "job.code_sha256"),
                 StartSha256 = Field.Text(job.StartSha256, "job.start_sha256"),
                 FrozenFingerprint = job.FrozenFingerprint,
                 Plan = job.Plan,

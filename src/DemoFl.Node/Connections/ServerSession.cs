@@ -117,6 +117,11 @@ internal sealed class ServerSession : IDisposable
                 throw new Holdup(refusal.Told).ToException(options.Name, refusal.Reason);
             }
 
+            if (job.CodeSha256 is not "" && options is { HasData: true, Trainer: not Trainers.ExternalTrainer { Process: not null } })
+            {
+                throw Holdup.NoCode.ToException(options.Name, "the job brings its own code, which only `demofl node` can run");
+            }
+
             options.Jobs?.RequireConsent(options);
             options = options.Jobs?.WithBudget(options) ?? options;
             bool trains = job.HasWeights && options.HasData;
@@ -301,6 +306,7 @@ internal sealed class ServerSession : IDisposable
         SgdOnly = options.HasData && (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
         Datasets = options.Jobs is not null, SignsEarly = true, HearsOfExposure = true, AdaptiveTables = true,
         Checksums = !HasUndeclaredSecretSums(options),
+        KnowsCode = true, TakesCode = options.Jobs?.Owner.TakesCode ?? false,
         WithoutData = !options.HasData,
         AcceptedLeaders = { LeadersOf(options) },
         WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },

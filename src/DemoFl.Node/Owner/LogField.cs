@@ -20,6 +20,7 @@ internal static class LogField
     public const string Reason = "reason";
     public const string Round = "round";
     public const string Run = "run";
+    public const string Sandbox = "sandbox";
     public const string Server = "server";
     public const string Sha256 = "sha256";
     public const string Slot = "slot";

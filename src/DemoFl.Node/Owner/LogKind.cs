@@ -7,6 +7,7 @@ internal static class LogKind
     public const string Announcement = "announcement";
     public const string Answer = "answer";
     public const string Calibration = "calibration";
+    public const string Code = "code";
     public const string Decision = "decision";
     public const string Declined = "declined";
     public const string Ended = "ended";

@@ -46,6 +46,10 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
             (LogField.Told, Short(note)), (LogField.Decided, decided),
         ]);
 
+    /// <summary>A job's code is about to start on a dataset.</summary>
+    public static RecordNote Code(RunId run, string hash, string data, string sandbox) => new(LogKind.Code,
+        [(LogField.Run, run.ToString()), (LogField.Sha256, hash), (LogField.Name, Short(data)), (LogField.Sandbox, sandbox)]);
+
     /// <summary>A public key for the slot this node took, for every node to answer.</summary>
     public static RecordNote Offer(LeaderSet leaders, Slot slot) =>
         new(LogKind.Offer, [(LogField.Term, Number(leaders.Term.Value)), (LogField.Slot, slot.Index), (LogField.To, Coordinator)]);

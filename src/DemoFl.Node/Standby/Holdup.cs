@@ -14,6 +14,8 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
         MayPass = true,
     };
 
+    public static readonly Holdup NoCode = new("its owner has not opted in to a job's code for this dataset");
+
     public static readonly Holdup Unfit = new(
         "its data or trainer does not fit the job's model, as with other columns, tensors or frozen weights; its own output has the details"
     )

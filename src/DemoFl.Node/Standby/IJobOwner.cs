@@ -16,6 +16,9 @@ internal interface IJobOwner
 
     bool KeepsModels { get; }
 
+    /// <summary>Whether a dataset is offered to jobs' own code.</summary>
+    bool TakesCode => false;
+
     /// <summary>The policy for the next job; null without a policy file.</summary>
     OwnerPolicy? Policy { get; }
 
@@ -29,6 +32,9 @@ internal interface IJobOwner
 
     /// <summary>Withdraws the requests and approvals of the jobs that have ended, given by run id and job number.</summary>
     void Close(Func<string, uint, bool> hasEnded);
+
+    /// <summary>Ends the code of the jobs with these numbers. Called from any thread, also while another job runs.</summary>
+    void EndCode(Func<uint, bool> hasEnded) { }
 
     /// <summary>Stores a job's last checkpoint as a model. A failure is reported, not thrown.</summary>
     void KeepModel(JobOffer offer, Blob checkpoint);

@@ -65,7 +65,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     /// <summary>The policy of the announced job, or null.</summary>
     public OwnerRules? Rules => Offer is null ? null : _jobs.DataOf(Offer.Run)?.Rules;
 
-    private bool HasPresence => _stays || Owner.ApprovesJobs || Owner.ListedDatasets.Count > 0;
+    private bool HasPresence => _stays || Owner.ApprovesJobs || Owner.TakesCode || Owner.ListedDatasets.Count > 0;
 
     private int Connection => _link.Now?.Connection ?? 0;
 
@@ -190,7 +190,8 @@ internal sealed class JobAttendance : IAsyncDisposable
             catch (NodeRefusedException refusal)
             {
                 bool isNews = Hold(refusal);
-                if (!_stays && refusal.Holdup?.Kind != HoldKind.Approval && (!_jobs.HasSuspended || IsAboutOpenJob(refusal)))
+                bool waits = refusal.Holdup?.Kind is HoldKind.Approval or HoldKind.Loading;
+                if (!_stays && !waits && (!_jobs.HasSuspended || IsAboutOpenJob(refusal)))
                 {
                     throw;
                 }
@@ -252,6 +253,7 @@ internal sealed class JobAttendance : IAsyncDisposable
         while (await timer.WaitForNextTickAsync(stop))
         {
             _holds.RemoveLifted();
+            Owner.EndCode(job => _link.Now?.HasEnded(job) == true);
         }
     }
 }

@@ -17,6 +17,9 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     /// <summary>Whether the server takes presence streams.</summary>
     public bool HasStandBy { get; init; }
 
+    /// <summary>The archive of the job's code, not yet verified; or empty.</summary>
+    public ReadOnlyMemory<byte> Code { get; init; }
+
     /// <summary>The name of the job's dataset; null for the unnamed one.</summary>
     public string? Dataset => Brief.Dataset.Length > 0 ? Brief.Dataset : null;
 
@@ -38,6 +41,6 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
             Settings = { Field.List(sent.Settings, "brief.settings", MaxSettings, setting => setting) },
         };
         byte[] announcement = [.. Field.Of(run).Span, .. accepted.Job.ToByteArray()];
-        return new JobOffer(run, terms, brief, Hash256.Of(announcement)) { HasStandBy = accepted.StandBy };
+        return new JobOffer(run, terms, brief, Hash256.Of(announcement)) { HasStandBy = accepted.StandBy, Code = accepted.Code.Memory };
     }
 }

@@ -26,6 +26,8 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
             _jobs.TryGetValue(offer.Run, out var known)
             && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
             && known.Offer.Terms.Plan == offer.Terms.Plan
+            // The owner keeps a job's code itself, and may have replaced its process.
+            && (known.Offer.Terms.CodeSha256, offer.Terms.CodeSha256) is ("", "")
             && (HasBegun(offer.Run) || ReferenceEquals(known.Data.Rules?.Policy, owner.Policy))
                 ? known.Data
                 : owner.Open(offer);

@@ -56,6 +56,12 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         ? new Dictionary<string, IPartySubject>()
         : new() { [TrainingDeclarations.PrivateTrainer.Subject] = new PrivateTrainerParty(this, _job.Dimension) };
 
+    /// <summary>The process of a job's own code; null for a trainer that the owner starts.</summary>
+    internal ITrainerProcess? Process { get; init; }
+
+    /// <summary>The hash of the newest committed model, or null.</summary>
+    internal Hash256? LastModel => _lastCommit?.Model;
+
     private Trainer.TrainerClient Client => new(new GuardedInvoker(_channel));
 
     /// <summary>
@@ -183,6 +189,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
     private async Task<T> InvokeAsync<T>(RoundOrder spec, Func<TrainerCall, Task<T>> run, CancellationToken cancellation)
     {
+        await (Process?.RequireRunningAsync(cancellation) ?? Task.CompletedTask);
         var time = TrainingTime(spec.UploadDeadline);
         string key = _job?.LeastUploadTime is null ? "upload-deadline" : "deadline-cap";
         var options = Options(time, cancellation);
@@ -190,7 +197,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         var direct = own?.ExchangeWithin(time);
         if (own is null && !_onlyStreams)
         {
-            direct = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true).TryAsync;
+            direct = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true, Process?.WindowFolder).TryAsync;
         }
 
         try
@@ -206,6 +213,13 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         {
             Log.TrainerLate(logger, party, spec.Round, address);
             throw new OperationCanceledException(cancellation);
+        }
+        catch (RpcException e) when (Process is not null && e.StatusCode != StatusCode.DeadlineExceeded)
+        {
+            // A process that has died is no outage to wait for: the next round starts it again.
+            await Process.ReportFailureAsync();
+            var told = e.StatusCode == StatusCode.Unavailable ? DeclineCause.TrainerFailed : TrainerWords.Told(e);
+            throw new TrainerException($"the job's code failed: {TrainerWords.Quote(e.Status.Detail)}", e) { Told = told };
         }
         catch (RpcException e)
         {

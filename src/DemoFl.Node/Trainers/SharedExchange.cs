@@ -16,7 +16,8 @@ namespace DemoFl.Node.Trainers;
 /// <param name="start">Starts the call.</param>
 /// <param name="address">The trainer's, for messages.</param>
 /// <param name="refused">Called if the trainer cannot share memory with this node.</param>
-internal sealed class SharedExchange(Func<Call> start, TrainerAddress address, Action refused)
+/// <param name="folder">The folder for the windows of a trainer in a sandbox, which cannot open the node's files; or null.</param>
+internal sealed class SharedExchange(Func<Call> start, TrainerAddress address, Action refused, string? folder = null)
 {
     /// <summary>Smaller models are streamed, which costs no more than making a window.</summary>
     public const int MinBytes = 256 * 1024;
@@ -36,7 +37,7 @@ internal sealed class SharedExchange(Func<Call> start, TrainerAddress address, A
     )
     {
         string name = RandomNumberGenerator.GetHexString(32);
-        using var window = header.ByteLength < MinBytes ? null : AnonymousFile.TryCreate($"demofl-{name}");
+        using var window = header.ByteLength < MinBytes ? null : TryCreate($"demofl-{name}");
         var parts = new Blob(model).Chunks(WindowBytes);
         if (window is null || !TryAllocate(window, parts.First()))
         {
@@ -66,6 +67,21 @@ internal sealed class SharedExchange(Func<Call> start, TrainerAddress address, A
         }
 
         return await ReceiveAsync(call, window, first, answer, cancellation);
+    }
+
+    private SafeFileHandle? TryCreate(string name)
+    {
+        try
+        {
+            // CreateNew follows no link that the trainer may have put there.
+            return folder is null
+                ? AnonymousFile.TryCreate(name)
+                : File.OpenHandle(Path.Combine(folder, name), FileMode.CreateNew, FileAccess.ReadWrite, options: FileOptions.DeleteOnClose);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Writes the first part, which is the largest. Later writes need no more memory.</summary>

@@ -37,6 +37,10 @@ internal sealed class Approvals
     public static Approvals OfJobs(string folder, int capacity, Action<OwnerRequest>? arrived = null) =>
         new(new JobRequestFiles(folder, capacity), cohorts: null, arrived);
 
+    /// <summary>The versions of jobs' code for one dataset.</summary>
+    public static Approvals OfCode(string folder, Action<OwnerRequest>? arrived) =>
+        new(new RequestFiles(Path.Combine(folder, "requests")), cohorts: null, arrived);
+
     /// <summary>The versions of a roster that add members.</summary>
     public static Approvals OfRosters(string folder, Action<OwnerRequest>? arrived = null) =>
         new(new RequestFiles(Path.Combine(folder, "changes.requests")), cohorts: null, arrived);

@@ -16,6 +16,7 @@ internal enum RequestState
 internal static class RequestKind
 {
     public const string Job = "job";
+    public const string Code = "code";
     public const string Plan = "plan";
     public const string Cohort = "cohort";
     public const string Question = "question";
@@ -44,6 +45,7 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     public string Subject =>
         Kind switch
         {
+            RequestKind.Code => "a job's code",
             RequestKind.Sites => "a changed set of sites",
             RequestKind.Person => "a person identifier column",
             _ => Job?.Title ?? $"a {Kind}",

@@ -48,6 +48,11 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         }
 
         var (job, local) = LocalParties.Read(given.File, set, [.. parties.Select(party => $"{party.Name}={party.Data}")], [], folder);
+        if (Jobs.CodeKey.IsSetIn(job.Texts))
+        {
+            throw new CliException("code is set, and a run in this process starts no Python. Rehearse the job with `demofl run`.");
+        }
+
         var run = new RunOptions(
             folder,
             options.Resume,

@@ -26,6 +26,9 @@ internal sealed partial class JoinHandshake
     /// <summary>Whether the job announces a study plan.</summary>
     public bool HasPlan { get; init; }
 
+    /// <summary>Whether the job brings its own code.</summary>
+    public bool HasCode { get; init; }
+
     /// <summary>The name of the job's dataset; empty for each node's unnamed one.</summary>
     public string Dataset { get; init; } = "";
 
@@ -57,6 +60,11 @@ internal sealed partial class JoinHandshake
         if (HasPlan && ReleaseOf(request) < NodeRelease.Current)
         {
             return ("is a study plan", "PLANS_UNKNOWN");
+        }
+
+        if (HasCode && !request.KnowsCode && !request.WithoutData)
+        {
+            return ("brings its own code", "CODE_UNKNOWN");
         }
 
         if (Needs is not null && !request.Subjects)

@@ -65,6 +65,12 @@ internal sealed class LiveRun : IDisposable
         job = job with { Rules = job.Rules with { RosterCandidates = new(settings.Rosters?.Current.Content.Candidates ?? []) } };
         bool hasFixedMembers = settings.IsLocalRun || job.Description.HasFixedMembers;
         job = job with { Description = job.Description with { HasFixedMembers = hasFixedMembers } };
+        if (settings.IsLocalRun)
+        {
+            // The launcher has started the job's code as its parties' trainers.
+            job = job with { Description = job.Description with { Code = null } };
+        }
+
         _run = new CoordinatedRun(
             job with
             {
@@ -104,6 +110,7 @@ internal sealed class LiveRun : IDisposable
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
                 HasFixedScales = job.Table is { HasFixedScales: true },
                 ConvertsDurations = job.ConvertsDurations,
+                HasCode = job.Description.Code is not null,
                 Dataset = job.Description.Dataset,
                 HasPlan = job.Description.Plan.Length > 0,
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,

@@ -36,6 +36,11 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
                 throw new JobRefusedException("A job's files are its schema and its start model, each smaller than 8 GiB.");
             }
 
+            if (input.Name == JobInput.Code.Name && input.Size > DemoFl.Storage.CodeArchive.MaxBytes)
+            {
+                throw new JobRefusedException("A job's code has at most 1 MiB. Leave data and results out of its folder.");
+            }
+
             if (!await JobFileStream.ReceiveAsync(input, Path.Combine(_scratch.Path, input.Name), async () => (await NextAsync())?.Piece))
             {
                 throw new JobRefusedException($"The upload of {input.Name} is incomplete, or the file changed meanwhile. Submit it again.");
@@ -116,6 +121,11 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
 
         foreach (var (input, path) in JobInput.NamedBy(job.Settings).Where(n => n.Input.CopyIn(_scratch.Path) is null))
         {
+            if (input == JobInput.Code)
+            {
+                throw new JobRefusedException($"code: {path} was not uploaded. Submit the job with `demofl job submit`.");
+            }
+
             RequireAdministrator($"{input.Key}: {path} was not uploaded. Name a file on your machine.");
             input.Keep(desk.PathOf(path), _scratch.Path);
         }

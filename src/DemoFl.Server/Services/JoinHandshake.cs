@@ -151,6 +151,7 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
                 KnowsChecksum = request.Checksums,
                 HasData = !request.WithoutData, AcceptedLeaders = AcceptedLeaders.FromWire(request),
                 ChoosesDataset = request.Datasets, WantsSettings = request.WantsSettings, KeepsModel = request.KeepsModel,
+                TakesCode = request.TakesCode,
                 FetchesPartiesFrom = request.FetchesPartiesFrom > 0 ? request.FetchesPartiesFrom : null,
             }
             : throw Refused(StatusCode.InvalidArgument, "NAME_INVALID", $"the name is not valid; use {NodeName.Rule}");

@@ -118,12 +118,15 @@ class Service:
 
     def submit(
         self, job: JobLike = None, *, name: Optional[str] = None, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (),
-        **settings: Any,
+        sample_data: Optional[PathLike] = None, **settings: Any,
     ) -> RemoteJob:
         """Uploads and queues a job. ``job`` and ``settings`` are as for :func:`run`.
 
         ``start`` may be a dict of arrays, or a trainer, whose own settings apply as in :func:`run` and which is not changed. ``model``
         then defaults to ``external``. With a job file or a start file, it does so unless the job names ``data`` or a ``schema``.
+
+        With the job key ``code``, ``sample_data`` can replace ``start``: the code starts here on that file or folder, which is not sent,
+        and writes the start model.
 
         An argument that needs the trainers or the server in this process raises :class:`Error`, with the reason.
 
@@ -134,7 +137,7 @@ class Service:
         with sent_to(issued.add):
             keys = service_keys(job, _settings.keys_of(job, settings))
             resolve_again(keys.get("start"))
-            entry = self._submit(job, name, _settings.with_defaults(keys.get("start"), job, keys))
+            entry = self._submit(job, name, _settings.with_defaults(keys.get("start"), job, keys), sample_data)
         with sent_to(lambda notice: issued.add(_for_analyst(notice))):
             _warn_for(keys.get("start"), keys, entry["settings"])
         submitted = RemoteJob(self._client, entry["number"], issued)
@@ -148,7 +151,7 @@ class Service:
         with sent_to(self._warnings.add):
             return self._client.ask(*arguments)
 
-    def _submit(self, job: JobLike, name: Optional[str], keys: Dict[str, Any]) -> Event:
+    def _submit(self, job: JobLike, name: Optional[str], keys: Dict[str, Any], sample_data: Optional[PathLike]) -> Event:
         if not _settings.is_path(job):
             name = name or keys.get("task")
             if not _settings.is_path(keys.get("start", "")):
@@ -158,7 +161,7 @@ class Service:
         if not _settings.is_path(keys.get("data", "")):
             raise TypeError("data= is a path on the server, and is never uploaded; choose the owners' data with dataset=")
         with Host() as host:
-            flags = _settings.flags({"name": name, "for_trainers": "start" in keys and "model" not in keys})
+            flags = _settings.flags({"name": name, "for_trainers": "start" in keys and "model" not in keys, "sample_data": sample_data})
             return _queue(self._client, "submit", *_settings.job_arguments(job, keys, host.folder), *flags)
 
     def run(

@@ -36,6 +36,8 @@ internal static class CasesOfInstitutions
         ["'{text}' is not a .pub file with an address. Write it as clinic-a.pub=https://clinic-a.example:7070."] =
             f => ["keys", "peers", "--run", "spring", "--out", f["p"], "a.pub"],
         ["There is no {name} in {file}. Name this institution by --name as it is there."] = f => Run(f, "--name", "z"),
+        ["code is set, but institutions run no job's code. Leave it out, and start the code as a --trainer."] =
+            f => Run(f, "--name", "a", "--set", "code=a", "--set", "start=a"),
         ["--stay {text} is not a time, such as 30s or 10m."] = f => Run(f, "--name", "a", "--stay", "long"),
         ["layout is {layout}, and without a server it is rotating. Leave it out."] = f => Run(f, "--name", "a", "--set", "layout=masked"),
         ["A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out."] = f => Ledger(f, "--trainer", "unix:trainer.sock"),

@@ -45,7 +45,7 @@ internal static class ApproveCommand
             "approve",
             """
             List, show, approve, deny or revoke what analysts have asked of your data: jobs, study plans, cohorts, single questions,
-            filters, and a schema's reading of columns; also a roster's new members.
+            filters, a job's code, and a schema's reading of columns; also a roster's new members.
             A number stands for exactly the text that you were shown. The node needs no restart, and its policy still applies.
 
             Examples:
@@ -137,12 +137,15 @@ internal static class ApproveCommand
 
     /// <summary>A table of another state folder gets no numbers, because the same ones name other requests there.</summary>
     private static ShownRequest[] RequestsIn(string state, ApprovalPlace[] places, bool isOneTable) =>
-        isOneTable && !new DatasetIndex(state).All.Any(log => log.Table == places[0].Name)
+        isOneTable
+        && !new DatasetIndex(state).All.Any(log => log.Table == places[0].Name)
+        && !Hosting.Code.CodeStore.AllIn(state).Any(store => store.Data == places[0].Name)
             ? ShownRequest.Unnumbered(state, places)
             : ShownRequest.In(state, places);
 
     private static void List(ParseResult parsed, ShownRequest[] found, bool isChosen, string place)
     {
+        found = isChosen ? Array.ConvertAll(found, shown => shown with { Code = CodeReview.Of(shown) }) : found;
         var pending = Array.FindAll(found, shown => shown.IsPending);
         Array.ForEach(pending, shown => shown.Place.Approvals.MarkShown(shown.Request));
         string last = pending is []

@@ -45,9 +45,24 @@ internal static class RequestOutput
             Array.ForEach(section.Lines, line => output.WriteLine($"    - {line}"));
         }
 
+        foreach (var section in shown.Code)
+        {
+            output.WriteLine($"  {section.Heading}");
+            Array.ForEach(section.Lines, line => WriteCode(output, line));
+        }
+
         WriteLabelled(output, "ID", shown.Request.Id);
         WriteNote(output, shown);
         output.WriteLine();
+    }
+
+    /// <summary>Wraps a long line. If the terminal did, the rest could pass for a line of its own, such as a comment.</summary>
+    private static void WriteCode(TextWriter output, string line)
+    {
+        const int Margin = 9;
+        const int Columns = 68;
+        var pieces = line[Margin..].Replace("\t", "    ", StringComparison.Ordinal).Chunk(Columns).Select(piece => new string(piece));
+        output.WriteLine($"  {line[..Margin]}{string.Join($"{output.NewLine}  {line[0]}      > ", pieces)}");
     }
 
     private static void WriteNote(TextWriter output, ShownRequest shown)
@@ -88,6 +103,11 @@ internal static class RequestOutput
         facts["risk"] = $"{text.Risk}".ToLowerInvariant();
         facts["summary"] = JsonOutput.ArrayOf(Array.ConvertAll(text.Summary, line => $"{line.Label}: {line.Text}"));
         facts["note"] = shown.Note;
+        if (shown.Code is not [])
+        {
+            facts["code"] = JsonSerializer.SerializeToNode(shown.Code, OwnerPage.OwnerPageJson.Default.RequestSectionArray);
+        }
+
         return facts;
     }
 

@@ -16,6 +16,9 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     /// <summary>The person whom the node log names for a decision.</summary>
     public string Decider { get; init; } = $"{Environment.UserName} (command line)";
 
+    /// <summary>The code to print with the request. Lists leave it out, because it can be long.</summary>
+    public RequestSection[] Code { get; init; } = [];
+
     /// <summary>Identifies the place and the content, whatever the decision.</summary>
     public string Digest => RequestNumbers.KeyOf(Place.Name, Request);
 

@@ -4,6 +4,7 @@ import { card } from '../console/cards.js'
 import { html, keyed, set } from '../console/draw.js'
 import { call, onSubmit } from '../pages/api.js'
 import { drawFacts } from '../pages/parts.js'
+import { codeOf } from './code.js'
 import { timeText } from './panels.js'
 
 const CHIPS = {
@@ -15,7 +16,9 @@ const CHIPS = {
   denied: ['bad', 'Denied'],
 }
 
-const KINDS = { plan: 'a study plan', sites: 'a changed set of sites', reading: 'a reading of your columns', roster: 'new members' }
+const KINDS = {
+  plan: 'a study plan', sites: 'a changed set of sites', reading: 'a reading of your columns', roster: 'new members', code: 'a job’s code',
+}
 
 const ACTIONS = {
   approve: { label: 'Approve', consequence: 'Your node may act on it at once. An answer that has left your site cannot be taken back.' },
@@ -80,6 +83,7 @@ function inFull(request) {
       html('div', { class: 'head' }, chipsOf(request), html('span', { class: 'about', text: originOf(request) })),
       facts,
       html('p', { class: 'buttons' }, ...actions.map(action => buttonFor(request, action)))),
+    codeOf(request),
     card('Details', ...details.map(({ heading, lines }) => html('details', { class: 'entry' },
       html('summary', { text: heading }),
       html('ul', {}, ...lines.map(text => html('li', { text })))))))

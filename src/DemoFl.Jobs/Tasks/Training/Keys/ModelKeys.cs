@@ -51,10 +51,12 @@ internal static class ModelKeys
         "fraction of the nodes selected in each round"
     );
 
-    public static readonly KeyGroup Group = new("Training", "guides/jobs.md", [Model, Start, Rounds, Seed, Fraction, Partition])
+    public static readonly KeyGroup Group = new("Training", "guides/jobs.md", [Model, CodeKey.Setting, Start, Rounds, Seed, Fraction, Partition])
     {
+        Variants = [CodeKey.Variant],
         Rules =
         [
+            CodeKey.Rule,
             new(["model", "start"], "model external starts from a file", WithoutStart),
             new(["model", "evaluate"], "model external requires evaluate false: the server cannot evaluate it", Evaluated),
         ],

@@ -1,0 +1,64 @@
+using System.Text;
+using DemoFl.Hosting.Code;
+using DemoFl.Privacy;
+using DemoFl.Storage;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary>A request's code for its reviewer: the difference from the last approved version, and then every file.</summary>
+internal static class CodeReview
+{
+    /// <summary>Empty for another kind of request. Each line begins with '+', '-' or a space, and its number.</summary>
+    public static RequestSection[] Of(ShownRequest shown)
+    {
+        if (shown.Request.Kind != RequestKind.Code)
+        {
+            return [];
+        }
+
+        var store = new CodeStore(shown.StateFolder, shown.Place.Name);
+        return store.Find(shown.Request) is { } code
+            ? Of(code, store.ApprovedBefore(shown.Request))
+            : [new("The node's copy of this code is damaged. Do not approve it until the job is submitted again.", [])];
+    }
+
+    public static RequestSection[] Of(CodeArchive code, CodeArchive? approved) =>
+        [
+            .. approved is null ? [] : Changes(approved, code),
+            .. code.Files.Keys.Select(name => new RequestSection(
+                $"File {name}",
+                [.. LinesOf(code, name).Select((text, index) => Show(new DiffLine(' ', index + 1, text)))]
+            )),
+        ];
+
+    private static IEnumerable<RequestSection> Changes(CodeArchive approved, CodeArchive code)
+    {
+        foreach (string name in code.Files.Keys.Union(approved.Files.Keys))
+        {
+            string? before = approved.Files.GetValueOrDefault(name);
+            string? after = code.Files.GetValueOrDefault(name);
+            if (before == after)
+            {
+                continue;
+            }
+
+            string change = (before, after) switch
+            {
+                (null, _) => "Added",
+                (_, null) => "Removed",
+                _ => "Changed",
+            };
+            var lines = LineDiff.Of(LinesOf(approved, name), LinesOf(code, name));
+            yield return new($"{change} since the approved version {approved.Hash[..12]}: {name}", [.. lines.Select(Show)]);
+        }
+    }
+
+    private static string[] LinesOf(CodeArchive code, string name) => code.Files.GetValueOrDefault(name)?.Split('\n') ?? [];
+
+    private static string Show(DiffLine line) =>
+        $"{line.Mark}{line.Number, 5} | {string.Concat(line.Text.TrimEnd('\r').EnumerateRunes().Select(Visible))}";
+
+    /// <summary>Any other character may be invisible, reorder its line, or look like an ASCII letter.</summary>
+    private static string Visible(Rune letter) =>
+        letter.Value is (>= ' ' and <= '~') or (>= 0xC0 and <= 0xFF) or '\t' ? letter.ToString() : $"<U+{letter.Value:X4}>";
+}

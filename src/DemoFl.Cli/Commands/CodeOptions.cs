@@ -1,0 +1,66 @@
+using System.CommandLine;
+using DemoFl.Cli.Configuration;
+using DemoFl.Hosting.Code;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary>The options for running a job's code, at a node or on its author's machine.</summary>
+internal sealed class CodeOptions
+{
+    private readonly Option<string?> _python = new PathOption<string?>("--code-python", ValuePaths.Program)
+    {
+        HelpName = "PROGRAM",
+        Description = "The Python that runs a job's code. It needs the package demofl.",
+    };
+    private readonly Option<string?> _launcher = new("--code-launcher")
+    {
+        HelpName = "COMMAND",
+        Description = "Starts a job's train.py inside the sandbox, such as 'torchrun --standalone --nproc-per-node 2'.",
+    };
+    private readonly Option<SandboxKind> _sandbox = new("--sandbox")
+    {
+        Description = "The sandbox for a job's code, by default bubblewrap. A node with none never leads.",
+    };
+    private readonly Option<string[]> _folders = new PathOption<string[]>("--sandbox-folder", ValuePaths.File)
+    {
+        HelpName = "PATH",
+        Description = "A further folder that a job's code may read, such as one with pretrained weights (repeatable).",
+        DefaultValueFactory = _ => [],
+    };
+    private readonly Option<string[]> _devices = new PathOption<string[]>("--sandbox-device", ValuePaths.File)
+    {
+        HelpName = "PATH",
+        Description = "A device that a job's code may use, such as /dev/nvidia0 (repeatable).",
+        DefaultValueFactory = _ => [],
+    };
+
+    public Option[] Options => [_python, _launcher, _sandbox, _folders, _devices];
+
+    public void AddTo(Command command) => Array.ForEach(Options, command.Options.Add);
+
+    /// <param name="parsed">The command line.</param>
+    /// <param name="runsCode">Whether the command can run a job's code.</param>
+    /// <param name="condition">The setting by which it would.</param>
+    /// <exception cref="CliException">An option would have no effect.</exception>
+    public CodeSettings Read(ParseResult parsed, bool runsCode, string condition)
+    {
+        RefuseAny(runsCode ? [] : Options, condition);
+        RefuseAny(parsed.GetValue(_sandbox) == SandboxKind.None ? [_folders, _devices] : [], "a sandbox");
+        return new CodeSettings
+        {
+            Python = parsed.GetValue(_python),
+            Launcher = parsed.GetValue(_launcher) ?? "",
+            Sandbox = parsed.GetValue(_sandbox),
+            Folders = [.. parsed.GetValue(_folders)!.Select(path => Path.GetFullPath(path))],
+            Devices = [.. parsed.GetValue(_devices)!.Select(path => Path.GetFullPath(path))],
+        };
+
+        void RefuseAny(Option[] unused, string missing)
+        {
+            if (Array.Find(unused, option => parsed.GetResult(option) is { Implicit: false }) is { } given)
+            {
+                throw new CliException($"{given.Name} applies to a job's code, and needs {missing}. Leave it out.");
+            }
+        }
+    }
+}

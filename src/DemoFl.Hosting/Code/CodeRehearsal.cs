@@ -1,0 +1,72 @@
+using DemoFl.Hosting.Runs;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>A job's code on its author's machine, where it needs no approval.</summary>
+internal sealed class CodeRehearsal(CodeArchive code, CodeSite site) : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private Task _running = Task.CompletedTask;
+
+    /// <summary>Completes the settings with the local interpreter, and drops a sandbox that this machine lacks.</summary>
+    public static async Task<CodeSettings> CompleteAsync(CodeSettings settings, CancellationToken cancellation)
+    {
+        if (settings.Sandbox != SandboxKind.None && await Sandbox.ObstacleAsync(cancellation) is { } obstacle)
+        {
+            DiagnosticSink.Report(NodeCodes.CodeWithoutSandbox.Of($"The code runs without a sandbox here ({obstacle})."));
+            settings = settings with { Sandbox = SandboxKind.None };
+        }
+
+        return settings with { Python = settings.Python ?? LocalTrainers.Interpreter() };
+    }
+
+    /// <summary>Runs the code on sample data until it has saved its start model, in a scratch folder.</summary>
+    /// <exception cref="CliException">It fails.</exception>
+    public static async Task SaveStartAsync(CodeArchive code, CodeSettings settings, string data, string start, CancellationToken cancellation)
+    {
+        var site = new CodeSite(await CompleteAsync(settings, cancellation), data, Path.GetDirectoryName(start)!)
+        {
+            StartFile = start,
+            Rehearsal = line => LocalTrainers.Show(line, "code", ErrorOutput.Current, found => DiagnosticSink.Report(found)),
+        };
+        var failure = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var rehearsal = new CodeRehearsal(code, site);
+        rehearsal.Start(() => failure.TrySetResult(null), why => failure.TrySetResult(why));
+        if (await failure.Task.WaitAsync(cancellation) is { } reason)
+        {
+            throw new CliException($"The code cannot write the start model: {reason}.");
+        }
+    }
+
+    /// <param name="ready">Called once the trainer listens.</param>
+    /// <param name="failed">Called with the reason if it does not start, or ends by itself.</param>
+    public void Start(Action ready, Action<string> failed) => _running = RunAsync(ready, failed);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        site.Dispose();
+        _stop.Dispose();
+    }
+
+    private async Task RunAsync(Action ready, Action<string> failed)
+    {
+        try
+        {
+            await using var process = await site.StartAsync(code, () => { }, _stop.Token);
+            if (await site.ListensAsync(process, _stop.Token))
+            {
+                ready();
+                await process.Exit.WaitAsync(_stop.Token);
+            }
+
+            failed(process.LastLine);
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            failed(Refusals.Line(e));
+        }
+    }
+}

@@ -1,0 +1,252 @@
+using DemoFl.Hosting.Nodes;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Node.Owner;
+using DemoFl.Node.Standby;
+using DemoFl.Node.Trainers;
+using DemoFl.Privacy;
+using DemoFl.Storage;
+using DemoFl.V1;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>One job's code at a node. Its process runs only while the owner's approval holds. Thread-safe.</summary>
+internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
+{
+    private const string Failed = "the job's code failed there; its owner has the details";
+    private const string Revoked = "its owner has withdrawn the approval of the job's code";
+    private const string ResultName = "result";
+
+    /// <summary>The number of jobs whose local tensors are kept, for a resumption or a job that continues them.</summary>
+    private const int KeptJobs = 32;
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly Lock _gate = new();
+    private readonly CancellationTokenSource _stop = new();
+    private readonly NodeHost _host;
+    private readonly CodeSite _site;
+    private readonly string _folder;
+
+    private Task _running = Task.CompletedTask;
+    private TaskCompletionSource<CodeException?> _start = new();
+    private volatile CodeProcess? _process;
+    private volatile Failure? _failure;
+
+    public CodeRun(NodeHost host, JobOffer offer, CodeArchive code, string data, ILogger<ExternalTrainer> logger)
+    {
+        _host = host;
+        Offer = offer;
+        Code = code;
+        Store = new CodeStore(host.Owner.State, data);
+        Request = CodeRequest.Of(code, offer.Brief, host.Data.Code.Sandbox);
+        _folder = Path.Combine(Store.JobsOf(host.Name), $"{offer.Run}-{code.Hash}");
+        _site = new CodeSite(host.Data.CodeFor(host.Owner), data, _folder) { Threads = host.Data.Threads, EarlierState = EarlierState() };
+        Trainer = new ExternalTrainer(host.Name, TrainerAddress.Parse(_site.Address), logger, host.Clock) { Process = this };
+    }
+
+    public JobOffer Offer { get; }
+    public CodeArchive Code { get; }
+    public CodeStore Store { get; }
+    public OwnerRequest Request { get; }
+    public ExternalTrainer Trainer { get; }
+
+    public string? WindowFolder => _site.WindowFolder;
+
+    public bool IsRunning => !_running.IsCompleted;
+
+    /// <summary>Starts the code without waiting for it, so that code that never listens blocks no other job.</summary>
+    /// <exception cref="NodeRefusedException">It is still starting, or has failed.</exception>
+    public void RequireStarted()
+    {
+        if (_failure is { } failure)
+        {
+            if (TimeProvider.System.GetElapsedTime(failure.Time) > RetryInterval)
+            {
+                _ = StartAsync();
+            }
+
+            throw new Holdup(failure.Cause.Told) { MayPass = true }.ToException(_host.Name, failure.Cause.Message);
+        }
+
+        var start = StartAsync();
+        if (start is not { IsCompleted: true, Result: null })
+        {
+            var holdup = new Holdup("it is starting the job's code", HoldKind.Loading) { IsLifted = () => start.IsCompleted };
+            string news = $"{_host.Name} starts the approved code {Code.Hash}.";
+            throw new NodeRefusedException(news) { Holdup = holdup };
+        }
+    }
+
+    /// <exception cref="NoAnswerException">The approval is withdrawn, or cannot be read.</exception>
+    public void RequireApproved()
+    {
+        if (!IsApproved())
+        {
+            throw new NoAnswerException(Revoked);
+        }
+    }
+
+    public async Task RequireRunningAsync(CancellationToken cancellation)
+    {
+        RequireApproved();
+        if (_process is { Exit.IsCompleted: true })
+        {
+            await _running.WaitAsync(cancellation);
+        }
+
+        if (await StartAsync().WaitAsync(cancellation) is { } failure)
+        {
+            throw new TrainerException(failure.Message);
+        }
+    }
+
+    public async Task ReportFailureAsync()
+    {
+        RequireApproved();
+        if (_process is { } process)
+        {
+            // The traceback comes through a pipe, and may be later than the call's end.
+            await Task.WhenAny(process.Exit, Task.Delay(WatchInterval));
+            Report(process);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Task running;
+        lock (_gate)
+        {
+            _stop.Cancel();
+            running = _running;
+        }
+
+        if (Trainer.LastModel is { } model)
+        {
+            TryWrite(ResultName, $"{Code.Hash} {model}");
+        }
+
+        await running;
+        Trainer.Dispose();
+        _site.Dispose();
+        _stop.Dispose();
+    }
+
+    /// <summary>Starts the process unless it runs. The result is null once it listens, or else the failure.</summary>
+    private Task<CodeException?> StartAsync()
+    {
+        using var scope = _gate.EnterScope();
+        if (!IsRunning && !_stop.IsCancellationRequested)
+        {
+            var start = new TaskCompletionSource<CodeException?>(TaskCreationOptions.RunContinuationsAsynchronously);
+            _start = start;
+            _running = Task.Run(() => RunAsync(start));
+        }
+
+        return _start.Task;
+    }
+
+    private async Task RunAsync(TaskCompletionSource<CodeException?> start)
+    {
+        using var allowed = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        await using var watch = TimeProvider.System.CreateTimer(_ => CancelIfRevoked(), null, WatchInterval, WatchInterval);
+        try
+        {
+            _process = null;
+            await using var process = await _site.StartAsync(Code, BeforeStart, allowed.Token);
+            _process = process;
+            if (!await _site.ListensAsync(process, allowed.Token))
+            {
+                throw new CodeException(Failed, Report(process));
+            }
+
+            _failure = null;
+            start.SetResult(null);
+            await process.Exit.WaitAsync(allowed.Token);
+        }
+        catch (Exception e) when (e is OperationCanceledException or NoAnswerException)
+        {
+            start.TrySetResult(new CodeException(Revoked, Revoked));
+        }
+        catch (Exception e) when (e is CliException or RecordException || Refusals.IsExpected(e))
+        {
+            var cause = e as CodeException ?? new CodeException(Failed, $"the job's code cannot start: {Refusals.Line(e).TrimEnd('.')}");
+            _failure = new Failure(cause, TimeProvider.System.GetTimestamp());
+            start.TrySetResult(cause);
+        }
+
+        void CancelIfRevoked()
+        {
+            if (!IsApproved())
+            {
+                allowed.Cancel();
+            }
+        }
+    }
+
+    private void BeforeStart()
+    {
+        RequireApproved();
+        var note = RecordNote.Code(Offer.Run, Code.Hash, Store.Data, $"{_host.Data.Code.Sandbox}".ToLowerInvariant());
+        Array.ForEach(_host.Owner.OpenRecords(), record => record.Require(note));
+    }
+
+    private bool IsApproved()
+    {
+        try
+        {
+            return Store.Approvals.Find(Request) is { State: RequestState.Approved } stored
+                && stored.Terms == Code.Hash
+                && stored.Covers(Request);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Deletes the folders of old jobs on this dataset, other than those of the open ones.</summary>
+    public void Prune(IEnumerable<CodeRun> open) =>
+        Array.ForEach([.. Store.JobFolders(_host.Name).Skip(KeptJobs).Except(open.Select(run => run._folder))], CodeSite.Remove);
+
+    /// <summary>As with an installed trainer, a job continues the local tensors of the job whose result is its start.</summary>
+    private string? EarlierState()
+    {
+        string? earlier = Store.JobFolders(_host.Name).FirstOrDefault(folder => folder != _folder && HasStart(folder));
+        return earlier is null ? null : Path.Combine(earlier, CodeSite.StateName);
+
+        bool HasStart(string folder)
+        {
+            string path = Path.Combine(folder, ResultName);
+            return File.Exists(path) && File.ReadAllText(path) == $"{Code.Hash} {Offer.Terms.StartSha256}";
+        }
+    }
+
+    private string Report(CodeProcess process)
+    {
+        string path = Path.Combine(_folder, CodeStore.FailureName);
+        string heading = $"Job {Offer.Brief.Number}, code {Code.Hash}";
+        bool isStored = TryWrite(CodeStore.FailureName, string.Join('\n', process.Lines.Select(TextTable.Printable).Prepend(heading)));
+        string text = $"the job's code failed ({process.LastLine})" + (isStored ? $"; its output is on the owner's page and in {path}" : "");
+        DiagnosticSink.Report(NodeCodes.CodeFailed.Of($"{Offer.Run}", text).Within(_host.Name));
+        return text;
+    }
+
+    private bool TryWrite(string name, string text)
+    {
+        try
+        {
+            File.WriteAllText(Path.Combine(_folder, name), text);
+            return true;
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The last start's failure, with its timestamp.</summary>
+    private sealed record Failure(CodeException Cause, long Time);
+}

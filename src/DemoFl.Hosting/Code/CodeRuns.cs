@@ -1,0 +1,113 @@
+using DemoFl.Hosting.Nodes;
+using DemoFl.Node;
+using DemoFl.Node.Standby;
+using DemoFl.Node.Trainers;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>The open jobs with code at one node. A job keeps its process while others have their turns. Thread-safe.</summary>
+internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDisposable
+{
+    /// <summary>Bounds the processes and archives that a server can make a node hold.</summary>
+    private const int MaxOpen = 8;
+
+    private readonly Lock _gate = new();
+
+    /// <summary>Least recently announced first.</summary>
+    private readonly List<CodeRun> _open = [];
+    private readonly List<Task> _closing = [];
+
+    /// <summary>The job's code, which this call does not start; null if neither the job nor its dataset is for code.</summary>
+    /// <exception cref="NodeRefusedException">Only one of them is, or the code is invalid, or the policy rules it out.</exception>
+    public CodeRun? Open(JobOffer offer)
+    {
+        string? data = DataSettings.CodePathOf(host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed]);
+        if (offer.Terms.CodeSha256 is "")
+        {
+            return data is null ? null : throw Refusal("its dataset is only for jobs that bring their code; set code in the job");
+        }
+
+        if (data is null)
+        {
+            throw Holdup.NoCode.ToException(host.Name, "the job brings its own code; to review and run it, offer the data as code:PATH");
+        }
+
+        RequireEnforceable(offer);
+        using var scope = _gate.EnterScope();
+        var run = _open.Find(open => KeyOf(open.Offer) == KeyOf(offer)) ?? Create(offer, data);
+        _open.Remove(run);
+        Close((id, number) => id == $"{offer.Run}" || number == offer.Brief.Number);
+        if (_open.Count == MaxOpen)
+        {
+            Close(_open.Find(open => !open.IsRunning) ?? _open[0]);
+        }
+
+        _open.Add(run);
+        run.Prune(_open);
+        return run;
+
+        static (RunId, uint, string?, string) KeyOf(JobOffer job) => (job.Run, job.Brief.Number, job.Dataset, job.Terms.CodeSha256);
+    }
+
+    /// <summary>Ends the processes of the jobs that have ended, given by run id and job number.</summary>
+    public void Close(Func<string, uint, bool> hasEnded)
+    {
+        using var scope = _gate.EnterScope();
+        _open.FindAll(run => hasEnded($"{run.Offer.Run}", run.Offer.Brief.Number)).ForEach(Close);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Close((_, _) => true);
+        await Task.WhenAll(_closing);
+    }
+
+    private void Close(CodeRun run)
+    {
+        _open.Remove(run);
+        _closing.RemoveAll(closing => closing.IsCompleted);
+        _closing.Add(run.DisposeAsync().AsTask());
+    }
+
+    private void RequireEnforceable(JobOffer offer)
+    {
+        const string Told = "its policy has a limit that cannot be enforced on a job's code";
+        string? key = host.Owner.Policy switch
+        {
+            { Columns: not null } => "columns",
+            { DataShare: not null } => "data-share",
+            { MaxEpsilon: not null } => "max-epsilon",
+            _ => host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Dp ? "level dp" : null,
+        };
+        if (key is not null)
+        {
+            throw new Holdup(Told).ToException(host.Name, $"{Told}, {key}; offer this dataset from a node without it");
+        }
+
+        if (offer.Terms.Noise?.Unit == PrivacyUnit.Record)
+        {
+            throw Refusal("an epsilon per record cannot be enforced on a job's code");
+        }
+    }
+
+    private CodeRun Create(JobOffer offer, string data)
+    {
+        try
+        {
+            var code = new CodeArchive(offer.Code.Span);
+            return code.Hash == offer.Terms.CodeSha256
+                ? new CodeRun(host, offer, code, data, logging.CreateLogger<ExternalTrainer>())
+                : throw Refusal("the code that the server sent does not have the job's hash");
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            throw new Holdup("it cannot unpack the job's code").ToException(host.Name, Refusals.Line(e).TrimEnd('.'));
+        }
+    }
+
+    private NodeRefusedException Refusal(string reason) => new Holdup(reason).ToException(host.Name, reason);
+}

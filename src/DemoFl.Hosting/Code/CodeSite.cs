@@ -1,0 +1,203 @@
+using System.Diagnostics;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>
+/// Starts a job's code on one party's data, at a node or in a rehearsal. Its side is <c>demofl/_job_code.py</c>. One start at a time.
+/// </summary>
+/// <param name="settings">The interpreter and the sandbox.</param>
+/// <param name="data">The full path of the data.</param>
+/// <param name="folder">A folder for this job and party, which outlasts a restart.</param>
+internal sealed class CodeSite(CodeSettings settings, string data, string folder) : IDisposable
+{
+    public const string StateName = "state";
+
+    private const string SocketName = "trainer.sock";
+    private const string StartName = "start.safetensors";
+    private const string SharedMemory = "/dev/shm";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
+
+    /// <summary>Longer than <c>demofl/_supervisor.py</c> takes to end all processes.</summary>
+    private static readonly TimeSpan SupervisorGrace = TimeSpan.FromSeconds(15);
+
+    private readonly string _private = Directory.CreateTempSubdirectory("demofl.").FullName;
+
+    /// <summary>The trainer's address, which is the same after every start.</summary>
+    public string Address => $"unix:{Path.Combine(_private, SocketName)}";
+
+    /// <inheritdoc cref="Node.Trainers.ITrainerProcess.WindowFolder"/>
+    public string? WindowFolder { get; private set; }
+
+    /// <summary>The cores for training.</summary>
+    public int Threads { get; init; } = Environment.ProcessorCount;
+
+    /// <summary>Receives the output of a rehearsal, whose process ends at its first failure. Null at a node.</summary>
+    public Action<string>? Rehearsal { get; init; }
+
+    /// <summary>The path to which the code's start model is saved, or null.</summary>
+    public string? StartFile { get; init; }
+
+    /// <summary>The state folder of an earlier job whose local tensors this one continues, or null.</summary>
+    public string? EarlierState { get; init; }
+
+    private string Exchange => Path.Combine(_private, "out");
+
+    /// <summary>Tries the interpreter and the sandbox, without any code.</summary>
+    /// <exception cref="CodeException">One of them fails.</exception>
+    public async Task CheckAsync(CancellationToken cancellation) =>
+        await OpenSandboxAsync(await PythonInstallation.RequireAsync(settings.Python!, [], cancellation), cancellation);
+
+    /// <summary>Unpacks the code afresh, and starts it. The caller disposes of the process.</summary>
+    /// <param name="code">The code.</param>
+    /// <param name="starting">Called after all checks, just before the code starts. An exception prevents that.</param>
+    /// <param name="cancellation">Interrupts the checks.</param>
+    /// <exception cref="CodeException">The interpreter, the launcher or the sandbox cannot run it.</exception>
+    public async Task<CodeProcess> StartAsync(CodeArchive code, Action starting, CancellationToken cancellation)
+    {
+        if (settings.Launcher is not "" && code.Entry != CodeArchive.Script)
+        {
+            const string Reason = $"its launcher needs a script, and the job's code has no {CodeArchive.Script}";
+            throw new CodeException(Reason, Reason);
+        }
+
+        var python = await PythonInstallation.RequireAsync(settings.Python!, code.Requirements, cancellation);
+        var sandbox = await OpenSandboxAsync(python, cancellation);
+        string files = Renew(Path.Combine(folder, "code"));
+        code.Unpack(files);
+        string state = Directory.CreateDirectory(Path.Combine(folder, StateName)).FullName;
+        var variables = new Dictionary<string, string?>
+        {
+            ["DEMOFL_DATA"] = sandbox is null ? data : DataInSandbox,
+            ["DEMOFL_STATE"] = Writable(state, "/job/state"),
+            ["DEMOFL_WINDOWS"] = WindowFolder is null ? null : Writable(WindowFolder, "/job/windows"),
+            ["OMP_NUM_THREADS"] = settings.Launcher is "" ? $"{Threads}" : null,
+            ["PYTHONPATH"] = string.Join(':', python.SearchPath),
+            ["PYTHONDONTWRITEBYTECODE"] = "1",
+            ["PYTHONUNBUFFERED"] = "1",
+        };
+        List<string> words = ["-m", "demofl._job_code", Path.Combine(ReadOnly(files, "/job/code"), code.Entry)];
+        words.AddRange(Writable(Renew(Exchange), "/job/out"), $"--launcher={settings.Launcher}");
+        words.AddRange(Directory.Exists(EarlierState) ? ["--earlier", ReadOnly(EarlierState, "/job/earlier")] : []);
+        words.AddRange(Rehearsal is null ? [] : ["--rehearse"]);
+        words.AddRange(StartFile is null ? [] : ["--save-start"]);
+
+        var start = sandbox?.Command(python.Executable) ?? new ProcessStartInfo(python.Executable, ["-m", "demofl._supervisor"]);
+        start.WorkingDirectory = "/";
+        words.ForEach(start.ArgumentList.Add);
+        foreach (var (name, value) in variables.Where(variable => variable.Value is not null))
+        {
+            start.Environment[name] = value;
+        }
+
+        starting();
+        return new CodeProcess(start, sandbox is null ? SupervisorGrace : TimeSpan.Zero, Rehearsal);
+
+        string ReadOnly(string path, string target)
+        {
+            sandbox?.Show(path, target);
+            return sandbox is null ? path : target;
+        }
+
+        string Writable(string path, string target)
+        {
+            sandbox?.AddWritable(path, target);
+            return sandbox is null ? path : target;
+        }
+    }
+
+    /// <summary>Waits until the trainer listens at <see cref="Address"/>. Returns false if it has failed instead.</summary>
+    public async Task<bool> ListensAsync(CodeProcess process, CancellationToken cancellation)
+    {
+        while (!File.Exists(Path.Combine(Exchange, SocketName)))
+        {
+            if (process.Exit.IsCompleted)
+            {
+                return false;
+            }
+
+            await Task.Delay(PollInterval, cancellation);
+        }
+
+        if (StartFile is not null && !TryTake(StartName, StartFile))
+        {
+            return false;
+        }
+
+        return TryTake(SocketName, Path.Combine(_private, SocketName));
+    }
+
+    public void Dispose()
+    {
+        Remove(_private);
+        if (WindowFolder is not null)
+        {
+            Remove(WindowFolder);
+        }
+    }
+
+    /// <summary>Deletes a folder as far as possible. Links in it are not followed.</summary>
+    public static void Remove(string path)
+    {
+        try
+        {
+            Directory.Delete(path, recursive: true);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // It is gone, or the code has taken the permissions off a folder of its own.
+        }
+    }
+
+    /// <summary>A file keeps its extension, by which readers choose a format.</summary>
+    private string DataInSandbox => Directory.Exists(data) ? "/job/data" : $"/job/data{Path.GetExtension(data)}";
+
+    private async Task<Sandbox?> OpenSandboxAsync(PythonInstallation python, CancellationToken cancellation)
+    {
+        if (settings.Sandbox == SandboxKind.None)
+        {
+            return null;
+        }
+
+        var sandbox = new Sandbox(settings.Hidden);
+        Array.ForEach([data, .. settings.Folders], sandbox.HideSecretsIn);
+        sandbox.Show([.. python.Folders, .. settings.Folders]);
+        sandbox.Show(data, DataInSandbox);
+        sandbox.AddNames(_private);
+        Array.ForEach([.. settings.Devices], sandbox.AddDevice);
+        await sandbox.RequireAsync(python.Executable, cancellation);
+        if (OperatingSystem.IsLinux() && Rehearsal is null && Directory.Exists(SharedMemory) && !Directory.Exists(WindowFolder))
+        {
+            const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+            WindowFolder = Directory.CreateDirectory(Path.Combine(SharedMemory, $"demofl.{Guid.NewGuid():N}"), Private).FullName;
+        }
+
+        return sandbox;
+    }
+
+    /// <summary>Moves a file out of the code's reach before it looks at it. A link would lead the node to another socket or file.</summary>
+    private bool TryTake(string name, string target)
+    {
+        string taken = Path.Combine(_private, "taken");
+        Directory.Move(Path.Combine(Exchange, name), taken);
+        if (new FileInfo(taken) is not { LinkTarget: null, Exists: true })
+        {
+            File.Delete(taken);
+            return false;
+        }
+
+        File.Move(taken, target, overwrite: true);
+        return true;
+    }
+
+    private static string Renew(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            Directory.Delete(path, recursive: true);
+        }
+
+        return Directory.CreateDirectory(path).FullName;
+    }
+}

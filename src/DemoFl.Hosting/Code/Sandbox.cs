@@ -1,0 +1,156 @@
+using System.Diagnostics;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>Builds a command line of bubblewrap. The sandbox has the system's programs, and otherwise only the paths added here.</summary>
+internal sealed class Sandbox
+{
+    public const string Remedy = "install bubblewrap and allow it user namespaces, under systemd with the drop-in job-code.conf; "
+        + "in a restricted pod, install the code as a trainer, or set sandbox to none";
+
+    private const string Told = "its sandbox for a job's code cannot start";
+    private const string Home = "/run/home";
+
+    /// <summary>Bubblewrap takes 9,000 arguments, and each entry needs three.</summary>
+    private const int MaxArguments = 6000;
+
+    /// <summary>Without its own mount, /proc/sys would be writable for the code of a node that runs as root.</summary>
+    private const string Isolation =
+        "--unshare-all --unshare-user --uid 1000 --gid 1000 --cap-drop ALL --hostname localhost --die-with-parent --new-session "
+        + $"--proc /proc --ro-bind /proc/sys /proc/sys --dev /dev --tmpfs /dev/shm --tmpfs /tmp --tmpfs {Home} --chdir /";
+
+    private const string SystemPaths =
+        "/usr /bin /sbin /lib /lib64 /etc/alternatives /etc/ld.so.cache /etc/localtime /sys/devices/system/cpu";
+
+    private readonly List<string> _arguments = [.. Isolation.Split(' ')];
+    private readonly List<string> _shown = [];
+    private readonly HashSet<string> _hidden;
+
+    /// <param name="hidden">Paths that stay out of sight inside any folder.</param>
+    public Sandbox(IEnumerable<string> hidden)
+    {
+        _hidden = [.. hidden.Select(Links.RealPath)];
+        Show(SystemPaths.Split(' ').Where(Path.Exists));
+    }
+
+    /// <summary>The reason why bubblewrap cannot start on this machine, or null.</summary>
+    public static async Task<string?> ObstacleAsync(CancellationToken cancellation)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            return "bubblewrap needs Linux";
+        }
+
+        await using var process = new CodeProcess(new Sandbox([]).Command("/bin/true"));
+        return await process.Exit.WaitAsync(cancellation) == 0 ? null : process.LastLine;
+    }
+
+    /// <summary>Shows paths read-only, under their own names.</summary>
+    public void Show(IEnumerable<string> paths)
+    {
+        foreach (string path in paths.Select(Path.TrimEndingDirectorySeparator).Order(StringComparer.Ordinal))
+        {
+            if (!_shown.Exists(outer => path == outer || IsInside(path, outer)))
+            {
+                Show(path, path);
+                _shown.Add(path);
+            }
+        }
+    }
+
+    /// <summary>Shows a path read-only, without the hidden paths in it.</summary>
+    /// <exception cref="CodeException">They cannot be left out.</exception>
+    public void Show(string path, string target)
+    {
+        string real = Links.RealPath(path);
+        if (_hidden.Contains(real) || real == "/")
+        {
+            throw new CodeException(Told, $"the sandbox cannot show {path}, which has the node's own files; give them another folder");
+        }
+
+        if (!_hidden.Any(hidden => IsInside(hidden, real)))
+        {
+            _arguments.AddRange("--ro-bind", real, target);
+            return;
+        }
+
+        // A mount that covers a file ends when the file is replaced, so the folder is rebuilt from its other entries.
+        _arguments.AddRange("--dir", target);
+        foreach (var entry in new DirectoryInfo(real).EnumerateFileSystemInfos().Where(entry => !IsHidden(entry.FullName)))
+        {
+            if (_arguments.Count > MaxArguments)
+            {
+                throw new CodeException(Told, $"{path} has too many entries to hide the node's files among them; move those out");
+            }
+
+            if (entry.LinkTarget is { } link)
+            {
+                _arguments.AddRange("--symlink", link, Path.Combine(target, entry.Name));
+            }
+            else
+            {
+                Show(entry.FullName, Path.Combine(target, entry.Name));
+            }
+        }
+    }
+
+    /// <summary>Also hides the keys and disclosure logs that any node has left in a folder.</summary>
+    public void HideSecretsIn(string path)
+    {
+        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        var entries = Directory.Exists(path) ? Directory.EnumerateFileSystemEntries(Links.RealPath(path), "*", options) : [];
+        _hidden.UnionWith(entries.Where(entry => Path.GetExtension(entry) is ".book" or ".key" or ".sock" or ".requests"));
+    }
+
+    public void AddWritable(string folder, string target) => _arguments.AddRange("--bind", folder, target);
+
+    public void AddDevice(string path) => _arguments.AddRange("--dev-bind", path, path);
+
+    /// <summary>Names the user and the loopback address, by files that it writes into a folder.</summary>
+    public void AddNames(string folder)
+    {
+        Add("passwd", $"job:x:1000:1000::{Home}:/bin/sh\n");
+        Add("group", "job:x:1000:\n");
+        Add("hosts", "127.0.0.1 localhost\n::1 localhost\n::ffff:127.0.0.1 localhost\n");
+
+        void Add(string name, string text)
+        {
+            File.WriteAllText(Path.Combine(folder, name), text);
+            Show(Path.Combine(folder, name), $"/etc/{name}");
+        }
+    }
+
+    /// <summary>Bubblewrap's own environment can be read inside, so it has none of the node's either.</summary>
+    public ProcessStartInfo Command(string program)
+    {
+        var start = new ProcessStartInfo(CodeProcess.Find("bwrap"), [.. _arguments, "--remount-ro", "/", "--", program]);
+        start.Environment.Clear();
+        start.Environment["PATH"] = $"{Path.GetDirectoryName(program)}:/usr/local/bin:/usr/bin:/bin";
+        start.Environment["HOME"] = Home;
+        start.Environment["USER"] = "job";
+        start.Environment["LANG"] = "C.UTF-8";
+        return start;
+    }
+
+    /// <summary>Starts the interpreter once, so that a fault of the sandbox is not taken for one of the code.</summary>
+    /// <exception cref="CodeException">It does not start.</exception>
+    public async Task RequireAsync(string python, CancellationToken cancellation)
+    {
+        var start = Command(python);
+        start.ArgumentList.Add("-cpass");
+        await using var process = new CodeProcess(start);
+        if (await process.Exit.WaitAsync(cancellation) != 0)
+        {
+            bool isGeneral = await ObstacleAsync(cancellation) is not null;
+            string remedy = isGeneral ? Remedy : "correct --sandbox-folder or --sandbox-device";
+            throw new CodeException(Told, $"the sandbox cannot start ({process.LastLine}); {remedy}");
+        }
+    }
+
+    private static bool IsInside(string path, string folder) => path.StartsWith($"{folder}/", StringComparison.Ordinal);
+
+    /// <summary>The companions of a hidden file, such as a log's questions or an editor's backup, begin with its name.</summary>
+    private bool IsHidden(string path) =>
+        _hidden.Contains(path) || _hidden.Any(hidden => Path.HasExtension(hidden) && path.StartsWith(hidden, StringComparison.Ordinal));
+}

@@ -1,0 +1,49 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Protocol;
+using DemoFl.Relay;
+using DemoFl.Storage;
+using DemoFl.Tables;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The job key <c>code</c>: a folder of training code, which nodes run if their owners approve it.</summary>
+internal static class CodeKey
+{
+    public const string Key = "code";
+
+    public static readonly JobSetting<string> Setting = JobSetting.Text(
+        Key,
+        QueryKey.None,
+        "none, FOLDER",
+        "a folder with the script train.py or with trainer.py, which each node runs once its owner has approved it",
+        text => (HomePath.Expand(text), text)
+    );
+
+    public static readonly JobVariant Variant = new(Key, Key, IsSetIn, $"model={TrainingPlan.ExternalModel} evaluate=false");
+
+    public static readonly JobContradiction Rule = new(
+        [Key, "model", "epsilon", "unit"],
+        "code requires model external, and with epsilon unit owner",
+        Objection
+    );
+
+    public static bool IsSetIn(IReadOnlyDictionary<string, string> texts) => JobInput.NamedBy(texts).Any(n => n.Input == JobInput.Code);
+
+    /// <summary>Reads the job's code; null if it has none.</summary>
+    public static CodeArchive? Of(JobValues values) => IsSetIn(values.Texts) ? CodeArchive.Load(values.Get(Setting)) : null;
+
+    public static Job Apply(Job job, JobValues values) =>
+        Of(values) is { } code
+            ? job with { Text = $"{job.Text} code-sha256={code.Hash}", Description = job.Description with { Code = code } }
+            : job;
+
+    private static string? Objection(JobValues values) =>
+        values switch
+        {
+            _ when !IsSetIn(values.Texts) => null,
+            { Model: not TrainingPlan.ExternalModel } => "code is set, and defines the model. Leave model out.",
+            { IsPrivate: true, Unit: PrivacyUnit.Record } =>
+                "code is set, and no node can check that it clips each record's gradient. Set unit to owner, or leave epsilon out.",
+            _ => null,
+        };
+}

@@ -1,0 +1,17 @@
+namespace DemoFl.Node.Trainers;
+
+/// <summary>The process behind an <see cref="ExternalTrainer"/>, if the node itself starts it.</summary>
+internal interface ITrainerProcess
+{
+    /// <summary>A folder in memory for the windows of a <see cref="SharedExchange"/>; null if the process can see the node's.</summary>
+    string? WindowFolder { get; }
+
+    /// <summary>Waits until the process serves, and starts it again if it has ended.</summary>
+    /// <exception cref="TrainerException">It does not start.</exception>
+    /// <exception cref="Learning.NoAnswerException">The owner no longer allows it.</exception>
+    Task RequireRunningAsync(CancellationToken cancellation);
+
+    /// <summary>Shows the owner the output of a failed call.</summary>
+    /// <exception cref="Learning.NoAnswerException">The owner has ended the process.</exception>
+    Task ReportFailureAsync();
+}

@@ -1,0 +1,58 @@
+"""Prints the folders that this interpreter needs in a sandbox, and which of the requirements in the arguments it does not meet."""
+
+from __future__ import annotations
+
+import importlib.metadata
+import json
+import operator
+import os
+import re
+import site
+import sys
+from typing import Any, Dict, List
+
+_COMPARISONS = {"==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
+
+
+def satisfies(version: str, bounds: str) -> bool:
+    """Compares only the release numbers, so that 2.6.0+cpu counts as 2.6."""
+    own = _release(version)
+    for sign, bound in re.findall(r"([<>=!~]+) *([\d.]+)", bounds):
+        wanted = _release(bound)
+        left, right = own + [0] * len(wanted), wanted + [0] * len(own)
+        if sign == "~=" and left[:len(wanted) - 1] != wanted[:-1]:
+            return False
+        if not _COMPARISONS.get(sign, operator.ge)(left, right):
+            return False
+    return True
+
+
+def _release(version: str) -> List[int]:
+    return [int(number) for number in re.split(r"[^\d.]", version)[0].split(".") if number]
+
+
+def _is_met(requirement: str, folders: List[str]) -> bool:
+    name = re.split(r"[ <>=!~]", requirement)[0]
+    found = next(iter(importlib.metadata.distributions(name=name, path=folders)), None)
+    return requirement == "demofl" or (found is not None and satisfies(found.version, requirement[len(name):]))
+
+
+def describe(requirements: List[str]) -> Dict[str, Any]:
+    """Leaves out the rest of ``sys.path``, which may have the owner's working folders."""
+    package = os.path.dirname(os.path.abspath(__file__))
+    own = [site.getusersitepackages()] if site.ENABLE_USER_SITE else []
+    sites = [*own, *site.getsitepackages()]
+    search = own if os.path.dirname(package) in sites else [os.path.dirname(package), *own]
+    needed = [sys.prefix, sys.base_prefix, sys.executable, package, *sites]
+    return {
+        "executable": sys.executable,
+        "folders": sorted({form for path in needed if os.path.exists(path) for form in (path, os.path.realpath(path))} - {"/"}),
+        "searchPath": search,
+        "missing": [index for index, requirement in enumerate(requirements) if not _is_met(requirement, sites)],
+    }
+
+
+if __name__ == "__main__":
+    if sys.platform == "win32":
+        sys.exit("Python lacks Unix sockets on Windows; use WSL")
+    print(json.dumps(describe(sys.argv[1:])))

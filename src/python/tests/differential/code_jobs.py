@@ -1,0 +1,179 @@
+"""Jobs that bring their code, on a real service, beside the same script installed by hand."""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import json
+import os
+import re
+import socket
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from typing import Any, Callable, Dict, List
+
+import numpy as np
+
+import demofl
+
+PROGRAM = ["dotnet", os.path.abspath(os.environ["DEMOFL"])]
+TUTORIAL = Path(__file__).resolve().parents[4] / "docs" / "start" / "tutorial-code.md"
+SITES = ["north", "east", "south"]
+SCRIPT = """
+import os, pathlib, time, torch, demofl
+torch.manual_seed(int(open(os.environ["DEMOFL_DATA"]).read()))
+x, y = torch.randn(64, 1000), torch.randn(64, 1)
+torch.manual_seed(0)
+model = torch.nn.Sequential(torch.nn.Linear(1000, 1000), torch.nn.Tanh(), torch.nn.Linear(1000, 1))
+optimizer = torch.optim.SGD(model.parameters(), 0.01)
+loss = lambda: (model(x) - y).square().mean()
+evaluate = lambda: {"examples": 64, "loss": loss().item()}
+for round in demofl.client.rounds(model, local="2.*", per_rank=False, evaluate=evaluate):
+    if round.plan.index == round.plan.config.get("pause"):
+        pathlib.Path(os.environ["DEMOFL_STATE"], "paused").touch()
+        time.sleep(1)
+    if round.plan.index == round.plan.config.get("crash") and not os.path.exists(mark := os.environ["DEMOFL_STATE"] + "/crashed"):
+        pathlib.Path(mark).touch()
+        os.kill(os.getppid(), 9)
+    optimizer.zero_grad()
+    loss().backward()
+    optimizer.step()
+    round.report(64)
+"""
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+def until(condition: Callable[[], Any]) -> None:
+    deadline = time.monotonic() + 90
+    while not condition():
+        assert time.monotonic() < deadline, "timed out"
+        time.sleep(0.1)
+
+
+def tutorial() -> None:
+    Path("bin").mkdir()
+    for name, command in {"demofl": " ".join(PROGRAM), "python3": sys.executable}.items():
+        Path("bin", name).write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+        Path("bin", name).chmod(0o700)
+    script, quotes = "PATH=$PWD/bin:$PATH\ntrap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n", []
+    for language, text in re.findall(r"^```(\w+)\n(.*?)^```", TUTORIAL.read_text(), re.M | re.S):
+        if language == "text":
+            quotes.append(text)
+        else:
+            script += text if language == "sh" else f"cat > {text.split()[1]} <<'EOF'\n{text}EOF\n"
+    with open("tutorial.log", "w") as log:
+        subprocess.run(["timeout", "200", "bash", "-ec", script.replace("7070", str(free_port()))], stdout=log, stderr=log, check=True)
+    assert all(quote in Path("tutorial.log").read_text() for quote in quotes)
+    assert Path("job-2/code/train.py").read_text() == Path("lesions/train.py").read_text()
+    subprocess.run(["sha256sum", "--check", "code.sha256"], cwd="job-2", check=True)
+    print("the tutorial runs as typed")
+
+
+class Consortium(contextlib.ExitStack):
+    """Each site offers its data twice: as ``sent`` to a job's code, and as ``installed`` through its own trainer."""
+
+    def open(self) -> None:
+        Path("code").mkdir()
+        Path("code/train.py").write_text(SCRIPT)
+        Path("own.py").write_text("import demofl\ntrainer = demofl.client.Script('code/train.py')")
+        port = free_port()
+        self.address = f"http://127.0.0.1:{port}"
+        self.nodes: Dict[str, subprocess.Popen] = {}
+        self.start("server", [*PROGRAM, "server", "--service", f"--port={port}", "--admin-token-file=token"])
+        for seed, site in enumerate(SITES, 1):
+            Path(f"{site}.txt").write_text(str(seed))
+            self.start(site, [sys.executable, "-m", "demofl", "own.py", f"--listen=unix:{site}.sock"])
+            self.start_node(site)
+        until(lambda: all(Path(f"{site}.sock").exists() for site in SITES) and Path("token").exists())
+        self.service = demofl.connect(self.address, token_file="token")
+        first = self.submit("sent", start=None, sample_data="north.txt", rounds=1)
+        for site in SITES:
+            until(lambda: subprocess.run([*PROGRAM, "approve", "1", f"--keys={site}"], capture_output=True).returncode == 0)
+        first.wait(folder="first", progress=False, timeout=120)
+
+    def start(self, name: str, command: List[str]) -> subprocess.Popen:
+        with open(f"{name}.log", "a") as log:
+            process = subprocess.Popen(command, stdout=log, stderr=log, env={**os.environ, "DEMOFL_DATA": f"{name}.txt"})
+        self.enter_context(process)
+        self.callback(process.terminate)
+        return process
+
+    def start_node(self, site: str, *options: str) -> None:
+        if site in self.nodes:
+            self.nodes[site].kill()
+            self.nodes[site].wait()
+        self.nodes[site] = self.start(site, [
+            *PROGRAM, "node", f"--server={self.address}", f"--name={site}", f"--keys={site}", "--stay", "--threads=1", *options,
+            f"--dataset=sent=code:{site}.txt", f"--dataset=installed=trainer:unix:{site}.sock", f"--code-python={sys.executable}"])
+
+    def submit(self, dataset: str, **keys: Any) -> demofl.RemoteJob:
+        usual = {"code": "code" if dataset == "sent" else None, "start": "first/inputs/start.safetensors", "rounds": 6}
+        return self.service.submit({**usual, **keys}, dataset=dataset, parties=3, heartbeat="10s", election_window="50ms")
+
+
+def result_of(job: demofl.RemoteJob) -> Any:
+    return job.wait(folder=f"job-{job.number}", progress=False, timeout=120)
+
+
+def compare(title: str, job: demofl.RemoteJob, expected: Any) -> None:
+    result = result_of(job)
+    difference = max(np.abs(result.model[name] - values).max() for name, values in expected.model.items())
+    print(f"{title}: the models differ by {difference:.1e}", flush=True)
+    assert difference < 1e-6
+
+
+def results() -> None:
+    with Consortium() as sites:
+        sites.open()
+        installed, sent = sites.submit("installed"), sites.submit("sent")
+        expected = result_of(installed)
+        compare("sent", sent, expected)
+        continued = result_of(sites.submit("installed", start=f"job-{installed.number}/model.safetensors"))
+        compare("continued from its result", sites.submit("sent", start=f"job-{sent.number}/model.safetensors"), continued)
+        compare("after a crash", sites.submit("sent", config={"crash": 3}), expected)
+        job = sites.submit("sent", config={"pause": 4})
+        until(lambda: list(Path("north").glob("**/paused")))
+        sites.start_node("north")
+        compare("with a killed node", job, expected)
+        sites.start_node("north", "--code-launcher=torchrun --standalone --nproc-per-node 2")
+        compare("with two ranks", sites.submit("sent"), expected)
+
+
+def times() -> None:
+    with Consortium() as sites:
+        sites.open()
+        seconds: Dict[str, List[float]] = {"installed": [], "sent": []}
+        for dataset in ["installed", "sent", "sent", "installed"]:
+            rounds = result_of(sites.submit(dataset, rounds=50)).report["rounds"]
+            seconds[dataset] += [row["seconds"] for row in rounds[10:]]
+        medians = {dataset: statistics.median(values) for dataset, values in seconds.items()}
+        print(f"median seconds of a round: {json.dumps(medians)}")
+        assert medians["sent"] <= 1.1 * medians["installed"]
+
+
+def main() -> None:
+    checks = {check.__name__: check for check in (tutorial, results, times)}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("check", nargs="?", choices=list(checks), help="default: all")
+    chosen = parser.parse_args().check
+    for name in [chosen] if chosen else checks:
+        with tempfile.TemporaryDirectory() as folder:
+            os.chdir(folder)
+            try:
+                checks[name]()
+            except BaseException:
+                for log in Path().glob("*.log"):
+                    print(f"{log}:\n{log.read_text()[-2500:]}")
+                raise
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,63 @@
+using DemoFl.Hosting.Code;
+using DemoFl.Storage;
+
+namespace DemoFl.Cli.Tests.Code;
+
+/// <summary>The base of tests that write a job's code.</summary>
+public abstract class CodeFolderTests : FolderTests
+{
+    /// <summary>Starts a process in a session of its own, which has the test's mark in its command line.</summary>
+    private protected string Daemon =>
+        $"import subprocess; subprocess.Popen(['{Mark}', '120'], executable='sleep', start_new_session=True)\n";
+
+    private string Mark { get; } = $"daemon-{Guid.NewGuid():N}";
+
+    /// <summary>An interpreter that counts its starts in the file <c>starts</c>.</summary>
+    private protected CodeSettings Settings => field ??= new() { Python = WritePython() };
+
+    private protected string Write(string name, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(Folder[name])!);
+        return Folder.Write(name, text);
+    }
+
+    private protected CodeArchive Pack(string trainer)
+    {
+        Write("code/trainer.py", trainer);
+        return CodeArchive.Load(Folder["code"]);
+    }
+
+    private protected async Task UntilDaemonsAsync(int count)
+    {
+        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (Directory.GetDirectories("/proc").Count(IsDaemon) != count)
+        {
+            await pace.WaitForNextTickAsync(late.Token);
+        }
+    }
+
+    private bool IsDaemon(string process)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(process, "cmdline")).StartsWith(Mark, StringComparison.Ordinal);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private string WritePython()
+    {
+        string command = $"PYTHONPATH='{Interpreter.Package}' exec {Interpreter.Path} -B \"$@\"";
+        string path = Write("python", $"#!/bin/sh\necho >> '{Folder["starts"]}'\n{command}\n");
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+
+        return path;
+    }
+}

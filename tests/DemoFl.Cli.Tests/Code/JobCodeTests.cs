@@ -1,0 +1,167 @@
+using DemoFl.Cli.OwnerPage;
+using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Hosting.Code;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Node.Owner;
+using DemoFl.Node.Standby;
+using Microsoft.Extensions.Logging.Abstractions;
+using HoldKind = DemoFl.V1.HoldKind;
+
+namespace DemoFl.Cli.Tests.Code;
+
+/// <summary>Nodes that stay, and jobs that bring their code.</summary>
+public sealed class JobCodeTests : CodeFolderTests
+{
+    private const string Trainer = """
+        import os, demofl
+        class trainer:
+            def describe(self, job): return {"w": (1,)}
+            def train(self, parameters, plan):
+                return demofl.Update({"w": parameters["w"] + int(open(os.environ["DEMOFL_DATA"]).read())}, 1)
+        """;
+
+    private NodeHost _alice = null!;
+
+    private ShownRequest[] Requests => ShownRequest.In(Folder["state"], new ApprovalPlaces(Folder["state"]).All());
+
+    [SandboxFact]
+    public async Task Job_Approved_TrainsWithTheLoggedCodeAndEndsItsProcesses()
+    {
+        var code = Pack(Daemon + Trainer);
+        await using var federation = await StandingFederation.StartAsync(Folder);
+        Array.ForEach(StandingFederation.Names, name => Start(federation, name));
+        var job = RunAsync(federation, 1);
+        await federation.UntilAsync(presence => presence.HoldsOf(1).Count() == 3);
+        Assert.False(File.Exists(Folder["starts"]));
+
+        // The stored copies serve only the review.
+        Array.ForEach(Directory.GetFiles(Folder["state"], code.Hash, SearchOption.AllDirectories), copy => File.AppendAllText(copy, "x"));
+        Assert.Contains("damaged", CodeReview.Of(Requests[0])[0].Heading, StringComparison.Ordinal);
+        Array.ForEach(Requests, request => request.Approve());
+
+        byte[] model = await File.ReadAllBytesAsync(Path.Combine((await job)!, "model.safetensors"));
+        Assert.Equal(2 * (5 + 3 + 5) / 3.0, BitConverter.ToSingle(model.AsSpan(^4)), 1e-5);
+        await UntilDaemonsAsync(0);
+        var (log, _) = await NodeLogCommand.Create().RunAsync("--state", Folder["state"], "--name", "alice");
+        Assert.Contains($"started the code {code.Hash}", log, StringComparison.Ordinal);
+    }
+
+    [SandboxFact]
+    public async Task Approval_OfOneVersion_CoversNoChangedByteAndEndsTheCodeIfRevoked()
+    {
+        Pack($"{Daemon}{Trainer}#1");
+        await using var federation = await StandingFederation.StartAsync(Folder);
+        Start(federation, "alice");
+        var job = RunAsync(federation, 1);
+        await federation.HoldAsync(1, HoldKind.Approval);
+        var approved = Assert.Single(Requests).Approve()!;
+        await UntilDaemonsAsync(1);
+        federation.Suspend();
+        await job;
+
+        Pack($"{Daemon}{Trainer}#2");
+        await HoldAsync(federation, 2, HoldKind.Approval);
+        Assert.Single(await File.ReadAllLinesAsync(Folder["starts"]));
+        var (shown, _) = await ApproveCommand.Create().RunAsync($"{Requests[1].Number}", "--show", "--state", Folder["state"]);
+        Assert.Matches(@"(?m)^  - .*#1\n(.*\n)?  \+ .*#2$", shown);
+
+        await UntilDaemonsAsync(1);
+        approved.Revoke();
+        await UntilDaemonsAsync(0);
+    }
+
+    [SandboxFact]
+    public async Task Job_ThatCannotStart_TellsTheServerOnlyTheCategory()
+    {
+        await using var federation = await StandingFederation.StartAsync(Folder);
+        Start(federation, "alice");
+        Pack("raise KeyError('patient 7')");
+        Assert.Equal("the job's code failed there; its owner has the details", await RefusalAsync(1));
+        Assert.Contains("KeyError: 'patient 7'", CodePanel.Of(_alice)[0].Entries[0].Lines);
+
+        Write("code/requirements.txt", "numpy>=1.2,<99\nnumpy<1  # too old\nabsent-package\n");
+        Assert.Equal("its Python lacks numpy<1; absent-package", await RefusalAsync(2));
+
+        async Task<string> RefusalAsync(uint number)
+        {
+            await HoldAsync(federation, number, HoldKind.Approval);
+            Requests[^1].Approve();
+            return await HoldAsync(federation, number, HoldKind.Refused);
+        }
+    }
+
+    [Theory]
+    [InlineData("table", "has not opted in")]
+    [InlineData("columns", "cannot be enforced")]
+    [InlineData("share", "cannot be enforced")]
+    [InlineData("epsilon", "cannot be enforced")]
+    public async Task Job_NodeThatRulesCodeOut_SitsOutWithoutARequestOrAProcess(string obstacle, string words)
+    {
+        Pack(Trainer);
+        await using var federation = await StandingFederation.StartAsync(Folder);
+        var policy = new OwnerPolicy
+        {
+            Columns = obstacle == "columns" ? ["x"] : null,
+            DataShare = obstacle == "share" ? 0.5 : null,
+            MaxEpsilon = obstacle == "epsilon" ? 1 : null,
+        };
+        Start(federation, "alice", policy, obstacle == "table" ? Write("t.csv", "x,y\n1,2\n") : null);
+
+        Assert.Contains(words, await HoldAsync(federation, 1, HoldKind.Refused), StringComparison.Ordinal);
+        Assert.Empty(Requests);
+        Assert.False(File.Exists(Folder["starts"]));
+    }
+
+    [UnixFact]
+    public async Task Approval_OtherBytesUnderItsHashOrAnotherSandbox_DoesNotHold()
+    {
+        var code = Pack("#1");
+        var terms = new JobTerms("external", default, 0, new ParameterLayout([new TensorShape("w", [1])]), default, 3, 3);
+        var offer = new JobOffer(default, terms with { CodeSha256 = code.Hash }, new V1.JobBrief(), default) { Code = code.Bytes };
+        using var owner = new DataOwner(null, Folder["state"]);
+        var host = new NodeHost([], "alice", owner, DataOf($"code:{Folder["code"]}"), null!, null!);
+        await using var runs = new CodeRuns(host, NullLoggerFactory.Instance);
+
+        Assert.Throws<NodeRefusedException>(() => runs.Open(offer with { Code = Pack("#2").Bytes }));
+        var run = runs.Open(offer)!;
+        Assert.Throws<NodeRefusedException>(() => new JobConsent(host, "alice").RequireCode(run));
+        Requests[0].Approve();
+        run.RequireApproved();
+
+        var open = host with { Data = host.Data with { Code = Settings with { Sandbox = SandboxKind.None } } };
+        await using var unconfined = new CodeRuns(open, NullLoggerFactory.Instance);
+        Assert.Throws<NoAnswerException>(unconfined.Open(offer)!.RequireApproved);
+    }
+
+    private DataSettings DataOf(string spec) => new(new Dictionary<string, string> { [""] = spec }, new(), 1) { Code = Settings };
+
+    private void Start(StandingFederation federation, string name, OwnerPolicy? policy = null, string? spec = null)
+    {
+        var data = DataOf(spec ?? $"code:{Write($"{name}.txt", $"{name.Length}")}");
+        _ = federation.Start(name, WithData, policy);
+
+        NodeHost WithData(NodeHost host)
+        {
+            _alice ??= host with { Data = data };
+            return host with { Data = data };
+        }
+    }
+
+    private Task<string?> RunAsync(StandingFederation federation, uint number)
+    {
+        var header = """{"w":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}"""u8;
+        string start = Folder.Write("start.safetensors", [.. BitConverter.GetBytes((long)header.Length), .. header, 0, 0, 0, 0]);
+        return federation.RunAsync(number, $"schema=none code={Folder["code"]} start={start} rounds=2");
+    }
+
+    private async Task<string> HoldAsync(StandingFederation federation, uint number, HoldKind kind)
+    {
+        var job = RunAsync(federation, number);
+        string reason = await federation.HoldAsync(number, kind);
+        federation.Suspend();
+        await job;
+        return reason;
+    }
+}

@@ -1,0 +1,13 @@
+using DemoFl.Hosting.Code;
+
+namespace DemoFl.Cli.Tests.Code;
+
+/// <summary>A test that starts a job's code; skipped, with the reason, where bubblewrap or Python cannot.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class SandboxFactAttribute : FactAttribute
+{
+    private static readonly string? Obstacle = Task.Run(() => Sandbox.ObstacleAsync(default)).GetAwaiter().GetResult();
+
+    public SandboxFactAttribute() =>
+        Skip = Obstacle is null ? new PythonFactAttribute("grpc", "google.protobuf", "numpy").Skip : $"Needs bubblewrap: {Obstacle}.";
+}

@@ -1,0 +1,39 @@
+using static DemoFl.Cli.Tests.Errors.Bad;
+
+namespace DemoFl.Cli.Tests.Errors;
+
+/// <summary>Rows of the error table about a job's own code.</summary>
+internal static class CasesOfCode
+{
+    public static readonly Dictionary<string, Func<TemporaryFolder, string[]>> All = new(StringComparer.Ordinal)
+    {
+        ["There is no folder {folder}. Set code to the folder of the training code."] = f =>
+            Submit(f, f["absent"]),
+        ["The code has neither train.py nor trainer.py. Give its main file one of these names."] = f =>
+            Submit(f, f.Path),
+        ["The code is neither a folder nor an intact archive of one. Set code to the folder of the training code."] = f =>
+            Submit(f, f.Write("train.py", "pass")),
+        ["The code has more than 1 MiB, {n} files or {n} lines. List data and results in its .gitignore."] = f =>
+            Submit(f, CodeWith(f, "rows.csv", new string('\n', 50_000))),
+        ["The code's file '{name}' {flaw}. Change it, move it out of the folder, or list it in .gitignore."] = f =>
+            Submit(f, CodeWith(f, "model.pkl")),
+        ["The code cannot write the start model: {reason}."] = f =>
+            [.. Submit(f, CodeWith(f, "train.py")), "--sandbox=none", "--code-python", f["absent"]],
+        ["--sample-data lets a job's code write the start model. Set code in the job, and leave start out."] = f =>
+            Submit(f, "none"),
+        ["{option} applies to a job's code, and needs {setting}. Leave it out."] = f =>
+            [.. NodeLine(f), "--sandbox=none"],
+        ["Data for a job's code needs `demofl node` with --code-python, and without --count or --parts."] = f =>
+            [.. NodeLine(f), $"--dataset=a=code:{f.Path}"],
+        ["There is no {path}. Name the file or folder that the job's code reads."] = f =>
+            [.. NodeLine(f), $"--dataset=a=code:{f["absent"]}", "--code-python=python3"],
+        ["code is set, so each party needs data and no trainer. Use `demofl run` with --party PATH for each."] = f =>
+            ["run", "--set=code=a", "--folder", f["run"]],
+    };
+
+    /// <summary>Each case fails before the command connects.</summary>
+    private static string[] Submit(TemporaryFolder f, string code) =>
+        ["job", "submit", "--server=http://127.0.0.1:0", $"--set=code={code}", "--sample-data", f.Path];
+
+    private static string CodeWith(TemporaryFolder f, string name, string text = "") => Path.GetDirectoryName(f.Write(name, text))!;
+}

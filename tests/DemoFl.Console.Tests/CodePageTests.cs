@@ -1,0 +1,45 @@
+using Microsoft.Playwright;
+using static DemoFl.Tests.WatchedPage;
+
+namespace DemoFl.Console.Tests;
+
+/// <summary>A steward reads a job's code. Nothing is approved, so nothing runs.</summary>
+[Collection(ChromiumCollection.Name)]
+public sealed class CodePageTests(Chromium chromium)
+{
+    private const string Markup = "</pre><i>x</i><img src=x onerror=alert(1)>";
+    private const string Name = "<img src=x onerror=alert(2)>.py";
+
+    [BrowserFact]
+    public async Task Request_MarkupInCodeAndNames_StaysText()
+    {
+        using var sites = new TrialSites();
+        Directory.CreateDirectory(sites.Folder["code"]);
+        sites.Folder.Write("code/train.py", $"# {Markup}\u202E\npass{new string(' ', 500)}; print(1)");
+        sites.Folder.Write($"code/{Name}", "");
+        byte[] header = [.. """{"w":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}"""u8];
+        sites.Folder.Write("start.safetensors", [.. BitConverter.GetBytes((long)header.Length), .. header, 0, 0, 0, 0]);
+        var server = sites.Start("server --port 0 --folder run --set code=code --set start=start.safetensors");
+        var address = (await TrialSites.EventAsync(server, "listening"))["address"];
+        var node = sites.Start($"node --server {address} --data code:start.safetensors --code-python python3 --page 0");
+        var page = new Uri($"{(await TrialSites.EventAsync(node, "page"))["address"]}");
+        var key = System.Text.Json.Nodes.JsonNode.Parse(await sites.RunAsync("node steward maria"))!["key"];
+
+        await using var steward = await chromium.OpenAsync(page);
+        steward.Expected = "status of 40";
+        await steward.Page.GetByLabel("Your sign-in key").FillAsync($"{key}");
+        await steward.Page.Keyboard.PressAsync("Enter");
+        await steward.Page.Locator("#list a").ClickAsync();
+        await CountsAsync(steward.Page.Locator("#code pre"), 2);
+
+        string shown = await steward.Page.Locator("#code").InnerTextAsync();
+        Assert.Contains($"{Markup}<U+202E>", shown, StringComparison.Ordinal);
+        Assert.Contains(Name, shown, StringComparison.Ordinal);
+        Assert.Equal(0, await steward.Page.Locator("i, [onerror]").CountAsync());
+        Assert.True(await steward.Page.Locator("#code pre").Last.EvaluateAsync<bool>("pre => pre.scrollWidth <= pre.clientWidth"));
+        if (Environment.GetEnvironmentVariable("DEMOFL_SCREENSHOTS") is { } folder)
+        {
+            await steward.Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(folder, "code.png"), FullPage = true });
+        }
+    }
+}
