@@ -27,6 +27,7 @@ nav:
       - start/quickstart.md
       - start/tutorial-pytorch.md
       - start/tutorial-hospitals.md
+      - start/tutorial-code.md
       - start/tutorial-study.md
       - start/tutorial-federation.md
   - Concepts:
@@ -103,5 +104,6 @@ nav:
       - develop/compatibility.md
       - develop/formats.md
       - develop/trainers.md
+      - develop/job-code.md
       - develop/extending.md
       - develop/testing.md

@@ -43,7 +43,8 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         Store = new CodeStore(host.Owner.State, data);
         Request = CodeRequest.Of(code, offer.Brief, host.Data.Code.Sandbox);
         _folder = Path.Combine(Store.JobsOf(host.Name), $"{offer.Run}-{code.Hash}");
-        _site = new CodeSite(host.Data.CodeFor(host.Owner), data, _folder) { Threads = host.Data.Threads, EarlierState = EarlierState() };
+        _site = new CodeSite(host.Data.CodeFor(host.Owner), data, _folder) { Threads = host.Data.Threads };
+        _site.EarlierState = StateOf(offer.Terms.StartSha256);
         Trainer = new ExternalTrainer(host.Name, TrainerAddress.Parse(_site.Address), logger, host.Clock) { Process = this };
     }
 
@@ -103,6 +104,22 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         }
     }
 
+    public async Task UseModelAsync(string sha256, CancellationToken cancellation)
+    {
+        if (sha256 == Offer.Terms.StartSha256)
+        {
+            return;
+        }
+
+        await RequireRunningAsync(cancellation);
+        if (StateOf(sha256) is var state && state != _site.EarlierState)
+        {
+            _site.EarlierState = state;
+            await _process!.DisposeAsync();
+            await RequireRunningAsync(cancellation);
+        }
+    }
+
     public async Task ReportFailureAsync()
     {
         RequireApproved();
@@ -155,6 +172,12 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         try
         {
             _process = null;
+            if (!Offer.Terms.HasWeights)
+            {
+                // A job that trains nothing may have borrowed another model's state.
+                CodeSite.Remove(Path.Combine(_folder, CodeSite.StateName));
+            }
+
             await using var process = await _site.StartAsync(Code, BeforeStart, allowed.Token);
             _process = process;
             if (!await _site.ListensAsync(process, allowed.Token))
@@ -212,15 +235,16 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         Array.ForEach([.. Store.JobFolders(_host.Name).Skip(KeptJobs).Except(open.Select(run => run._folder))], CodeSite.Remove);
 
     /// <summary>As with an installed trainer, a job continues the local tensors of the job whose result is its start.</summary>
-    private string? EarlierState()
+    private string? StateOf(string model)
     {
         string? earlier = Store.JobFolders(_host.Name).FirstOrDefault(folder => folder != _folder && HasStart(folder));
-        return earlier is null ? null : Path.Combine(earlier, CodeSite.StateName);
+        string? state = earlier is null ? null : Path.Combine(earlier, CodeSite.StateName);
+        return Directory.Exists(state) && Directory.EnumerateFileSystemEntries(state).Any() ? state : null;
 
         bool HasStart(string folder)
         {
             string path = Path.Combine(folder, ResultName);
-            return File.Exists(path) && File.ReadAllText(path) == $"{Code.Hash} {Offer.Terms.StartSha256}";
+            return File.Exists(path) && File.ReadAllText(path) == $"{Code.Hash} {model}";
         }
     }
 

@@ -50,7 +50,8 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
         run.Prune(_open);
         return run;
 
-        static (RunId, uint, string?, string) KeyOf(JobOffer job) => (job.Run, job.Brief.Number, job.Dataset, job.Terms.CodeSha256);
+        static (RunId, uint, string?, string, string) KeyOf(JobOffer job) =>
+            (job.Run, job.Brief.Number, job.Dataset, job.Terms.CodeSha256, job.Terms.StartSha256);
     }
 
     /// <summary>Ends the processes of the jobs that have ended, given by run id and job number.</summary>

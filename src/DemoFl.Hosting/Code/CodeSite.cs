@@ -40,7 +40,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     public string? StartFile { get; init; }
 
     /// <summary>The state folder of an earlier job whose local tensors this one continues, or null.</summary>
-    public string? EarlierState { get; init; }
+    public string? EarlierState { get; set; }
 
     private string Exchange => Path.Combine(_private, "out");
 

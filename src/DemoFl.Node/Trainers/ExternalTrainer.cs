@@ -93,6 +93,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <inheritdoc/>
     public async Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation)
     {
+        await (Process?.UseModelAsync(job.StartSha256, cancellation) ?? Task.CompletedTask);
         if (job.Noise is { Plan: null })
         {
             return "the federation trains a built-in model with differential privacy, for which this node must clip the gradient of each row itself; start it with --data instead of --trainer";

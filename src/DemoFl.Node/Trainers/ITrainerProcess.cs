@@ -11,6 +11,10 @@ internal interface ITrainerProcess
     /// <exception cref="Learning.NoAnswerException">The owner no longer allows it.</exception>
     Task RequireRunningAsync(CancellationToken cancellation);
 
+    /// <summary>Gives the process the local tensors of a model other than the job's start, as an evaluation needs them.</summary>
+    /// <inheritdoc cref="RequireRunningAsync" path="/exception"/>
+    Task UseModelAsync(string sha256, CancellationToken cancellation);
+
     /// <summary>Shows the owner the output of a failed call.</summary>
     /// <exception cref="Learning.NoAnswerException">The owner has ended the process.</exception>
     Task ReportFailureAsync();

@@ -49,7 +49,8 @@ def _serve(arguments: argparse.Namespace, host: Host, socket: Path) -> None:
     if arguments.rehearse:
         host.offer(trainer, arguments.entry.name)
     else:
-        host.enter_context(start(host.adopt(trainer), f"unix:{socket}", trust_users=True))
+        expected = ["local-tensors-reset"] if arguments.earlier else []  # the node has matched the tensors to the model
+        host.enter_context(start(host.adopt(trainer), f"unix:{socket}", trust_users=True, ignore_warnings=expected))
     if supports(trainer, KeepsState):
         trainer.keep_state(str(state / "demofl-local.pt"), True)
     if arguments.save_start:

@@ -19,11 +19,11 @@ internal static class CodeKey
         text => (HomePath.Expand(text), text)
     );
 
-    public static readonly JobVariant Variant = new(Key, Key, IsSetIn, $"model={TrainingPlan.ExternalModel} evaluate=false");
+    public static readonly JobVariant Variant = new(Key, Key, Trains, $"model={TrainingPlan.ExternalModel} evaluate=false");
 
     public static readonly JobContradiction Rule = new(
-        [Key, "model", "epsilon", "unit"],
-        "code requires model external, and with epsilon unit owner",
+        [Key, "task", "model", "epsilon", "unit"],
+        "code is for jobs that use trainers, and with epsilon requires unit owner",
         Objection
     );
 
@@ -37,11 +37,14 @@ internal static class CodeKey
             ? job with { Text = $"{job.Text} code-sha256={code.Hash}", Description = job.Description with { Code = code } }
             : job;
 
+    private static bool Trains(IReadOnlyDictionary<string, string> texts) =>
+        IsSetIn(texts) && texts.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name) == TaskRegistry.Default.Name;
+
     private static string? Objection(JobValues values) =>
         values switch
         {
             _ when !IsSetIn(values.Texts) => null,
-            { Model: not TrainingPlan.ExternalModel } => "code is set, and defines the model. Leave model out.",
+            _ when !values.Task.NeedsTrainers(values) => "code is set, but this task or model uses no trainer. Leave one of them out.",
             { IsPrivate: true, Unit: PrivacyUnit.Record } =>
                 "code is set, and no node can check that it clips each record's gradient. Set unit to owner, or leave epsilon out.",
             _ => null,
