@@ -19,7 +19,7 @@ public sealed class JobCodeTests : CodeFolderTests
         class trainer:
             def describe(self, job): return {"w": (1,)}
             def train(self, parameters, plan):
-                return demofl.Update({"w": parameters["w"] + int(open(os.environ["DEMOFL_DATA"]).read())}, 1)
+                return demofl.Update({"w": parameters["w"] + int(open(os.environ["DEMOFL_DATA"]).read())}, 1, 0, 0, 1)
         """;
 
     private NodeHost _alice = null!;

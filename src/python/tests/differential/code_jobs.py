@@ -70,7 +70,7 @@ def tutorial() -> None:
         else:
             script += text if language == "sh" else f"cat > {text.split()[1]} <<'EOF'\n{text}EOF\n"
     with open("tutorial.log", "w") as log:
-        subprocess.run(["timeout", "200", "bash", "-ec", script.replace("7070", str(free_port()))], stdout=log, stderr=log, check=True)
+        subprocess.run(["timeout", "150", "bash", "-ec", script.replace("7070", str(free_port()))], stdout=log, stderr=log, check=True)
     assert all(quote in Path("tutorial.log").read_text() for quote in quotes)
     assert Path("job-2/code/train.py").read_text() == Path("lesions/train.py").read_text()
     subprocess.run(["sha256sum", "--check", "code.sha256"], cwd="job-2", check=True)
@@ -97,7 +97,7 @@ class Consortium(contextlib.ExitStack):
         first = self.submit("sent", start=None, sample_data="north.txt", rounds=1)
         for site in SITES:
             until(lambda: subprocess.run([*PROGRAM, "approve", "1", f"--keys={site}"], capture_output=True).returncode == 0)
-        first.wait(folder="first", progress=False, timeout=120)
+        first.wait(folder="first", progress=False, timeout=80)
 
     def start(self, name: str, command: List[str]) -> subprocess.Popen:
         with open(f"{name}.log", "a") as log:
@@ -120,7 +120,7 @@ class Consortium(contextlib.ExitStack):
 
 
 def result_of(job: demofl.RemoteJob) -> Any:
-    return job.wait(folder=f"job-{job.number}", progress=False, timeout=120)
+    return job.wait(folder=f"job-{job.number}", progress=False, timeout=80)
 
 
 def compare(title: str, job: demofl.RemoteJob, expected: Any) -> None:
