@@ -6,6 +6,7 @@ public sealed class JobContradictionTests
     [Theory]
     [InlineData("k-min=11", "k-min is 11, more than the 10 parties.")]
     [InlineData("k-min=3 fraction=0.2", "k-min is 3, but fraction 0.2 of 10 parties selects only 2.")]
+    [InlineData("code=a", "code is set, and start is not. Submit the job with --sample-data")]
     [InlineData("code=a model=cnn", "code is set, but this task or model uses no trainer.")]
     [InlineData("code=a start=a epsilon=1", "code is set, and no node can check that it clips each record's gradient.")]
     [InlineData("on-party-lost=wait fraction=0.5", "on-party-lost is wait, which puts every party in every sum, and fraction is 0.5.")]

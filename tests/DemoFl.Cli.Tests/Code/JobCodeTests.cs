@@ -135,6 +135,24 @@ public sealed class JobCodeTests : CodeFolderTests
         Assert.Throws<NoAnswerException>(unconfined.Open(offer)!.RequireApproved);
     }
 
+    [Fact]
+    public async Task Node_WithoutASandbox_LeadsNoJob()
+    {
+        await using var federation = await StandingFederation.StartAsync(Folder);
+        federation.WriteTables("trial", 1);
+        federation.WriteTables("registry", 1);
+        _ = federation.Start("alice", host => host with { Data = host.Data with { Code = new() { Sandbox = SandboxKind.None } } });
+        _ = federation.Start("bob");
+        _ = federation.Start("carol");
+        string[]? candidates = null;
+        federation.AtAlice = happened => candidates ??= happened is Protocol.NodeEvent.RoundEnded ? [.. Candidates()] : null;
+
+        Assert.NotNull(await federation.RunAsync(1, "dataset=trial model=linear solver=sgd rounds=2 leaders=2"));
+        Assert.Equal(["bob", "carol"], candidates!.Order(StringComparer.Ordinal));
+
+        IEnumerable<string> Candidates() => federation.Current.Run!.Sessions.All.Where(s => s.CanLead).Select(s => s.Credentials.Name);
+    }
+
     private DataSettings DataOf(string spec) => new(new Dictionary<string, string> { [""] = spec }, new(), 1) { Code = Settings };
 
     private void Start(StandingFederation federation, string name, OwnerPolicy? policy = null, string? spec = null)

@@ -116,7 +116,7 @@ class Consortium(contextlib.ExitStack):
 
     def submit(self, dataset: str, **keys: Any) -> demofl.RemoteJob:
         usual = {"code": "code" if dataset == "sent" else None, "start": "first/inputs/start.safetensors", "rounds": 6}
-        return self.service.submit({**usual, **keys}, dataset=dataset, parties=3, heartbeat="10s", election_window="50ms")
+        return self.service.submit(**{**usual, **keys}, dataset=dataset, parties=3, heartbeat="10s", election_window="50ms")
 
 
 def result_of(job: demofl.RemoteJob) -> Any:

@@ -22,7 +22,7 @@ internal static class CodeKey
     public static readonly JobVariant Variant = new(Key, Key, Trains, $"model={TrainingPlan.ExternalModel} evaluate=false");
 
     public static readonly JobContradiction Rule = new(
-        [Key, "task", "model", "epsilon", "unit"],
+        [Key, "task", "model", "start", "epsilon", "unit"],
         "code is for jobs that use trainers, and with epsilon requires unit owner",
         Objection
     );
@@ -45,6 +45,8 @@ internal static class CodeKey
         {
             _ when !IsSetIn(values.Texts) => null,
             _ when !values.Task.NeedsTrainers(values) => "code is set, but this task or model uses no trainer. Leave one of them out.",
+            { Task.HasModel: true, Start: StartModel.Random } =>
+                "code is set, and start is not. Submit the job with --sample-data PATH, or set start to a rehearsal's start.safetensors.",
             { IsPrivate: true, Unit: PrivacyUnit.Record } =>
                 "code is set, and no node can check that it clips each record's gradient. Set unit to owner, or leave epsilon out.",
             _ => null,

@@ -63,7 +63,7 @@ internal static class ModelKeys
     };
 
     private static string? WithoutStart(JobValues v) =>
-        v is { Model: TrainingPlan.ExternalModel, Start: StartModel.Random }
+        v is { Model: TrainingPlan.ExternalModel, Start: StartModel.Random } && !CodeKey.IsSetIn(v.Texts)
             ? "model is external, and its tensors must be defined by a file. Set start to a safetensors file."
             : null;
 
