@@ -51,6 +51,7 @@ internal sealed class CodeOptions
             Python = parsed.GetValue(_python),
             Launcher = parsed.GetValue(_launcher) ?? "",
             Sandbox = parsed.GetValue(_sandbox),
+            NamesSandbox = parsed.GetResult(_sandbox) is { Implicit: false },
             Folders = [.. parsed.GetValue(_folders)!.Select(path => Path.GetFullPath(path))],
             Devices = [.. parsed.GetValue(_devices)!.Select(path => Path.GetFullPath(path))],
         };

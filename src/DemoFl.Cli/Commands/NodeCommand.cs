@@ -151,7 +151,7 @@ internal static class NodeCommand
             string[] named = parsed.GetValue(Dataset)!;
             var data = Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
             var code = Code.Read(parsed, data.TakesCode, "data given as code:PATH");
-            return data with { Code = code with { Hidden = parsed.GetValue<string?>(Flags.Config) is { } config ? [config] : [] } };
+            return data with { Code = code with { Hidden = [.. NodeOwner.FilesOf(parsed)] } };
         }
 
         Option[] ofParties = [.. Data.Options, Dataset, ListDataset, Count, Beside, Allow, AllowPlain, MinRows, RequireApproval, KeepModel];

@@ -44,6 +44,13 @@ internal static class NodeOwner
         Description = "The node's state folder: its --state, or else its --keys.", DefaultValueFactory = _ => new DirectoryInfo("keys"),
     };
 
+    /// <summary>The files that a node's options name, any of which may hold a secret.</summary>
+    public static IEnumerable<string> FilesOf(ParseResult parsed)
+    {
+        var files = parsed.CommandResult.Command.Options.OfType<Option<FileInfo?>>().Select(option => parsed.GetValue(option)?.FullName);
+        return files.Append(parsed.GetValue<string?>(Flags.Config)).Append(parsed.GetValue(OnRequest)).OfType<string>();
+    }
+
     /// <summary>Reads the policy; nothing is opened yet.</summary>
     /// <exception cref="CliException">The policy is wrong, or limits data that this node does not hold.</exception>
     public static DataOwner Read(ParseResult parsed, DirectoryInfo keys, DataSettings data, bool keepsBook = true)

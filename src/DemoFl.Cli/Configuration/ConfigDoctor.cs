@@ -127,7 +127,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         {
             await CheckAsync("code", "until then, the node refuses jobs with code.", async () =>
             {
-                using var site = new CodeSite(data!.CodeFor(owner!), path, owner!.State);
+                using var site = new CodeSite(data!.CodeFor(owner!, path), path, owner!.State);
                 await site.CheckAsync(cancellation);
                 return Finding.Ok("code", $"{data.Code.Python} starts {(data.MayLead ? "in" : "without")} a sandbox, for {path}");
             });

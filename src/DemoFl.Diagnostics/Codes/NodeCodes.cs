@@ -38,6 +38,17 @@ internal static class NodeCodes
         Severity = DiagnosticSeverity.Note,
     };
 
+    public static readonly DiagnosticCode CodeFilesHidden = new(
+        "code-files-hidden",
+        Owner,
+        "A folder for a job's code contains the node's own files, another dataset, or files that are named like keys, sockets or "
+            + "disclosure logs. The code cannot see them.",
+        "If the code needs one of them, put a copy under another name into the folder."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode CodeSent = new(
         "code-sent",
         Analyst,

@@ -35,6 +35,9 @@ internal sealed class CodeProcess : IAsyncDisposable
     /// <summary>The exit code; -1 if the program cannot be started.</summary>
     public Task<int> Exit { get; }
 
+    /// <summary>Whether this process has asked for the end.</summary>
+    public bool IsStopped => _stop.Task.IsCompleted;
+
     public string[] Lines
     {
         get
@@ -76,7 +79,7 @@ internal sealed class CodeProcess : IAsyncDisposable
             process.StandardInput.Close();
             if (!process.WaitForExit(grace))
             {
-                process.Kill();
+                process.Kill(entireProcessTree: true);
                 process.WaitForExit();
             }
 

@@ -9,10 +9,10 @@ internal sealed class CodeRehearsal(CodeArchive code, CodeSite site) : IAsyncDis
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Completes the settings with the local interpreter, and drops a sandbox that this machine lacks.</summary>
+    /// <summary>Completes the settings with the local interpreter, and drops the default sandbox if this machine lacks it.</summary>
     public static async Task<CodeSettings> CompleteAsync(CodeSettings settings, CancellationToken cancellation)
     {
-        if (settings.Sandbox != SandboxKind.None && await Sandbox.ObstacleAsync(cancellation) is { } obstacle)
+        if (!settings.NamesSandbox && await Sandbox.ObstacleAsync(cancellation) is { } obstacle)
         {
             DiagnosticSink.Report(NodeCodes.CodeWithoutSandbox.Of($"The code runs without a sandbox here ({obstacle})."));
             settings = settings with { Sandbox = SandboxKind.None };

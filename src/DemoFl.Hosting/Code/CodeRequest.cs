@@ -14,7 +14,7 @@ internal static class CodeRequest
             "Approved code is trusted with your data. It can write records into its update while the other sites send zeros. "
                 + (
                     sandbox == SandboxKind.None
-                        ? "It runs without a sandbox, so it can also use the network, read your node's keys and change its approvals."
+                        ? "Without a sandbox, it can also use the network, read your keys and other datasets, and change approvals."
                         : "The sandbox does not prevent that."
                 ),
             "Approve only if a programmer whom you trust has read the code, on the owner's page or with --show."

@@ -15,11 +15,7 @@ namespace DemoFl.Hosting.Code;
 internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
 {
     private const string Failed = "the job's code failed there; its owner has the details";
-    private const string Revoked = "its owner has withdrawn the approval of the job's code";
-    private const string ResultName = "result";
-
-    /// <summary>The number of jobs whose local tensors are kept, for a resumption or a job that continues them.</summary>
-    private const int KeptJobs = 32;
+    private const string Revoked = "its owner has withdrawn the approval of the job or its code";
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(250);
@@ -28,7 +24,6 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly NodeHost _host;
     private readonly CodeSite _site;
-    private readonly string _folder;
 
     private Task _running = Task.CompletedTask;
     private TaskCompletionSource<CodeException?> _start = new();
@@ -42,15 +37,16 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         Code = code;
         Store = new CodeStore(host.Owner.State, data);
         Request = CodeRequest.Of(code, offer.Brief, host.Data.Code.Sandbox);
-        _folder = Path.Combine(Store.JobsOf(host.Name), $"{offer.Run}-{code.Hash}");
-        _site = new CodeSite(host.Data.CodeFor(host.Owner), data, _folder) { Threads = host.Data.Threads };
-        _site.EarlierState = StateOf(offer.Terms.StartSha256);
+        Folder = new CodeJobFolder(Store, host.Name, offer.Run, code.Hash);
+        _site = new CodeSite(host.Data.CodeFor(host.Owner, data), data, Folder.FullName) { Threads = host.Data.Threads };
+        _site.EarlierState = Folder.StateOf(offer.Terms.StartSha256);
         Trainer = new ExternalTrainer(host.Name, TrainerAddress.Parse(_site.Address), logger, host.Clock) { Process = this };
     }
 
-    public JobOffer Offer { get; }
+    public JobOffer Offer { get; private set; }
     public CodeArchive Code { get; }
     public CodeStore Store { get; }
+    public CodeJobFolder Folder { get; }
     public OwnerRequest Request { get; }
     public ExternalTrainer Trainer { get; }
 
@@ -60,8 +56,9 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
 
     /// <summary>Starts the code without waiting for it, so that code that never listens blocks no other job.</summary>
     /// <exception cref="NodeRefusedException">It is still starting, or has failed.</exception>
-    public void RequireStarted()
+    public void RequireStarted(JobOffer announced)
     {
+        Offer = announced;
         if (_failure is { } failure)
         {
             if (TimeProvider.System.GetElapsedTime(failure.Time) > RetryInterval)
@@ -106,13 +103,13 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
 
     public async Task UseModelAsync(string sha256, CancellationToken cancellation)
     {
-        if (sha256 == Offer.Terms.StartSha256)
+        if (Offer.Terms.HasWeights)
         {
             return;
         }
 
         await RequireRunningAsync(cancellation);
-        if (StateOf(sha256) is var state && state != _site.EarlierState)
+        if (Folder.StateOf(sha256) is var state && state != _site.EarlierState)
         {
             _site.EarlierState = state;
             await _process!.DisposeAsync();
@@ -140,11 +137,7 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
             running = _running;
         }
 
-        if (Trainer.LastModel is { } model)
-        {
-            TryWrite(ResultName, $"{Code.Hash} {model}");
-        }
-
+        Folder.NoteResult(Trainer.LastModel);
         await running;
         Trainer.Dispose();
         _site.Dispose();
@@ -168,14 +161,14 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
     private async Task RunAsync(TaskCompletionSource<CodeException?> start)
     {
         using var allowed = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        await using var watch = TimeProvider.System.CreateTimer(_ => CancelIfRevoked(), null, WatchInterval, WatchInterval);
+        await using var watch = TimeProvider.System.CreateTimer(_ => Watch(), null, WatchInterval, WatchInterval);
         try
         {
             _process = null;
             if (!Offer.Terms.HasWeights)
             {
                 // A job that trains nothing may have borrowed another model's state.
-                CodeSite.Remove(Path.Combine(_folder, CodeSite.StateName));
+                CodeSite.Remove(Path.Combine(Folder.FullName, CodeSite.StateName));
             }
 
             await using var process = await _site.StartAsync(Code, BeforeStart, allowed.Token);
@@ -188,20 +181,27 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
             _failure = null;
             start.SetResult(null);
             await process.Exit.WaitAsync(allowed.Token);
+            if (!process.IsStopped)
+            {
+                // A signal that stops the node may have reached the process first.
+                await Task.Delay(WatchInterval, allowed.Token);
+                throw new CodeException(Failed, Report(process));
+            }
         }
         catch (Exception e) when (e is OperationCanceledException or NoAnswerException)
         {
             start.TrySetResult(new CodeException(Revoked, Revoked));
         }
-        catch (Exception e) when (e is CliException or RecordException || Refusals.IsExpected(e))
+        catch (Exception e)
         {
             var cause = e as CodeException ?? new CodeException(Failed, $"the job's code cannot start: {Refusals.Line(e).TrimEnd('.')}");
             _failure = new Failure(cause, TimeProvider.System.GetTimestamp());
             start.TrySetResult(cause);
         }
 
-        void CancelIfRevoked()
+        void Watch()
         {
+            Folder.NoteResult(Trainer.LastModel);
             if (!IsApproved())
             {
                 allowed.Cancel();
@@ -222,53 +222,24 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         {
             return Store.Approvals.Find(Request) is { State: RequestState.Approved } stored
                 && stored.Terms == Code.Hash
-                && stored.Covers(Request);
+                && stored.Covers(Request)
+                && new JobConsent(_host, _host.Name).Allows(Offer);
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
             return false;
-        }
-    }
-
-    /// <summary>Deletes the folders of old jobs on this dataset, other than those of the open ones.</summary>
-    public void Prune(IEnumerable<CodeRun> open) =>
-        Array.ForEach([.. Store.JobFolders(_host.Name).Skip(KeptJobs).Except(open.Select(run => run._folder))], CodeSite.Remove);
-
-    /// <summary>As with an installed trainer, a job continues the local tensors of the job whose result is its start.</summary>
-    private string? StateOf(string model)
-    {
-        string? earlier = Store.JobFolders(_host.Name).FirstOrDefault(folder => folder != _folder && HasStart(folder));
-        string? state = earlier is null ? null : Path.Combine(earlier, CodeSite.StateName);
-        return Directory.Exists(state) && Directory.EnumerateFileSystemEntries(state).Any() ? state : null;
-
-        bool HasStart(string folder)
-        {
-            string path = Path.Combine(folder, ResultName);
-            return File.Exists(path) && File.ReadAllText(path) == $"{Code.Hash} {model}";
         }
     }
 
     private string Report(CodeProcess process)
     {
-        string path = Path.Combine(_folder, CodeStore.FailureName);
+        string path = Path.Combine(Folder.FullName, CodeStore.FailureName);
         string heading = $"Job {Offer.Brief.Number}, code {Code.Hash}";
-        bool isStored = TryWrite(CodeStore.FailureName, string.Join('\n', process.Lines.Select(TextTable.Printable).Prepend(heading)));
-        string text = $"the job's code failed ({process.LastLine})" + (isStored ? $"; its output is on the owner's page and in {path}" : "");
+        bool isStored = Folder.TryWrite(CodeStore.FailureName, [heading, .. process.Lines.Select(TextTable.Printable)]);
+        string text = $"the job's code failed ({process.LastLine})";
+        text += isStored ? $"; its output is on the owner's page and in {path}" : "";
         DiagnosticSink.Report(NodeCodes.CodeFailed.Of($"{Offer.Run}", text).Within(_host.Name));
         return text;
-    }
-
-    private bool TryWrite(string name, string text)
-    {
-        try
-        {
-            File.WriteAllText(Path.Combine(_folder, name), text);
-            return true;
-        }
-        catch (Exception e) when (Refusals.IsExpected(e))
-        {
-            return false;
-        }
     }
 
     /// <summary>The last start's failure, with its timestamp.</summary>

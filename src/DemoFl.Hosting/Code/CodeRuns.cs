@@ -25,6 +25,23 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
     /// <exception cref="NodeRefusedException">Only one of them is, or the code is invalid, or the policy rules it out.</exception>
     public CodeRun? Open(JobOffer offer)
     {
+        using var scope = _gate.EnterScope();
+        CodeRun? run = null;
+        try
+        {
+            run = FindOrCreate(offer);
+            return run;
+        }
+        finally
+        {
+            // The announcement replaces any other of its run or number, also if it has no code or is refused.
+            var alike = _open.FindAll(open => open.Offer.Run == offer.Run || open.Offer.Brief.Number == offer.Brief.Number);
+            alike.FindAll(open => open != run).ForEach(Close);
+        }
+    }
+
+    private CodeRun? FindOrCreate(JobOffer offer)
+    {
         string? data = DataSettings.CodePathOf(host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed]);
         if (offer.Terms.CodeSha256 is "")
         {
@@ -36,18 +53,16 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
             throw Holdup.NoCode.ToException(host.Name, "the job brings its own code; to review and run it, offer the data as code:PATH");
         }
 
-        RequireEnforceable(offer);
-        using var scope = _gate.EnterScope();
+        RequireEnforceable(offer, data);
         var run = _open.Find(open => KeyOf(open.Offer) == KeyOf(offer)) ?? Create(offer, data);
         _open.Remove(run);
-        Close((id, number) => id == $"{offer.Run}" || number == offer.Brief.Number);
         if (_open.Count == MaxOpen)
         {
             Close(_open.Find(open => !open.IsRunning) ?? _open[0]);
         }
 
         _open.Add(run);
-        run.Prune(_open);
+        run.Folder.PruneOthers(_open.Select(open => open.Folder));
         return run;
 
         static (RunId, uint, string?, string, string) KeyOf(JobOffer job) =>
@@ -74,7 +89,7 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
         _closing.Add(run.DisposeAsync().AsTask());
     }
 
-    private void RequireEnforceable(JobOffer offer)
+    private void RequireEnforceable(JobOffer offer, string data)
     {
         const string Told = "its policy has a limit that cannot be enforced on a job's code";
         string? key = host.Owner.Policy switch
@@ -82,7 +97,7 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
             { Columns: not null } => "columns",
             { DataShare: not null } => "data-share",
             { MaxEpsilon: not null } => "max-epsilon",
-            _ => host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Dp ? "level dp" : null,
+            _ => host.Data.ExposedBy(data).Any(name => host.Owner.LevelOf(name) == ProtectionLevel.Dp) ? "level dp" : null,
         };
         if (key is not null)
         {

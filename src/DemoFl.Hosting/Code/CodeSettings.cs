@@ -17,6 +17,9 @@ internal sealed record CodeSettings
 
     public SandboxKind Sandbox { get; init; }
 
+    /// <summary>Whether the user has named the sandbox. Otherwise a rehearsal may do without it.</summary>
+    public bool NamesSandbox { get; init; }
+
     /// <summary>Further paths that the sandbox shows read-only.</summary>
     public IReadOnlyList<string> Folders { get; init; } = [];
 

@@ -68,11 +68,18 @@ internal sealed record CodeStore(string State, string Data)
         }
     }
 
+    /// <summary>Whether a person has been shown the request's files.</summary>
+    public bool WasShown(OwnerRequest request) => File.Exists(MarkOf(request));
+
+    public void MarkShown(OwnerRequest request) => DurableFile.WriteShared(MarkOf(request), _ => { });
+
     /// <summary>The newest approved version that preceded a request, or null.</summary>
     public CodeArchive? ApprovedBefore(OwnerRequest request) =>
         Approvals.All.LastOrDefault(other => other.State == RequestState.Approved && other.Time < request.Time) is { } approved
             ? Find(approved)
             : null;
+
+    private string MarkOf(OwnerRequest request) => Path.Combine(Versions, $"{request.Terms}.shown");
 
     private static string[] FoldersIn(string folder) => Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];
 }

@@ -11,6 +11,7 @@ internal sealed class Sandbox
 
     private const string Told = "its sandbox for a job's code cannot start";
     private const string Home = "/run/home";
+    private const int NamesShown = 10;
 
     /// <summary>Bubblewrap takes 9,000 arguments, and each entry needs three.</summary>
     private const int MaxArguments = 6000;
@@ -66,7 +67,7 @@ internal sealed class Sandbox
         string real = Links.RealPath(path);
         if (_hidden.Contains(real) || real == "/")
         {
-            throw new CodeException(Told, $"the sandbox cannot show {path}, which has the node's own files; give them another folder");
+            throw new CodeException(Told, $"the sandbox cannot show {path}, which is the node's own or another dataset; separate them");
         }
 
         if (!_hidden.Any(hidden => IsInside(hidden, real)))
@@ -101,6 +102,13 @@ internal sealed class Sandbox
         var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         var entries = Directory.Exists(path) ? Directory.EnumerateFileSystemEntries(Links.RealPath(path), "*", options) : [];
         _hidden.UnionWith(entries.Where(entry => Path.GetExtension(entry) is ".book" or ".key" or ".sock" or ".requests"));
+        string real = Links.RealPath(path);
+        string[] left = [.. _hidden.Where(hidden => IsInside(hidden, real) && Path.Exists(hidden)).Order(StringComparer.Ordinal)];
+        if (left is not [])
+        {
+            string names = string.Join(", ", left.Take(NamesShown).Select(hidden => Path.GetRelativePath(real, hidden)));
+            DiagnosticSink.Report(NodeCodes.CodeFilesHidden.Of(path, $"The sandbox hides {left.Length} of the entries in {path}: {names}"));
+        }
     }
 
     public void AddWritable(string folder, string target) => _arguments.AddRange("--bind", folder, target);
@@ -124,7 +132,9 @@ internal sealed class Sandbox
     /// <summary>Bubblewrap's own environment can be read inside, so it has none of the node's either.</summary>
     public ProcessStartInfo Command(string program)
     {
-        var start = new ProcessStartInfo(CodeProcess.Find("bwrap"), [.. _arguments, "--remount-ro", "/", "--", program]);
+        // Bubblewrap's own first process could outlive it. With this one, it exits only once the whole namespace has ended.
+        string[] first = ["--as-pid-1", "--", "/bin/sh", "-c", "\"$@\"; exit $?", "sh"];
+        var start = new ProcessStartInfo(CodeProcess.Find("bwrap"), [.. _arguments, "--remount-ro", "/", .. first, program]);
         start.Environment.Clear();
         start.Environment["PATH"] = $"{Path.GetDirectoryName(program)}:/usr/local/bin:/usr/bin:/bin";
         start.Environment["HOME"] = Home;
@@ -152,5 +162,6 @@ internal sealed class Sandbox
 
     /// <summary>The companions of a hidden file, such as a log's questions or an editor's backup, begin with its name.</summary>
     private bool IsHidden(string path) =>
-        _hidden.Contains(path) || _hidden.Any(hidden => Path.HasExtension(hidden) && path.StartsWith(hidden, StringComparison.Ordinal));
+        _hidden.Contains(path.TrimEnd('~'))
+        || _hidden.Any(hidden => Path.HasExtension(hidden) && path.StartsWith($"{hidden}.", StringComparison.Ordinal));
 }

@@ -2,6 +2,7 @@ using DemoFl.Hosting.Code;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Storage;
 using DemoFl.Wire;
 
 namespace DemoFl.Hosting.Nodes;
@@ -54,13 +55,24 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     public static string RequireCodeData(string path) =>
         Path.Exists(path) ? path : throw new CliException($"There is no {path}. Name the file or folder that the job's code reads.");
 
-    /// <summary><see cref="Code"/>, with the owner's files hidden. A key may be a link, and a table's log need not exist yet.</summary>
-    public CodeSettings CodeFor(DataOwner owner)
+    /// <summary>The names of the datasets that a job's code on this path can read, in whole or in part.</summary>
+    public IEnumerable<string> ExposedBy(string data) =>
+        Specs.Keys.Where(name => Code.Sandbox == SandboxKind.None || (PathOf(Specs[name]) is { } path && Encloses(path, data)));
+
+    private static string? PathOf(string spec) => CodePathOf(spec) ?? Datasets.PlaceOf(spec);
+
+    private static bool Encloses(string outer, string inner) =>
+        $"{Links.RealPath(inner)}/".StartsWith($"{Links.RealPath(outer)}/", StringComparison.Ordinal);
+
+    /// <summary><see cref="Code"/> for one path, with the owner's files and other datasets hidden.</summary>
+    public CodeSettings CodeFor(DataOwner owner, string data)
     {
+        // A key may be a link, and a table's log need not exist yet.
         string[] keys = Directory.Exists(owner.Keys) ? Directory.GetFiles(owner.Keys, "*.key") : [];
         var logs = Specs.Values.Select(Datasets.PlaceOf).Where(Path.Exists).Select(table => OwnerTableSource.BookOf(table!, 1, 0));
         var sockets = Specs.Values.Where(IsTrainer).Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
-        string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets];
+        var others = Specs.Values.Select(PathOf).Where(path => path is not null && !Encloses(path, data));
+        string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others];
         return Code with { Hidden = [.. Code.Hidden, .. own.OfType<string>().Select(Tables.HomePath.Expand)] };
     }
 

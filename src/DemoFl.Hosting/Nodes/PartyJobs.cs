@@ -97,7 +97,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
         }
 
         Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
-        code?.RequireStarted();
+        code?.RequireStarted(offer);
         if (party == 0)
         {
             host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon: offer.Terms.Noise is not null);

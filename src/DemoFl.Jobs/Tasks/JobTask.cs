@@ -128,6 +128,7 @@ internal abstract class JobTask
     public virtual string? KeyObjection(JobValues values) =>
         values.FirstChanged(
             Strangers.SelectMany(task => task.Keys).Concat(CohortKeys.Settings.Select(s => s.Key)).Except(Keys).Except(SharedKeys)
+                .Where(key => key != CodeKey.Key) // its own rule asks for trainers
         )
             is { } key
             ? $"{key} is set, but does not apply to task {Name}. Leave it out, or set another task."

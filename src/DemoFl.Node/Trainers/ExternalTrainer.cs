@@ -198,7 +198,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         var direct = own?.ExchangeWithin(time);
         if (own is null && !_onlyStreams)
         {
-            direct = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true, Process?.WindowFolder).TryAsync;
+            var shared = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true, Process?.WindowFolder);
+            direct = shared.TryAsync;
         }
 
         try

@@ -43,7 +43,9 @@ def describe(requirements: List[str]) -> Dict[str, Any]:
     own = [site.getusersitepackages()] if site.ENABLE_USER_SITE else []
     sites = [*own, *site.getsitepackages()]
     search = own if os.path.dirname(package) in sites else [os.path.dirname(package), *own]
-    needed = [sys.prefix, sys.base_prefix, sys.executable, package, *sites]
+    # A virtual environment may share its folder with the owner's other files.
+    parts = [os.path.join(sys.prefix, part) for part in ("bin", "lib", "lib64", "pyvenv.cfg")]
+    needed = [*parts, sys.base_prefix, sys.executable, package, *sites]
     return {
         "executable": sys.executable,
         "folders": sorted({form for path in needed if os.path.exists(path) for form in (path, os.path.realpath(path))} - {"/"}),

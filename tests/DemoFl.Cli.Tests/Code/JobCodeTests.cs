@@ -6,6 +6,7 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
+using DemoFl.Privacy;
 using Microsoft.Extensions.Logging.Abstractions;
 using HoldKind = DemoFl.V1.HoldKind;
 
@@ -37,6 +38,7 @@ public sealed class JobCodeTests : CodeFolderTests
         Assert.False(File.Exists(Folder["starts"]));
 
         // The stored copies serve only the review.
+        Array.ForEach(Requests, request => CodeReview.Of(request));
         Array.ForEach(Directory.GetFiles(Folder["state"], code.Hash, SearchOption.AllDirectories), copy => File.AppendAllText(copy, "x"));
         Assert.Contains("damaged", CodeReview.Of(Requests[0])[0].Heading, StringComparison.Ordinal);
         Array.ForEach(Requests, request => request.Approve());
@@ -56,7 +58,7 @@ public sealed class JobCodeTests : CodeFolderTests
         Start(federation, "alice");
         var job = RunAsync(federation, 1);
         await federation.HoldAsync(1, HoldKind.Approval);
-        var approved = Assert.Single(Requests).Approve()!;
+        var approved = Approve(Assert.Single(Requests));
         await UntilDaemonsAsync(1);
         federation.Suspend();
         await job;
@@ -87,7 +89,7 @@ public sealed class JobCodeTests : CodeFolderTests
         async Task<string> RefusalAsync(uint number)
         {
             await HoldAsync(federation, number, HoldKind.Approval);
-            Requests[^1].Approve();
+            Approve(Requests[^1]);
             return await HoldAsync(federation, number, HoldKind.Refused);
         }
     }
@@ -97,6 +99,7 @@ public sealed class JobCodeTests : CodeFolderTests
     [InlineData("columns", "cannot be enforced")]
     [InlineData("share", "cannot be enforced")]
     [InlineData("epsilon", "cannot be enforced")]
+    [InlineData("level", "cannot be enforced")]
     public async Task Job_NodeThatRulesCodeOut_SitsOutWithoutARequestOrAProcess(string obstacle, string words)
     {
         Pack(Trainer);
@@ -106,6 +109,7 @@ public sealed class JobCodeTests : CodeFolderTests
             Columns = obstacle == "columns" ? ["x"] : null,
             DataShare = obstacle == "share" ? 0.5 : null,
             MaxEpsilon = obstacle == "epsilon" ? 1 : null,
+            Levels = obstacle == "level" ? new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Dp } : null,
         };
         Start(federation, "alice", policy, obstacle == "table" ? Write("t.csv", "x,y\n1,2\n") : null);
 
@@ -127,7 +131,8 @@ public sealed class JobCodeTests : CodeFolderTests
         Assert.Throws<NodeRefusedException>(() => runs.Open(offer with { Code = Pack("#2").Bytes }));
         var run = runs.Open(offer)!;
         Assert.Throws<NodeRefusedException>(() => new JobConsent(host, "alice").RequireCode(run));
-        Requests[0].Approve();
+        await ApproveCommand.Create().RefusesAsync([run.Request.Id, "--state", Folder["state"]], ExitCode.Usage, "Read it first");
+        Approve(Requests[0]);
         run.RequireApproved();
 
         var open = host with { Data = host.Data with { Code = Settings with { Sandbox = SandboxKind.None } } };
@@ -151,6 +156,12 @@ public sealed class JobCodeTests : CodeFolderTests
         Assert.Equal(["bob", "carol"], candidates!.Order(StringComparer.Ordinal));
 
         IEnumerable<string> Candidates() => federation.Current.Run!.Sessions.All.Where(s => s.CanLead).Select(s => s.Credentials.Name);
+    }
+
+    private static ShownRequest Approve(ShownRequest request)
+    {
+        CodeReview.Of(request);
+        return request.Approve()!;
     }
 
     private DataSettings DataOf(string spec) => new(new Dictionary<string, string> { [""] = spec }, new(), 1) { Code = Settings };

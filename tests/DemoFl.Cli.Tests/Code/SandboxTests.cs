@@ -8,7 +8,8 @@ namespace DemoFl.Cli.Tests.Code;
 /// <summary>The code tries only files and a listener of the test's own. Without a sandbox, every attempt succeeds.</summary>
 public sealed class SandboxTests : CodeFolderTests
 {
-    private static readonly string[] Secrets = ["keys/alice.key", "state/approval", "policy.yaml", "old/t.csv.book", "old/t.csv.book.asked"];
+    private static readonly string[] Secrets =
+        ["keys/alice.key", "other.csv", "state/approval", "policy.yaml", "old/t.csv.book", "old/t.csv.book.asked"];
 
     [SandboxFact]
     public async Task Code_InTheSandbox_OnlyReadsTheDataAndLeavesNoProcess() =>
@@ -67,8 +68,8 @@ public sealed class SandboxTests : CodeFolderTests
                 describe = train = print
             """;
         using var owner = new DataOwner(null, Folder["data/keys"], Folder["data/state"]) { PolicyFile = Folder["data/policy.yaml"] };
-        var data = DataSettings.Empty with { Code = Settings with { Sandbox = kind } };
-        using var site = new CodeSite(data.CodeFor(owner), Folder["data"], Folder["data/state/job"]);
+        var data = DataSettings.Empty.WithNamed([$"other={Folder["data/other.csv"]}"], []) with { Code = Settings with { Sandbox = kind } };
+        using var site = new CodeSite(data.CodeFor(owner, Folder["data"]), Folder["data"], Folder["data/state/job"]);
         var process = await site.StartAsync(Pack(Daemon + attempts), () => { }, default);
         await using (process)
         {

@@ -214,6 +214,15 @@ public sealed class JoinHandshakeTests : IDisposable
         Assert.Equal(warnings, named.OfType<CoordinatorEvent.Warning>().Count());
     }
 
+    /// <summary>An earlier node would train its own code instead.</summary>
+    [Fact]
+    public Task AdmitAsync_EarlierNodeInAJobWithCode_IsRejected()
+    {
+        var handshake = new JoinHandshake(Settings(), Some.Run, Some.Clock()) { HasCode = true };
+        return RefusedAsync(
+            StatusCode.FailedPrecondition, "CODE_UNKNOWN", "own code", () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
+    }
+
     /// <summary>An earlier node would use its only dataset, whatever the job names.</summary>
     [Fact]
     public Task AdmitAsync_NodeWithoutNamedDatasets_IsRejectedFromAJobThatNamesOne()

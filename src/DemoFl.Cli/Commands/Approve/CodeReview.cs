@@ -8,7 +8,7 @@ namespace DemoFl.Cli.Commands;
 /// <summary>A request's code for its reviewer: the difference from the last approved version, and then every file.</summary>
 internal static class CodeReview
 {
-    /// <summary>Empty for another kind of request. Each line begins with '+', '-' or a space, and its number.</summary>
+    /// <summary>Marks the code as shown; empty for other requests. Each line begins with '+', '-' or a space, and its number.</summary>
     public static RequestSection[] Of(ShownRequest shown)
     {
         if (shown.Request.Kind != RequestKind.Code)
@@ -17,9 +17,13 @@ internal static class CodeReview
         }
 
         var store = new CodeStore(shown.StateFolder, shown.Place.Name);
-        return store.Find(shown.Request) is { } code
-            ? Of(code, store.ApprovedBefore(shown.Request))
-            : [new("The node's copy of this code is damaged. Do not approve it until the job is submitted again.", [])];
+        if (store.Find(shown.Request) is not { } code)
+        {
+            return [new("The node's copy of this code is damaged. It is replaced when the job is submitted again.", [])];
+        }
+
+        store.MarkShown(shown.Request);
+        return Of(code, store.ApprovedBefore(shown.Request));
     }
 
     public static RequestSection[] Of(CodeArchive code, CodeArchive? approved) =>

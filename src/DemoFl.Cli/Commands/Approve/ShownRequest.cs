@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
 
@@ -63,6 +64,11 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     /// <exception cref="FormatException">The note cannot be sent.</exception>
     public ShownRequest? Decide(RequestState state, string note = "")
     {
+        if (state == RequestState.Approved && Request.Kind == RequestKind.Code && !new CodeStore(StateFolder, Place.Name).WasShown(Request))
+        {
+            throw new CliException("Nobody has been shown this code yet. Read it first, with --show or on the owner's page.");
+        }
+
         if (!Place.Approvals.Decide(Request, state, note))
         {
             return null;

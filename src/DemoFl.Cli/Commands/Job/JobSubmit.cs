@@ -28,7 +28,10 @@ internal static class JobSubmit
 
     public static Command Create()
     {
-        var command = new Command("submit", "Add a job to a server's queue, and upload its schema, code and start model.") { JobPath, Set, Name, Wait, Json };
+        var command = new Command("submit", "Add a job to a server's queue, and upload its schema, code and start model.")
+        {
+            JobPath, Set, Name, Wait, Json,
+        };
         command.Add(ForTrainers);
         command.Add(SampleData);
         Code.AddTo(command);

@@ -96,7 +96,9 @@ class Consortium(contextlib.ExitStack):
         self.service = demofl.connect(self.address, token_file="token")
         first = self.submit("sent", start=None, sample_data="north.txt", rounds=1)
         for site in SITES:
-            until(lambda: subprocess.run([*PROGRAM, "approve", "1", f"--keys={site}"], capture_output=True).returncode == 0)
+            approve = [*PROGRAM, "approve", "1", f"--keys={site}"]
+            until(lambda: subprocess.run([*approve, "--show"], capture_output=True).returncode == 0)
+            subprocess.run(approve, capture_output=True, check=True)
         first.wait(folder="first", progress=False, timeout=80)
 
     def start(self, name: str, command: List[str]) -> subprocess.Popen:
