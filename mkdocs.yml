@@ -27,6 +27,7 @@ nav:
       - start/quickstart.md
       - start/tutorial-pytorch.md
       - start/tutorial-hospitals.md
+      - start/tutorial-code.md
       - start/tutorial-study.md
       - start/tutorial-federation.md
   - Concepts:
@@ -107,6 +108,7 @@ nav:
       - develop/formats.md
       - develop/trainers.md
       - develop/evaluation.md
+      - develop/job-code.md
       - develop/extending.md
       - develop/csharp-libraries.md
       - develop/testing.md

@@ -35,6 +35,7 @@ internal static class ReleasedKeys
             .Where(text => text.Key != AggregationKeys.AllowsTwo.Key || values.Get(AggregationKeys.AllowsTwo))
             .Where(text => text.Key != SiteKeys.BySite.Key || values.Get(SiteKeys.BySite))
             .Where(text => values.Task is EvaluateTask || (text.Key != EvaluateTask.Models.Key && text.Key != EvaluateTask.Curves.Key))
+            .Where(text => text.Key != CodeKey.Key || CodeKey.IsSetIn(values.Texts))
             .Where(text => text.Key != PartyLossKey.Setting.Key || text.Value != PartyLossKey.Setting.Default)
             .ToDictionary();
 

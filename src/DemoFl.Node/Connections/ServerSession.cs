@@ -117,6 +117,11 @@ internal sealed class ServerSession : IDisposable
                 throw new Holdup(refusal.Told).ToException(options.Name, refusal.Reason);
             }
 
+            if (job.CodeSha256 is not "" && options is { HasData: true, Trainer: not Trainers.ExternalTrainer { Process: not null } })
+            {
+                throw Holdup.NoCode.ToException(options.Name, "the job brings its own code, which only `demofl node` can run");
+            }
+
             options.Jobs?.RequireConsent(options);
             options = options.Jobs?.WithBudget(options) ?? options;
             bool trains = job.HasWeights && options.HasData;
@@ -302,6 +307,7 @@ internal sealed class ServerSession : IDisposable
         Datasets = options.Jobs is not null, SignsEarly = true, HearsOfExposure = true, Evaluates = true, AdaptiveTables = true,
         Checksums = !HasUndeclaredSecretSums(options),
         Locks = !HasUndeclaredSecretSums(options),
+        KnowsCode = true, TakesCode = options.Jobs?.Owner.TakesCode ?? false,
         WithoutData = !options.HasData,
         AcceptedLeaders = { LeadersOf(options) },
         WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },

@@ -56,6 +56,12 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         ? new Dictionary<string, IPartySubject>()
         : new() { [TrainingDeclarations.PrivateTrainer.Subject] = new PrivateTrainerParty(this, _job.Dimension) };
 
+    /// <summary>The process of a job's own code; null for a trainer that the owner starts.</summary>
+    internal ITrainerProcess? Process { get; init; }
+
+    /// <summary>The hash of the newest committed model, or null.</summary>
+    internal Hash256? LastModel => _lastCommit?.Model;
+
     private Trainer.TrainerClient Client => new(new GuardedInvoker(_channel));
 
     /// <summary>
@@ -87,6 +93,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <inheritdoc/>
     public async Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation)
     {
+        await (Process?.UseModelAsync(job.StartSha256, cancellation) ?? Task.CompletedTask);
         if (job.Noise is { Plan: null })
         {
             return "the federation trains a built-in model with differential privacy, for which this node must clip the gradient of each row itself; start it with --data instead of --trainer";
@@ -191,6 +198,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
     private async Task<T> InvokeAsync<T>(RoundOrder spec, Func<TrainerCall, Task<T>> run, CancellationToken cancellation)
     {
+        await (Process?.RequireRunningAsync(cancellation) ?? Task.CompletedTask);
         var time = TrainingTime(spec.UploadDeadline);
         string key = _job?.LeastUploadTime is null ? "upload-deadline" : "deadline-cap";
         var options = Options(time, cancellation);
@@ -198,7 +206,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         var direct = own?.ExchangeWithin(time);
         if (own is null && !_onlyStreams)
         {
-            direct = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true).TryAsync;
+            var shared = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true, Process?.WindowFolder);
+            direct = shared.TryAsync;
         }
 
         try
@@ -214,6 +223,13 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         {
             Log.TrainerLate(logger, party, spec.Round, address);
             throw new OperationCanceledException(cancellation);
+        }
+        catch (RpcException e) when (Process is not null && e.StatusCode != StatusCode.DeadlineExceeded)
+        {
+            // A process that has died is no outage to wait for: the next round starts it again.
+            await Process.ReportFailureAsync();
+            var told = e.StatusCode == StatusCode.Unavailable ? DeclineCause.TrainerFailed : TrainerWords.Told(e);
+            throw new TrainerException($"the job's code failed: {TrainerWords.Quote(e.Status.Detail)}", e) { Told = told };
         }
         catch (RpcException e)
         {

@@ -51,17 +51,19 @@ internal static class ModelKeys
         "fraction of the nodes selected in each round"
     );
 
-    public static readonly KeyGroup Group = new("Training", "guides/jobs.md", [Model, Start, Rounds, Seed, Fraction, Partition])
+    public static readonly KeyGroup Group = new("Training", "guides/jobs.md", [Model, CodeKey.Setting, Start, Rounds, Seed, Fraction, Partition])
     {
+        Variants = [CodeKey.Variant],
         Rules =
         [
+            CodeKey.Rule,
             new(["model", "start"], "model external starts from a file", WithoutStart),
             new(["model", "evaluate"], "model external requires evaluate false: the server cannot evaluate it", Evaluated),
         ],
     };
 
     private static string? WithoutStart(JobValues v) =>
-        v is { Model: TrainingPlan.ExternalModel, Start: StartModel.Random }
+        v is { Model: TrainingPlan.ExternalModel, Start: StartModel.Random } && !CodeKey.IsSetIn(v.Texts)
             ? "model is external, and its tensors must be defined by a file. Set start to a safetensors file."
             : null;
 
