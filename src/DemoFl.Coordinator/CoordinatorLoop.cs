@@ -35,6 +35,9 @@ public sealed class CoordinatorLoop(
     /// <summary>Capacity of the input queue.</summary>
     public const int MailCapacity = 65_536;
 
+    /// <summary>The patience is longer than any round's deadlines, so that a suspension never aborts a round.</summary>
+    internal static readonly CoordinatorInput.StopRequested Suspension = new(TimeSpan.FromDays(7)) { Reason = "another job has its turn" };
+
     private readonly Lock _stepping = new();
     private readonly LoopInbox<CoordinatorInput> _inbox = new(new CoordinatorInput.Tick(), MailCapacity, clock);
     private readonly List<CoordinatorEffect> _effects = [];
@@ -50,6 +53,21 @@ public sealed class CoordinatorLoop(
     public FederationStatus Status => _status;
 
     internal RunDefinition Definition => job.Definition;
+
+    /// <summary>
+    /// Suspends the run at its next commit. Only then does the journal have all of its state: after a calibration or a repeated round, a
+    /// resumed run would use up another round number, and so shuffle and sample differently. Any thread may set it.
+    /// </summary>
+    internal bool YieldsAtCommit { get; set; }
+
+    /// <summary>Whether <see cref="YieldsAtCommit"/> has taken effect.</summary>
+    internal bool HasYielded { get; private set; }
+
+    /// <summary>Gives the reason for a request to stop that has none.</summary>
+    internal Func<string?>? StopReason { get; set; }
+
+    /// <summary>Awaited before the nodes hear of the run's end. Nodes can still join meanwhile.</summary>
+    internal Func<Task>? BeforeEnd { get; set; }
 
     /// <summary>Awaited before the nodes hear that the run has succeeded.</summary>
     internal Func<Task>? BeforeSuccess { get; set; }
@@ -154,7 +172,7 @@ public sealed class CoordinatorLoop(
             Watch(input);
             lock (_stepping)
             {
-                machine.Step(input, _inbox.Now, _effects);
+                Step(input);
             }
 
             // Before the effects, because a node asks for a round's model as soon as it hears of the round.
@@ -173,6 +191,22 @@ public sealed class CoordinatorLoop(
         sessions.End();
 
         return _outcome.Value;
+    }
+
+    private void Step(CoordinatorInput input)
+    {
+        if (input is CoordinatorInput.CommitDone && YieldsAtCommit)
+        {
+            HasYielded = true;
+            machine.Step(Suspension, _inbox.Now, _effects);
+        }
+
+        if (input is CoordinatorInput.StopRequested { Reason: null } request)
+        {
+            input = request with { Reason = StopReason?.Invoke() };
+        }
+
+        machine.Step(input, _inbox.Now, _effects);
     }
 
     /// <summary>Passes an input to the watcher and reports messages outside the sender's role, which the state machine drops.</summary>
@@ -229,6 +263,7 @@ public sealed class CoordinatorLoop(
                     }
 
                     await durable.KeepEndAsync(finished.Reason);
+                    await (BeforeEnd?.Invoke() ?? Task.CompletedTask);
                 }
 
                 if (m.Message is ServerMessage.RunFinished { Succeeded: true } && BeforeSuccess is { } deliver)

@@ -7,7 +7,7 @@ namespace DemoFl.Coordinator;
 internal static class JobAnnouncement
 {
     /// <summary>An approval is bound to the whole announcement, so the default of a key that release 4 lacks must not change it.</summary>
-    private static readonly string[] UnusedKeys = ["candidates=none", "on-party-lost=auto"];
+    private static readonly string[] UnusedKeys = ["readers=auto", "candidates=none", "on-party-lost=auto"];
 
     /// <summary>These name files and processes of the server.</summary>
     private static readonly string[] ServerKeys = ["data", "schema", "start", "strategy"];
@@ -82,6 +82,7 @@ internal static class JobAnnouncement
             Name = job.Submission.Name,
             Task = job.Definition.Task.Name,
             Author = job.Submission.Author,
+            Readers = { job.Submission.Readers },
             Purpose = job.Description.Purpose,
             Dataset = job.Description.Dataset,
             Declaration = job.Definition.Declaration.Subject,

@@ -8,6 +8,7 @@ internal static class JobKeyNames
     public const string Rounds = "rounds";
     public const string Parties = "parties";
     public const string KMin = "k-min";
+    public const string Readers = "readers";
     public const string Ring = "ring";
     public const string ServerOptimizer = "server-optimizer";
 }

@@ -103,7 +103,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
                     return outcome;
                 }
 
-                _lost ??= "it is stopping";
+                _lost ??= "the run is interrupted";
                 (_patience, _absence) = (options.AbsencePatience, $"{options.Name} waits for {_server.Address}: {_lost}.");
                 await PauseAsync(Delay, cancellation);
             }

@@ -102,7 +102,11 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 
         bool isAudited = level == ProtectionLevel.Audited;
         return new FitSites(
-            () => Source() with { IsAudited = isAudited, Author = log.Author, Purpose = log.Purpose, NameOfSite = log.NameOfSite },
+            () => Source() with
+            {
+                IsAudited = isAudited, Author = log.Author, Purpose = log.Purpose, NameOfSite = log.NameOfSite,
+                HasPrivateJobs = log.HasPrivateJobs,
+            },
             task.ColumnNames,
             job.KMin
         );

@@ -85,6 +85,12 @@ public sealed record ServerSettings
     /// <summary>Finished jobs that a service keeps, at least 1; null keeps every one.</summary>
     internal int? KeptJobs { get; init; }
 
+    /// <summary>The time after which a service's training job yields to another; null runs them in order of submission.</summary>
+    internal TimeSpan? TimeSlice { get; init; }
+
+    /// <summary>Whether a service's jobs are private unless they say otherwise.</summary>
+    internal bool HasPrivateJobs { get; init; }
+
     /// <summary>Whether the HTTP port asks callers on this machine for a token too.</summary>
     internal bool HttpRequiresToken { get; init; }
 

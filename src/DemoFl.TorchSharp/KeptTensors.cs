@@ -6,8 +6,6 @@ namespace DemoFl.Sdk;
 /// </summary>
 internal sealed class KeptTensors
 {
-    private const int EarlierRuns = 4;
-
     private readonly OrderedDictionary<string, SortedList<int, Dictionary<string, Tensor>>> _byRun = [];
     private SortedList<int, Dictionary<string, Tensor>> _byRound = [];
 
@@ -17,7 +15,7 @@ internal sealed class KeptTensors
     public void SwitchTo(string run)
     {
         _byRound = _byRun.Remove(run, out var known) ? known : [];
-        if (_byRun.Count > EarlierRuns)
+        if (_byRun.Count > PartyTrainer.KeptRuns)
         {
             Free(_byRun.GetAt(0).Value.Values.SelectMany(tensors => tensors.Values));
             _byRun.RemoveAt(0);

@@ -78,6 +78,9 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         await ShowsAsync(_console, "#headline", "Job 1 waits for 1 owner");
         await ShowsAsync(_console, "#plans [data-state=deciding]", "north");
         await ShowsAsync(_console, "#plans", "Surv(days, died) ~ arm");
+        await ShowsAsync(_console, "#plans", "Purpose: Survival under the new drug");
+        await ShowsAsync(_console, "#plans .about", "0 of ");
+        await ShowsAsync(_console, "#end", "End job 1");
         await CountsAsync(_console.Locator("#steps:visible, .curves:visible"), 0);
         await LookAsync(_console, "console-waits");
 

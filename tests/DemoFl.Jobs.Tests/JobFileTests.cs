@@ -20,6 +20,7 @@ public sealed class JobFileTests : FolderTests
             { "sites", ["none", "alice,bob,carol"], ["", "alice,Bob,carol", "alice,bob,bob", "alice,,bob"] },
             { "dataset", ["none", "trial-2"], ["", "Trial", "../trial"] },
             { "purpose", ["none", "Risk of stroke"], ["", new string('x', 301)] },
+            { "readers", ["auto", "all", "author", "Ada,bob@example.org"], ["", "ada,,bob", "all,ada"] },
             { "gather-deadline", ["0s", "8760h"], ["", "8761h"] },
             { "loss", ["usual"], ["", "Huber", "mse"] },
             { "class-weights", ["equal"], ["", "1", "1/", "-1/2", "1/1000001"] },

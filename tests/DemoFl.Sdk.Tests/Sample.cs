@@ -56,7 +56,7 @@ internal sealed record Service(IHost Host, string Address, TemporaryFolder Folde
 
     public JoinOptions Joining => new() { Server = Address, KeysFolder = Folder["keys"] };
 
-    public static async Task<Service> StartAsync(TemporaryFolder folder)
+    public static async Task<Service> StartAsync(TemporaryFolder folder, TimeSpan? slice = null)
     {
         string address = "";
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
@@ -67,6 +67,7 @@ internal sealed record Service(IHost Host, string Address, TemporaryFolder Folde
                 server.Folder = folder["server"];
                 server.AdminTokenFile = folder["admin.token"];
                 server.Port = 0;
+                server.TimeSlice = slice;
                 server.OnListening = url => address = url.ToString();
             });
         var host = builder.Build();

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DemoFl.Diagnostics;
 using DemoFl.Learning;
 using Microsoft.Extensions.Hosting;
@@ -34,11 +35,13 @@ public sealed class SecondJobTests : FolderTests
         await nodes.StopAsync();
     }
 
-    [Fact]
-    public async Task ExactFit_IsRefusedByTheService_AndWithContinueByTheOwners()
+    [Theory]
+    [InlineData("all", "those of job 1 only by dan", "a site (key")]
+    [InlineData("author", "together with a private job, the result can reveal a site's own part. Ask", "the sites that are in only one")]
+    public async Task ExactFit_IsRefusedByTheService_AndWithContinueByTheOwners(string readers, string byService, string byOwners)
     {
         await using var service = await Service.StartAsync(Folder);
-        using var log = new LogBook(LogLevel.Warning);
+        using var log = new LogBook(LogLevel.Information);
         using var nodes = await StartAsync(service, log, name => Party.FromTable(name, TableOf(name)));
         const string Schema = """{"target": "y", "fields": [{"name": "x", "type": "number"}, {"name": "y", "type": "number"}]}""";
         var fit = new JobOptions
@@ -46,15 +49,19 @@ public sealed class SecondJobTests : FolderTests
             Rounds = 1,
             ["schema"] = Folder.Write("schema.json", Schema),
             ["model"] = "linear",
+            ["readers"] = readers,
             ["solver"] = "lbfgs",
             ["election-window"] = TimeSpan.Zero,
         };
 
         await RunAsync(service, fit, Four);
+        bool areOwnersTold = log.Lines.All.Any(line => line.Text.Contains("The job is private: admin, ", StringComparison.Ordinal));
+        Assert.Equal(readers == "author", areOwnersTold);
+        fit["readers"] = "all";
         fit["seed"] = 2;
-        await FailureAsync(RunAsync(service, fit, Three), "those of job 1 only by dan");
+        await FailureAsync(RunAsync(service, fit, Three), byService);
         fit["on-party-lost"] = "continue";
-        await FailureAsync(RunAsync(service, fit, Three), "training reveals the totals of");
+        await FailureAsync(RunAsync(service, fit, Three), $"training reveals the totals of {byOwners}");
         fit["on-party-lost"] = "wait";
         Assert.Empty((await RunAsync(service, fit, Four)).Warnings);
         await nodes.StopAsync();
@@ -80,6 +87,46 @@ public sealed class SecondJobTests : FolderTests
         Assert.Contains((await RunAsync(service, fit, Three)).Diagnostics, found => found.Is(TrainingCodes.JobsExposeSite));
         Assert.DoesNotContain("Releasing", File.ReadAllText(Folder["server", "jobs", "0002", "events.jsonl"]), StringComparison.Ordinal);
         await nodes.StopAsync();
+    }
+
+    /// <summary>The slice ends during the calibration. A turn at that point would shift the round numbers, and so the seeds.</summary>
+    [Theory]
+    [InlineData(true, "its turn comes after the current round", "1/3 1/1 2/3 3/3")]
+    [InlineData(false, "because cyd cannot take turns", "1/3 2/3 3/3 1/1")]
+    public async Task ShortJob_WithATimeSlice_CutsInUnlessATrainerHasState_AndChangesNoResult(bool takesTurns, string told, string order)
+    {
+        await using var service = await Service.StartAsync(Folder, slice: TimeSpan.FromMilliseconds(1));
+        using var log = new LogBook(LogLevel.Warning);
+        using var isTold = new ManualResetEventSlim();
+        var rounds = new ConcurrentQueue<string>();
+        using var nodes = await StartAsync(service, log, name => new Party(name, Train) { TakesTurns = takesTurns || name != "cyd" });
+        var longJob = JobOf(3);
+        longJob["sites"] = Three;
+        await service.Client.SubmitAsync(longJob);
+        var shortJob = JobOf(1);
+        shortJob["sites"] = Three;
+
+        await service.Client.FollowAsync(await service.Client.SubmitAsync(shortJob), new Watcher(Hear), InTime);
+        await service.Client.FollowAsync(1, null, InTime);
+
+        Assert.Equal(order, string.Join(' ', rounds.Distinct()));
+        Assert.Equal((await RunAsync(service, longJob, Three)).Model!["w"], (await service.Client.DownloadAsync(1)).Model!["w"]);
+        await nodes.StopAsync();
+
+        void Hear(FederationProgress progress)
+        {
+            if ($"{progress}".Contains(told, StringComparison.Ordinal))
+            {
+                isTold.Set();
+            }
+        }
+
+        RoundSummary Train(ModelWeights weights, RoundPlan plan)
+        {
+            isTold.Wait(InTime);
+            rounds.Enqueue($"{plan.Round}/{plan.Rounds}");
+            return Step(weights, plan, 50 + (int)((ulong)plan.Seed % 50));
+        }
     }
 
     private static async Task<FederationResult> RunAsync(Service service, JobOptions job, string sites)

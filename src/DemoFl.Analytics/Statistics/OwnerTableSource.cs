@@ -45,6 +45,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>The roster's name for a party's id, or null.</summary>
     internal Func<string, string?> NameOfSite { get; init; } = _ => null;
 
+    /// <summary>Whether an earlier answer may belong to a private job, whose sites a refusal must not name.</summary>
+    internal Func<bool> HasPrivateJobs { get; init; } = () => false;
+
     /// <summary>Tells the owner of a new request.</summary>
     internal Action<OwnerRequest>? OnRequest { get; init; }
 

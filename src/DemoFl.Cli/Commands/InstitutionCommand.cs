@@ -94,11 +94,13 @@ internal static class InstitutionCommand
 
         if (LedgerAmong(peers, parsed) is { } ledger)
         {
+            ServerCommand.RequireNoReaders(ledger);
             return await RunAsync(ledger, peers, name, (address, port), stay, parsed);
         }
 
         string folder = parsed.GetValue(Folder)?.FullName ?? Config.Resolve(parsed, Path.Combine("runs", name));
         var values = JobAmong(peers, parsed);
+        ServerCommand.RequireNoReaders(values);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
         var job = StoredJob.Make(folder, values, JobFactory.Make);

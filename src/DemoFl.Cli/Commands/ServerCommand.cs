@@ -22,6 +22,15 @@ internal static class ServerCommand
     {
         Description = "With --service: keep this many finished jobs, and delete older ones with their results. Default: keep all.",
     };
+    private static readonly Option<string?> TimeSlice = new("--time-slice")
+    {
+        Description = "With --service: a training job yields to the others after this time, such as 10m. Default: it runs to its end.",
+        HelpName = "TIME",
+    };
+    private static readonly Option<bool> PrivateJobs = new("--private-jobs")
+    {
+        Description = "With --service: only its author and administrators see a new job, unless it sets the key `readers`.",
+    };
     private static readonly Option<bool> Repeatable = SharedOptions.Repeatable();
 
     private static readonly Option<bool> WaitForAll = new(Flags.WaitForAll)
@@ -53,12 +62,31 @@ internal static class ServerCommand
               demofl server --service --cluster servers.yaml --key server-1.key --admin-token-file operators.token --roster roster.txt
             """)
         {
-            JobPath, new ConfigOption(), Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority, Repeatable, WaitForAll, LocalRun,
-            GivenKeys,
+            JobPath, new ConfigOption(), Set, Service, KeepJobs, TimeSlice, PrivateJobs, Cluster, ClusterPort, BeginWithMajority,
+            Repeatable, WaitForAll, LocalRun, GivenKeys,
         };
         Server.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
+    }
+
+    /// <summary>Only a service keeps a job from some of its users.</summary>
+    public static void RequireNoReaders(JobValues job)
+    {
+        if (Coordinator.Definitions.JobReaders.IsPrivate(job.Texts))
+        {
+            throw new CliException("Only a service keeps a job private. Submit it to `demofl server --service`, or leave readers out.");
+        }
+    }
+
+    private static TimeSpan? SliceOf(ParseResult parsed)
+    {
+        if (parsed.GetValue(TimeSlice) is not { } text)
+        {
+            return null;
+        }
+
+        return JobHost.CheckedSlice(DurationText.TryParse(text, out var slice) ? slice : TimeSpan.Zero);
     }
 
     private static async Task<int> RunAsync(ParseResult parsed)
@@ -74,6 +102,12 @@ internal static class ServerCommand
             throw new CliException("--keep-jobs requires --service, and a number of at least 1.");
         }
 
+        var slice = SliceOf(parsed);
+        if (!service && (slice is not null || parsed.GetValue(PrivateJobs)))
+        {
+            throw new CliException("--time-slice and --private-jobs require --service.");
+        }
+
         var cluster = parsed.GetValue(Cluster);
         if (cluster is null && (parsed.GetValue(ClusterPort) is not null || parsed.GetValue(BeginWithMajority)))
         {
@@ -83,6 +117,7 @@ internal static class ServerCommand
         var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
         if (!parsed.GetValue(LocalRun))
         {
+            RequireNoReaders(values);
             Hosting.Runs.JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
         }
 
@@ -91,7 +126,7 @@ internal static class ServerCommand
         return await Server.RunAsync(parsed, service, async ready =>
         {
             var settings = ready.Settings with { KeptJobs = parsed.GetValue(KeepJobs), IsLocalRun = parsed.GetValue(LocalRun) };
-            ready = ready with { Settings = settings };
+            ready = ready with { Settings = settings with { TimeSlice = slice, HasPrivateJobs = parsed.GetValue(PrivateJobs) } };
             var servers = cluster is null ? null : ServerListFile.Follow(cluster.FullName, ready.Settings) with
             {
                 Port = parsed.GetValue(ClusterPort), BeginsWithMajority = parsed.GetValue(BeginWithMajority),

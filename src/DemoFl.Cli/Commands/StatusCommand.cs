@@ -67,7 +67,7 @@ internal static class StatusCommand
         yield return $"round     {StatusFigures.Progress(status)}";
         yield return $"term      {status.Term}";
         bool coordinates = OperatorConnection.IsCoordinators(status);
-        if (coordinates && status.Phase == ClusterWatch.Idle)
+        if (coordinates && status.Phase is ClusterWatch.Idle or ClusterWatch.Busy)
         {
             yield return $"nodes     {status.Nodes.Count(node => !node.Left)} online";
         }

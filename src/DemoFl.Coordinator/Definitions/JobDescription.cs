@@ -49,6 +49,11 @@ internal sealed record JobDescription
 /// <param name="Author">The name of the submitter's token, or empty.</param>
 internal sealed record Submission(uint Number = 0, string Name = "", string Author = "")
 {
+    /// <inheritdoc cref="JobReaders.Of"/>
+    public IReadOnlyList<string> Readers { get; init; } = [];
+
+    public bool IsPrivate => Readers.Count > 0;
+
     /// <summary>The keys that the author set explicitly; null if unknown.</summary>
     public IReadOnlyList<string>? GivenKeys { get; init; }
 }

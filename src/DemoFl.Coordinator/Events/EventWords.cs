@@ -70,6 +70,7 @@ public static class EventWords
             RunLine.PartyFailed m => m.Detail,
             RunLine.Waiting m => $"waiting: {m.Reason}",
             RunLine.JobResumed => "the job had ended, and is resumed from its last commit",
+            RunLine.Suspended { For: 0 } => "suspended, so that a private job can run",
             RunLine.Suspended m => $"suspended, so that job {m.For} can run",
             _ => "",
         };

@@ -50,7 +50,7 @@ internal abstract partial record RunLine
         public bool IsRefused { get; init; }
     }
 
-    /// <summary>A job yields to the job with this number.</summary>
+    /// <summary>A job yields to the job with this number, or with 0 to a private job.</summary>
     public sealed record Suspended(uint For) : RunLine;
 
     public sealed record JobResumed : RunLine;

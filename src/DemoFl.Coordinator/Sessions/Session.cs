@@ -78,6 +78,9 @@ public sealed partial class Session
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.TrainingTime"/>
     internal TimeSpan TrainingTime { get; set; }
 
+    /// <summary>The number of other training jobs after which the node still has its state of this one.</summary>
+    internal uint KeptJobs { get; set; }
+
     /// <summary>Its newest round as a party.</summary>
     internal PartySelection Selection { get; } = new();
 

@@ -59,6 +59,16 @@ internal static class NodeCodes
         "Pass `--data FILE`, or confirm with `--data generated`."
     );
 
+    public static readonly DiagnosticCode PrivateJob = new(
+        "private-job",
+        Owner,
+        "The server says that it shows a job's answers only to the named users and its administrators. The node cannot verify that.",
+        "To decide on each job and its readers, start the node with `--require-approval`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode ExactAnswersAllowed = new(
         "exact-answers-allowed",
         Owner,

@@ -119,6 +119,13 @@ internal static class ServerCodes
         "Give every server the same value."
     );
 
+    public static readonly DiagnosticCode PrivacyDiffers = new(
+        "private-jobs-differs",
+        Operator,
+        "Only some servers of a cluster have `--private-jobs`. The others follow them, but forget it if they restart without them.",
+        "Give the option to every server, or to none."
+    );
+
     public static readonly DiagnosticCode AdminTokenExposed = new(
         "admin-token-exposed",
         Operator,

@@ -65,6 +65,8 @@ internal static class KitTemplates
         return $"""
             # Options of `demofl server`. Paths are relative to this file.
             service: true
+            time-slice: 10m       # long jobs take turns
+            # private-jobs: true  # others see a job only if it names them in `readers`
             listen: "{listen}"
             port: {server.Url.Port}
             folder: run

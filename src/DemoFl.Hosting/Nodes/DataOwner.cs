@@ -57,6 +57,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
     /// <summary>The node logs that are open now.</summary>
     public OwnerRecord[] OpenRecords() => [.. _open.OfType<OwnerRecord>()];
 
+    /// <summary>An empty file that exists once the node has joined a private job.</summary>
+    public string PrivateJobsMark => Path.Combine(State, "has-private-jobs");
+
     public string ModelsOf(string node) => Path.Combine(State, "models", node);
 
     /// <summary>The disclosure log of a trainer's data. No node name contains '+'.</summary>

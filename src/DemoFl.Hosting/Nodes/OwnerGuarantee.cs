@@ -24,6 +24,11 @@ internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
     {
         int floor = Math.Max(host.Floors.MinLeaders, host.Owner.Policy?.MinLeaders ?? 0);
         List<string> sentences = [.. Sentences(sites)];
+        if (job.IsPrivate)
+        {
+            sentences.Add($"{JobRequests.RecipientsOf(job)} Your approval also covers this plan with other readers.");
+        }
+
         if (floor < job.Terms.Leaders)
         {
             sentences.Add($"Your approval also covers this plan with only {floor} leaders, unless you raise min-leaders.");

@@ -3,6 +3,7 @@ using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Nodes;
 
@@ -48,6 +49,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var view = ViewOf(dataset, offer);
         var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
         {
+            HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
         };
@@ -86,6 +88,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     {
         var dataset = datasets.Find(offer.Dataset)!;
         Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
+        if (offer.IsPrivate)
+        {
+            NotePrivate(offer);
+        }
+
         if (party == 0)
         {
             host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon: offer.Terms.Noise is not null);
@@ -122,12 +129,25 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     public void TellOfEnd(string message) => (host.RunEnded ?? Tell)(message);
 
+    private bool HasPrivateJobs() => File.Exists(host.Owner.PrivateJobsMark);
+
+    private void NotePrivate(JobOffer offer)
+    {
+        DiagnosticSink.Report(NodeCodes.PrivateJob.Of($"job {offer.Brief.Number}", JobRequests.RecipientsOf(offer)));
+        using var oneParty = host.Owner.Gate.EnterScope();
+        if (host.KeepsBook && !HasPrivateJobs() && FailureOf(() => DurableFile.Write(host.Owner.PrivateJobsMark, _ => { })) is { } failure)
+        {
+            throw new Holdup("it cannot write to its state folder") { MayPass = true }.ToException(_name, failure.TrimEnd('.'));
+        }
+    }
+
     private PartyDataset ViewOf(NodeDataset dataset, JobOffer offer) =>
         dataset.ViewFor(party, host.MinRows, host.KeepsBook) with
         {
             Author = offer.Brief.Author,
             Purpose = offer.Brief.Purpose,
             Filter = offer.Terms.Filter,
+            HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
         };

@@ -18,7 +18,7 @@ internal sealed class NodeLines(TextWriter output) : INodeObserver
         NodeEvent.Resealed m => $"round {m.Round}: resealed to the new leader of term {m.Term}, without training again",
         NodeEvent.RoundEnded { Round.Value: 0, AbortReason: null } => "round 0: calibrated",
         NodeEvent.RoundEnded m => $"round {m.Round}: {(m.AbortReason is null ? "committed" : $"aborted: {m.AbortReason}")}",
-        NodeEvent.Suspended m => $"the server stops for now ({m.Reason}); joining again when it is back",
+        NodeEvent.Suspended m => $"the run is interrupted ({m.Reason}); joining again when it continues",
         NodeEvent.Joined { Left: null } m => $"joined {m.Server}",
         NodeEvent.Joined m when m.Left == m.Server => $"joined {m.Server} again, which was lost ({m.Reason})",
         NodeEvent.Joined m => $"moved to {m.Server}, because {m.Left} was lost ({m.Reason})",

@@ -32,6 +32,7 @@ internal static class ReleasedKeys
     public static Dictionary<string, string> QueuedTextsOf(JobValues values) =>
         values
             .Texts.Where(text => text.Key != LeaderKeys.Candidates.Key || values.Candidates.Length > 0)
+            .Where(text => text.Key != QueueKeys.Readers || text.Value != Coordinator.Definitions.JobReaders.Auto)
             .Where(text => text.Key != PartyLossKey.Setting.Key || text.Value != PartyLossKey.Setting.Default)
             .ToDictionary();
 

@@ -19,6 +19,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
     public Func<string, string?> NameOfSite { get; init; } = _ => null;
 
+    /// <inheritdoc cref="OwnerTableSource.HasPrivateJobs"/>
+    public Func<bool> HasPrivateJobs { get; init; } = () => false;
+
     /// <summary>The table for a <see cref="QueryLog"/>.</summary>
     public OwnerTableSource LoggedSource() =>
         Source() with
@@ -28,6 +31,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
             KeepsBook = KeepsBook,
             IsOwnJob = IsOwnJob,
             NameOfSite = NameOfSite,
+            HasPrivateJobs = HasPrivateJobs,
         };
 
     /// <summary>The row filter of training or trees that the job announced, and the owner has seen; null for none.</summary>

@@ -245,6 +245,7 @@ internal sealed class ServerSession : IDisposable
             var proof = new NodeFrame { Proof = new JoinProof { Signature = Field.Of(signature), Head = memories?.HeadOf(run) } };
             proof.Proof.TrainingS = (uint)(memories?.Training.TimeOf(run).TotalSeconds ?? 0);
             proof.Proof.Preview = options.Jobs?.Previews(run) ?? false;
+            proof.Proof.KeptJobs = options.Jobs?.KeptJobsOf(run) ?? 0;
             proof.Proof.Roster = roster.NewerThan(challenge.RosterVersion);
             options.Record?.Count(proof);
             await control.RequestStream.SayInTimeAsync(proof, cancellation);

@@ -1,5 +1,6 @@
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
+using DemoFl.Node.Trainers;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Rpc;
@@ -13,6 +14,9 @@ namespace DemoFl.Node.Standby;
 /// </summary>
 internal sealed class JobAttendance : IAsyncDisposable
 {
+    /// <summary>Each suspended job keeps its version of the dataset in memory.</summary>
+    private const uint MaxKeptJobs = 4;
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LiftInterval = TimeSpan.FromMilliseconds(250);
 
@@ -115,6 +119,23 @@ internal sealed class JobAttendance : IAsyncDisposable
 
     /// <summary>Whether to see a run's job before joining, so that the run does not count on a node that then refuses.</summary>
     public bool Previews(RunId run) => (HasPresence || Owner.HasNamedDatasets || _holds.Has(run)) && run != _previewed;
+
+    /// <summary>The number of other training jobs that may come between two rounds of a run without changing its result.</summary>
+    public uint KeptJobsOf(RunId run)
+    {
+        // The owner of a node that does not stay has started it for one job.
+        if (!_stays || run != _previewed)
+        {
+            return 0;
+        }
+
+        return Trainer switch
+        {
+            TableTrainer or EmbeddedTrainer => MaxKeptJobs,
+            ExternalTrainer external => Math.Min(external.KeptJobs, MaxKeptJobs),
+            _ => 0,
+        };
+    }
 
     /// <inheritdoc cref="OpenJobs.Equip"/>
     public NodeOptions Equip(NodeOptions node, JobOffer offer)

@@ -13,12 +13,16 @@ namespace DemoFl.Node.Standby;
 internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash256 Digest)
 {
     private const int MaxSettings = 1024;
+    private const int MaxReaders = 512;
 
     /// <summary>Whether the server takes presence streams.</summary>
     public bool HasStandBy { get; init; }
 
     /// <summary>The name of the job's dataset; null for the unnamed one.</summary>
     public string? Dataset => Brief.Dataset.Length > 0 ? Brief.Dataset : null;
+
+    /// <summary>Whether the server says that only some of its users can read the job.</summary>
+    public bool IsPrivate => Brief.Readers.Count > 0;
 
     public Declaration Declaration => Terms.Declaration;
 
@@ -32,6 +36,7 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
             Name = Field.Text(sent.Name, "brief.name"),
             Task = sent.Task.Length > 0 ? Field.Text(sent.Task, "brief.task") : terms.Declaration.Task,
             Author = Field.Text(sent.Author, "brief.author"),
+            Readers = { Field.List(sent.Readers, "brief.readers", MaxReaders, name => Field.Text(name, "brief.readers")) },
             Purpose = Field.Text(sent.Purpose, "brief.purpose"),
             Dataset = sent.Dataset.Length > 0 ? NodeReports.DatasetName(sent.Dataset) : "",
             Declaration = Field.Text(sent.Declaration, "brief.declaration"),

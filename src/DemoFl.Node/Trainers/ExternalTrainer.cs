@@ -52,6 +52,9 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <summary>The privacy budget of the trainer's data; null if it is not tracked. Set it before the node joins.</summary>
     public SpendingRule? Spending { get; set; }
 
+    /// <summary>The number of other jobs after which the trainer still has its state of the one that it was last asked about.</summary>
+    internal uint KeptJobs { get; private set; }
+
     IReadOnlyDictionary<string, IPartySubject> IAnswersSubjects.Subjects => _job?.Noise is null
         ? new Dictionary<string, IPartySubject>()
         : new() { [TrainingDeclarations.PrivateTrainer.Subject] = new PrivateTrainerParty(this, _job.Dimension) };
@@ -94,6 +97,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
         (_job, _columns) = (job, FixedColumns.Of(job.Model, job.Input, job.Classes, job.Tensors));
         _onlyStreams = false;
+        KeptJobs = 0;
         _described = RequestOf(job);
         var request = new DescribeRequest(_described) { Tensors = { TensorsOf(job.Tensors) } };
         try
@@ -102,6 +106,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
                 ? await own.DescribeAsync(request, cancellation)
                 : await Client.DescribeAsync(request, Options(DescribeDeadline, cancellation));
             Report(description.Diagnostics);
+            KeptJobs = description.KeptJobs;
             (_measures, HasValidationData) = (description.Statistics, description.Evaluates);
             return description.Objection.Length > 0 ? $"its trainer objects: {TrainerWords.Quote(description.Objection)}"
                 : request.PerExample && !description.PerExample ? DoesNotClip

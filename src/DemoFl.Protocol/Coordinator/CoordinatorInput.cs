@@ -79,7 +79,11 @@ public abstract partial record CoordinatorInput
     /// The operator asks for an orderly stop. An open round has <paramref name="Patience"/> left to finish, and is given up then; no other one opens. Asked more
     /// than once, the earliest end counts.
     /// </summary>
-    public sealed record StopRequested(TimeSpan Patience = default) : CoordinatorInput;
+    public sealed record StopRequested(TimeSpan Patience = default) : CoordinatorInput
+    {
+        /// <summary>The reason that the nodes are told if only the run stops; null if the server does.</summary>
+        public string? Reason { get; init; }
+    }
 
     /// <summary>The operator wants no other round to open once the present one is over; or, with false, wants the run to go on.</summary>
     public sealed record HoldRequested(bool Hold) : CoordinatorInput;

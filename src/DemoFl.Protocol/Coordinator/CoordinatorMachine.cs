@@ -145,6 +145,7 @@ public sealed class CoordinatorMachine
                 break;
             case CoordinatorInput.StopRequested m:
                 _stop.Ask(m.Patience, now);
+                _stop.Reason = m.Reason;
                 break;
             case CoordinatorInput.HoldRequested m:
                 _hold = m.Hold;
@@ -447,11 +448,11 @@ public sealed class CoordinatorMachine
 
     private void Stop(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        _round.Abort("the server is stopping");
+        _round.Abort(_stop.Reason ?? "the server is stopping");
         EndRoundIfOver(now, effects);
         if (Phase != CoordinatorPhase.Finished)
         {
-            End(new ServerMessage.RunSuspended(StoppedOnRequest), new NextStep.End(false, StoppedOnRequest), effects);
+            End(new ServerMessage.RunSuspended(_stop.Reason ?? StoppedOnRequest), new NextStep.End(false, StoppedOnRequest), effects);
         }
     }
 

@@ -8,6 +8,9 @@ internal sealed class OrderlyStop(RoundCourse round)
 {
     private TimeSpan? _latest;
 
+    /// <inheritdoc cref="CoordinatorInput.StopRequested.Reason"/>
+    public string? Reason { get; set; }
+
     public bool IsAsked => _latest is not null;
 
     /// <summary>When the open round is given up.</summary>

@@ -59,6 +59,12 @@ public sealed class FederationServerOptions
     /// <summary>The number of finished jobs to keep; null for all.</summary>
     public int? KeepJobs { get; set; }
 
+    /// <summary>The time after which a training job yields to the others, up to 7 days; null runs each to its end.</summary>
+    public TimeSpan? TimeSlice { get; set; }
+
+    /// <summary>Shows a new job only to its author and administrators, unless it sets the key <c>readers</c>.</summary>
+    public bool PrivateJobs { get; set; }
+
     /// <summary>The codes of the warnings and notes that are only recorded. An unknown code is an error.</summary>
     public IList<string> IgnoreWarnings { get; set; } = [];
 
@@ -83,6 +89,7 @@ public sealed class FederationServerOptions
             ["--http-trusted"] = NameOf(nameof(HttpTrusted)),
             ["--http-require-token"] = NameOf(nameof(HttpRequireToken)),
             ["--keep-jobs"] = NameOf(nameof(KeepJobs)),
+            ["--time-slice"] = NameOf(nameof(TimeSlice)),
         };
 
     private static string NameOf(string option) => $"{nameof(FederationServerOptions)}.{option}";

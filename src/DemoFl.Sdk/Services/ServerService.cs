@@ -90,6 +90,8 @@ internal sealed class ServerService(FederationServerOptions options, ILoggerFact
             AdminToken = AdminToken.LoadOrCreate(token),
             Folder = folder,
             KeptJobs = options.KeepJobs is { } kept ? OptionValues.InRange("--keep-jobs", kept, 1, int.MaxValue) : null,
+            TimeSlice = options.TimeSlice is { } slice ? JobHost.CheckedSlice(slice) : null,
+            HasPrivateJobs = options.PrivateJobs,
         };
     }
 }

@@ -38,6 +38,16 @@ public class Party
     /// <summary>The node's name in rosters and reports.</summary>
     public string Name { get; }
 
+    /// <summary>
+    /// Lets a service with a time slice run other training between two rounds of a job. Set it if your function carries no state from round
+    /// to round, such as an optimiser, or keeps it by <see cref="RoundPlan.Run"/>. A party with a table always takes turns.
+    /// </summary>
+    public bool TakesTurns
+    {
+        get => Trainer?.TakesTurns ?? true;
+        init => Trainer!.TakesTurns = value;
+    }
+
     /// <summary>The dataset, as a host takes it.</summary>
     internal string Data { get; }
 

@@ -12,7 +12,13 @@ internal sealed record OfferedJob(TensorShape[] Tensors, string FrozenFingerprin
 /// <summary>The user's side of a party that trains.</summary>
 internal abstract class PartyTrainer
 {
+    /// <summary>The number of earlier runs whose state a trainer keeps.</summary>
+    public const int KeptRuns = 4;
+
     public abstract bool Evaluates { get; }
+
+    /// <inheritdoc cref="Party.TakesTurns"/>
+    public bool TakesTurns { get; set; }
 
     /// <summary>The initial model of a local run whose job has none, or null.</summary>
     public virtual ModelWeights? Start() => null;

@@ -28,7 +28,8 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         try
         {
             string? objection = await host.InTurnAsync(name, () => trainer.Objection(job), cancellation);
-            return new TrainerDescription { Objection = objection ?? "", Evaluates = trainer.Evaluates };
+            uint kept = trainer.TakesTurns ? PartyTrainer.KeptRuns : 0u;
+            return new TrainerDescription { Objection = objection ?? "", Evaluates = trainer.Evaluates, KeptJobs = kept };
         }
         catch (Exception e) when (!cancellation.IsCancellationRequested)
         {

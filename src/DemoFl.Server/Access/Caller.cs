@@ -33,8 +33,7 @@ internal sealed class Caller(string name, AccessRole role, string peer, string p
             : $"The token '{name}' has the role {role.Name()}, and this needs the role {needed.Name()}. Ask an administrator.";
 
     /// <summary>Records an action on a job: submit, retry, resume, stop, download or delete.</summary>
-    public void Audit(string action, JobEntry job, string detail = "") =>
-        Audit(action, $"job {job.Number} ({job.Name}){(detail.Length > 0 ? ": " : "")}{detail}", job.Number);
+    public void Audit(string action, JobEntry job, string detail = "") => Audit(action, JobAccess.InLog(job, detail), job.Number);
 
     /// <summary>Records an action in the audit log.</summary>
     public void Audit(string action, string description, uint? job = null) =>

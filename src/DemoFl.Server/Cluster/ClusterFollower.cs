@@ -28,6 +28,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     private ReplicatedRun _shared;
     private long _last;
     private RunOutcome? _ended;
+    private volatile Evaluation? _evaluation;
 
     /// <exception cref="InvalidDataException">The folder holds another run.</exception>
     public ClusterFollower(
@@ -103,8 +104,8 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     /// <summary>Whether the servers wait for a job; from any thread.</summary>
     public bool IsIdle { get; private set; }
 
-    /// <summary>The latest evaluation, or null. Readable from any thread.</summary>
-    public Judged? LastEvaluated { get; private set; }
+    /// <summary>The latest evaluation if it is of this job, or null. For any thread.</summary>
+    public Judged? LastEvaluationOf(uint job) => _evaluation is { } last && last.Job == job ? last.Figures : null;
 
     /// <summary>Number of servers that have proposed an initial state.</summary>
     public int Arrived => _shared.Arrived;
@@ -149,7 +150,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         {
             Copy?.Take(record);
             _files.Follow(_shared.Job, _shared.Progress);
-            if (record.RoundCommitted is { } commit && !commit.IsRewind())
+            if (record.RoundCommitted is { } commit && !commit.IsRewind() && _coordinatorHost.MayLog(Job))
             {
                 _observer.On(new ClusterEvent.RoundAgreed(new Round(commit.Round), (int)commit.Parties));
             }
@@ -274,7 +275,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     {
         Detach();
         TakeJobs(changed: null);
-        LastEvaluated = null;
+        _evaluation = null;
         _facts.Forget();
         foreach (var fact in _shared.Facts)
         {
@@ -294,7 +295,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         _facts.Take(fact);
         if (fact.Judged is { } evaluated)
         {
-            LastEvaluated = evaluated.Judged;
+            _evaluation = new Evaluation(Job, evaluated.Judged);
             Copy?.Take(evaluated, _shared.Progress!);
         }
 
@@ -303,4 +304,6 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
             Copy.Take(news);
         }
     }
+
+    private sealed record Evaluation(uint Job, Judged Figures);
 }

@@ -2,7 +2,6 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.Storage;
-using DemoFl.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -55,8 +54,7 @@ public sealed partial class ClusterServer
             observer,
             logging,
             time,
-            services =>
-                services.AddSingleton(provider => new JobsService(jobs.Store, desk, provider.GetRequiredService<KeepAlives>(), time)),
+            services => services.AddSingleton(provider => JobsService.Create(jobs.Store, desk, provider)),
             web => web.MapGrpcService<JobsService>()
         );
     }

@@ -63,6 +63,7 @@ internal sealed partial class ClusterUpkeep(
             AdminToken = adminTokens.Own,
             CertificateEndsUnixS = uint.CreateSaturating(listener.Readiness.CertificateEnds?.Invoke().ToUnixTimeSeconds() ?? 0),
             KeptJobs = (uint)(settings.Server.KeptJobs ?? int.MaxValue),
+            PrivateJobs = settings.Server.HasPrivateJobs,
         };
         _advice.Update(steering.Problem, steering.Progress, adminTokens.Advice);
         foreach (var warning in Warnings.Update())

@@ -32,7 +32,8 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
     public IEnumerable<Diagnostic> Update()
     {
         var before = Current;
-        Diagnostic?[] found = [settings.BeginsWithMajority && _isRestart ? MajorityStart : null, OfRetention(), OfAdminToken()];
+        var ofStart = settings.BeginsWithMajority && _isRestart ? MajorityStart : null;
+        Diagnostic?[] found = [ofStart, OfRetention(), OfPrivacy(), OfAdminToken()];
         Current = [.. found.OfType<Diagnostic>()];
         return Current.ExceptBy(before.Select(known => known.Key), warning => warning.Key).Concat(OfMissedRemovals());
     }
@@ -62,6 +63,13 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
                 $"--keep-jobs differs ({string.Join(", ", listed)}), so a failover can delete results; give every server the same value."
             )
             : null;
+    }
+
+    private Diagnostic? OfPrivacy()
+    {
+        var servers = Views.ToLookup(server => server.View.PrivateJobs, server => server.Name);
+        string text = $"--private-jobs is missing at {string.Join(" and ", servers[false])}; give it to every server, or to none.";
+        return servers.Count > 1 ? ServerCodes.PrivacyDiffers.Of(text) : null;
     }
 
     private Diagnostic? OfAdminToken()

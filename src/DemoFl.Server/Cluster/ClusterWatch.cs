@@ -22,6 +22,9 @@ internal sealed class ClusterWatch(
     /// <summary>The phase of a cluster without an active run.</summary>
     public const string Idle = "Idle";
 
+    /// <summary>The phase of a run whose job the caller may not see.</summary>
+    public const string Busy = "Busy";
+
     /// <summary>Time allowed for an election before the readiness probe fails.</summary>
     private static readonly TimeSpan ElectionPatience = TimeSpan.FromSeconds(5);
 
@@ -90,11 +93,21 @@ internal sealed class ClusterWatch(
         }
     }
 
+    public static FederationStatus WithoutRun(string phase) =>
+        new()
+        {
+            Phase = phase,
+            Loss = double.NaN,
+            Accuracy = double.NaN,
+        };
+
     /// <summary>The run's status on a follower. Omits the nodes, which only the coordinator knows.</summary>
-    public FederationStatus Follow()
+    /// <param name="shows">Whether the reader may see the job with this number.</param>
+    public FederationStatus Follow(Func<uint, bool> shows)
     {
-        var (progress, evaluated) = (follower.Progress, follower.LastEvaluated);
-        return new FederationStatus
+        uint job = follower.Job;
+        var (progress, evaluated) = (follower.Progress, follower.LastEvaluationOf(job));
+        var status = new FederationStatus
         {
             Phase = follower.IsIdle ? Idle : Following,
             Run = progress is null ? Google.Protobuf.ByteString.Empty : Field.Of(progress.Run),
@@ -106,6 +119,7 @@ internal sealed class ClusterWatch(
             Loss = evaluated?.Loss ?? double.NaN,
             Accuracy = evaluated?.Accuracy ?? double.NaN,
         };
+        return shows(job) && job == follower.Job ? status : WithoutRun(status.Phase);
     }
 
     /// <summary>Adds the servers' states and the operator advice to a status.</summary>

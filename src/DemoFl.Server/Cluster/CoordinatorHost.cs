@@ -24,6 +24,12 @@ internal sealed class CoordinatorHost(
 {
     private static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>The usual time in which every node finds a new coordinator.</summary>
+    private static readonly TimeSpan ShortestSearch = TimeSpan.FromSeconds(1);
+
+    /// <summary>Longer than a node's longest pause between two attempts.</summary>
+    private static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(6);
+
     /// <summary>Bounds a report update, because every log snapshot contains the latest one.</summary>
     private const int MaxNewsBytes = 16 * 1024;
 
@@ -33,6 +39,7 @@ internal sealed class CoordinatorHost(
     private Task _last = Task.CompletedTask;
     private TimeSpan _patience;
     private LiveRun? _finished;
+    private bool _isFirstRun;
 
     /// <summary>Cancelled at shutdown, after which no new work starts.</summary>
     public CancellationToken Leaving => _stop.Token;
@@ -40,6 +47,9 @@ internal sealed class CoordinatorHost(
     /// <summary>Proposes a log entry and completes when it is committed.</summary>
     /// <exception cref="OperationCanceledException">Another server coordinates.</exception>
     public Task AgreeAsync(ClusterNote note) => agree(note);
+
+    /// <summary>Whether a job's rounds may appear in the server's log.</summary>
+    public bool MayLog(uint job) => listener.Current.Shows(job, caller: null);
 
     /// <summary>Records the coordinator's name; null for this server.</summary>
     public void Follows(string? name) => listener.Current.Coordinator = name;
@@ -106,6 +116,14 @@ internal sealed class CoordinatorHost(
             clock,
             facts
         );
+        if (_isFirstRun && progress.LastRound.Value > 0)
+        {
+            long began = clock.GetTimestamp();
+            int parties = Math.Max(held.Rules.MinimumNodes, (int)(progress.LastCommit?.Parties ?? 0));
+            run.Loop.BeforeEnd = () => AwaitNodesAsync(run, parties, began, whileElected);
+        }
+
+        _isFirstRun = false;
         job.Report.Tell = news => TellOthers(job.Number, news);
         Close();
         listener.Current.Run = run;
@@ -139,6 +157,19 @@ internal sealed class CoordinatorHost(
         _stop.Dispose();
     }
 
+    /// <summary>
+    /// A run may end as soon as it is taken over. Its nodes are then still searching, and would get neither the outcome nor the model.
+    /// </summary>
+    private async Task AwaitNodesAsync(LiveRun run, int parties, long began, CancellationToken whileElected)
+    {
+        while (clock.GetElapsedTime(began) < (AreBack() ? ShortestSearch : LongestSearch) && !Leaving.IsCancellationRequested)
+        {
+            await Task.Delay(LookAround, clock, whileElected);
+        }
+
+        bool AreBack() => run.Sessions.All.Count(session => session.HasData) >= parties;
+    }
+
     /// <summary>Replicates a report update, best effort: a failure loses only a row of the report.</summary>
     private void TellOthers(uint job, RunReport news)
     {
@@ -164,6 +195,7 @@ internal sealed class CoordinatorHost(
     {
         await earlier;
         await Task.Yield();
+        _isFirstRun = true;
         try
         {
             if (!Leaving.IsCancellationRequested)

@@ -16,7 +16,7 @@ export function follow(changed) {
 
   function take(text, link, hasToken = false) {
     const frame = JSON.parse(text)
-    if (link === 'live' && !hasToken && frame.locked && isSignedIn()) {
+    if (link === 'live' && !hasToken && (frame.locked || frame.hidesJobs) && isSignedIn()) {
       close()
       askWithToken()
       return
@@ -31,6 +31,7 @@ export function follow(changed) {
     for (const number of state.jobs.keys()) {
       if (frame.listed?.includes(number) === false) state.jobs.delete(number)
     }
+    Object.assign(state, { hidesJobs: frame.hidesJobs, busy: frame.busy })
     Object.assign(state, { listed: frame.listed, hasMembers: frame.hasMembers, locked: frame.locked || hasToken })
     Object.assign(state, { link, run: frame.run ?? null, load: frame.load ?? null, takesJobs: frame.jobs !== undefined, servers: frame.servers ?? [], advice: frame.advice ?? null, offset: frame.now - Date.now(), heard: Date.now() })
     changed(state)

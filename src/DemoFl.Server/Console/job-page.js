@@ -28,7 +28,7 @@ export function drawJobPage(state, results) {
     version = ''
     return Boolean(numbers)
   }
-  const next = JSON.stringify(numbers.map(n => [n, state.jobs.get(n)?.state, results?.jobs.find(job => job.number === n)]))
+  const next = JSON.stringify(numbers.map(n => [n, results?.user, state.jobs.get(n)?.state, results?.jobs.find(job => job.number === n)]))
   if (next !== version && !loading && (results || !state.listed)) load(numbers, version = next)
   for (const draw of charts) draw()
   return true

@@ -2,7 +2,7 @@
 
 import { html, keyed, set } from './draw.js'
 import { stateOf } from './plans.js'
-import { count, figure, percent, progressOf } from './words.js'
+import { count, figure, isPlan, percent, progressOf } from './words.js'
 
 const ORDER = { runs: 0, waits: 1 }
 const METRICS_SHOWN = 2
@@ -23,7 +23,7 @@ export const kindOf = job => (job.task && job.task !== 'training' ? job.task : j
 
 export function progressText(job) {
   const { done, total, unit } = progressOf(job)
-  return total === undefined || job.query ? '' : `${done ?? '–'} of ${count(total, unit)}`
+  return total === undefined || (job.query && !isPlan(job)) ? '' : `${done ?? '–'} of ${count(total, unit)}`
 }
 
 export function drawJobs(jobs, results, redraw) {

@@ -4,7 +4,12 @@ import { set } from './draw.js'
 
 const $ = id => document.getElementById(id)
 
-async function post(operation) {
+/** The number of the job on the page; undefined on a server without a queue. */
+let shownJob
+
+const shownName = () => (shownJob ? `job ${shownJob}` : 'the run')
+
+async function post(operation, job = shownJob) {
   const token = $('token').value.trim()
   if (!token) {
     say('Give the admin token first.')
@@ -13,7 +18,8 @@ async function post(operation) {
     return
   }
   try {
-    const answer = await fetch(`operate/${operation}`, { method: 'POST', headers: { Authorization: `Bearer ${token}` }, credentials: 'omit' })
+    const route = `operate/${operation}${job ? `?job=${job}` : ''}`
+    const answer = await fetch(route, { method: 'POST', headers: { Authorization: `Bearer ${token}` }, credentials: 'omit' })
     say((await answer.text()).trim())
   } catch {
     say('The server does not answer.')
@@ -23,10 +29,12 @@ async function post(operation) {
 const say = text => set($('answer'), { text })
 
 function sure(question, operation) {
+  // Another job may get its turn while the question is open.
+  const job = shownJob
   set($('question'), { text: question })
   $('yes').onclick = () => {
     $('sure').close()
-    post(operation)
+    post(operation, job)
   }
   $('sure').showModal()
 }
@@ -34,17 +42,23 @@ function sure(question, operation) {
 export function listen() {
   $('hold').addEventListener('click', () => post('hold'))
   $('go-on').addEventListener('click', () => post('go-on'))
-  $('end').addEventListener('click', () => sure('End the run? The open round is aborted. Committed rounds are kept, and the run can be resumed.', 'end'))
+  $('end').addEventListener('click', () =>
+    sure(`End ${shownName()}? The open round is aborted. Committed rounds are kept, and the run can be resumed.`, 'end'))
   $('no').addEventListener('click', () => $('sure').close())
 }
 
-export const remove = node => sure(`Remove ${node.name}? It is disconnected, and rejected for as long as this server runs.`, `remove/${node.id}`)
+export const remove = node => sure(
+  `Remove ${node.name}? It is disconnected${shownJob ? ` from ${shownName()}` : ''}, and rejected for as long as this server runs.`,
+  `remove/${node.id}`)
 
 export function drawOperations({ run }) {
   const operable = run.operable && !run.outcome
   set($('operate'), { hidden: !operable })
   for (const cell of document.querySelectorAll('th.operate')) set(cell, { hidden: !operable })
-  set($('hold'), { disabled: run.holding })
-  set($('go-on'), { disabled: !run.holding })
+  shownJob = run.job
+  const job = shownJob ? ` ${shownName()}` : ''
+  set($('hold'), { disabled: run.holding, text: `Pause${job} after this round` })
+  set($('go-on'), { disabled: !run.holding, text: `Resume${job}` })
+  set($('end'), { text: `End ${shownName()}` })
   return operable
 }

@@ -21,7 +21,7 @@ export function stateOf(job, summary) {
 
 function openPlans(jobs, results) {
   return (results?.jobs ?? []).filter(summary => summary.plan?.questions.length > 0)
-    .map(({ number, plan }) => ({ job: jobs.get(number), plan }))
+    .map(({ number, plan, purpose }) => ({ job: jobs.get(number), plan, purpose }))
     .filter(({ job }) => job && !job.ended)
 }
 
@@ -52,9 +52,12 @@ function partsOf({ owners, questions, failures }) {
   ]
 }
 
-export const planCard = (title, plan) => set(card(title, ...partsOf(plan)), { class: 'card plan' })
+export const planCard = (title, plan, ...notes) => set(card(title, ...notes, ...partsOf(plan)), { class: 'card plan' })
 
 export function drawPlans(jobs, results) {
-  const make = ({ job, plan }) => planCard(`Job ${job.number}: ${job.name}`, plan)
-  keyed(document.getElementById('plans'), openPlans(jobs, results), ({ job, plan }) => JSON.stringify([job.number, plan]), make, () => {})
+  const make = ({ job, plan, purpose }) => planCard(`Job ${job.number}: ${job.name}`, plan,
+    html('p', { hidden: !purpose, text: `Purpose: ${purpose}` }), html('p', { class: 'about' }))
+  const update = (shown, { job, plan }) =>
+    set(shown.querySelector('.about'), { text: `${job.progress?.done ?? 0} of ${count(plan.questions.length, 'question')} done.` })
+  keyed(document.getElementById('plans'), openPlans(jobs, results), ({ job, plan }) => JSON.stringify([job.number, plan]), make, update)
 }

@@ -77,10 +77,10 @@ export function listenToSession(redraw) {
 }
 
 /** Also refreshes the results when they are due. A hidden page is not drawn, so it does not poll. */
-export function drawSession({ locked, listed, hasMembers, link }) {
+export function drawSession({ locked, hidesJobs, listed, hasMembers, link }) {
   if ((locked ? token : listed || hasMembers) && link !== 'lost' && !polling && Date.now() - polled >= POLL) poll()
   const { user, role } = session.results ?? {}
-  set($('sign-in'), { hidden: !(prompt || (locked && !token)) })
+  set($('sign-in'), { hidden: !(prompt || ((locked || hidesJobs) && !token)) })
   set($('sign-in-reason'), { text: prompt })
   set($('unencrypted'), { hidden: isSecureContext })
   set($('account'), { hidden: !user })

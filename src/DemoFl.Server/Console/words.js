@@ -89,8 +89,9 @@ export function headline(state, now) {
 }
 
 /** Heading and subtitle between jobs; null if this server accepts no jobs or is not the coordinator. */
-function betweenJobs({ jobs, takesJobs, servers }) {
+function betweenJobs({ jobs, takesJobs, servers, busy }) {
   if (!takesJobs || !coordinates(servers)) return null
+  if (busy) return ['The queue is busy', 'A private job is running. Only its readers and administrators can see it.']
   const next = [...jobs.values()].find(j => j.state === 'runs') ?? [...jobs.values()].find(j => j.state === 'waits')
   return next
     ? [`Job ${next.number} begins`, 'The server is loading the job’s data. Nodes join when it is ready.']

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;
@@ -63,7 +64,7 @@ internal sealed class CurrentRun
     public Telemetry.ServerTraffic Traffic { get; } = new();
 
     /// <inheritdoc cref="OnlineNodes"/>
-    public IReadOnlyList<OnlineNode> Nodes => OnlineNodes.Of(this);
+    public IReadOnlyList<OnlineNode> Nodes => OnlineNodes.Of(this, shows: _ => true);
 
     /// <summary>The coordinator's name, or null if unknown. Only a hint: nodes never connect beyond their configured addresses.</summary>
     public string? Coordinator
@@ -89,26 +90,42 @@ internal sealed class CurrentRun
     /// <summary>The causes of each job's latest wait. They apply only while the job is stalled.</summary>
     public ConcurrentDictionary<uint, JobWait[]> Waits { get; } = new();
 
-    /// <summary>The status shown to operators.</summary>
-    public FederationStatus Status
+    /// <summary>Whether a caller may see a job, or with 0 the run of a server without a queue. A deleted job may have been private.</summary>
+    public bool Shows(uint job, Caller? caller) =>
+        job == 0 || _jobs is not { } jobs || (jobs.Store.Find(job) is { } entry && JobAccess.MaySee(caller, entry));
+
+    /// <summary>The run, if the caller may see its job.</summary>
+    public LiveRun? RunFor(Caller? caller) => _run is { } run && Shows(run.Job, caller) ? run : null;
+
+    /// <summary>The nodes, without their parts in the jobs that the caller may not see.</summary>
+    public IReadOnlyList<OnlineNode> NodesFor(Caller? caller) => OnlineNodes.Of(this, job => Shows(job, caller));
+
+    /// <summary>The status shown to a user.</summary>
+    public FederationStatus StatusFor(Caller? caller)
     {
-        get
+        FederationStatus status;
+        if (_run is { } run)
         {
-            var status = _run?.Loop.Status;
-            return _servers is { } servers
-                ? servers.AddTo(status?.Clone() ?? servers.Follow())
-                : status
-                    ?? new FederationStatus
-                    {
-                        Phase = ClusterWatch.Idle,
-                        Loss = double.NaN,
-                        Accuracy = double.NaN,
-                    };
+            status = Shows(run.Job, caller) ? run.Loop.Status.Clone() : ClusterWatch.WithoutRun(ClusterWatch.Busy);
         }
+        else
+        {
+            status = _servers?.Follow(job => Shows(job, caller)) ?? ClusterWatch.WithoutRun(ClusterWatch.Idle);
+        }
+
+        return _servers?.AddTo(status) ?? status;
     }
 
     /// <exception cref="RpcException">Unavailable: no run is coordinated here.</exception>
     public LiveRun Require() => _run ?? throw Absence();
+
+    /// <summary>The run that a node may join. A queue whose job is stopped or suspended is between two runs.</summary>
+    /// <inheritdoc cref="Require" path="/exception"/>
+    public LiveRun RequireJoinable()
+    {
+        var run = Require();
+        return run is { Job: > 0, Loop.LastWord.RunSuspended: not null } ? throw Absence() : run;
+    }
 
     /// <summary>The error for calls while there is no run. Release 1 nodes retry; newer nodes also try the other servers.</summary>
     public RpcException Absence()

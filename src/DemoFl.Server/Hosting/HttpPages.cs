@@ -17,7 +17,7 @@ namespace DemoFl.Relay.Hosting;
 /// </summary>
 internal sealed class HttpPages(
     CurrentRun current, HostLimits limits, LiveUpdates updates, Operations operations, MetricsText metrics, Readiness readiness,
-    ResultPages results)
+    ResultPages results, PageAccess access)
 {
     private readonly MinDataRate _pace = new(limits.MinBytesPerSecond, limits.RateGrace);
 
@@ -66,17 +66,19 @@ internal sealed class HttpPages(
 
     private Task ShowAsync(HttpContext http, PeerConnection connection, string path)
     {
+        var caller = access.CallerOf(http);
         switch (path)
         {
             case "/":
                 http.Response.Headers.Vary = "Accept";
                 return http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase)
                     ? ConsoleFiles.WriteAsync(http, ConsoleFiles.Page)
-                    : WriteAsync(http, StatusCodes.Status200OK, "text/plain", Describe(current.Status, current.Nodes));
+                    : WriteAsync(http, StatusCodes.Status200OK, "text/plain", Describe(current.StatusFor(caller), current.NodesFor(caller)));
             case "/healthz":
                 return WriteAsync(http, StatusCodes.Status200OK, "text/plain", "ok\n");
             case "/status.json":
-                return WriteAsync(http, StatusCodes.Status200OK, "application/json", JsonFormatter.Default.Format(current.Status));
+                string status = JsonFormatter.Default.Format(current.StatusFor(caller));
+                return WriteAsync(http, StatusCodes.Status200OK, "application/json", status);
             case "/readyz":
                 return readiness.IsReady
                     ? WriteAsync(http, StatusCodes.Status200OK, "text/plain", "ready\n")
@@ -104,9 +106,10 @@ internal sealed class HttpPages(
         return HttpMethods.IsHead(http.Request.Method) ? Task.CompletedTask : http.Response.Body.WriteAsync(content).AsTask();
     }
 
-    private static string CountOf(FederationStatus status, IEnumerable<OnlineNode> nodes) => status.Phase == Cluster.ClusterWatch.Idle
-        ? $"{nodes.Count(node => !node.Left)} online"
-        : $"{status.NodesPresent} present, {status.NodesKeyed} with keys";
+    private static string CountOf(FederationStatus status, IEnumerable<OnlineNode> nodes) =>
+        status.Phase is Cluster.ClusterWatch.Idle or Cluster.ClusterWatch.Busy
+            ? $"{nodes.Count(node => !node.Left)} online"
+            : $"{status.NodesPresent} present, {status.NodesKeyed} with keys";
 
     private static string Describe(FederationStatus status, IEnumerable<OnlineNode> nodes) => $"""
         phase     {status.Phase}

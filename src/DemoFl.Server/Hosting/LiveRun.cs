@@ -18,6 +18,7 @@ using DemoFl.Relay.Services;
 using DemoFl.Relay.Telemetry;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Relay.Hosting;
 
@@ -74,13 +75,15 @@ internal sealed class LiveRun : IDisposable
             durable,
             progress,
             settings.VectorMemoryBudget,
-            [new RunSignals(durable.Run, _meter, clock, observer), feed],
+            [new RunSignals(durable.Run, _meter, clock, observer) { IsPrivate = job.Submission.IsPrivate }, feed],
             new LoopWatcher(feed, audit),
-            loggers,
+            job.Submission.IsPrivate ? NullLoggerFactory.Instance : loggers,
             clock
         );
         var (loop, sessions, vectors, traffic) = (_run.Loop, _run.Sessions, _run.Vectors, _run.Traffic);
         Id = durable.Run;
+        Job = job.Submission.Number;
+        loop.StopReason = () => Job > 0 && !listener.Readiness.HasEnded ? "the job is stopped" : null;
         Obstacles = new SiteObstacles(job.Submission.Number, listener.Current, sessions);
         loop.ObstacleOf = Obstacles.Of;
         loop.OnExposed = node => listener.Current.Presence.AddExposure(node, durable.Run);
@@ -172,6 +175,9 @@ internal sealed class LiveRun : IDisposable
     public SessionTable Sessions => _run.Sessions;
 
     public RunId Id { get; }
+
+    /// <summary>The job's number; 0 outside a queue.</summary>
+    public uint Job { get; }
 
     public CoordinatorLoop Loop => _run.Loop;
 

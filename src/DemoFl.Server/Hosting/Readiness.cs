@@ -43,6 +43,9 @@ internal sealed class Readiness : IDisposable
 
     public bool IsReady { get; private set; }
 
+    /// <summary>Whether the process has begun to stop.</summary>
+    public bool HasEnded => Volatile.Read(ref _ended);
+
     /// <summary>Whether this server reaches a majority of its cluster and has caught up.</summary>
     public bool IsInSync => Volatile.Read(ref _servers) is null;
 

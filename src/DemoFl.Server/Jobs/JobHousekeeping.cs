@@ -1,3 +1,4 @@
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
@@ -47,7 +48,7 @@ internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobResults 
     {
         if (await store.DeleteAsync(job.Number))
         {
-            listener.Audit.RecordAction(new AuditedAction("(retention)", "delete", $"job {job.Number} ({job.Name})") { Job = job.Number });
+            listener.Audit.RecordAction(new AuditedAction("(retention)", "delete", JobAccess.InLog(job)) { Job = job.Number });
         }
     }
 }

@@ -7,12 +7,13 @@ using Grpc.Core;
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>One submission: collects its inputs in a scratch folder, validates the job against them, and queues both.</summary>
-internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, TimeProvider clock) : IDisposable
+internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy readers, Caller caller, TimeProvider clock) : IDisposable
 {
     private const int MaxNameLength = 100;
 
     private readonly ScratchFolder _scratch = store.NewScratch();
     private ParsedJob? _parsed;
+    private bool _isRepeat;
     private IEnumerable<string> _givenKeys = [];
 
     /// <summary>Reads a submission and its files, and completes its settings.</summary>
@@ -62,6 +63,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
         }
 
         _givenKeys = job.GivenKeys;
+        _isRepeat = true;
         return new JobSubmission { Name = job.Name, Settings = { job.Settings } };
     }
 
@@ -93,6 +95,12 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             RunsBetweenRounds = job.Definition.Task.RunsBetweenRounds,
             Parties = (uint)job.Rules.MinimumNodes,
         };
+        readers.Apply(entry);
+        if (!_isRepeat)
+        {
+            readers.RequireUsers(entry);
+        }
+
         var checkedJob = new JobSubmission
         {
             Name = entry.Name,

@@ -1,5 +1,7 @@
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Events;
+using DemoFl.Protocol;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
 
@@ -17,18 +19,15 @@ internal sealed class JobLoop(
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Longer than any round's deadlines, so that a suspension never aborts a round.</summary>
-    private static readonly TimeSpan WholeRound = TimeSpan.FromDays(7);
-
     /// <summary>A resumed run's wait for its previous parties, before it continues with fewer. Less than the schedule's grace.</summary>
     private static readonly TimeSpan Rejoining = TimeSpan.FromSeconds(8);
 
-    private readonly JobSchedule _schedule = new(clock);
+    private readonly JobSchedule _schedule = new(clock, settings.TimeSlice);
     private readonly KnownSites _sites = new(listener.Current.Presence, clock);
     private readonly JobResults _results = new(store, desk);
     private readonly DiskPause _disk = new(store, listener, clock);
 
-    /// <summary>The number of nodes that each suspended job had.</summary>
+    /// <summary>The number of parties that each suspended job had.</summary>
     private readonly Dictionary<(uint Number, long Resumed), int> _suspended = [];
 
     /// <summary>The start of the outage in which each job's last turn ended, and the aborts that had counted until then.</summary>
@@ -95,6 +94,7 @@ internal sealed class JobLoop(
         }
         finally
         {
+            store.Forecast = null;
             await store.ReleaseAsync();
         }
     }
@@ -127,7 +127,8 @@ internal sealed class JobLoop(
             // The stored settings include the defaults.
             var givenKeys = entry.GivenKeys.Count > 0 ? entry.GivenKeys : null;
             job = await runner.LoadAsync(entry, stop);
-            job = job with { Submission = new(entry.Number, entry.Name, entry.Author) { GivenKeys = givenKeys } };
+            string[] readers = JobAccess.ReadersOf(entry);
+            job = job with { Submission = new(entry.Number, entry.Name, entry.Author) { GivenKeys = givenKeys, Readers = readers } };
             _disk.Expect(job);
             using var events = new JobEventLog(store.FolderOf(entry.Number));
             if (!_suspended.TryGetValue(TurnsOf(entry), out int nodes))
@@ -210,6 +211,8 @@ internal sealed class JobLoop(
     /// <summary>Watches a run until it ends (null), or until it must stop: then returns the job's next state, with the reason.</summary>
     private async Task<(JobState, string)?> SuperviseAsync(JobEntry entry, Job job, JobTurn turn, JobEventLog events, Task running)
     {
+        var nodes = turn.Nodes;
+        Handover? handover = null;
         for (var change = Task.CompletedTask; await Task.WhenAny(running, change, Task.Delay(Tick, clock)) != running; )
         {
             change = store.Change;
@@ -222,16 +225,10 @@ internal sealed class JobLoop(
             _sites.See(run.Contacts.Values);
             var sites = _sites.Census;
             var (state, waiting) = turn.Look(run);
+            state = state with { KeptJobs = nodes.KeptJobs, IsPaused = run.Loop.Status.Phase == nameof(CoordinatorPhase.Held) };
             if (waiting.Length > 0 || state.HasAdvanced)
             {
-                listener.Current.Waits[entry.Number] = waiting.Length > 0 ? turn.Waits : [];
-                bool isNews = waiting.Length > 0 && store.Find(entry.Number)?.Waiting != waiting;
-                await ExplainAsync(entry.Number, waiting);
-                if (isNews)
-                {
-                    // The record comes first, because a client tells by it whether the event still holds.
-                    events.Write(new RunLine.Waiting(waiting) { IsRefused = turn.IsRefused });
-                }
+                await ReportWaitAsync(entry, turn, events, waiting);
             }
 
             if (waiting.Length > 0 && clock.GetUtcNow() >= state.Deadline)
@@ -242,15 +239,24 @@ internal sealed class JobLoop(
                     run.Stop(TimeSpan.Zero);
                     return (JobState.Failed, $"gather-deadline passed: {waiting}");
                 }
+
+                continue;
             }
-            else if (_schedule.Challenger(entry, state, Array.FindAll(store.All, j => j.State == JobState.Waiting), sites) is { } other)
+
+            var queued = Array.FindAll(store.All, j => j.State == JobState.Waiting);
+            var other = _schedule.Challenger(entry, state, queued, sites);
+            store.Forecast = _schedule.Forecast(entry, state, queued, sites) is { } starts ? new(entry, starts, nodes.Obstacle) : null;
+            run.Loop.YieldsAtCommit = other is not null && settings.TimeSlice is not null && state is { IsBlocked: false, IsPaused: false };
+            if (other is null)
             {
-                await SuspendAsync(entry, run, state, other, running);
-                _schedule.Yield(entry, state, sites);
-                if (run.Loop.LastWord?.RunSuspended is not null)
-                {
-                    events.Write(new RunLine.Suspended(other.Number));
-                }
+                continue;
+            }
+
+            handover = new Handover(run, other, state, sites, nodes);
+            if (!run.Loop.YieldsAtCommit)
+            {
+                await SuspendAsync(entry, handover, running);
+                RecordYield(entry, handover, events);
 
                 // A job that has not got further keeps its reason.
                 string reason = store.Find(entry.Number)?.Waiting ?? "";
@@ -258,25 +264,56 @@ internal sealed class JobLoop(
             }
         }
 
-        return null;
-    }
-
-    private async Task SuspendAsync(JobEntry entry, LiveRun run, TurnState state, JobEntry other, Task running)
-    {
-        run.Stop(WholeRound);
-        if (await Task.WhenAny(running, Task.Delay(JobTurn.Noticeable, clock)) != running)
+        if (handover is not { Run.Loop.HasYielded: true })
         {
-            await ExplainAsync(other.Number, $"job {entry.Number} is finishing a round");
-            await Task.WhenAny(running);
+            return null;
         }
 
+        // The whole turn may have passed since the last look.
+        RecordYield(entry, handover with { State = handover.State with { HasAdvanced = true, KeptJobs = nodes.KeptJobs } }, events);
+        return (JobState.Waiting, "");
+    }
+
+    private async Task ReportWaitAsync(JobEntry entry, JobTurn turn, JobEventLog events, string waiting)
+    {
+        listener.Current.Waits[entry.Number] = waiting.Length > 0 ? turn.Waits : [];
+        bool isNews = waiting.Length > 0 && store.Find(entry.Number)?.Waiting != waiting;
+        await ExplainAsync(entry.Number, waiting);
+        if (isNews)
+        {
+            // The record comes first, because a client tells by it whether the event still holds.
+            events.Write(new RunLine.Waiting(waiting) { IsRefused = turn.IsRefused });
+        }
+    }
+
+    private async Task SuspendAsync(JobEntry entry, Handover handover, Task running)
+    {
+        _ = handover.Run.Loop.PostAsync(CoordinatorLoop.Suspension).AsTask();
+        if (await Task.WhenAny(running, Task.Delay(JobTurn.Noticeable, clock)) != running)
+        {
+            await ExplainAsync(handover.Next.Number, $"{JobAccess.Mention(handover.Next, entry)} is finishing a round");
+            await Task.WhenAny(running);
+        }
+    }
+
+    private void RecordYield(JobEntry entry, Handover handover, JobEventLog events)
+    {
+        var (run, next, state, sites, nodes) = handover;
         var status = run.Loop.Status;
         int earlier = state.HasAdvanced || state.IsBlocked ? 0 : _suspended.GetValueOrDefault(TurnsOf(entry));
-        _suspended[TurnsOf(entry)] = status is { Term: 0, Round: 0 } ? 0 : Math.Max(earlier, (int)status.NodesPresent);
+        _suspended[TurnsOf(entry)] = status is { Term: 0, Round: 0 } ? 0 : Math.Max(earlier, (int)status.NodesPresent - nodes.Spares);
+        _schedule.Yield(entry, state, sites);
+        if (run.Loop.LastWord?.RunSuspended is not null)
+        {
+            events.Write(new RunLine.Suspended(JobAccess.MayMention(entry, next) ? next.Number : 0));
+        }
     }
 
     private async Task ExplainAsync(uint number, string waiting) =>
         await store.ChangeAsync(number, job =>
             job.Waiting == waiting || JobStore.IsOver(job) ? null : new JobEntry(job) { Waiting = waiting }
         );
+
+    /// <summary>The decision that a run yields to the job <paramref name="Next"/>.</summary>
+    private sealed record Handover(LiveRun Run, JobEntry Next, TurnState State, SiteCensus Sites, TurnNodes Nodes);
 }

@@ -2,7 +2,6 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Pages;
 using DemoFl.Storage;
-using DemoFl.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -23,9 +22,11 @@ public sealed class JobServer : IAsyncDisposable
     {
         _listener = listener;
         book.WarnOfDamage(listener.Loggers.CreateLogger<JobServer>());
-        listener.Current.Jobs = new JobsView(book, _ => listener.Current.Run?.Rounds, _ => listener.Current.Run?.Progress) { Desk = desk };
+        listener.Current.Jobs = new JobsView(book, job => RunOf(job)?.Rounds, job => RunOf(job)?.Progress) { Desk = desk };
         var loop = new JobLoop(settings, book, desk, new StandaloneJobRunner(settings, book, desk, listener, clock), listener, clock);
         Completion = Task.Run(() => loop.RunAsync(_stop.Token));
+
+        LiveRun? RunOf(uint job) => listener.Current.Run is { } run && run.Job == job ? run : null;
     }
 
     /// <summary>Where nodes and operators connect, as http or https URL with the real port.</summary>
@@ -58,7 +59,7 @@ public sealed class JobServer : IAsyncDisposable
         var (time, book) = (clock ?? TimeProvider.System, JobStore.Open(settings.Folder));
         var listener = await Listener.StartAsync(
             settings, Path.Combine(settings.Folder, RunFiles.Audit), logging, time,
-            services => services.AddSingleton(provider => new JobsService(book, desk, provider.GetRequiredService<KeepAlives>(), time)), web => web.MapGrpcService<JobsService>());
+            services => services.AddSingleton(provider => JobsService.Create(book, desk, provider)), web => web.MapGrpcService<JobsService>());
         return new JobServer(settings, desk, book, listener, time);
     }
 
@@ -72,6 +73,7 @@ public sealed class JobServer : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        _listener.Readiness.End();
         await _stop.CancelAsync();
         await Task.WhenAny(Completion);
         await _listener.DisposeAsync();

@@ -1,9 +1,13 @@
+using DemoFl.Relay.Access;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Jobs;
 
 internal sealed partial class JobStore
 {
+    /// <summary>Set by the coordinator while a job uses its time slice; otherwise null.</summary>
+    public TurnForecast? Forecast { get; set; }
+
     /// <summary>Names the jobs ahead of a queued one. This is not stored, so that monitoring does not take it for a stall.</summary>
     public JobEntry WithPlaceInQueue(JobEntry job, DateTimeOffset now)
     {
@@ -19,8 +23,14 @@ internal sealed partial class JobStore
             return job;
         }
 
+        string behind = $"queued behind {JobAccess.Mention(job, running)}";
+        if (Forecast is { } forecast && forecast.Running.Number == running.Number)
+        {
+            return new JobEntry(job) { Waiting = $"{behind}; {forecast.TextFor(job, now)}" };
+        }
+
         var older = jobs.Where(j => j.State == JobState.Waiting && j.Number < job.Number);
         int others = older.Count(j => j.RunsBetweenRounds || !job.RunsBetweenRounds);
-        return new JobEntry(job) { Waiting = $"queued behind job {running.Number}" + (others > 0 ? $" and {others} more" : "") };
+        return new JobEntry(job) { Waiting = behind + (others > 0 ? $" and {others} more" : "") };
     }
 }

@@ -32,6 +32,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     private volatile int _elections;
     private long _lastProgress = clock.GetTimestamp();
 
+    public TurnNodes Nodes { get; } = new(job);
+
     public bool HasCommitted => _hasCommitted;
 
     /// <summary>The consecutive aborts that had counted at the last fault at a party.</summary>
@@ -71,6 +73,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         switch (happened)
         {
             case CoordinatorEvent.RoundStarted or CoordinatorEvent.Held:
+                Nodes.See(current.Run?.Sessions.All ?? []);
                 (_hasAdvanced, _fault) = (true, _fault is { } known ? known with { Probed = clock.GetUtcNow() } : null);
                 break;
             case CoordinatorEvent.WaitingForRecovery recovery:

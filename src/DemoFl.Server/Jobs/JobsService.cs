@@ -4,12 +4,14 @@ using DemoFl.Relay.Access;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>An operator's side of a server that takes jobs. Only operators get here.</summary>
 [BindServiceMethod(typeof(JobsService), nameof(Bind))]
-internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepAlives, TimeProvider clock) : V1.Jobs.JobsBase
+internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy readers, KeepAlives keepAlives, TimeProvider clock)
+    : V1.Jobs.JobsBase
 {
     /// <summary>For a follower to learn of a finished job and fetch its files.</summary>
     private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(10);
@@ -22,6 +24,10 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
 
     /// <summary>Found by the host, by these parameters.</summary>
     public static void Bind(ServiceBinderBase binder, V1.Jobs.JobsBase? service) => V1.Jobs.BindService(new GuardedBinder(binder), service);
+
+    public static JobsService Create(JobStore store, IJobDesk desk, IServiceProvider services) => new(
+        store, desk, services.GetRequiredService<ReaderPolicy>(), services.GetRequiredService<KeepAlives>(),
+        services.GetRequiredService<TimeProvider>());
 
     public override Task<JobEntry> Submit(JobSubmission request, ServerCallContext context) =>
         QueueAsync(context, "submit", "", _ => Task.FromResult(request));
@@ -40,18 +46,25 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     public override async Task<JobList> List(JobListRequest request, ServerCallContext context)
     {
         await RequireCoordinatorAsync(context.CancellationToken);
-        JobEntry[] jobs = [.. book.Shown.Where(j => request.Before == 0 || j.Number < request.Before).Select(WithPlaceInQueue)];
+        var caller = Caller.Of(context);
+        var listed = book.Shown.Where(job => JobAccess.MaySee(caller, job) && (request.Before == 0 || job.Number < request.Before));
+        JobEntry[] jobs = [.. listed.Select(job => ToClient(WithPlaceInQueue(job)))];
         int room = WireLimits.MaxMessageBytes * 3 / 4;
         int fitting = Enumerable.Reverse(jobs).TakeWhile((job, i) => (room -= job.CalculateSize()) > 0 || i == 0).Count();
         return new JobList { Jobs = { jobs[^fitting..] }, HasOlder = fitting < jobs.Length };
     }
 
     public override async Task<JobEntry> Show(JobNumber request, ServerCallContext context) =>
-        WithPlaceInQueue(await RequireAsync(request.Number, context));
+        ToClient(WithPlaceInQueue(await RequireAsync(request.Number, context)));
 
-    public override Task<JobEntry> Stop(JobNumber request, ServerCallContext context) => ChangeAsync(context, async caller =>
+    public override Task<JobEntry> Stop(JobNumber request, ServerCallContext context) =>
+        StopAsync(request.Number, Caller.Of(context), context.CancellationToken);
+
+    /// <summary>Stops a job, for a gRPC call or the console.</summary>
+    /// <exception cref="RpcException">The request is refused.</exception>
+    public Task<JobEntry> StopAsync(uint number, Caller caller, CancellationToken cancellation) => ChangeAsync(async () =>
     {
-        var job = Own(await RequireAsync(request.Number, context), caller, "stop");
+        var job = Own(Find(number, caller) ?? throw NoJob(number), caller, "stop");
         if (!JobStore.IsOver(job))
         {
             job = await book.StopAsync(job.Number, clock.GetUtcNow(), new JobResults(book, desk).Conclude) ?? job;
@@ -59,7 +72,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
         }
 
         return job;
-    });
+    }, cancellation);
 
     public override Task<JobEntry> Resume(JobNumber request, ServerCallContext context) =>
         ResumeAsync(request.Number, Caller.Of(context), context.CancellationToken);
@@ -69,7 +82,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     public Task<JobEntry> ResumeAsync(uint number, Caller caller, CancellationToken cancellation) =>
         ChangeAsync(async () =>
         {
-            var ended = Own(book.Find(number) ?? throw NoJob(number), caller, "resume");
+            var ended = Own(Find(number, caller) ?? throw NoJob(number), caller, "resume");
             await (book.Cluster?.FetchAsync(ended, JobStore.SourcesOf(ended), cancellation) ?? Task.CompletedTask);
             var job = await book.ResumeAsync(number, clock.GetUtcNow()) ?? throw NoJob(number);
             caller.Audit("resume", job);
@@ -159,6 +172,17 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
         ? job
         : throw Refused(StatusCode.PermissionDenied, $"Only its author or an administrator may {verb} job {job.Number}.");
 
+    /// <summary>The exposed sites are stored for their nodes, and would give away the sites of a private job.</summary>
+    private static JobEntry ToClient(JobEntry job)
+    {
+        var sent = job.Clone();
+        sent.ExposedSites.Clear();
+        return sent;
+    }
+
+    /// <summary>A job that the caller may not see is treated as one that does not exist.</summary>
+    private JobEntry? Find(uint number, Caller caller) => book.Find(number) is { } job && JobAccess.MaySee(caller, job) ? job : null;
+
     private JobEntry WithPlaceInQueue(JobEntry job) => book.WithPlaceInQueue(job, clock.GetUtcNow());
 
     private FileStream Open(JobEntry job, JobFileInfo file)
@@ -176,7 +200,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     private Task<JobEntry> QueueAsync(ServerCallContext context, string verb, string detail, Func<JobIntake, Task<JobSubmission>> read) =>
         ChangeAsync(context, async caller =>
         {
-            using var intake = new JobIntake(book, desk, caller, clock);
+            using var intake = new JobIntake(book, desk, readers, caller, clock);
             var job = await intake.QueueAsync(await read(intake), context.CancellationToken);
             caller.Audit(verb, job, detail);
             return job;
@@ -190,7 +214,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
         await RequireCoordinatorAsync(cancellation);
         try
         {
-            return await change();
+            return ToClient(await change());
         }
         catch (JobRefusedException e)
         {
@@ -209,13 +233,13 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     /// <summary>Any server answers for a finished job, which only a resume changes. For others, only the coordinator does.</summary>
     private async Task<JobEntry> RequireAsync(uint number, ServerCallContext context)
     {
-        if (book.Find(number) is { } job && JobStore.IsOver(job))
+        if (Find(number, Caller.Of(context)) is { } job && JobStore.IsOver(job))
         {
             return job;
         }
 
         await RequireCoordinatorAsync(context.CancellationToken);
-        return book.Find(number) ?? throw NoJob(number);
+        return Find(number, Caller.Of(context)) ?? throw NoJob(number);
     }
 
     private RpcException NoJob(uint number) =>

@@ -1,5 +1,6 @@
 using DemoFl.Coordinator.Reports;
 using DemoFl.Protocol;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
 
@@ -61,7 +62,8 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
                 Recorded = RecordAsync(Recorded, difference);
                 TellWithoutPresence(run, difference);
                 string text = $"{Describe(other, difference)}. Pass on only one result, and keep the same sites or set an epsilon";
-                run.Loop.Report(new CoordinatorEvent.Warning(TrainingCodes.JobsExposeSite.Of(string.Join(", ", difference), text)));
+                string subject = other.IsHidden ? "a private job" : string.Join(", ", difference);
+                run.Loop.Report(new CoordinatorEvent.Warning(TrainingCodes.JobsExposeSite.Of(subject, text)));
             }
         }
     }
@@ -85,14 +87,17 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
             bool sharesModel = origin.Start == own.Start || other.Results.Any(file => file.Sha256 == own.Start);
             if ((areExactFits || sharesModel) && ModelAttendance.ReportIn(store.FolderOf(other.Number)) is { Sites: { } sites })
             {
-                yield return new Related(other.Number, sites.TookPart, areExactFits, Math.Max(own.KMin, origin.KMin));
+                bool isHidden = !JobAccess.MayMention(entry, other);
+                yield return new Related(other.Number, sites.TookPart, areExactFits, Math.Max(own.KMin, origin.KMin), isHidden);
             }
         }
     }
 
     private static string Describe(Related other, string[] difference) =>
-        $"the sites differ from those of job {other.Number} only by {string.Join(", ", difference)}, "
-        + "whose own part the difference of the two results can reveal";
+        other.IsHidden
+            ? "together with a private job, the result can reveal a site's own part"
+            : $"the sites differ from those of job {other.Number} only by {string.Join(", ", difference)}, "
+                + "whose own part the difference of the two results can reveal";
 
     /// <summary>The request to stop is queued as the round opens, and so before any party's answer.</summary>
     private void RefuseSecondFit(LiveRun run, string[] sites)
@@ -101,7 +106,8 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
         bool isKnown = Array.Exists(_others, other => other.AreExactFits && other.Sites.ToHashSet().SetEquals(sites));
         if (!isKnown && Array.Find(_others, other => other.AreExactFits && Difference(other, sites) is not []) is { } fit)
         {
-            Refusal = $"{Describe(fit, Difference(fit, sites))}. Name the same sites, or set on-party-lost to continue to accept that";
+            string remedy = fit.IsHidden ? "Ask an administrator which sites to name" : "Name the same sites";
+            Refusal = $"{Describe(fit, Difference(fit, sites))}. {remedy}, or set on-party-lost to continue to accept that";
             run.Stop(TimeSpan.Zero);
         }
     }
@@ -129,5 +135,5 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
         await store.ChangeAsync(entry.Number, known => new JobEntry(known) { ExposedSites = { sites.Except(known.ExposedSites) } });
     }
 
-    private sealed record Related(uint Number, string[] Sites, bool AreExactFits, int KMin);
+    private sealed record Related(uint Number, string[] Sites, bool AreExactFits, int KMin, bool IsHidden);
 }

@@ -24,6 +24,14 @@ internal sealed record ConsoleFrame(
     /// <summary>The numbers of all listed jobs, so that a client can drop deleted ones; null as <see cref="Jobs"/> is.</summary>
     public IReadOnlyList<uint>? Listed { get; init; }
 
+    /// <summary>Whether the request has no token, and a user who signs in may see more jobs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HidesJobs { get; init; }
+
+    /// <summary>Whether a job runs that the caller may not see.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Busy { get; init; }
+
     /// <summary>Whether a server with one job has a roster, whose members are in results.json.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasMembers { get; init; }

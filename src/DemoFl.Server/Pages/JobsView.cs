@@ -1,6 +1,7 @@
 using System.Globalization;
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;
 
@@ -32,23 +33,20 @@ internal sealed class JobsView
     /// <summary>Knows the defaults of job keys, and reads a model's trees.</summary>
     public IJobDesk? Desk { get; init; }
 
-    /// <summary>The jobs in the list.</summary>
-    public IReadOnlyList<JobEntry> Listed
-    {
-        get
-        {
-            var byEnd = _store.Shown.ToLookup(JobStore.IsOver);
-            return [.. byEnd[true].TakeLast(MaxOver), .. byEnd[false]];
-        }
-    }
+    /// <summary>The jobs in a user's list.</summary>
+    public IReadOnlyList<JobEntry> ListedFor(Caller? caller) => [.. Listed().Where(job => JobAccess.MaySee(caller, job))];
+
+    /// <summary>The jobs that a user's list lacks.</summary>
+    public IReadOnlyList<JobEntry> HiddenFrom(Caller? caller) => [.. Listed().Where(job => !JobAccess.MaySee(caller, job))];
 
     /// <summary>The oldest stalled jobs, each as a line with its reason.</summary>
-    public IEnumerable<string> Stalled => _store.All.Where(JobStore.IsStalled).Take(MaxStalled).Select(j => $"job {j.Number}: {j.Waiting}");
+    public IEnumerable<string> Stalled(Caller? caller) =>
+        ListedFor(caller).Where(JobStore.IsStalled).Take(MaxStalled).Select(job => $"job {job.Number}: {job.Waiting}");
 
     /// <summary>The oldest jobs that wait only for other jobs, each as a line with its reason.</summary>
-    public IEnumerable<string> Queued(DateTimeOffset now) =>
-        _store
-            .All.Where(job => job.State == JobState.Waiting && !JobStore.IsStalled(job))
+    public IEnumerable<string> Queued(Caller? caller, DateTimeOffset now) =>
+        ListedFor(caller)
+            .Where(job => job.State == JobState.Waiting && !JobStore.IsStalled(job))
             .Take(MaxStalled)
             .Select(job => _store.WithPlaceInQueue(job, now))
             .Where(job => job.Waiting.Length > 0)
@@ -57,12 +55,12 @@ internal sealed class JobsView
     /// <summary>Sequence number of the latest change to any job.</summary>
     public long LastChange => Since(long.MaxValue).Last;
 
-    /// <summary>The rows changed after a sequence number (0 for all), and the latest sequence number.</summary>
-    public (IReadOnlyList<JobRow> Rows, long Last) Since(long change)
+    /// <summary>A user's rows that changed after a sequence number (0 for all), and the latest sequence number.</summary>
+    public (IReadOnlyList<JobRow> Rows, long Last) Since(long change, Caller? caller = null)
     {
         lock (_gate)
         {
-            var jobs = Listed;
+            var jobs = Listed();
             foreach (uint gone in _rows.Rows.Select(r => r.Number).Except(jobs.Select(j => j.Number)).ToArray())
             {
                 _rows.Remove(gone);
@@ -73,7 +71,8 @@ internal sealed class JobsView
                 _rows.Put(job.Number, RowOf(job));
             }
 
-            return ([.. _rows.Since(change).OrderBy(r => r.Number)], _changes.Last);
+            var shown = jobs.Where(job => JobAccess.MaySee(caller, job)).Select(job => job.Number).ToHashSet();
+            return ([.. _rows.Since(change).Where(r => shown.Contains(r.Number)).OrderBy(r => r.Number)], _changes.Last);
         }
     }
 
@@ -96,6 +95,12 @@ internal sealed class JobsView
             Query = !job.HasModel,
             Progress = StatusFigures.FromWire(job.State == JobState.Running ? _progress?.Invoke(job.Number) : job.Progress),
         };
+    }
+
+    private JobEntry[] Listed()
+    {
+        var byEnd = _store.Shown.ToLookup(JobStore.IsOver);
+        return [.. byEnd[true].TakeLast(MaxOver), .. byEnd[false]];
     }
 
     private (int? Committed, int? Wanted) RoundsOf(JobEntry job) =>

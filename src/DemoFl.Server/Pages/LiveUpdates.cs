@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Peers;
 using Microsoft.AspNetCore.Http;
@@ -23,10 +24,10 @@ internal sealed class LiveUpdates(
 
     private readonly AddressQuota _watchers = new(limits.MaxWatchers, limits.MaxWatchersPerAddress);
 
-    private string Cursor => CursorOf(current.Run?.Window.LatestCursor() ?? NoRun, current.Jobs?.LastChange);
+    private string CursorFor(Caller? caller) => CursorOf(current.RunFor(caller)?.Window.LatestCursor() ?? NoRun, current.Jobs?.LastChange);
 
     /// <summary>Everything there is to see.</summary>
-    public byte[] Everything(HttpContext http) => Json(http, Since(null));
+    public byte[] Everything(HttpContext http) => Json(http, Since(null, access.CallerOf(http)));
 
     /// <summary>Sends frames until the watcher has gone or the server stops; then the last one.</summary>
     public async Task RunAsync(HttpContext http, string address)
@@ -66,7 +67,7 @@ internal sealed class LiveUpdates(
         while (await NextAsync(pace, ended.Token))
         {
             // Bytes and queues change without a number of their own, and whoever has gone without a word is found out by writing.
-            if (Cursor != cursor || clock.GetElapsedTime(sent) >= limits.WatchPulse)
+            if (CursorFor(access.CallerOf(http)) != cursor || clock.GetElapsedTime(sent) >= limits.WatchPulse)
             {
                 sent = clock.GetTimestamp();
                 cursor = await SendFrameAsync(http, cursor);
@@ -78,7 +79,7 @@ internal sealed class LiveUpdates(
 
     private async Task<string> SendFrameAsync(HttpContext http, string? cursor)
     {
-        var frame = Since(cursor);
+        var frame = Since(cursor, access.CallerOf(http));
         byte[] content = [.. Encoding.ASCII.GetBytes($"id: {frame.Cursor}\ndata: "), .. Json(http, frame), .. "\n\n"u8];
         await http.Response.Body.WriteAsync(content, http.RequestAborted);
         await http.Response.Body.FlushAsync(http.RequestAborted);
@@ -88,16 +89,21 @@ internal sealed class LiveUpdates(
     /// <summary>Jobs outlive a run, and have changes of their own.</summary>
     private static string CursorOf(string run, long? jobs) => jobs is { } change ? string.Create(CultureInfo.InvariantCulture, $"{run}{JobsMark}{change}") : run;
 
-    private ConsoleFrame Since(string? cursor)
+    private ConsoleFrame Since(string? cursor, Caller? caller)
     {
         string[] seen = cursor?.Split(JobsMark) ?? [];
-        var frame = RunSince(seen.FirstOrDefault());
+        var frame = RunSince(seen.FirstOrDefault(), caller);
         if (current.Jobs is { } jobs)
         {
             // A cursor of another run may be of another process, whose changes had other numbers.
             long change = !frame.Whole && long.TryParse(seen.ElementAtOrDefault(1), NumberStyles.None, CultureInfo.InvariantCulture, out long known) ? known : 0;
-            var (rows, last) = jobs.Since(change);
-            frame = frame with { Cursor = CursorOf(frame.Cursor, last), Jobs = rows, Listed = [.. jobs.Listed.Select(j => j.Number)] };
+            var (rows, last) = jobs.Since(change, caller);
+            var hidden = jobs.HiddenFrom(caller);
+            frame = frame with
+            {
+                Cursor = CursorOf(frame.Cursor, last), Jobs = rows, Listed = [.. jobs.ListedFor(caller).Select(j => j.Number)],
+                HidesJobs = caller is null && hidden.Count > 0, Busy = hidden.Any(job => job.State == V1.JobState.Running),
+            };
         }
         else if (current.Attendance is not null)
         {
@@ -109,8 +115,8 @@ internal sealed class LiveUpdates(
             : frame;
     }
 
-    private ConsoleFrame RunSince(string? cursor) =>
-        current.Run?.Window.Since(cursor, settings.AdminToken is not null)
+    private ConsoleFrame RunSince(string? cursor, Caller? caller) =>
+        current.RunFor(caller)?.Window.Since(cursor, settings.AdminToken is not null)
         ?? new ConsoleFrame(NoRun, Whole: true, clock.GetUtcNow().ToUnixTimeMilliseconds(), Run: null, Load: null, [], [], []);
 
     private byte[] Json(HttpContext http, ConsoleFrame frame) => JsonSerializer.SerializeToUtf8Bytes(

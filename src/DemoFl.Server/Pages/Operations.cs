@@ -17,6 +17,7 @@ namespace DemoFl.Relay.Pages;
 internal sealed class Operations(CurrentRun current, ServerSettings settings, AuditLog audit, Authenticator users, JobsService? jobs = null)
 {
     private const string Root = "/operate/";
+    private const string End = Root + "end";
     private const string Removal = Root + "remove/";
     private const string Resumption = Root + "resume/";
 
@@ -38,7 +39,11 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
 
         if (resumes)
         {
-            var answer = await ResumeAsync(path[Resumption.Length..], caller!, http.RequestAborted);
+            var answer = await ChangeAsync(path[Resumption.Length..], async number =>
+            {
+                await jobs!.ResumeAsync(number, caller!, http.RequestAborted);
+                return $"Job {number} is resumed.";
+            });
             if (answer.Status == StatusCodes.Status403Forbidden)
             {
                 audit.Record(new AuditEvent(AuditKind.MessageRefused, connection.Peer, null, path, answer.Line), connection.Address);
@@ -47,7 +52,24 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
             return answer;
         }
 
-        if (current.Run is not { Window: var run })
+        // Another job may have got its turn since the operator last saw the queue.
+        string? named = http.Request.Query["job"];
+        if (named is not null && path == End)
+        {
+            return await ChangeAsync(named, async number =>
+            {
+                var job = await jobs!.StopAsync(number, caller!, http.RequestAborted);
+                return JobStore.IsOver(job) ? $"Job {number} has ended." : $"Job {number} ends.";
+            });
+        }
+
+        var live = current.Run;
+        if (named is not null && named != live?.Job.ToString(CultureInfo.InvariantCulture))
+        {
+            return (StatusCodes.Status409Conflict, "That job is not running now, so nothing was changed. Try again when it has its turn.");
+        }
+
+        if (live is not { Window: var run })
         {
             return (StatusCodes.Status409Conflict, "No run is coordinated here now.");
         }
@@ -57,11 +79,11 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
             return (StatusCodes.Status404NotFound, "There is no such node or operation.");
         }
 
-        caller!.Audit(path[Root.Length..].Split('/')[0], done);
+        caller!.Audit(path[Root.Length..].Split('/')[0], done, live.Job > 0 ? live.Job : null);
         return (StatusCodes.Status202Accepted, done);
     }
 
-    private async Task<(int Status, string Line)> ResumeAsync(string text, Caller caller, CancellationToken cancellation)
+    private async Task<(int Status, string Line)> ChangeAsync(string text, Func<uint, Task<string>> change)
     {
         if (jobs is null || !uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint number))
         {
@@ -70,8 +92,7 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
 
         try
         {
-            await jobs.ResumeAsync(number, caller, cancellation);
-            return (StatusCodes.Status202Accepted, $"Job {number} is resumed.");
+            return (StatusCodes.Status202Accepted, await change(number));
         }
         catch (RpcException e)
         {
@@ -96,7 +117,7 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
             case Root + "go-on":
                 await run.HoldAsync(false);
                 return "The run resumes.";
-            case Root + "end":
+            case End:
                 await run.EndAsync();
                 return "The run ends.";
             default:

@@ -25,7 +25,10 @@ internal sealed class PageAccess(ServerSettings settings, Authenticator users, A
                 : host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
         );
 
-    public bool MayView(HttpContext http) => IsOpenTo(http) || users.Identify(http, out _) is not null;
+    /// <summary>The user; null without a valid token.</summary>
+    public Caller? CallerOf(HttpContext http) => users.Identify(http, out _);
+
+    public bool MayView(HttpContext http) => IsOpenTo(http) || CallerOf(http) is not null;
 
     /// <summary>The audited refusal of a request, or null. A token that is sent must be valid, even where none is needed.</summary>
     public (int Status, string Line)? Refusal(HttpContext http, AccessRole needed, out Caller? caller)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;
@@ -39,14 +40,14 @@ internal sealed record PlanRow(IReadOnlyList<string> Sites, IReadOnlyList<Questi
     }
 
     /// <summary>For the front page, which is polled: an open plan gains its owners, and an ended one keeps only its failures.</summary>
-    public PlanRow InOverview(JobEntry job, CurrentRun current)
+    public PlanRow InOverview(JobEntry job, CurrentRun current, Caller? caller)
     {
         if (JobStore.IsOver(job))
         {
             return this with { Questions = [] };
         }
 
-        var nodes = current.Nodes.Where(node => !node.WithoutData).ToLookup(node => node.Name);
+        var nodes = current.NodesFor(caller).Where(node => !node.WithoutData).ToLookup(node => node.Name);
         var members = (current.Attendance?.List() ?? []).Where(member => !member.WithoutData).Select(member => member.Name);
         var names = Sites.Count > 0 ? Sites : members.Union(nodes.Select(node => node.Key));
         return this with { Owners = [.. names.Select(name => OwnerRow.Of(name, nodes[name].FirstOrDefault(), job))] };

@@ -39,7 +39,7 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
                 path switch
                 {
                     Overview => WriteAsync(http, OverviewFor(caller), ResultsJson.Default.ResultsOverview),
-                    ConsoleFiles.Drawing => current.Run?.Window.Drawing is { } drawing
+                    ConsoleFiles.Drawing => current.RunFor(caller)?.Window.Drawing is { } drawing
                         ? ConsoleFiles.WriteAsync(http, path, Encoding.UTF8.GetBytes(drawing))
                         : NotFoundAsync(http, "There is no drawing."),
                     _ => JobAsync(http, route, caller),
@@ -60,11 +60,12 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
         new(
             caller?.Name,
             caller?.Role.Name(),
-            current.Run?.Window.Plot,
-            current.Jobs is { } jobs ? [.. jobs.Listed.Select(job => SummaryOf(jobs, job))] : [],
+            current.RunFor(caller)?.Window.Plot,
+            current.Jobs is { } jobs ? [.. jobs.ListedFor(caller).Select(job => SummaryOf(jobs, job, caller))] : [],
             [
                 .. current
-                    .Nodes.Where(node => !node.Left)
+                    .NodesFor(caller)
+                    .Where(node => !node.Left)
                     .Select(node => new OnlineRow(
                         node.Name,
                         node.Datasets,
@@ -81,12 +82,12 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
             [.. (current.Attendance?.List() ?? []).Select(m => new MemberRow(m.Name, m.Online, m.LastSeenUnixMs, m.Version, m.Reasons))]
         );
 
-    private JobSummary SummaryOf(JobsView jobs, JobEntry job)
+    private JobSummary SummaryOf(JobsView jobs, JobEntry job, Caller? caller)
     {
         var summary = _details.SummaryOf(jobs, job);
         return summary with
         {
-            Plan = summary.Plan?.InOverview(job, current),
+            Plan = summary.Plan?.InOverview(job, current, caller),
             Waiting = jobs.Store.WithPlaceInQueue(job, clock.GetUtcNow()).Waiting,
         };
     }
@@ -94,7 +95,7 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
     private async Task JobAsync(HttpContext http, string[] route, Caller? caller)
     {
         uint number = (uint)(NumberOf(route[0]) ?? 0);
-        if (current.Jobs is not { } jobs || jobs.Store.Find(number) is not { } job)
+        if (current.Jobs is not { } jobs || jobs.Store.Find(number) is not { } job || !JobAccess.MaySee(caller, job))
         {
             await NotFoundAsync(http, current.Jobs?.Store.FindDamaged(number)?.Reason ?? "There is no such job. It may have been deleted.");
             return;
@@ -117,12 +118,13 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
         );
     }
 
-    private static Task AnswerAsync(HttpContext http, string[] route, Caller? caller, JobsView jobs, JobEntry job)
+    private Task AnswerAsync(HttpContext http, string[] route, Caller? caller, JobsView jobs, JobEntry job)
     {
         string folder = jobs.Store.FolderOf(job.Number);
+        var now = clock.GetUtcNow();
         return route switch
         {
-            [_] => WriteAsync(http, JobDetails.Of(jobs, job), ResultsJson.Default.JobDetail),
+            [_] => WriteAsync(http, JobDetails.Of(jobs, jobs.Store.WithPlaceInQueue(job, now)), ResultsJson.Default.JobDetail),
             [_, "trees", var text] when NumberOf(text) is { } index && jobs.Desk?.Tree(job.Settings, folder, index) is { } tree =>
                 WriteAsync(http, tree, ResultsJson.Default.TreeOutline),
             [_, "files", var name] when jobs.Store.FilesOf(job).Any(f => f.Name == name) => DownloadAsync(http, caller!, job, folder, name),

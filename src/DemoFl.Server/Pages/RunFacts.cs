@@ -20,6 +20,9 @@ internal sealed record RunFacts(
     string Id, string Model, string Layout, string Phase, ulong Term, int Committed, int Wanted, int Leaders, int KMin, WaitFacts? Waiting, bool Holding, bool Operable,
     OutcomeFacts? Outcome)
 {
+    /// <summary>The job's number, which operations name; null outside a queue.</summary>
+    public uint? Job { get; init; }
+
     /// <summary>The progress in the task's own unit, or null.</summary>
     public Learning.TaskProgress? Progress { get; init; }
 

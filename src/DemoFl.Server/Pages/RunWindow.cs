@@ -83,6 +83,7 @@ internal sealed class RunWindow(Job job, RunFeed feed, CoordinatedRun run, Remov
             rules.Run.ToString(), rules.Training.Model, rules.Layout.ToString(), status.Phase, status.Term, (int)status.RoundsCommitted, (int)status.RoundsWanted,
             rules.EffectiveLeaders, rules.KMin, view.Waiting, view.Holding, operable, view.Outcome)
         {
+            Job = job.Submission.Number > 0 ? job.Submission.Number : null,
             Progress = StatusFigures.FromWire(status.Progress),
             Reveals = job.Definition.Declaration.Sentence(rules.Layout),
         };

@@ -11,13 +11,16 @@ internal static class OnlineNodes
 {
     private const int MaxBytes = WireLimits.MaxMessageBytes / 2;
 
-    public static List<OnlineNode> Of(CurrentRun current)
+    /// <param name="current">The run and the queue.</param>
+    /// <param name="shows">Whether the reader may see the job with this number.</param>
+    public static List<OnlineNode> Of(CurrentRun current, Func<uint, bool> shows)
     {
+        var sessions = current.Run is { } run && shows(run.Job) ? run.Sessions : null;
         var store = current.Jobs?.Store;
-        var inRun = (current.Run?.Sessions.All ?? []).Select(session => session.Credentials.Name).ToHashSet();
-        var spares = (current.Run?.Sessions.All ?? []).Where(s => !s.HasData).Select(s => s.Credentials.Name).ToHashSet();
+        var inRun = (sessions?.All ?? []).Select(session => session.Credentials.Name).ToHashSet();
+        var spares = (sessions?.All ?? []).Where(s => !s.HasData).Select(s => s.Credentials.Name).ToHashSet();
         var known = current.Presence.All;
-        var doubts = RosterDoubts(current.Run?.Sessions);
+        var doubts = RosterDoubts(sessions);
         var others = (store is null ? [.. doubts.Keys, .. spares] : inRun)
             .Except(known.Select(node => node.Name))
             .Select(name => new OnlineNode { Name = name });
@@ -28,7 +31,7 @@ internal static class OnlineNodes
             {
                 Name = node.Name,
                 Datasets = { node.Datasets },
-                Holds = { node.Holds.Where(hold => store is null || (store.Find(hold.Job) is { } job && !JobStore.IsOver(job))) },
+                Holds = { node.Holds.Where(hold => shows(hold.Job) && IsOpen(hold.Job)) },
                 InRun = inRun.Contains(node.Name),
                 Left = node.Left,
                 WithoutData = node.WithoutData || spares.Contains(node.Name),
@@ -47,6 +50,8 @@ internal static class OnlineNodes
         }
 
         return nodes;
+
+        bool IsOpen(uint number) => store is null || (store.Find(number) is { } job && !JobStore.IsOver(job));
     }
 
     /// <summary>The names of all nodes that stand by or are in the run.</summary>

@@ -126,7 +126,7 @@ internal sealed class StandByService(
             members.Expiries.NoteAuthority(session.Credentials.Name, report.AuthorityEndsUnixS);
             var news = current.Presence.Report(session, report);
             if (
-                Array.FindLast(news, hold => hold.Kind != HoldKind.Loading) is { } held
+                Array.FindLast(news, hold => hold.Kind != HoldKind.Loading && current.Shows(hold.Job, caller: null)) is { } held
                 && (logged is null || clock.GetElapsedTime(logged.Value) >= LogInterval)
             )
             {

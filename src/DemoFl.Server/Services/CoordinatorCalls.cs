@@ -14,6 +14,7 @@ internal sealed class CoordinatorCalls(
     StandByService standBy,
     ServerMembers members,
     StatusWarnings warnings,
+    Authenticator users,
     ServerSettings settings,
     TimeProvider clock
 ) : V1.Coordinator.CoordinatorBase
@@ -28,7 +29,7 @@ internal sealed class CoordinatorCalls(
         IAsyncStreamReader<NodeFrame> requestStream,
         IServerStreamWriter<ServerFrame> responseStream,
         ServerCallContext context
-    ) => Run.Attend(requestStream, responseStream, context);
+    ) => current.RequireJoinable().Coordinator.Attend(requestStream, responseStream, context);
 
     public override Task StandBy(
         IAsyncStreamReader<NodeFrame> requestStream,
@@ -63,14 +64,16 @@ internal sealed class CoordinatorCalls(
             current.Require();
         }
 
-        var status = current.Status.Clone();
+        // The gate asks for no token on loopback.
+        var caller = users.Identify(context.GetHttpContext(), out _);
+        var status = current.StatusFor(caller);
         status.RosterVersion = members.Version;
         string? coordinator = status.Servers.FirstOrDefault(server => server.Coordinates)?.Name;
         var listed = settings.Rosters?.Current.Content.Servers.FirstOrDefault(server => server.Name == coordinator);
         status.CoordinatorUrl = listed?.Url.OriginalString ?? "";
-        status.Nodes.Add(current.Nodes);
-        status.Waiting.Add(current.Jobs?.Stalled ?? []);
-        status.Queued.Add(current.Jobs?.Queued(clock.GetUtcNow()) ?? []);
+        status.Nodes.Add(current.NodesFor(caller));
+        status.Waiting.Add(current.Jobs?.Stalled(caller) ?? []);
+        status.Queued.Add(current.Jobs?.Queued(caller, clock.GetUtcNow()) ?? []);
         status.Members.Add(current.Attendance?.List() ?? []);
         StatusDiagnostics.Add(status, warnings.List());
         return Task.FromResult(status);

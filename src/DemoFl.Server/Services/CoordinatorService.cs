@@ -33,7 +33,7 @@ internal sealed class CoordinatorService(
     {
         if (loop.LastWord?.RunSuspended is not null)
         {
-            throw new RpcException(new Grpc.Core.Status(StatusCode.Unavailable, "The server is stopping; join again when it is back."));
+            throw new RpcException(new Grpc.Core.Status(StatusCode.Unavailable, "The run is interrupted; join again when it continues."));
         }
 
         var session = await AdmitAsync(requests, responses, context);

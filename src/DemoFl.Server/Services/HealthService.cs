@@ -24,7 +24,7 @@ internal sealed class HealthService(CurrentRun current) : HealthServiceImpl
                 new HealthCheckResponse
                 {
                     Status =
-                        current.Require() is { Sessions.IsOver: false } run && run.Loop.LastWord?.RunSuspended is null
+                        current.RequireJoinable() is { Sessions.IsOver: false } run && run.Loop.LastWord?.RunSuspended is null
                             ? ServingStatus.Serving
                             : ServingStatus.NotServing,
                 }

@@ -74,6 +74,7 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
             }
 
             session.Previews = proof.Preview;
+            session.KeptJobs = proof.KeptJobs;
             session.TrainingTime = TimeSpan.FromSeconds(proof.TrainingS);
             proven(session);
             if (proof.Roster.Length > 0)

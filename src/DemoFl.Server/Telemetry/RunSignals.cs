@@ -25,6 +25,9 @@ internal sealed class RunSignals : IRunObserver
         }
     }
 
+    /// <summary>Whether to leave out the job's figures and its numbers of parties. The server's load is still measured.</summary>
+    public bool IsPrivate { get; init; }
+
     public void On(CoordinatorEvent happened)
     {
         Measure(happened);
@@ -32,6 +35,16 @@ internal sealed class RunSignals : IRunObserver
     }
 
     public void On(RoundReport report)
+    {
+        if (!IsPrivate)
+        {
+            Measure(report);
+        }
+
+        _observer.On(report);
+    }
+
+    private void Measure(RoundReport report)
     {
         var (loss, accuracy) = double.IsNaN(report.Loss) ? (report.TrainingLoss, report.TrainingAccuracy) : (report.Loss, report.Accuracy);
         _meter.ClipRate.Record(report.ClippedShare);
@@ -44,8 +57,6 @@ internal sealed class RunSignals : IRunObserver
         {
             _meter.Accuracy.Record(Judgement.ShareOf(accuracy));
         }
-
-        _observer.On(report);
     }
 
     private void Measure(CoordinatorEvent happened)
@@ -60,6 +71,9 @@ internal sealed class RunSignals : IRunObserver
                 break;
             case CoordinatorEvent.KeysReady m:
                 _meter.KeyTime.Record(m.Took.TotalSeconds);
+                break;
+            case CoordinatorEvent.RoundStarted m when IsPrivate:
+                _round.Open(m.Spec.Round, RoundStage.Uploading);
                 break;
             case CoordinatorEvent.RoundStarted m:
                 _meter.Selected.Record(m.Spec.Participants.Length);
@@ -81,6 +95,9 @@ internal sealed class RunSignals : IRunObserver
                 break;
             case CoordinatorEvent.Resumed:
                 _round.Resume();
+                break;
+            case CoordinatorEvent.Committed when IsPrivate:
+                _round.End(RoundWatch.Committed);
                 break;
             case CoordinatorEvent.Committed m:
                 _meter.Intersection.Record(m.Intersection);

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Presence;
@@ -85,7 +86,7 @@ internal sealed class ServerMeter : IDisposable
 
     private static IEnumerable<Measurement<int>> Waits(CurrentRun current) =>
         from job in current.Jobs?.Store.All ?? []
-        where JobStore.IsStalled(job)
+        where JobStore.IsStalled(job) && !JobAccess.IsPrivate(job)
         from wait in current.Waits.GetValueOrDefault(job.Number, []).Take(JobWait.MaxPerJob)
         select new Measurement<int>(1, new("demofl.job", (long)job.Number), new("demofl.site", wait.Site), new("demofl.cause", wait.Cause));
 

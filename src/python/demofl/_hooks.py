@@ -208,6 +208,22 @@ def client_object(trainer: object) -> Any:
     return getattr(trainer, "_client_object", None)
 
 
+def takes_turns(trainer: Any) -> bool:
+    """Whether other jobs may come between two of its rounds. Unless it says so, all its state must be in ``party_state``."""
+    if state_lifetime(trainer) in (Lifetime.PROCESS, Lifetime.FILE):
+        return False
+    if hasattr(trainer, "takes_turns"):
+        return bool(trainer.takes_turns)
+    if client_object(trainer) is not None or not (supports(trainer, HasPartyState) and supports(trainer, LoadsPartyState)):
+        return False
+    # A subclass with its own train() may have state that the inherited party_state() lacks.
+    return _is_ours(trainer.train) or not _is_ours(trainer.party_state)
+
+
+def _is_ours(method: object) -> bool:
+    return str(getattr(method, "__module__", "")).startswith("demofl.")
+
+
 def trains_a_clone(trainer: object) -> bool:
     """Whether the model that it was given is meant to stay unchanged."""
     return getattr(trainer, "_trains_a_clone", False)

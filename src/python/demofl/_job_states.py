@@ -9,7 +9,7 @@ from __future__ import annotations
 import contextlib
 import weakref
 from dataclasses import dataclass, field
-from typing import Any, ContextManager, Dict, Optional, Set
+from typing import Any, ContextManager, Dict, List, Optional, Set
 
 from ._hooks import HasJobState, HasLocalTensors, HasPartyState, Lifetime, LoadsPartyState, client_object, state_lifetime, supports
 from ._snapshots import Attributes, copy_of, same
@@ -41,6 +41,7 @@ class JobStates:
 
     def __init__(self) -> None:
         self._runs: Dict[str, _Run] = {}  # the most recently used is last
+        self._worked: List[str] = []  # the runs that last had rounds; a job that starts from an older result must not displace them
         self._current: Optional[_Run] = None
         self._offered: Any = None
         self._released: Any = None
@@ -73,8 +74,10 @@ class JobStates:
         self._is_set_by_owner = False
         self._current = self._runs.pop(run, None) or _Run(run, start)
         self._current.state = None
+        self._worked = [name for name in self._worked if name != run][-KEPT_RUNS:]
         for old in list(self._runs.values())[:-KEPT_RUNS]:
-            old.state = None
+            if old.name not in self._worked:
+                old.state = None
 
     def remember_offered(self, trainer: Any) -> None:
         """Copies the state unless that is done. This follows the first ``describe``, in which a trainer may create its state."""
@@ -149,6 +152,7 @@ class JobStates:
         if run is not None and run.indexes:
             run.state = _state_of(trainer, self._offered)
             self._runs[run.name] = run
+            self._worked.append(run.name)
         self._current = None
 
     def _state_for(self, trainer: Any, name: str, start: str) -> Any:

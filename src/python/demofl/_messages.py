@@ -19,7 +19,7 @@ _TRAINER = {
     ],
     "TrainerDescription": [
         (1, "objection", "string"), (2, "tensors", ".Tensor", True), (3, "statistics", "bool"), (4, "evaluates", "bool"),
-        (5, "per_example", "bool"), (30, "diagnostics", ".TrainerDiagnostic", True),
+        (5, "per_example", "bool"), (150, "kept_jobs", "uint32"), (30, "diagnostics", ".TrainerDiagnostic", True),
     ],
     "TrainerDiagnostic": [(1, "code", "string"), (2, "subject", "string"), (3, "text", "string"), (4, "is_note", "bool")],
     "LocalPlan": [

@@ -16,9 +16,9 @@ import grpc
 from . import _messages as wire
 from . import _transport, _vectors
 from ._failures import NoExamples, NotFinite, is_ours, reason_of
-from ._hooks import ClipsGradients, Evaluates, IgnoresWarnings, resolve_again, says_it_evaluates, standardizes, supports
+from ._hooks import ClipsGradients, Evaluates, IgnoresWarnings, resolve_again, says_it_evaluates, standardizes, supports, takes_turns
 from ._ignored_keys import read_by
-from ._job_states import JobStates
+from ._job_states import KEPT_RUNS, JobStates
 from ._seeding import Seeded
 from ._summary import summary_of
 from ._unchanged import ChangeCheck
@@ -99,7 +99,8 @@ class TrainerService:
         names += [name for name in shapes or {} if name not in job.tensors]
         return self._with_diagnostics(wire.TrainerDescription(
             tensors=[wire.Tensor(name=name, dimensions=shapes[name]) for name in names], statistics=self._measures,
-            evaluates=evaluates, per_example=supports(self._trainer, ClipsGradients)))
+            evaluates=evaluates, per_example=supports(self._trainer, ClipsGradients),
+            kept_jobs=KEPT_RUNS if takes_turns(self._stateful) else 0))
 
     def train(self, requests, context) -> Iterator:
         """One round: the header and W_t in, W_i and the summary out."""

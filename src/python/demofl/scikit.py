@@ -60,6 +60,7 @@ class SklearnTrainer:
         self._width = self._data.features.shape[1]
         self._holdout = None if holdout is None else self._checked_holdout(*holdout)
         self.evaluates = self._holdout is not None
+        self.takes_turns = type(self).train is SklearnTrainer.train
         self.estimator, self._original = clone(estimator), clone(estimator)
         self._start = local.start_of(self._original, self._width, self._classes)
         self._is_convex = isinstance(estimator, estimators.CONVEX)

@@ -179,6 +179,9 @@ class Trainer(Protocol):
     then begins from the trainer's initial state, unless it starts from an earlier job's result. In a :func:`run` with ``trainer=`` or
     ``executor=``, the state is pickled.
 
+    A service with ``--time-slice`` interleaves the jobs of such a trainer. An attribute ``takes_turns`` overrides that: set it to True on
+    a trainer without state, and to False on one whose state is elsewhere, such as in global variables.
+
     ``demofl/_hooks.py`` declares these and all other optional methods as protocols. A trainer must have them once ``describe`` returns.
     """
 

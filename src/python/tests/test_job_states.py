@@ -75,6 +75,26 @@ def test_a_job_begins_afresh_and_a_resumed_one_continues(stay, make):
         assert node.rounds(START, [index])["w"][0] == index
 
 
+def test_a_suspended_job_outlasts_as_many_jobs_as_the_trainer_says(stay):
+    node = stay(Counting())
+    result = node.job(START)
+    node.job(START, [1], run="suspended")
+    assert node._describe(node.request).kept_jobs == KEPT_RUNS
+    for _ in range(KEPT_RUNS):
+        node.job(result, [1])
+    assert node.job(START, [2], run="suspended")["w"][0] == 2
+
+
+@pytest.mark.parametrize("make", [lambda: FlowerTrainer(CountingClient()), counting_function])
+def test_a_trainer_with_unknown_state_takes_turns_only_if_it_says_so(stay, make):
+    trainer = make()
+    node = stay(trainer)
+    node.announce(START)
+    assert node._describe(node.request).kept_jobs == 0
+    trainer.takes_turns = True
+    assert node._describe(node.request).kept_jobs == KEPT_RUNS
+
+
 def test_state_continues_from_its_result_however_often(stay):
     node = stay(Counting())
     result = node.job(START)

@@ -39,6 +39,12 @@ internal static class CasesOfRuns
             f => [.. ServerLine(f, port: "7000"), "--http-port", "7000"],
         ["--keep-jobs requires --service, and a number of at least 1."] =
             f => [.. ServerLine(f), "--keep-jobs", "5"],
+        ["--time-slice and --private-jobs require --service."] =
+            f => [.. ServerLine(f), "--private-jobs"],
+        ["--time-slice is a time from 1ms to 168h, such as 10m. To run jobs in order, leave it out."] =
+            f => [.. ServerLine(f), "--time-slice", "10"],
+        ["Only a service keeps a job private. Submit it to `demofl server --service`, or leave readers out."] =
+            f => [.. ServerLine(f), "--set", "readers=author"],
         ["--service takes its jobs by `demofl job submit`, and resumes them automatically. Leave out the job file, --set and --resume."] =
             f => [.. ServerLine(f), "--service"],
         ["--cluster-port and --begin-with-majority require a cluster. Pass its peers file with --cluster."] =

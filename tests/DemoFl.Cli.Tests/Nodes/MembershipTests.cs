@@ -51,7 +51,7 @@ public sealed class MembershipTests : FolderTests
         var running = federation.RunAsync(1, $"{Endless} tenure=100000");
         await UntilAsync(() => federation.Current.Run?.Rounds.Committed > 0);
         Start(federation, "dave", Signed("dave", first));
-        await UntilAsync(() => federation.Current.Status.NodesKeyed == 4);
+        await UntilAsync(() => federation.Current.StatusFor(caller: null).NodesKeyed == 4);
 
         var second = Sign(first, Founders);
         Array.ForEach(StandingFederation.Names, name => _trusts[name].Store!.Offer(second));

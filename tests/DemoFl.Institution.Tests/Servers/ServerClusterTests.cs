@@ -35,6 +35,21 @@ public sealed class ServerClusterTests
         Assert.All(await Task.WhenAll(cluster.Nodes.Select(n => n.Completion)), o => Assert.True(o.Succeeded));
     }
 
+    /// <summary>Other nodes stand for those that have missed the end, because its first coordinator died.</summary>
+    [Fact]
+    public async Task Coordinator_ThatTakesOverAfterTheLastCommit_TellsTheNodesOfTheEnd()
+    {
+        await using var cluster = await ServerCluster.StartAsync(3, rounds: 1);
+        await cluster.CompleteAsync(0, 1, 2);
+        await Task.WhenAll(cluster.Servers.Select(server => server.StopAsync()));
+
+        await cluster.StartAllAsync();
+        cluster.Join(3);
+
+        var outcomes = await Task.WhenAll(cluster.Nodes.Select(node => node.Completion)).WaitAsync(TimeSpan.FromSeconds(20));
+        Assert.All(outcomes, outcome => Assert.True(outcome.Succeeded));
+    }
+
     /// <summary>The nodes still reach the partitioned server and would otherwise stay until their next probe.</summary>
     [Fact]
     public async Task Coordinator_ThatIsPartitionedFromTheOthers_SendsItsNodesAway()

@@ -50,6 +50,34 @@ public sealed class ServiceClusterTests
         Assert.Equal([("long", JobState.Succeeded), ("short", JobState.Succeeded)], jobs.Select(j => (j.Name, j.State)));
     }
 
+    [Fact]
+    public async Task PrivateDefault_OfOneServer_HidesTheJobAtEveryServerThroughAFailover()
+    {
+        await using var cluster = ServerCluster.Taking(3, new StubDesk());
+        cluster.With = settings => settings with { HasPrivateJobs = settings.Folder.EndsWith("s0", StringComparison.Ordinal) };
+        await cluster.StartAllAsync();
+        int first = await CoordinatorAsync(cluster);
+        await SubmitAsync(cluster, first, "SECRET", rounds: 73_519);
+        cluster.Join(3);
+        await cluster.Nodes[0].Events.WhenAsync<Protocol.NodeEvent.Joined>();
+        await cluster.Servers[first].StopAsync();
+        await cluster.Nodes[0].Events.WhenAsync<Protocol.NodeEvent.Joined>(joined => joined.Left is not null);
+
+        using var stranger = new HttpClient();
+        using var administrator = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", ServerCluster.OperatorsToken) } };
+        foreach (var server in cluster.Servers.Where(server => server.IsUp))
+        {
+            foreach (string route in (string[])["status.json", "console.json"])
+            {
+                var page = new Uri(server.Server.Pages!, route);
+                Assert.Matches(": ?73519[, ]", await administrator.GetStringAsync(page));
+                Assert.DoesNotMatch(": ?73519[, ]|SECRET", await stranger.GetStringAsync(page));
+            }
+        }
+
+        Assert.Contains(cluster.Log, line => line.Text.Contains("--private-jobs is missing at", StringComparison.Ordinal));
+    }
+
     /// <summary>Every server must be able to resume the job after failover.</summary>
     [Fact]
     public async Task Submit_JobThatAnotherServerCouldNotHold_IsRefusedAndNamesIt()

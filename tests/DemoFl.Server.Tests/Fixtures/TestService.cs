@@ -2,6 +2,7 @@ using DemoFl.Coordinator.Events;
 using DemoFl.Identity;
 using DemoFl.Relay.Jobs;
 using Grpc.Net.Client;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Relay.Tests;
@@ -36,17 +37,25 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
     /// <summary>Changes every job.</summary>
     public Func<Job, Job> Adapt { get; set; } = job => job;
 
+    public LogBook Log { get; } = new(LogLevel.Information);
+
+    public Uri Pages => _server.Pages!;
+
+    public V1.Coordinator.CoordinatorClient Coordinator => new(_channel);
+
+    public CallInvoker Invoker => _channel.CreateCallInvoker();
+
     public V1.Jobs.JobsClient Jobs => new(_channel);
 
     public AccessTokens.AccessTokensClient Tokens => new(_channel);
 
-    public static async Task<TestService> StartAsync(string folder, ITrustPolicy? trust = null)
+    public static async Task<TestService> StartAsync(string folder, ITrustPolicy? trust = null, bool hasPrivateJobs = false)
     {
         var service = new TestService();
         string token = ScriptedJobs.Authorization.Value.Split(' ')[1];
         var settings = TestServer.Settings(folder, service._key) with { HttpPort = 0, AdminToken = new AdminToken(token) };
-        settings = settings with { Trust = trust ?? settings.Trust };
-        service._server = await JobServer.StartAsync(settings, service, _ => { }, service.Clock);
+        settings = settings with { Trust = trust ?? settings.Trust, HasPrivateJobs = hasPrivateJobs };
+        service._server = await JobServer.StartAsync(settings, service, service.Log.Configure, service.Clock);
         service._channel = GrpcChannel.ForAddress(service._server.Address);
         service._pages = new HttpClient { BaseAddress = service._server.Pages };
         service._pages.DefaultRequestHeaders.Authorization = new("Bearer", token);
@@ -58,8 +67,7 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
 
     public Task<JobEntry> ShowAsync(uint job) => Jobs.ShowAsync(new JobNumber { Number = job }, ScriptedJobs.Call).ResponseAsync;
 
-    public Task<FederationStatus> StatusAsync() =>
-        new V1.Coordinator.CoordinatorClient(_channel).GetStatusAsync(new StatusRequest(), ScriptedJobs.Call).ResponseAsync;
+    public Task<FederationStatus> StatusAsync() => Coordinator.GetStatusAsync(new StatusRequest(), ScriptedJobs.Call).ResponseAsync;
 
     public Task<string> MetricsAsync() => _pages.GetStringAsync(new Uri("metrics", UriKind.Relative));
 

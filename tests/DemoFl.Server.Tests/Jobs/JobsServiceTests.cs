@@ -1,3 +1,4 @@
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Jobs;
 using Microsoft.Extensions.Time.Testing;
 
@@ -20,10 +21,10 @@ public sealed class JobsServiceTests : FolderTests
         using var keepAlives = new KeepAlives(_clock);
         using var hangUp = new CancellationTokenSource();
         var lines = new FakeResponses<JobEventLine>();
-        var following = new JobsService(store, null!, keepAlives, _clock).Follow(
+        var following = new JobsService(store, null!, null!, keepAlives, _clock).Follow(
             new JobNumber { Number = number, KeepAlive = takesKeepAlives },
             lines,
-            new FakeCall(hangUp.Token)
+            new FakeCall(hangUp.Token) { UserState = { [Caller.Key] = new Caller("vera", AccessRole.Viewer, "", "", null!) } }
         );
         for (var passed = TimeSpan.Zero; passed < KeepAlives.LongestSilence; passed += TimeSpan.FromSeconds(1))
         {

@@ -42,11 +42,11 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         string[] left = [.. RepeatedBy(query).SelectMany(answer => answer.Parties).Except(_parties)];
         if (left is not [])
         {
-            return $"with an earlier answer it reveals the totals of {NamesOf(left)}, which can no longer be asked; use other columns";
+            return $"with an earlier answer it reveals the totals of {Told(left)}, which can no longer be asked; use other columns";
         }
 
         return !isTested && NewcomersTo(query) is [_, ..] joined
-            ? $"with an earlier answer it reveals the totals of {NamesOf(joined)}, whose consent is missing; upgrade the server and nodes"
+            ? $"with an earlier answer it reveals the totals of {Told(joined)}, whose consent is missing; upgrade the server and nodes"
             : null;
     }
 
@@ -68,7 +68,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         if (exposed is not [])
         {
             string title = $"trees on {string.Join(", ", columns.Order(StringComparer.Ordinal))}";
-            string rule = $"with earlier answers, trees reveal the totals of {NamesOf(exposed)}; set an epsilon";
+            string rule = $"with earlier answers, trees reveal the totals of {Told(exposed)}; set an epsilon";
             var request = new OwnerRequest(RequestKind.Question, $"question: {TextTable.Printable(title)}\nsites: {_group}\n", title)
             {
                 Details = [$"It was refused: {rule}."],
@@ -104,7 +104,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         string[] exposed = [.. earlier.Select(DifferenceTo).Where(sites => sites.Count() < kMin).SelectMany(sites => sites).Distinct()];
         if (exposed is not [])
         {
-            string rule = $"with an earlier job, training reveals the totals of {NamesOf(exposed)}; name the same sites, or set an epsilon";
+            string rule = $"with an earlier job, training reveals the totals of {Told(exposed)}; name the same sites, or set an epsilon";
             string title = $"training with a changed set of {_parties.Length} sites";
             var request = new OwnerRequest(RequestKind.Question, $"question: training\nsites: {_group}\n", title)
             {
@@ -181,6 +181,9 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
 
     private string? NameOf(string party) =>
         source.NameOfSite(party) ?? Questions.Select(q => q.SiteNames?.GetValueOrDefault(party)).LastOrDefault(name => name is not null);
+
+    /// <summary>The parties in a refusal. The node does not know which earlier jobs this job's readers may see.</summary>
+    private string Told(string[] parties) => source.HasPrivateJobs() ? "the sites that are in only one of them" : NamesOf(parties);
 
     private string NamesOf(string[] parties) =>
         string.Join(

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator;
 using DemoFl.Coordinator.Definitions;
 using DemoFl.Identity;
 
@@ -10,9 +11,11 @@ internal static class QueueKeys
     public const string Sites = "sites";
     public const string Dataset = "dataset";
     public const string Purpose = "purpose";
+    public const string Readers = JobKeyNames.Readers;
 
     private const string AllSites = "all";
     private const int MaxPurposeLength = 300;
+    private const int MaxReadersLength = 1000;
 
     private static readonly JobSetting<TimeSpan> GatherDeadline = JobSetting.Duration(
         "gather-deadline",
@@ -49,6 +52,18 @@ internal static class QueueKeys
             Form = () => TextOf(MaxPurposeLength),
             Parse = text => text.Trim() is { Length: > 0 and <= MaxPurposeLength } line && !line.Any(char.IsControl) ? (line, line) : null,
         },
+        QueryKey.Text(
+            Readers,
+            "NAME[,NAME...]",
+            "the users of a service who can see the job, besides its author and administrators (auto: all, or author with --private-jobs)",
+            ','
+        ) with
+        {
+            Default = JobReaders.Auto,
+            Range = $"{JobReaders.Auto}, {JobReaders.All}, {JobReaders.Author}, NAME[,NAME...]",
+            Shapes = false,
+            Parse = text => ReadersIn(text) is { } list ? (list, list) : null,
+        },
         GatherDeadline,
     ];
 
@@ -64,6 +79,19 @@ internal static class QueueKeys
         && names.Where(NodeName.IsValid).Distinct().Count() == names.Length
             ? names
             : [];
+
+    /// <summary>The canonical value, or null if it is invalid. The service checks that the users exist.</summary>
+    private static string? ReadersIn(string text)
+    {
+        string[] names = text.Split(',', StringSplitOptions.TrimEntries);
+        if (text.Length > MaxReadersLength || names.Contains("") || text.Any(char.IsControl))
+        {
+            return null;
+        }
+
+        bool isContradictory = names.Length > 1 && (names.Contains(JobReaders.All) || names.Contains(JobReaders.Auto));
+        return isContradictory ? null : string.Join(',', names);
+    }
 
     private static string? Objection(JobValues values) =>
         values.Task.SitesOf(values).Length is > 0 and var count && count < values.Parties

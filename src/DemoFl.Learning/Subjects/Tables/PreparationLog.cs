@@ -21,6 +21,9 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
     public Func<string, string?> NameOfSite { get; init; } = _ => null;
 
+    /// <inheritdoc cref="OwnerTableSource.HasPrivateJobs"/>
+    public Func<bool> HasPrivateJobs { get; init; } = () => false;
+
     public ExactAnswer Answer(RoundOrder order, TablePreparation preparation, Dataset rows, CancellationToken cancellation)
     {
         bool isAudited = QueryLevels.Of(order) == Protection.Audited;

@@ -24,6 +24,18 @@ internal sealed class ErrorFeedback
         }
     }
 
+    /// <summary>Whether a round's outcome is unknown. If that round has committed, <see cref="Settled"/> is outdated.</summary>
+    public bool IsPending
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _pending.Residual.Length > 0;
+            }
+        }
+    }
+
     /// <summary>Stages a round's residual. If the round never commits, the previous residual stays in effect.</summary>
     public void Keep(Round round, float[] residual)
     {

@@ -15,8 +15,6 @@ public sealed class TrainingParty(
     SpareVectors spares
 ) : IPartySubject, ITrainingSubject
 {
-    private readonly ErrorFeedback _feedback = new();
-
     /// <summary>The model's tensors; required for rounds with <see cref="RoundDetails"/>.</summary>
     public ParameterLayout? Tensors { get; init; }
 
@@ -52,7 +50,7 @@ public sealed class TrainingParty(
     {
         if (order is RoundSpec { Purpose: RoundPurpose.Update } spec)
         {
-            _feedback.Committed(spec.Round);
+            watch.Feedback.Committed(spec.Round);
             watch.Committed(spec, parties, totals);
         }
     }
@@ -79,7 +77,7 @@ public sealed class TrainingParty(
         var spec = (RoundSpec)order;
         if (spec.Purpose != RoundPurpose.Calibration)
         {
-            return new TrainedUpdate(ForTrainer(spec), update, spares, _feedback) { Dither = Dither };
+            return new TrainedUpdate(ForTrainer(spec), update, spares, watch.Feedback) { Dither = Dither };
         }
 
         var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);

@@ -15,6 +15,9 @@ public sealed class TrainingWatch(TrainingWatch? earlier = null)
     /// <summary>The run's assignment of parties to groups, if any.</summary>
     internal GroupWatch Groups { get; } = earlier?.Groups ?? new();
 
+    /// <summary>The compression error. It outlasts a connection that ends between two rounds, as when the job is suspended.</summary>
+    internal ErrorFeedback Feedback { get; } = earlier?.Feedback is { IsPending: false } settled ? settled : new();
+
     /// <summary>Returns the round's violation of the public rules, or null.</summary>
     public string? Objection(RoundSpec spec) => _statistics.Objection(spec) ?? Groups.Objection(spec) ?? _clip.Objection(spec);
 

@@ -36,7 +36,7 @@ class LightningLoop:
         self._model, self._metrics, self._options = model, metrics, dict(options)
         self._restart_schedulers = restart_schedulers
         self._callbacks = Callbacks(_listed(options.get("callbacks")), model)
-        self._run = ""
+        self._runs = {""}
         self.loss_scale = LossScale()
         devices = options.get("devices", 1)
         count = devices if isinstance(devices, int) else len(_listed(devices))  # "auto" and -1 depend on the machine that trains
@@ -48,10 +48,10 @@ class LightningLoop:
         return importlib.import_module(self._package)
 
     def begin(self, job: Job) -> None:
-        """Another run starts with a new loss scale."""
-        if job.run != self._run:
+        """Another run starts with a new loss scale. One that resumes has got its own back with the party's state."""
+        if job.run not in self._runs:
             self.loss_scale = LossScale()
-        self._run = job.run
+        self._runs.add(job.run)
 
     def train(self, data: Source, shared: Iterable[torch.Tensor], plan: Plan, steps: Steps) -> Tuple[Evaluation, int]:
         """The loss of the last epoch that ran, or of all ``steps``, and the sample count."""

@@ -1,0 +1,39 @@
+using DemoFl.Coordinator.Definitions;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Access;
+
+/// <summary>
+/// Decides who may see a job, for gRPC, HTTP, the console, logs and metrics. It reads only the job's record, so the decision is the same
+/// at every server of a cluster and after a restore. A role's limits apply in addition.
+/// </summary>
+internal static class JobAccess
+{
+    /// <summary>Whether the job is kept out of the server's logs and metrics, whose readers are unknown.</summary>
+    public static bool IsPrivate(JobEntry job) => JobReaders.IsPrivate(job.Settings);
+
+    /// <inheritdoc cref="JobReaders.Of"/>
+    public static string[] ReadersOf(JobEntry job) => JobReaders.Of(job.Settings, job.Author);
+
+    /// <summary>Whether a user may see the job. The caller is null without a token, even on the server's machine.</summary>
+    public static bool MaySee(Caller? caller, JobEntry job) =>
+        !IsPrivate(job) || (caller is not null && (caller.IsAdministrator || ReadersOf(job).Contains(caller.Name)));
+
+    /// <summary>Whether a job's messages may describe another. They are stored, so all its readers must be able to see that one.</summary>
+    public static bool MayMention(JobEntry job, JobEntry other) =>
+        !IsPrivate(other) || (IsPrivate(job) && !ReadersOf(job).Except([Caller.Admin, .. ReadersOf(other)]).Any());
+
+    /// <summary>The words for another job in a job's messages.</summary>
+    public static string Mention(JobEntry job, JobEntry other) => MayMention(job, other) ? $"job {other.Number}" : "a private job";
+
+    /// <summary>The words for a job in the server's log and the audit log.</summary>
+    public static string InLog(JobEntry job, string detail = "")
+    {
+        if (IsPrivate(job))
+        {
+            return $"job {job.Number} (private)";
+        }
+
+        return $"job {job.Number} ({job.Name}){(detail.Length > 0 ? ": " : "")}{detail}";
+    }
+}

@@ -1,0 +1,149 @@
+"""Three training jobs of two authors take turns, with a query if the nodes have tables. Each must equal that job alone, bit for bit."""
+
+import contextlib
+import json
+import pathlib
+import time
+import urllib.request
+import warnings
+
+import numpy as np
+import pandas as pd
+from owners import LR, MODULES, PARTIES, TRAINERS, Setup, keys_of, start_of, trainer_of
+
+import demofl
+from demofl._program import Process
+
+TABLE_JOBS = {
+    "networks": [
+        {"model": "mlp:8", "rounds": 40, "server_optimizer": "adam", "evaluate_every": 3},
+        {"model": "mlp:4", "rounds": 40, "on_party_lost": "wait", "momentum": 0.5},
+        {"model": "mlp:6", "rounds": 40, "ring": 64}],
+    "fits": [{"model": "linear"}, {"task": "trees", "rounds": 8}, {"model": "mlp:4", "rounds": 40, "layout": "rotating"}],
+}
+IN_ORDER = ["script", "function", "flower"]
+"""The trainers whose state DemoFl cannot keep."""
+
+_QUERY = {"task": "regression", "schema": "schema.json", "formula": "age ~ arm", "parties": 3}
+_KITS_SLICE = 600
+_SECONDS = 240
+
+
+def draws(seed):
+    return [{"parties": parties, "seed": seed} for parties in [*TABLE_JOBS, *TRAINERS]]
+
+
+def quick():
+    return draws(0)[:1]
+
+
+def check(draw):
+    kind = draw["parties"]
+    with contextlib.ExitStack() as stack:
+        caught = stack.enter_context(warnings.catch_warnings(record=True))
+        warnings.simplefilter("always")
+        options = ["--service", "--time-slice=1ms", "--port=0", "--http-port=0", "--folder=service", "--exit-with-input"]
+        server = stack.enter_context(Process(["server", *options]))
+        listening = next(event for event in server.events() if event["event"] == "listening")
+        jobs = (_join_tables if kind in TABLE_JOBS else _join_trainers)(stack, listening["address"], kind, draw["seed"])
+        ada, bob = (_analyst(listening["address"], name) for name in ("ada", "bob"))
+
+        # A paused job holds the queue until all three are submitted.
+        ada.submit(**{**jobs[-1], "rounds": 100_000})
+        _pause_first_job(listening["pages"])
+        mixed = [author.submit(**job) for author, job in zip([ada, ada, bob], jobs)]
+        _operate(listening["pages"], "end?job=1")
+        if kind in TABLE_JOBS:
+            jobs.append(_QUERY)
+            mixed.append(bob.submit(**_QUERY))
+        results = [job.wait(progress=False, timeout=_SECONDS) for job in mixed]
+        warned = _warnings_in(caught)
+
+        alone = []
+        for job, result in zip(jobs, results):
+            alone.append(ada.submit(**job))
+            _require_equal(result, alone[-1].wait(progress=False, timeout=_SECONDS))
+        assert warned <= _warnings_in(caught), f"taking turns warns: {warned}"
+
+    switches = sum(_stored(job.number, "events.jsonl").count('"suspended"') for job in mixed)
+    assert (switches == 0) == (kind in IN_ORDER), f"{switches} switches"
+    if switches:
+        cost = (_seconds_of(mixed) - sum(_seconds_of([job]) for job in alone)) / switches
+        print(f"{switches} switches of {cost:.2f} s each, which is {cost / _KITS_SLICE:.2%} of a kit's time slice")
+        assert cost <= 0.05 * _KITS_SLICE
+    return "equal"
+
+
+def _command(*arguments):
+    with Process(list(arguments)) as process:
+        list(process.events())
+
+
+def _join_tables(stack, address, kind, seed):
+    _command("data", "example", "trial", "--out=trial")
+    _command("data", "describe", "trial/north.csv", "--target=died", "--out=schema.json")
+    pathlib.Path("policy.yaml").write_text("level: audited\nsubjects: [regression, trees]\n")
+    for site in ("north", "east", "south"):
+        options = [f"--name={site}", f"--keys={site}", f"--data=trial/{site}.csv", "--policy=policy.yaml", "--exit-with-input"]
+        stack.enter_context(Process(["node", f"--server={address}", "--stay", *options]))
+    return [{**job, "schema": "schema.json", "parties": 3, "seed": seed, "heartbeat": "30s"} for job in TABLE_JOBS[kind]]
+
+
+def _join_trainers(stack, address, kind, seed):
+    setup = Setup(kind, seed, local=kind in (*MODULES, "flower", "custom"))
+    for party in PARTIES:
+        stack.enter_context(demofl.join(address, trainer_of(setup, party), name=f"site-{party}", stay=True, wait=False))
+    return [{**keys_of(setup, LR * job), "start": start_of(setup._replace(start=job)), "rounds": 20, "parties": 3} for job in (1, 2, 3)]
+
+
+def _analyst(address, name):
+    _command("token", "create", name, "--role=analyst", f"--out={name}.token", f"--server={address}", "--token-file=service/admin.token")
+    return demofl.connect(address, token_file=f"{name}.token")
+
+
+def _pause_first_job(pages):
+    _await_event("roundStarted")
+    _operate(pages, "hold?job=1")
+    _await_event("held")
+
+
+def _await_event(kind):
+    deadline = time.monotonic() + _SECONDS
+    while f'"{kind}"' not in _stored(1, "events.jsonl"):
+        assert time.monotonic() < deadline, f"job 1 has no event {kind}"
+        time.sleep(0.05)
+
+
+def _operate(pages, operation):
+    token = pathlib.Path("service/admin.token").read_text().strip()
+    request = urllib.request.Request(f"{pages}operate/{operation}", method="POST", headers={"Authorization": f"Bearer {token}"})
+    urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=_SECONDS).close()
+
+
+def _stored(job, name):
+    path = pathlib.Path(f"service/jobs/{job:04}/{name}")
+    return path.read_text() if path.exists() else ""
+
+
+def _seconds_of(jobs):
+    records = [json.loads(_stored(job.number, "job.json")) for job in jobs]
+    return (max(int(record["endedUnixMs"]) for record in records) - min(int(record["startedUnixMs"]) for record in records)) / 1000
+
+
+def _warnings_in(caught):
+    """Takes the codes out of the list."""
+    codes = {warning.message.code for warning in caught if warning.category is demofl.RunWarning}
+    caught.clear()
+    return codes
+
+
+def _require_equal(result, alone):
+    assert alone.model_path or alone.tables
+    if alone.model_path and alone.model_path.suffix == ".json":
+        assert result.model_path.read_text() == alone.model_path.read_text(), "the trees differ"
+    elif alone.model_path:
+        for name in alone.model.keys() - {"solver.totals"}:  # a convex estimator counts the examples in random slots of that tensor
+            np.testing.assert_array_equal(result.model[name], alone.model[name], err_msg=name)
+    pd.testing.assert_frame_equal(result.history, alone.history, check_exact=True)
+    for name in alone.tables:
+        pd.testing.assert_frame_equal(result[name], alone[name], check_exact=True)

@@ -1,0 +1,223 @@
+using DemoFl.Relay.Access;
+using DemoFl.Relay.Jobs;
+using Google.Protobuf;
+
+namespace DemoFl.Relay.Tests.Jobs;
+
+/// <summary>ada's job is private, bob is its reader, and eve is another analyst. Alone, because metrics are those of the process.</summary>
+[Collection(nameof(AloneCollection))]
+public sealed class PrivateJobTests : FolderTests
+{
+    /// <summary>The job's name, a setting, its author, its number of rounds, its figures, and its files.</summary>
+    private static readonly string[] Secrets =
+    [
+        "SECRET-name",
+        "SECRET-setting",
+        "\"ada\"",
+        @"(?<![\w.])73519\b",
+        @"""loss"": ?\d",
+        "SECRET-file",
+        "safetensors",
+    ];
+
+    private static readonly string[] Routes =
+    [
+        "/",
+        "/healthz",
+        "/readyz",
+        "/metrics",
+        "/status.json",
+        "/console.json",
+        "/console/events",
+        "/results.json",
+        Relay.Pages.ConsoleFiles.Drawing,
+        "/jobs/1",
+        "/jobs/1/trees/0",
+        "/jobs/1/files/result.txt",
+        "/jobs/2",
+    ];
+
+    private static readonly string[] Operations = ["hold?job=1", "go-on?job=1", "end?job=1", "remove/0?job=1", "resume/1"];
+
+    private static readonly JobNumber First = new() { Number = 1 };
+
+    [Fact]
+    public async Task EveryMethodAndRoute_ShowsAnotherAnalystNothing_WhileItWaitsOrRunsAndAfterARestart()
+    {
+        string seenByReader;
+        await using (var service = await StartAsync())
+        {
+            await SubmitAsync(service, "ada", "bob");
+            await service.Jobs.SubmitAsync(new JobSubmission { Name = "public" }, As("eve"));
+            await service.UntilAsync(1, job => job.Waiting.Length > 0, TimeSpan.FromMilliseconds(5));
+            Assert.DoesNotContain("job 1:", await RequireHiddenAsync(service), StringComparison.Ordinal);
+
+            var node = await service.JoinAsync("north");
+            await node.ExpectAsync(frame => frame.Head);
+            await node.UploadAsync(1, new float[Some.Model.Layout.Length]);
+            await service.UntilAsync(async () => (await GetAsync(service, "bob", "/console.json")).Contains("\"loss\"", StringComparison.Ordinal));
+            string seen = await RequireHiddenAsync(service);
+            Assert.Contains("\"Busy\"", seen, StringComparison.Ordinal);
+            Assert.Contains("queued behind a private job", seen, StringComparison.Ordinal);
+            Assert.DoesNotMatch(@"(?m)north|^demofl_(model|clip|round_(selected|minimum|intersection))", seen);
+            seenByReader = await ReadRoutesAsync(service, "bob");
+
+            Folder.Write("jobs/0001/result.txt", "SECRET-file");
+            service.Rules = service.Rules with { Rounds = 2 };
+            await service.Jobs.StopAsync(First, As("ada"));
+            await service.UntilAsync(1, JobStore.IsOver);
+            node.Dispose();
+            Assert.DoesNotMatch("SECRET|Committed", string.Join('\n', service.Log.Lines.All.Select(line => line.Text)));
+        }
+
+        await using var restarted = await TestService.StartAsync(Folder.Path);
+        await RequireHiddenAsync(restarted);
+        seenByReader += await ReadRoutesAsync(restarted, "bob");
+        Assert.All(Secrets, secret => Assert.Matches(secret, seenByReader));
+        Assert.Equal("SECRET-name", (await restarted.ShowAsync(1)).Name);
+    }
+
+    [Theory]
+    [InlineData(false, "auto", true)]
+    [InlineData(false, "author", false)]
+    [InlineData(true, "auto", false)]
+    [InlineData(true, "all", true)]
+    [InlineData(true, "bob,eve", true)]
+    public async Task Submit_WithTheServicesDefault_FixesTheReadersOfTheJobAndItsRetry(bool isDefault, string readers, bool isShown)
+    {
+        await using (var service = await StartAsync(isDefault))
+        {
+            await SubmitAsync(service, "ada", readers);
+            await service.Jobs.StopAsync(First, As("ada"));
+            await service.UntilAsync(1, JobStore.IsOver);
+        }
+
+        await using var withoutDefault = await TestService.StartAsync(Folder.Path);
+        await withoutDefault.Jobs.RetryAsync(First, As("ada"));
+        Assert.Equal(isShown ? 2 : 0, (await withoutDefault.Jobs.ListAsync(new JobListRequest(), As("eve"))).Jobs.Count);
+    }
+
+    [Fact]
+    public async Task Submit_WithAMistypedReader_IsRefused()
+    {
+        await using var service = await StartAsync();
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => SubmitAsync(service, "ada", "bob,eva"));
+        Assert.Equal("readers: the server has no user 'eva'. Write users' names, or author, or all.", refusal.Status.Detail);
+    }
+
+    [Theory]
+    [InlineData("all", "all", true)]
+    [InlineData("all", "author", false)]
+    [InlineData("author", "bob", true)]
+    [InlineData("bob,eve", "bob", false)]
+    public void MayMention_AnotherJob_OnlyIfEveryReaderSeesIt(string readers, string others, bool may)
+    {
+        Assert.Equal(may, JobAccess.MayMention(JobFor(readers), JobFor(others)));
+
+        static JobEntry JobFor(string names) => new() { Author = "ada", Settings = { ["readers"] = names } };
+    }
+
+    private static CallOptions As(string? user) =>
+        new(user is null ? null : new Metadata { { "authorization", $"Bearer {user}" } }, DateTime.UtcNow + TestServer.Patience);
+
+    private static async Task SubmitAsync(TestService service, string author, string readers)
+    {
+        var job = new JobSubmission { Name = "SECRET-name", Settings = { ["model"] = "SECRET-setting", ["readers"] = readers } };
+        await service.Jobs.SubmitAsync(job, As(author));
+    }
+
+    private async Task<TestService> StartAsync(bool hasPrivateJobs = false)
+    {
+        var service = await TestService.StartAsync(Folder.Path, hasPrivateJobs: hasPrivateJobs);
+        service.Rules = service.Rules with { Rounds = 73_519 };
+        foreach (string name in (string[])["ada", "bob", "eve"])
+        {
+            var token = new AccessToken
+            {
+                Name = name,
+                Role = AccessRole.Analyst,
+                Sha256 = TokenRules.HashOf(name),
+            };
+            await service.Tokens.CreateAsync(token, ScriptedJobs.Call);
+        }
+
+        return service;
+    }
+
+    /// <summary>Returns all that eve can read, and a caller on the server's machine without a token.</summary>
+    private static async Task<string> RequireHiddenAsync(TestService service)
+    {
+        string seen = "";
+        foreach (string? user in (string?[])["eve", null])
+        {
+            seen += await ReadRoutesAsync(service, user);
+            foreach (string operation in Operations)
+            {
+                using var answer = await SendAsync(service, user, HttpMethod.Post, $"/operate/{operation}");
+                Assert.False(answer.IsSuccessStatusCode, operation);
+                seen += await answer.Content.ReadAsStringAsync();
+            }
+
+            foreach (string method in AccessTable.Rules.Keys)
+            {
+                seen += await CallAsync(service, user, method);
+            }
+        }
+
+        Assert.All(Secrets, secret => Assert.DoesNotMatch(secret, seen));
+        return seen;
+    }
+
+    /// <summary>Sends the job's number, which is field 1 of every request that names a job. Only a list or a status may come back.</summary>
+    private static async Task<string> CallAsync(TestService service, string? user, string path)
+    {
+        string[] parts = path.Split('/');
+        switch (parts[1..])
+        {
+            case ["demofl.v1.Coordinator", "GetStatus"]:
+                return $"{await service.Coordinator.GetStatusAsync(new StatusRequest(), As(user))}";
+            case ["demofl.v1.Jobs", "List"] when user is not null:
+                return $"{await service.Jobs.ListAsync(new JobListRequest(), As(user))}";
+            case ["grpc.health.v1.Health", _]:
+                // The answer is one of four constants.
+                return "";
+        }
+
+        var bytes = Marshallers.Create(message => message, (byte[] message) => message);
+        var method = new Method<byte[], byte[]>(MethodType.ServerStreaming, parts[1], parts[2], bytes, bytes);
+        using var call = service.Invoker.AsyncServerStreamingCall(method, null, As(user), First.ToByteArray());
+        var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+        {
+            await foreach (byte[] message in call.ResponseStream.ReadAllAsync())
+            {
+                Assert.True(message is [], $"{path} answers");
+            }
+        });
+        if (user is not null && parts[1..] is ["demofl.v1.Jobs", not ("Submit" or "Upload")])
+        {
+            Assert.Equal("There is no job 1. `demofl job list` shows them.", refusal.Status.Detail);
+        }
+
+        return refusal.Status.Detail;
+    }
+
+    private static async Task<string> ReadRoutesAsync(TestService service, string? user) =>
+        string.Join('\n', await Task.WhenAll(Routes.Select(route => GetAsync(service, user, route))));
+
+    private static async Task<string> GetAsync(TestService service, string? user, string route)
+    {
+        using var answer = await SendAsync(service, user, HttpMethod.Get, route);
+        using var reader = new StreamReader(await answer.Content.ReadAsStreamAsync());
+        bool isEndless = answer.Content.Headers.ContentType?.MediaType == "text/event-stream";
+        return isEndless ? await reader.ReadLineAsync() + await reader.ReadLineAsync() : await reader.ReadToEndAsync();
+    }
+
+    private static async Task<HttpResponseMessage> SendAsync(TestService service, string? user, HttpMethod method, string route)
+    {
+        using var pages = new HttpClient();
+        using var request = new HttpRequestMessage(method, new Uri(service.Pages, route));
+        request.Headers.Authorization = user is null ? null : new("Bearer", user);
+        request.Headers.ConnectionClose = true;
+        return await pages.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+    }
+}
