@@ -95,6 +95,7 @@ nav:
       - develop/parties.md
       - develop/contributors.md
       - develop/consensus.md
+      - develop/queue.md
       - develop/studies.md
       - develop/disclosure.md
       - develop/learning.md

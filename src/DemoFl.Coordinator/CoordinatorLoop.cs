@@ -126,7 +126,11 @@ public sealed class CoordinatorLoop(
     /// <summary>Reports an event to the observers, including events from outside the state machine.</summary>
     public void Report(CoordinatorEvent happened)
     {
-        Log.Happened(logger, happened);
+        if (!job.Submission.IsPrivate)
+        {
+            Log.Happened(logger, happened);
+        }
+
         observer.On(happened);
     }
 

@@ -50,19 +50,18 @@ internal static class JobRequests
             {
                 Answers = offer.Declaration.SumsStaySecret
                     ? "The sums stay secret. The details say who gets the model."
-                    : RecipientsOf(offer),
+                    : RecipientsOf(offer, RequestWords.List([.. brief.Readers], words: 3)),
             },
         };
     }
 
     /// <summary>One sentence on the readers of the job's results.</summary>
-    public static string RecipientsOf(JobOffer offer)
-    {
-        string readers = TextTable.Printable(string.Join(", ", offer.Brief.Readers));
-        return offer.IsPrivate
-            ? $"The job is private: {readers}, the server's administrators and the other sites get the results."
+    public static string RecipientsOf(JobOffer offer) => RecipientsOf(offer, string.Join(", ", offer.Brief.Readers));
+
+    private static string RecipientsOf(JobOffer offer, string readers) =>
+        offer.IsPrivate
+            ? $"The job is private: {TextTable.Printable(readers)}, administrators and the other sites get the results."
             : "The analyst, the server's users and the other sites get the results.";
-    }
 
     /// <summary>Names the limits that neither the job's announcement nor the policy enforces; empty if there are none.</summary>
     public static string MissingLimits(JobOffer offer, OwnerPolicy? policy)

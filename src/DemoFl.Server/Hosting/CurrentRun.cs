@@ -119,12 +119,13 @@ internal sealed class CurrentRun
     /// <exception cref="RpcException">Unavailable: no run is coordinated here.</exception>
     public LiveRun Require() => _run ?? throw Absence();
 
-    /// <summary>The run that a node may join. A queue whose job is stopped or suspended is between two runs.</summary>
+    /// <summary>The run that a node may join. A queue whose job has ended or is suspended is between two runs.</summary>
     /// <inheritdoc cref="Require" path="/exception"/>
     public LiveRun RequireJoinable()
     {
         var run = Require();
-        return run is { Job: > 0, Loop.LastWord.RunSuspended: not null } ? throw Absence() : run;
+        bool isOver = run.Sessions.IsOver || run.Loop.LastWord?.RunSuspended is not null;
+        return run.Job > 0 && isOver ? throw Absence() : run;
     }
 
     /// <summary>The error for calls while there is no run. Release 1 nodes retry; newer nodes also try the other servers.</summary>

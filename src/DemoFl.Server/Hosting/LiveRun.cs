@@ -18,7 +18,6 @@ using DemoFl.Relay.Services;
 using DemoFl.Relay.Telemetry;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Relay.Hosting;
 
@@ -77,7 +76,7 @@ internal sealed class LiveRun : IDisposable
             settings.VectorMemoryBudget,
             [new RunSignals(durable.Run, _meter, clock, observer) { IsPrivate = job.Submission.IsPrivate }, feed],
             new LoopWatcher(feed, audit),
-            job.Submission.IsPrivate ? NullLoggerFactory.Instance : loggers,
+            loggers,
             clock
         );
         var (loop, sessions, vectors, traffic) = (_run.Loop, _run.Sessions, _run.Vectors, _run.Traffic);
@@ -135,6 +134,7 @@ internal sealed class LiveRun : IDisposable
         )
         {
             Roster = _roster,
+            IsPrivate = job.Submission.IsPrivate,
         };
         Relay = new RelayService(sessions, traffic, keepAlives, clock);
         Window = new RunWindow(job, feed, _run, removed, facts, clock);

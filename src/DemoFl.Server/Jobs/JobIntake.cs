@@ -1,3 +1,4 @@
+using DemoFl.Coordinator;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
 using DemoFl.V1;
@@ -64,7 +65,14 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
 
         _givenKeys = job.GivenKeys;
         _isRepeat = true;
-        return new JobSubmission { Name = job.Name, Settings = { job.Settings } };
+        var repeat = new JobSubmission { Name = job.Name, Settings = { job.Settings } };
+        if (JobAccess.IsPrivate(job) && job.Author != caller.Name)
+        {
+            // The first author stays a reader.
+            repeat.Settings[JobKeyNames.Readers] = string.Join(',', JobAccess.ReadersOf(job).Prepend(caller.Name).Distinct());
+        }
+
+        return repeat;
     }
 
     /// <exception cref="JobRefusedException">The job cannot run here or on another server.</exception>

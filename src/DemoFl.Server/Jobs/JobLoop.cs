@@ -22,13 +22,19 @@ internal sealed class JobLoop(
     /// <summary>A resumed run's wait for its previous parties, before it continues with fewer. Less than the schedule's grace.</summary>
     private static readonly TimeSpan Rejoining = TimeSpan.FromSeconds(8);
 
+    /// <summary>The same after a time slice. A node joins once its trainer has taken the job back, or has been silent for 10 s.</summary>
+    private static readonly TimeSpan Switching = TimeSpan.FromSeconds(25);
+
+    /// <summary>The same while a node is still reading the dataset of another job.</summary>
+    private static readonly TimeSpan Loading = TimeSpan.FromMinutes(10);
+
     private readonly JobSchedule _schedule = new(clock, settings.TimeSlice);
     private readonly KnownSites _sites = new(listener.Current.Presence, clock);
     private readonly JobResults _results = new(store, desk);
     private readonly DiskPause _disk = new(store, listener, clock);
 
-    /// <summary>The number of parties that each suspended job had.</summary>
-    private readonly Dictionary<(uint Number, long Resumed), int> _suspended = [];
+    /// <summary>The number of parties that each suspended job had, and whether it yielded at a commit.</summary>
+    private readonly Dictionary<(uint Number, long Resumed), (int Parties, bool IsAtCommit)> _suspended = [];
 
     /// <summary>The start of the outage in which each job's last turn ended, and the aborts that had counted until then.</summary>
     private readonly Dictionary<(uint Number, long Resumed), (DateTimeOffset? Since, int Aborts)> _outages = [];
@@ -119,6 +125,9 @@ internal sealed class JobLoop(
         return next.StartedUnixMs > 0 ? next : new JobEntry(next) { StartedUnixMs = clock.GetUtcNow().ToUnixTimeMilliseconds() };
     }
 
+    private TimeSpan PatienceAfterSlice() =>
+        listener.Current.Presence.Online.Any(node => node.Holds.Any(hold => hold.Kind == HoldKind.Loading)) ? Loading : Switching;
+
     private async Task<(JobState, JobOutcome)> OutcomeAsync(JobEntry entry, CancellationToken stop)
     {
         Job? job = null;
@@ -131,7 +140,8 @@ internal sealed class JobLoop(
             job = job with { Submission = new(entry.Number, entry.Name, entry.Author) { GivenKeys = givenKeys, Readers = readers } };
             _disk.Expect(job);
             using var events = new JobEventLog(store.FolderOf(entry.Number));
-            if (!_suspended.TryGetValue(TurnsOf(entry), out int nodes))
+            var (nodes, isAtCommit) = _suspended.GetValueOrDefault(TurnsOf(entry));
+            if (!_suspended.ContainsKey(TurnsOf(entry)))
             {
                 if (entry.ResumedUnixMs > 0)
                 {
@@ -144,7 +154,8 @@ internal sealed class JobLoop(
 
             if (nodes > 0)
             {
-                job = job with { Rules = job.Rules with { GathersOnResume = true, MinimumNodes = nodes, GatheringPatience = Rejoining } };
+                var patience = isAtCommit ? PatienceAfterSlice() : Rejoining;
+                job = job with { Rules = job.Rules with { GathersOnResume = true, MinimumNodes = nodes, GatheringPatience = patience } };
             }
 
             var (outage, aborts) = _outages.GetValueOrDefault(TurnsOf(entry));
@@ -300,8 +311,9 @@ internal sealed class JobLoop(
     {
         var (run, next, state, sites, nodes) = handover;
         var status = run.Loop.Status;
-        int earlier = state.HasAdvanced || state.IsBlocked ? 0 : _suspended.GetValueOrDefault(TurnsOf(entry));
-        _suspended[TurnsOf(entry)] = status is { Term: 0, Round: 0 } ? 0 : Math.Max(earlier, (int)status.NodesPresent - nodes.Spares);
+        int earlier = state.HasAdvanced || state.IsBlocked ? 0 : _suspended.GetValueOrDefault(TurnsOf(entry)).Parties;
+        int parties = status is { Term: 0, Round: 0 } ? 0 : Math.Max(earlier, (int)status.NodesPresent - nodes.Spares);
+        _suspended[TurnsOf(entry)] = (parties, run.Loop.HasYielded);
         _schedule.Yield(entry, state, sites);
         if (run.Loop.LastWord?.RunSuspended is not null)
         {

@@ -195,7 +195,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             waiting += "; it has committed rounds, so it waits without a deadline unless you stop it";
         }
 
-        return (state with { IsBlocked = !expectsMore || state.Stalled >= JobSchedule.Grace }, waiting);
+        bool isRejoining = job.Rules.GathersOnResume && !_hasAdvanced && state.Stalled < job.Rules.GatheringPatience + Noticeable;
+        return (state with { IsBlocked = !expectsMore || (state.Stalled >= JobSchedule.Grace && !isRejoining) }, waiting);
 
         bool MayJoin(string name) =>
             holds.TryGetValue(name, out var hold) ? hold.Kind == HoldKind.Loading : online.Contains(name) && !_refusals.ContainsKey(name);

@@ -56,7 +56,11 @@ internal sealed record TurnOrder
     public JobEntry[] Arrange(JobEntry[] jobs)
     {
         var begun = Array.FindAll(jobs, job => Begun.ContainsKey(job.Number));
-        var lines = jobs.Where(job => job.RunsBetweenRounds || Spares(job, begun)).GroupBy(LineOf);
+
+        // A job that lacks parties may never continue. Its state is spared only while another begun job can use the time.
+        var setAside = Begun.RemoveRange(begun.Select(job => job.Number)).Values.Where(state => state.IsKept);
+        NodeState[] states = begun is [] ? [] : [.. begun.Select(job => Begun[job.Number]), .. setAside];
+        var lines = jobs.Where(job => job.RunsBetweenRounds || Spares(job, begun, states)).GroupBy(LineOf);
         var longestFirst = lines.OrderBy(line => Math.Max(AuthorEnds.GetValueOrDefault(line.Key), line.Min(WaitsSince)));
         return [.. longestFirst.SelectMany(line => line.OrderBy(WaitsSince))];
     }
@@ -65,10 +69,9 @@ internal sealed record TurnOrder
 
     private long WaitsSince(JobEntry job) => JobEnds.GetValueOrDefault(job.Number, Math.Max(job.SubmittedUnixMs, job.ResumedUnixMs));
 
-    /// <summary>Whether a turn of the job leaves every begun job its state.</summary>
-    private bool Spares(JobEntry job, JobEntry[] begun)
+    /// <summary>Whether a turn of the job displaces none of the states.</summary>
+    private bool Spares(JobEntry job, JobEntry[] begun, NodeState[] states)
     {
-        var states = begun.Select(other => Begun[other.Number]);
         if (Begun.TryGetValue(job.Number, out var own))
         {
             // The nodes keep this job already. Only one that cannot take turns, and that a query has suspended, comes before it.
@@ -85,5 +88,8 @@ internal sealed record TurnOrder
 
     /// <param name="KeptJobs">The number of later jobs that the state outlasts; null if unknown.</param>
     /// <param name="LaterJobs">The training jobs that have had a turn since this job's last.</param>
-    private sealed record NodeState(uint? KeptJobs, ImmutableHashSet<uint> LaterJobs);
+    private sealed record NodeState(uint? KeptJobs, ImmutableHashSet<uint> LaterJobs)
+    {
+        public bool IsKept => KeptJobs > 0 && LaterJobs.Count <= KeptJobs;
+    }
 }

@@ -34,10 +34,10 @@ internal sealed class JobsView
     public IJobDesk? Desk { get; init; }
 
     /// <summary>The jobs in a user's list.</summary>
-    public IReadOnlyList<JobEntry> ListedFor(Caller? caller) => [.. Listed().Where(job => JobAccess.MaySee(caller, job))];
+    public IReadOnlyList<JobEntry> ListedFor(Caller? caller) => Latest(_store.Shown.Where(job => JobAccess.MaySee(caller, job)));
 
-    /// <summary>The jobs that a user's list lacks.</summary>
-    public IReadOnlyList<JobEntry> HiddenFrom(Caller? caller) => [.. Listed().Where(job => !JobAccess.MaySee(caller, job))];
+    /// <summary>The jobs that a user may not see.</summary>
+    public IReadOnlyList<JobEntry> HiddenFrom(Caller? caller) => [.. _store.All.Where(job => !JobAccess.MaySee(caller, job))];
 
     /// <summary>The oldest stalled jobs, each as a line with its reason.</summary>
     public IEnumerable<string> Stalled(Caller? caller) =>
@@ -60,7 +60,8 @@ internal sealed class JobsView
     {
         lock (_gate)
         {
-            var jobs = Listed();
+            // One team's jobs must not push another's out of the list.
+            JobEntry[] jobs = [.. _store.Shown.GroupBy(job => string.Join(',', JobAccess.ReadersOf(job))).SelectMany(Latest)];
             foreach (uint gone in _rows.Rows.Select(r => r.Number).Except(jobs.Select(j => j.Number)).ToArray())
             {
                 _rows.Remove(gone);
@@ -71,7 +72,7 @@ internal sealed class JobsView
                 _rows.Put(job.Number, RowOf(job));
             }
 
-            var shown = jobs.Where(job => JobAccess.MaySee(caller, job)).Select(job => job.Number).ToHashSet();
+            var shown = ListedFor(caller).Select(job => job.Number).ToHashSet();
             return ([.. _rows.Since(change).Where(r => shown.Contains(r.Number)).OrderBy(r => r.Number)], _changes.Last);
         }
     }
@@ -97,9 +98,9 @@ internal sealed class JobsView
         };
     }
 
-    private JobEntry[] Listed()
+    private static JobEntry[] Latest(IEnumerable<JobEntry> jobs)
     {
-        var byEnd = _store.Shown.ToLookup(JobStore.IsOver);
+        var byEnd = jobs.ToLookup(JobStore.IsOver);
         return [.. byEnd[true].TakeLast(MaxOver), .. byEnd[false]];
     }
 

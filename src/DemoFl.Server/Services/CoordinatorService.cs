@@ -29,6 +29,9 @@ internal sealed class CoordinatorService(
     /// <summary>Null without a roster.</summary>
     public RosterWatch? Roster { get; init; }
 
+    /// <summary>Whether the logs must not say which setting of the job rules a node out.</summary>
+    public bool IsPrivate { get; init; }
+
     public override async Task Attend(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
     {
         if (loop.LastWord?.RunSuspended is not null)
@@ -163,7 +166,8 @@ internal sealed class CoordinatorService(
         }
         catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
         {
-            origin.ExplainJoin(e);
+            bool namesSetting = IsPrivate && e.StatusCode == StatusCode.FailedPrecondition;
+            origin.ExplainJoin(namesSetting ? new RpcException(new(e.StatusCode, "Not admitted to a private job."), e.Trailers) : e);
             throw;
         }
     }

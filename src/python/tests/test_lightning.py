@@ -206,6 +206,20 @@ def test_the_loss_scale_continues_within_a_job(is_remade):
     assert scales == [2 ** 40, 2 ** 38, 2 ** 38, 2 ** 36, 2 ** 40]
 
 
+def test_the_loss_scale_outlasts_another_job():
+    trainer = LightningTrainer(module(nn.Linear(3, 2)), PAIRS, plugins=float16(2 ** 40))
+    first, second = (demofl.Job("a", "external", {}, run=run) for run in ("first", "second"))
+    trainer.describe(first)
+    trainer.train(start_of(trainer), plan(round=1))
+    state = trainer.party_state()
+    trainer.describe(second)
+
+    trainer.load_party_state(state)
+    trainer.describe(first)
+
+    assert trainer.party_state().loss_scale[1]["scale"] == 2 ** 38
+
+
 def warnings_of(configure_optimizers, keys=(), options={}, rows=PAIRS, **values):
     trainer = LightningTrainer(module(nn.Linear(3, 2), configure_optimizers=configure_optimizers), rows, **options)
     start, issued = start_of(trainer), JobWarnings()

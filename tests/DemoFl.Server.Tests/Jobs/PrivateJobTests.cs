@@ -15,7 +15,7 @@ public sealed class PrivateJobTests : FolderTests
         "SECRET-setting",
         "\"ada\"",
         @"(?<![\w.])73519\b",
-        @"""loss"": ?\d",
+        @"[lL]oss"": ?\d",
         "SECRET-file",
         "safetensors",
     ];
@@ -47,15 +47,19 @@ public sealed class PrivateJobTests : FolderTests
         string seenByReader;
         await using (var service = await StartAsync())
         {
+            service.Sites = ["north"];
             await SubmitAsync(service, "ada", "bob");
             await service.Jobs.SubmitAsync(new JobSubmission { Name = "public" }, As("eve"));
             await service.UntilAsync(1, job => job.Waiting.Length > 0, TimeSpan.FromMilliseconds(5));
             Assert.DoesNotContain("job 1:", await RequireHiddenAsync(service), StringComparison.Ordinal);
 
+            await Assert.ThrowsAsync<RpcException>(() => service.JoinAsync("south"));
             var node = await service.JoinAsync("north");
             await node.ExpectAsync(frame => frame.Head);
             await node.UploadAsync(1, new float[Some.Model.Layout.Length]);
-            await service.UntilAsync(async () => (await GetAsync(service, "bob", "/console.json")).Contains("\"loss\"", StringComparison.Ordinal));
+            await service.UntilAsync(async () =>
+                (await GetAsync(service, "bob", "/console.json")).Contains("trainingLoss", StringComparison.Ordinal)
+            );
             string seen = await RequireHiddenAsync(service);
             Assert.Contains("\"Busy\"", seen, StringComparison.Ordinal);
             Assert.Contains("queued behind a private job", seen, StringComparison.Ordinal);
@@ -67,7 +71,7 @@ public sealed class PrivateJobTests : FolderTests
             await service.Jobs.StopAsync(First, As("ada"));
             await service.UntilAsync(1, JobStore.IsOver);
             node.Dispose();
-            Assert.DoesNotMatch("SECRET|Committed", string.Join('\n', service.Log.Lines.All.Select(line => line.Text)));
+            Assert.DoesNotMatch("SECRET|Committed|job's sites", string.Join('\n', service.Log.Lines.All.Select(line => line.Text)));
         }
 
         await using var restarted = await TestService.StartAsync(Folder.Path);
@@ -93,7 +97,8 @@ public sealed class PrivateJobTests : FolderTests
         }
 
         await using var withoutDefault = await TestService.StartAsync(Folder.Path);
-        await withoutDefault.Jobs.RetryAsync(First, As("ada"));
+        await withoutDefault.Jobs.RetryAsync(First, ScriptedJobs.Call);
+        Assert.Equal(2, (await withoutDefault.Jobs.ListAsync(new JobListRequest(), As("ada"))).Jobs.Count);
         Assert.Equal(isShown ? 2 : 0, (await withoutDefault.Jobs.ListAsync(new JobListRequest(), As("eve"))).Jobs.Count);
     }
 

@@ -56,6 +56,18 @@ public sealed class TimeSliceTests
     }
 
     [Fact]
+    public void Job_ThatLacksParties_KeepsItsStateUntilNoBegunJobIsLeft()
+    {
+        Submit("a", "b", "c", "d", "e", "f");
+        _jobs[0].Parties = (uint)Sites.Count + 1;
+        _schedule.Yield(_schedule.Choose([.. _jobs], Sites), Training with { IsBlocked = true }, Sites);
+
+        Assert.Equal([2u, 3, 4, 5, 2], Turns(5));
+        _jobs.RemoveRange(1, 4);
+        Assert.Equal([6u], Turns(1));
+    }
+
+    [Fact]
     public void Turns_OfDrawnJobsWithFailovers_NeverDisplaceAStateAndAllEnd()
     {
         var random = new Random(1);

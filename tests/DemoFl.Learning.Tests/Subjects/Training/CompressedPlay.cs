@@ -52,6 +52,9 @@ internal sealed class CompressedPlay
     /// <summary>Whether parties lose their error-feedback residual, as after a restart.</summary>
     public bool Forgets { get; init; }
 
+    /// <summary>Whether parties join again after each round, as when jobs take turns.</summary>
+    public bool Reconnects { get; init; }
+
     /// <summary>A per-parameter function that replaces training, or null.</summary>
     public Func<float, float>? Train { get; init; }
 
@@ -94,7 +97,7 @@ internal sealed class CompressedPlay
             for (int i = 0; i < _parties.Length; i++)
             {
                 _parties[i].Committed(order, _parties.Length, step.Totals);
-                _parties[i] = Forgets ? _make[i]() : _parties[i];
+                _parties[i] = Forgets || Reconnects ? _make[i]() : _parties[i];
             }
         }
 
@@ -105,12 +108,12 @@ internal sealed class CompressedPlay
     private Func<TrainingParty> MakerOf(Dataset examples)
     {
         var (trainer, spares) = (new LocalTrainer(_model, examples), new SpareVectors());
+        TrainingWatch? watch = null;
         return () =>
-            new TrainingParty(
-                (parameters, round, stop) => Task.FromResult(Answer(parameters.Span, round, stop)),
-                new TrainingWatch(),
-                spares
-            );
+        {
+            watch = new TrainingWatch(Forgets ? null : watch);
+            return new TrainingParty((parameters, round, stop) => Task.FromResult(Answer(parameters.Span, round, stop)), watch, spares);
+        };
 
         TrainingResult Answer(Span<float> parameters, RoundSpec round, CancellationToken stop)
         {

@@ -40,6 +40,7 @@ public sealed class CompressedTrainingTests
             var play = new CompressedPlay(8, 10, Rounds, "softmax", clip: 1.0 / 32)
             {
                 Forgets = forgets,
+                Reconnects = true,
                 Train = parameter => parameter + Step,
             };
             await play.PlayAsync();
