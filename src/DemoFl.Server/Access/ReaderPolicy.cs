@@ -11,7 +11,7 @@ internal sealed class ReaderPolicy(ServerSettings settings, CurrentRun current, 
 {
     private IEnumerable<(string Name, ServerView View)> Servers => current.Servers?.Warnings.Views ?? [];
 
-    /// <summary>Stores the service's default in the job's settings, so that a later change of that default leaves the job as it is.</summary>
+    /// <summary>Stores the service's default in the job's settings, so that changing that default leaves the job as it is.</summary>
     /// <exception cref="JobRefusedException">A server of the cluster would show the job to every user.</exception>
     public void Apply(JobEntry job)
     {

@@ -90,7 +90,7 @@ internal sealed class CurrentRun
     /// <summary>The causes of each job's latest wait. They apply only while the job is stalled.</summary>
     public ConcurrentDictionary<uint, JobWait[]> Waits { get; } = new();
 
-    /// <summary>Whether a caller may see a job, or with 0 the run of a server without a queue. A deleted job may have been private.</summary>
+    /// <summary>Whether a caller may see a job, or with 0 a run outside a queue. A deleted job may have been private.</summary>
     public bool Shows(uint job, Caller? caller) =>
         job == 0 || _jobs is not { } jobs || (jobs.Store.Find(job) is { } entry && JobAccess.MaySee(caller, entry));
 

@@ -73,7 +73,8 @@ internal sealed class HttpPages(
                 http.Response.Headers.Vary = "Accept";
                 return http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase)
                     ? ConsoleFiles.WriteAsync(http, ConsoleFiles.Page)
-                    : WriteAsync(http, StatusCodes.Status200OK, "text/plain", Describe(current.StatusFor(caller), current.NodesFor(caller)));
+                    : WriteAsync(http, StatusCodes.Status200OK, "text/plain",
+                        Describe(current.StatusFor(caller), current.NodesFor(caller)));
             case "/healthz":
                 return WriteAsync(http, StatusCodes.Status200OK, "text/plain", "ok\n");
             case "/status.json":

@@ -59,7 +59,8 @@ public sealed class JobServer : IAsyncDisposable
         var (time, book) = (clock ?? TimeProvider.System, JobStore.Open(settings.Folder));
         var listener = await Listener.StartAsync(
             settings, Path.Combine(settings.Folder, RunFiles.Audit), logging, time,
-            services => services.AddSingleton(provider => JobsService.Create(book, desk, provider)), web => web.MapGrpcService<JobsService>());
+            services => services.AddSingleton(provider => JobsService.Create(book, desk, provider)),
+            web => web.MapGrpcService<JobsService>());
         return new JobServer(settings, desk, book, listener, time);
     }
 

@@ -7,9 +7,11 @@ from staying_node import StayingNode, values
 from test_flower import NumPyClient
 
 import demofl
+from demofl._hooks import takes_turns
 from demofl._hosting import Host
 from demofl._job_states import KEPT_RUNS
 from demofl.arrays import FunctionTrainer
+from demofl.client import Script
 from demofl.flower import FlowerTrainer
 
 START = {"w": np.zeros(2, np.float32)}
@@ -93,6 +95,12 @@ def test_a_trainer_with_unknown_state_takes_turns_only_if_it_says_so(stay, make)
     assert node._describe(node.request).kept_jobs == 0
     trainer.takes_turns = True
     assert node._describe(node.request).kept_jobs == KEPT_RUNS
+
+
+def test_a_script_never_takes_turns():
+    restarted = Script(__file__)
+    restarted.takes_turns = True
+    assert not takes_turns(restarted)
 
 
 def test_state_continues_from_its_result_however_often(stay):

@@ -64,7 +64,8 @@ public sealed class ServiceClusterTests
         await cluster.Nodes[0].Events.WhenAsync<Protocol.NodeEvent.Joined>(joined => joined.Left is not null);
 
         using var stranger = new HttpClient();
-        using var administrator = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", ServerCluster.OperatorsToken) } };
+        using var administrator = new HttpClient();
+        administrator.DefaultRequestHeaders.Authorization = new("Bearer", ServerCluster.OperatorsToken);
         foreach (var server in cluster.Servers.Where(server => server.IsUp))
         {
             foreach (string route in (string[])["status.json", "console.json"])

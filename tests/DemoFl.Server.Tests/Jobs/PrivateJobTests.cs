@@ -173,7 +173,7 @@ public sealed class PrivateJobTests : FolderTests
         return seen;
     }
 
-    /// <summary>Sends the job's number, which is field 1 of every request that names a job. Only a list or a status may come back.</summary>
+    /// <summary>Sends the job's number, which is field 1 of every request that names a job. Only lists may come back.</summary>
     private static async Task<string> CallAsync(TestService service, string? user, string path)
     {
         string[] parts = path.Split('/');

@@ -28,7 +28,8 @@ _QUERY = {"task": "regression", "schema": "schema.json", "formula": "age ~ arm",
 _KITS_SLICE = 600
 _SECONDS = 240
 _DITHER = {"rtol": 2e-5, "atol": 2e-5}
-"""Nodes dither their updates in secret, so two runs of one job differ in the last bits, too."""
+"""The trainers' nodes dither their updates in secret, so two runs of one job differ in the last bits. The tables' nodes use a seed."""
+_EXACT = {"rtol": 0, "atol": 0}
 
 
 def draws(seed):
@@ -64,7 +65,7 @@ def check(draw):
         alone = []
         for job, result in zip(jobs, results):
             alone.append(ada.submit(**job))
-            _require_equal(result, alone[-1].wait(progress=False, timeout=_SECONDS))
+            _require_equal(result, alone[-1].wait(progress=False, timeout=_SECONDS), _EXACT if kind in TABLE_JOBS else _DITHER)
         assert warned <= _warnings_in(caught), f"taking turns warns: {warned}"
 
     switches = sum(_stored(job.number, "events.jsonl").count('"suspended"') for job in mixed)
@@ -82,7 +83,7 @@ def _join_tables(stack, address, kind, seed):
     pathlib.Path("policy.yaml").write_text("level: audited\nsubjects: [regression, trees]\n")
     for site in ("north", "east", "south"):
         options = [f"--name={site}", f"--keys={site}", f"--data=trial/{site}.csv", "--policy=policy.yaml", "--exit-with-input"]
-        stack.enter_context(Process(["node", f"--server={address}", "--stay", *options]))
+        stack.enter_context(Process(["node", f"--server={address}", "--stay", "--dither=seeded", *options]))
     return [{**job, "schema": "schema.json", "parties": 3, "seed": seed, "heartbeat": "30s"} for job in TABLE_JOBS[kind]]
 
 
@@ -134,13 +135,15 @@ def _warnings_in(caught):
     return codes
 
 
-def _require_equal(result, alone):
-    assert alone.model_path or alone.tables
-    if alone.model_path and alone.model_path.suffix == ".json":
+def _require_equal(result, alone, tolerance):
+    if alone.model_path is None:
+        assert alone.tables
+        for name in alone.tables:
+            pd.testing.assert_frame_equal(result[name], alone[name], check_exact=True)
+        return
+    if alone.model_path.suffix == ".json":
         assert result.model_path.read_text() == alone.model_path.read_text(), "the trees differ"
-    elif alone.model_path:
+    else:
         for name in alone.model.keys() - {"solver.totals"}:  # a convex estimator counts the examples in random slots of that tensor
-            np.testing.assert_allclose(result.model[name], alone.model[name], err_msg=name, **_DITHER)
-    pd.testing.assert_frame_equal(result.history, alone.history, **_DITHER)
-    for name in alone.tables:
-        pd.testing.assert_frame_equal(result[name], alone[name], check_exact=True)
+            np.testing.assert_allclose(result.model[name], alone.model[name], err_msg=name, **tolerance)
+    pd.testing.assert_frame_equal(result.history, alone.history, **tolerance)
