@@ -98,6 +98,7 @@ nav:
       - develop/parties.md
       - develop/contributors.md
       - develop/consensus.md
+      - develop/queue.md
       - develop/studies.md
       - develop/sites.md
       - develop/disclosure.md

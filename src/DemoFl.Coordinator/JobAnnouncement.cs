@@ -7,7 +7,8 @@ namespace DemoFl.Coordinator;
 internal static class JobAnnouncement
 {
     /// <summary>An approval is bound to the whole announcement, so the default of a key that release 4 lacks must not change it.</summary>
-    private static readonly string[] UnusedKeys = ["by-site=false", "candidates=none", "curves=false", "on-party-lost=auto", "two-sites=false"];
+    private static readonly string[] UnusedKeys =
+        ["by-site=false", "candidates=none", "curves=false", "on-party-lost=auto", "readers=auto", "two-sites=false"];
 
     /// <summary>These name files and processes of the server.</summary>
     private static readonly string[] ServerKeys = ["code", "data", "models", "schema", "start", "strategy"];
@@ -83,6 +84,7 @@ internal static class JobAnnouncement
             Name = job.Submission.Name,
             Task = job.Definition.Task.Name,
             Author = job.Submission.Author,
+            Readers = { job.Submission.Readers },
             Purpose = job.Description.Purpose,
             Dataset = job.Description.Dataset,
             Declaration = job.Definition.Declaration.Subject,

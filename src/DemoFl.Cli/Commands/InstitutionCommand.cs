@@ -94,6 +94,7 @@ internal static class InstitutionCommand
 
         if (LedgerAmong(peers, parsed) is { } ledger)
         {
+            ServerCommand.RequireNoReaders(ledger);
             return await RunAsync(ledger, peers, name, (address, port), stay, parsed);
         }
 
@@ -104,6 +105,7 @@ internal static class InstitutionCommand
             throw new CliException("code is set, but institutions run no job's code. Leave it out, and start the code as a --trainer.");
         }
 
+        ServerCommand.RequireNoReaders(values);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
         var job = StoredJob.Make(folder, values, JobFactory.Make);

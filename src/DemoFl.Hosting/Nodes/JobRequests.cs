@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Evaluations;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -58,6 +59,14 @@ internal static class JobRequests
             Summary = offer.HasTwoSites ? TwoSites.AddTo(summary) : summary,
         };
     }
+
+    /// <summary>One sentence on the readers of the job's results.</summary>
+    public static string RecipientsOf(JobOffer offer) => RecipientsOf(offer, string.Join(", ", offer.Brief.Readers));
+
+    private static string RecipientsOf(JobOffer offer, string readers) =>
+        offer.IsPrivate
+            ? $"The job is private: {TextTable.Printable(readers)}, administrators and the other sites get the results."
+            : "The analyst, the server's users and the other sites get the results.";
 
     /// <summary>Names the limits that neither the job's announcement nor the policy enforces; empty if there are none.</summary>
     public static string MissingLimits(JobOffer offer, OwnerPolicy? policy)

@@ -5,6 +5,7 @@ using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Nodes;
 
@@ -59,6 +60,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
         var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
         {
             HasTwoSites = offer.HasTwoSites,
+            HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
         };
@@ -111,6 +113,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
         Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
         code?.RequireStarted(offer);
+        if (offer.IsPrivate)
+        {
+            NotePrivate(offer);
+        }
+
         if (party == 0)
         {
             host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon: offer.Terms.Noise is not null);
@@ -150,6 +157,18 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
     public void TellOfEnd(string message) => (host.RunEnded ?? Tell)(message);
 
+    private bool HasPrivateJobs() => File.Exists(host.Owner.PrivateJobsMark);
+
+    private void NotePrivate(JobOffer offer)
+    {
+        DiagnosticSink.Report(NodeCodes.PrivateJob.Of($"job {offer.Brief.Number}", JobRequests.RecipientsOf(offer)));
+        using var oneParty = host.Owner.Gate.EnterScope();
+        if (host.KeepsBook && !HasPrivateJobs() && FailureOf(() => DurableFile.Write(host.Owner.PrivateJobsMark, _ => { })) is { } failure)
+        {
+            throw new Holdup("it cannot write to its state folder") { MayPass = true }.ToException(_name, failure.TrimEnd('.'));
+        }
+    }
+
     private PartyDataset ViewOf(NodeDataset dataset, JobOffer offer) =>
         dataset.ViewFor(party, host.MinRows, host.KeepsBook) with
         {
@@ -157,6 +176,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
             Purpose = offer.Brief.Purpose,
             Filter = offer.Terms.Filter,
             HasTwoSites = offer.HasTwoSites,
+            HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
             IsAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited,

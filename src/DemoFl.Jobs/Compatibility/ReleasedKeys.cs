@@ -36,6 +36,7 @@ internal static class ReleasedKeys
             .Where(text => text.Key != SiteKeys.BySite.Key || values.Get(SiteKeys.BySite))
             .Where(text => values.Task is EvaluateTask || (text.Key != EvaluateTask.Models.Key && text.Key != EvaluateTask.Curves.Key))
             .Where(text => text.Key != CodeKey.Key || CodeKey.IsSetIn(values.Texts))
+            .Where(text => text.Key != QueueKeys.Readers || text.Value != Coordinator.Definitions.JobReaders.Auto)
             .Where(text => text.Key != PartyLossKey.Setting.Key || text.Value != PartyLossKey.Setting.Default)
             .ToDictionary();
 

@@ -13,6 +13,7 @@ namespace DemoFl.Node.Standby;
 internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash256 Digest)
 {
     private const int MaxSettings = 1024;
+    private const int MaxReaders = 512;
 
     /// <summary>Whether the server takes presence streams.</summary>
     public bool HasStandBy { get; init; }
@@ -26,6 +27,9 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     /// <summary>Whether a revealed sum may be exact and over two sites, so that each learns the other's part.</summary>
     public bool HasTwoSites => Terms is { KMin: <= Privacy.TwoSites.Count, Noise: null, Delivery.HasLeaders: true };
 
+    /// <summary>Whether the server says that only some of its users can read the job.</summary>
+    public bool IsPrivate => Brief.Readers.Count > 0;
+
     public Declaration Declaration => Terms.Declaration;
 
     /// <exception cref="WireFormatException">A field is out of its bounds.</exception>
@@ -38,6 +42,7 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
             Name = Field.Text(sent.Name, "brief.name"),
             Task = sent.Task.Length > 0 ? Field.Text(sent.Task, "brief.task") : terms.Declaration.Task,
             Author = Field.Text(sent.Author, "brief.author"),
+            Readers = { Field.List(sent.Readers, "brief.readers", MaxReaders, name => Field.Text(name, "brief.readers")) },
             Purpose = Field.Text(sent.Purpose, "brief.purpose"),
             Dataset = sent.Dataset.Length > 0 ? NodeReports.DatasetName(sent.Dataset) : "",
             Declaration = Field.Text(sent.Declaration, "brief.declaration"),

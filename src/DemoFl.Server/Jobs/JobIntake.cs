@@ -1,3 +1,4 @@
+using DemoFl.Coordinator;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
 using DemoFl.V1;
@@ -7,12 +8,13 @@ using Grpc.Core;
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>One submission: collects its inputs in a scratch folder, validates the job against them, and queues both.</summary>
-internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, TimeProvider clock) : IDisposable
+internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy readers, Caller caller, TimeProvider clock) : IDisposable
 {
     private const int MaxNameLength = 100;
 
     private readonly ScratchFolder _scratch = store.NewScratch();
     private ParsedJob? _parsed;
+    private bool _isRepeat;
     private IEnumerable<string> _givenKeys = [];
 
     /// <summary>Reads a submission and its files, and completes its settings.</summary>
@@ -67,7 +69,15 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
         }
 
         _givenKeys = job.GivenKeys;
-        return new JobSubmission { Name = job.Name, Settings = { job.Settings } };
+        _isRepeat = true;
+        var repeat = new JobSubmission { Name = job.Name, Settings = { job.Settings } };
+        if (JobAccess.IsPrivate(job) && job.Author != caller.Name)
+        {
+            // The first author stays a reader.
+            repeat.Settings[JobKeyNames.Readers] = string.Join(',', JobAccess.ReadersOf(job).Prepend(caller.Name).Distinct());
+        }
+
+        return repeat;
     }
 
     /// <exception cref="JobRefusedException">The job cannot run here or on another server.</exception>
@@ -101,6 +111,12 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
         if (job.Definition.Task is { HasModel: false, RunsBetweenRounds: false })
         {
             entry.MarkLongQuery();
+        }
+
+        readers.Apply(entry);
+        if (!_isRepeat)
+        {
+            readers.RequireUsers(entry);
         }
 
         var checkedJob = new JobSubmission

@@ -29,11 +29,14 @@ internal sealed class CoordinatorService(
     /// <summary>Null without a roster.</summary>
     public RosterWatch? Roster { get; init; }
 
+    /// <summary>Whether the logs must not say which setting of the job rules a node out.</summary>
+    public bool IsPrivate { get; init; }
+
     public override async Task Attend(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
     {
         if (loop.LastWord?.RunSuspended is not null)
         {
-            throw new RpcException(new Grpc.Core.Status(StatusCode.Unavailable, "The server is stopping; join again when it is back."));
+            throw new RpcException(new Grpc.Core.Status(StatusCode.Unavailable, "The run is interrupted; join again when it continues."));
         }
 
         var session = await AdmitAsync(requests, responses, context);
@@ -169,7 +172,8 @@ internal sealed class CoordinatorService(
         }
         catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
         {
-            origin.ExplainJoin(e);
+            bool namesSetting = IsPrivate && e.StatusCode == StatusCode.FailedPrecondition;
+            origin.ExplainJoin(namesSetting ? new RpcException(new(e.StatusCode, "Not admitted to a private job."), e.Trailers) : e);
             throw;
         }
     }

@@ -7,9 +7,11 @@ from staying_node import StayingNode, values
 from test_flower import NumPyClient
 
 import demofl
+from demofl._hooks import takes_turns
 from demofl._hosting import Host
 from demofl._job_states import KEPT_RUNS
 from demofl.arrays import FunctionTrainer
+from demofl.client import Script
 from demofl.flower import FlowerTrainer
 
 START = {"w": np.zeros(2, np.float32)}
@@ -73,6 +75,32 @@ def test_a_job_begins_afresh_and_a_resumed_one_continues(stay, make):
     for index in (3, 4):
         node.join(START, run="stopped")
         assert node.rounds(START, [index])["w"][0] == index
+
+
+def test_a_suspended_job_outlasts_as_many_jobs_as_the_trainer_says(stay):
+    node = stay(Counting())
+    result = node.job(START)
+    node.job(START, [1], run="suspended")
+    assert node._describe(node.request).kept_jobs == KEPT_RUNS
+    for _ in range(KEPT_RUNS):
+        node.job(result, [1])
+    assert node.job(START, [2], run="suspended")["w"][0] == 2
+
+
+@pytest.mark.parametrize("make", [lambda: FlowerTrainer(CountingClient()), counting_function])
+def test_a_trainer_with_unknown_state_takes_turns_only_if_it_says_so(stay, make):
+    trainer = make()
+    node = stay(trainer)
+    node.announce(START)
+    assert node._describe(node.request).kept_jobs == 0
+    trainer.takes_turns = True
+    assert node._describe(node.request).kept_jobs == KEPT_RUNS
+
+
+def test_a_script_never_takes_turns():
+    restarted = Script(__file__)
+    restarted.takes_turns = True
+    assert not takes_turns(restarted)
 
 
 def test_state_continues_from_its_result_however_often(stay):
