@@ -15,6 +15,8 @@ keysSecret: ""
 image: ""
 # Fields that are merged into the pod, such as imagePullSecrets or tolerations, and into its main container, such as resources or probes.
 # Lists such as args and volumes add to the chart's.
+# The pod runs as user 1654. On OpenShift, the chart leaves the user and fsGroup to the cluster, and allows its DNS pods.
+# `helm template` does that with --api-versions security.openshift.io/v1.
 pod: {}
 container: {}
 # The main container's variables, such as HTTPS_PROXY, OTEL_EXPORTER_OTLP_ENDPOINT or a database's password.
@@ -23,9 +25,9 @@ env: []
 storage: {}
 
 # A site's data volume, such as {persistentVolumeClaim: {claimName: patients}}. It is mounted read-only at /data,
-# where the relative paths of `data` and `dataset` in node.yaml begin. User 1654 must be able to read the files.
+# where the relative paths of `data` and `dataset` in node.yaml begin. The pod's user must be able to read the files.
 data: {}
-# A site's trainer container, with at least an image. It also gets /data, and runs as user 1654.
+# A site's trainer container, with at least an image. It also gets /data, and runs as the pod's user.
 # For `trainer: unix:trainer.sock` in node.yaml, it listens on unix:/run/trainer/trainer.sock.
 # If its image names no HOME, `python3 -m demofl` makes one in /tmp. Its /dev/shm counts towards its memory.
 trainer: {}

@@ -157,3 +157,20 @@ tests:
         exp_samples:
           - { labels: '{pod="north-0"}', value: 1 }
           - { labels: '{pod="demofl-node-0"}', value: 1 }
+  - interval: 1m
+    input_series:
+      - { series: 'kube_cronjob_status_last_schedule_time{namespace="a", cronjob="failed-backup"}', values: 100x90 }
+      - { series: 'kube_cronjob_status_last_successful_time{namespace="a", cronjob="failed-backup"}', values: 50x90 }
+      - { series: 'kube_pod_spec_volumes_persistentvolumeclaims_info{namespace="a", pod="failed-0", volume="demofl-state"}', values: 1x90 }
+      - { series: 'kube_cronjob_status_last_schedule_time{namespace="a", cronjob="never-backup"}', values: 100x90 }
+      - { series: 'kube_pod_spec_volumes_persistentvolumeclaims_info{namespace="a", pod="never-0", volume="demofl-state"}', values: 1x90 }
+      - { series: 'kube_cronjob_status_last_schedule_time{namespace="a", cronjob="sound-backup"}', values: 100x90 }
+      - { series: 'kube_cronjob_status_last_successful_time{namespace="a", cronjob="sound-backup"}', values: 50x5 110x85 }
+      - { series: 'kube_pod_spec_volumes_persistentvolumeclaims_info{namespace="a", pod="sound-0", volume="demofl-state"}', values: 1x90 }
+      - { series: 'kube_cronjob_status_last_schedule_time{namespace="a", cronjob="foreign-backup"}', values: 100x90 }
+    promql_expr_test:
+      - expr: count by (cronjob) (ALERTS{alertname="DemoflBackupFailed", alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{cronjob="failed-backup"}', value: 1 }
+          - { labels: '{cronjob="never-backup"}', value: 1 }

@@ -30,6 +30,21 @@ groups:
           summary: "The pod {{ $labels.pod }} in {{ $labels.namespace }} has not started for 10 minutes"
           action: "Run kubectl describe pod. Its events name the missing volume, Secret, image or machine."
 
+      - alert: DemoflBackupFailed
+        # The chart's CronJob has not succeeded since it was last scheduled, or never. These series come from kube-state-metrics.
+        expr: |
+          max by (namespace, cronjob) (
+            kube_cronjob_status_last_schedule_time
+              unless kube_cronjob_status_last_successful_time >= kube_cronjob_status_last_schedule_time
+          ) and on (namespace, cronjob)
+            label_replace(kube_pod_spec_volumes_persistentvolumeclaims_info{volume="demofl-state"}, "cronjob", "$1-backup", "pod", "(.+)-0")
+        for: 1h
+        labels:
+          severity: critical
+        annotations:
+          summary: "The backup {{ $labels.cronjob }} in {{ $labels.namespace }} has failed, or has not finished within an hour"
+          action: "Read the log of its newest Job, or the events of its pod. Fix the cause, and make a backup with kubectl create job."
+
       - alert: DemoflLeadersLostTooOften
         expr: sum by (instance) (increase(demofl_leaders_lost_total[1h])) > 3
         labels:

@@ -48,11 +48,23 @@ servers:
 { app.kubernetes.io/name: demofl-{{ (include "demofl.kit" . | fromYaml).role }}, app.kubernetes.io/instance: {{ quote .Release.Name }} }
 {{- end }}
 
-{{/* The role's StatefulSet in base/. */}}
+{{/* Not empty on OpenShift. */}}
+{{- define "demofl.isOpenShift" -}}
+{{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}yes{{ end }}
+{{- end }}
+
+{{/* The role's StatefulSet in base/. OpenShift assigns a user and a group from the namespace's range, and refuses others. */}}
 {{- define "demofl.base" -}}
 {{- $role := (include "demofl.kit" . | fromYaml).role }}
 {{- range regexSplit "(?m)^---" (.Files.Get (printf "base/%s.yaml" $role)) -1 }}
-  {{- if eq (fromYaml .).kind "StatefulSet" }}{{ . }}{{ end }}
+  {{- $object := fromYaml . }}
+  {{- if eq $object.kind "StatefulSet" }}
+    {{- if include "demofl.isOpenShift" $ }}
+      {{- $pod := $object.spec.template.spec }}
+      {{- $_ := set $pod "securityContext" (omit $pod.securityContext "runAsUser" "runAsGroup" "fsGroup") }}
+    {{- end }}
+    {{- toYaml $object }}
+  {{- end }}
 {{- end }}
 {{- end }}
 

@@ -34,6 +34,15 @@ spec:
       ports:
         - { protocol: UDP, port: 53 }
         - { protocol: TCP, port: 53 }
+    {{- if include "demofl.isOpenShift" . }}
+    # The policy sees the port of OpenShift's DNS pods, and not their Service's.
+    - to:
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: openshift-dns }
+      ports:
+        - { protocol: UDP, port: 5353 }
+        - { protocol: TCP, port: 5353 }
+    {{- end }}
     {{- if or (not $isServer) $kit.config.cluster }}
     - to: {{ toJson .Values.network.servers }}
       ports:

@@ -40,6 +40,19 @@ public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
     }
 
     [HelmTheory]
+    [InlineData("s1", FullServer)]
+    [InlineData("north", TrainerSite)]
+    public async Task Chart_OnOpenShift_FixesNoUserAndReachesItsNameService(string name, string options)
+    {
+        string rendered = await kits.RenderAsync(name, $"{options} --api-versions security.openshift.io/v1");
+        var policy = Assert.Single(Overlay.Parse(rendered), o => $"{o["kind"]}" == "NetworkPolicy")["spec"]!;
+
+        Assert.DoesNotMatch("runAsUser:|runAsGroup:|fsGroup:", rendered);
+        Assert.Contains("runAsNonRoot: true", rendered, StringComparison.Ordinal);
+        Assert.Contains("to openshift-dns UDP 5353", Connections(policy, "egress", "to"));
+    }
+
+    [HelmTheory]
     [InlineData("s1", ChartKits.Server, true)]
     [InlineData("north", ChartKits.Site, false)]
     public async Task Notes_EachRole_NameTheStepsThatTheChartCannotTake(string name, string options, bool isInCluster)
