@@ -9,6 +9,34 @@ namespace DemoFl.Console.Tests;
 public sealed class JobPageTests(Chromium chromium)
 {
     [BrowserFact]
+    public async Task JobPage_StreamFallsSilentOrResultsFail_SaysSoAndRecovers()
+    {
+        const string KeepStream = "window.EventSource = class extends EventSource { constructor(url) { window.stream = super(url) } }";
+        await using var service = await StoredService.StartAsync();
+        await using var watched = await chromium.OpenAsync(
+            new Uri(service.Listener.Pages!, "#job=1"),
+            prepare: context => Task.WhenAll(context.AddInitScriptAsync(KeepStream), context.Clock.InstallAsync())
+        );
+        var page = watched.Page;
+        watched.Expected = "status of 502";
+        await SaysAsync(page.Locator("#job-page"), "Job 1");
+
+        await FailAsync("**/results.json", milliseconds: 3000);
+        await page.EvaluateAsync("stream.onmessage = null");
+        await FailAsync("**/console.json", milliseconds: 12_000);
+
+        async Task FailAsync(string route, long milliseconds)
+        {
+            await page.RouteAsync(route, call => call.FulfillAsync(new() { Status = 502, ContentType = "text/html", Body = "<hr>" }));
+            await page.Clock.RunForAsync(milliseconds);
+            await SaysAsync(page.Locator("#stale:visible"), "out of date");
+            await page.UnrouteAsync(route);
+            await page.Clock.FastForwardAsync(5000);
+            await CountsAsync(page.Locator("#stale:visible"), 0);
+        }
+    }
+
+    [BrowserFact]
     public async Task StoredJobs_OnAPhone_AreListedAndCompared()
     {
         await using var service = await StoredService.StartAsync();

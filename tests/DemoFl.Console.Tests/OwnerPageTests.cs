@@ -6,7 +6,7 @@ using static DemoFl.Tests.WatchedPage;
 namespace DemoFl.Console.Tests;
 
 /// <summary>
-/// A steward decides, and an analyst watches the console. If DEMOFL_SCREENSHOTS names a folder, each view is saved there.
+/// A steward decides behind nginx, and an analyst watches the console. If DEMOFL_SCREENSHOTS names a folder, each view is saved there.
 /// </summary>
 [Collection(ChromiumCollection.Name)]
 public sealed class OwnerPageTests(Chromium chromium) : IDisposable
@@ -35,18 +35,23 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
     private IPage _page = null!;
     private IPage _console = null!;
 
-    [BrowserFact]
+    [ProxiedBrowserFact]
     public async Task Steward_InABrowser_DecidesAndTheJobsFollow()
     {
-        await _sites.StartAsync();
+        using var proxy = new Nginx();
+        await _sites.StartAsync(proxy.Origin);
+        await proxy.StartAsync(_sites.Page);
         await _sites.SubmitAsync("trial", Trial);
-        await using var steward = await chromium.OpenAsync(_sites.Page, prepare: context => context.Clock.InstallAsync());
+        await using var steward = await chromium.OpenAsync(proxy.Page, new() { IgnoreHTTPSErrors = true }, context => context.Clock.InstallAsync());
         await using var analyst = await chromium.OpenAsync(_sites.Console, prepare: context => context.Clock.InstallAsync());
         _page = steward.Page;
         _console = analyst.Page;
         steward.Expected = "status of 40";
 
         await SignInAsync();
+        steward.Expected = "status of 502";
+        await OutlastTheProxysErrorsAsync(proxy);
+        steward.Expected = "status of 40";
         await ReadDenyAndRevokeAsync();
         await ApproveAChangedRequestAsync();
         await ApproveMarkupAsync();
@@ -73,6 +78,21 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         await LookAsync(_page, "requests");
     }
 
+    private async Task OutlastTheProxysErrorsAsync(Nginx proxy)
+    {
+        proxy.Fail();
+        await ShowsAsync(_page, "#problem", "(HTTP 502) Last update");
+        Assert.DoesNotMatch("Connected|waits", await _page.Locator("body").InnerTextAsync());
+        await LookAsync(_page, "stale");
+        proxy.Recover();
+        await ShowsAsync(_page, "#title", "1 request waits");
+
+        await _page.RouteAsync("**/api/state*", _ => { }, new() { Times = 1 });
+        await ShowsAsync(_page, "#title", "out of date");
+        await _page.EvaluateAsync("dispatchEvent(new Event('hashchange'))");
+        await ShowsAsync(_page, "#title", "1 request waits");
+    }
+
     private async Task ReadDenyAndRevokeAsync()
     {
         await ShowsAsync(_console, "#headline", "Job 1 waits for 1 owner");
@@ -83,6 +103,7 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
 
         await PressAsync("Tab", "Enter");
         await ShowsAsync(_page, "#request", "Survival under the new drug");
+        await ShowsAsync(_page, "#questions:has(~ .buttons)", "log(marker)");
         await LookAsync(_page, "request");
         await PressAsync("Tab", "Tab", "Enter");
         await _page.Keyboard.InsertTextAsync("<i>Ask</i> the board");
@@ -107,6 +128,7 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
 
         await _page.Locator("#list a").ClickAsync();
         await ShowsAsync(_page, "#title", "Request 2");
+        await CountsAsync(_page.Locator("#questions li"), 3);
         await DecideAsync("Approve");
         await ShowsAsync(_console, "#job-list [data-state=done]", "1 trial");
     }

@@ -23,7 +23,7 @@ internal sealed class TrialSites : IDisposable
     /// <summary>The sign-in key of north's steward maria.</summary>
     public string Key { get; private set; } = "";
 
-    public async Task StartAsync()
+    public async Task StartAsync(Uri pageOrigin)
     {
         var server = Start("server --service --port 0 --http-port 0 --admin-token-file token");
         await RunAsync("data example trial");
@@ -42,7 +42,7 @@ internal sealed class TrialSites : IDisposable
             "node.yaml",
             $"server: {_server}\nname: north\ndata: north.csv\nstate: state\npolicy: policy.yaml\nstay: true\nrequire-approval: true\npage: 0"
         );
-        var north = Start("node --config node.yaml");
+        var north = Start($"node --config node.yaml --page-origin {pageOrigin}");
         Start($"node --server {_server} --name east --data east.csv --stay --no-book --allow study");
         Start($"node --server {_server} --name south --data south.csv --stay --no-book --allow study");
         Key = $"{JsonNode.Parse(await RunAsync("node steward maria --config node.yaml"))!["key"]}";

@@ -30,6 +30,24 @@ public sealed class PagesTests(Chromium chromium)
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("DEMOFL_SCREENSHOTS");
 
     [BrowserFact]
+    public async Task Pages_ErrorPagesOfAProxy_SaySoAndRecover()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 0);
+        await using var pages = await PagesOf(market.Buyer);
+        await using var buyer = await SignedUpAsync(pages, "Ana");
+        buyer.Expected = "status of 502";
+        var longPoll = new System.Text.RegularExpressions.Regex(@"after=\d");
+        var errorPage = new RouteFulfillOptions { Status = 502, ContentType = "text/html", Body = "<hr>" };
+        await buyer.Page.RouteAsync("**/api/session", call => call.FulfillAsync(errorPage), new() { Times = 1 });
+        await buyer.Page.RouteAsync(longPoll, call => call.FulfillAsync(errorPage));
+        await buyer.Page.ReloadAsync();
+
+        await SaysAsync(buyer.Page.Locator("#problem:visible"), "out of date");
+        await buyer.Page.UnrouteAsync(longPoll);
+        await CountsAsync(buyer.Page.Locator("#problem:visible"), 0);
+    }
+
+    [BrowserFact]
     public async Task Pages_FromSigningUpToTheModel_LeadTheWay()
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 2);

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Plans;
 using DemoFl.Cli.Commands;
 using DemoFl.Privacy;
 
@@ -61,7 +62,8 @@ internal sealed record RequestView(
     string State,
     string Note,
     bool TakesNote,
-    RequestText Text
+    RequestText Text,
+    string[] Questions
 )
 {
     public static RequestView Of(ShownRequest shown, bool withDetails)
@@ -82,9 +84,20 @@ internal sealed record RequestView(
             shown.StateName,
             shown.Note,
             shown.TakesNote,
-            text
+            text,
+            withDetails ? [.. QuestionsOf(request).Select(RequestWords.Plain)] : []
         );
     }
+
+    /// <summary>All that an approval covers, including the unchanged questions of an amended plan.</summary>
+    private static IEnumerable<string> QuestionsOf(OwnerRequest request) =>
+        request switch
+        {
+            { Kind: RequestKind.Plan } => StudyPlan.Find(request.Terms)?.Questions.Select(PlanWords.Of) ?? [],
+            { Kind: RequestKind.Question or RequestKind.Cohort or RequestKind.Filter } => [request.Title],
+            { Job: { } job } => [string.Join(", ", job.Settings.Prepend(job.Task))],
+            _ => [],
+        };
 }
 
 /// <summary>A card that only informs.</summary>

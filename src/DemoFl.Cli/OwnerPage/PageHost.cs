@@ -27,7 +27,12 @@ internal static class PageHost
 
     /// <summary>Listens until the result is disposed, and tells the owner the address.</summary>
     /// <exception cref="CliException">The port cannot be used.</exception>
-    public static async Task<IAsyncDisposable> StartAsync(RunningNode node, IPEndPoint place, FollowedFile<OwnCertificate>? certificate)
+    public static async Task<IAsyncDisposable> StartAsync(
+        RunningNode node,
+        IPEndPoint place,
+        FollowedFile<OwnCertificate>? certificate,
+        Uri? origin = null
+    )
     {
         PortCheck.Require(PageOptions.Place.Name, place);
         var stewards = new Stewards(node.Host.Owner.State);
@@ -35,7 +40,7 @@ internal static class PageHost
         var web = WebHost
             .Listening(place.Address, place.Port, certificate is null ? null : () => certificate.Current, MaxBodyBytes)
             .Build();
-        web.Use((HttpContext http, RequestDelegate next) => IsAllowed(http, certificate?.Current) ? next(http) : RejectAsync(http));
+        web.Use((HttpContext http, RequestDelegate next) => IsAllowed(http, certificate?.Current, origin) ? next(http) : RejectAsync(http));
         CallRateLimit.Use(web, SignInsPerSecond, http => http.Request.Path == PageRoutes.Session);
         web.Run(http => FileAsync(http) ?? routes.AnswerAsync(http));
         await web.StartAsync();
@@ -48,18 +53,31 @@ internal static class PageHost
         return web;
     }
 
-    /// <summary>Guards against cross-site requests and DNS rebinding. With TLS, the certificate lists the page's host names.</summary>
-    private static bool IsAllowed(HttpContext http, OwnCertificate? tls)
+    /// <summary>
+    /// Guards against cross-site requests and DNS rebinding. A reverse proxy passes on either its public host name or the page's own.
+    /// Forwarded headers are ignored, because any caller can set them.
+    /// </summary>
+    private static bool IsAllowed(HttpContext http, OwnCertificate? tls, Uri? proxy)
     {
-        if (tls is null)
+        string origin = http.Request.Headers.Origin.ToString();
+        bool isFromProxy = origin == proxy?.GetLeftPart(UriPartial.Authority);
+        if (IsOwnHost(http.Request.Host, tls))
         {
-            return PageGuard.IsAllowed(http, IPAddress.Loopback);
+            return isFromProxy || PageGuard.IsAllowed(http, IPAddress.Any);
         }
 
-        string host = http.Request.Host.Host.Trim('[', ']');
-        return Uri.CheckHostName(host) != UriHostNameType.Unknown
-            && tls.Certificate.MatchesHostname(host)
-            && PageGuard.IsAllowed(http, IPAddress.Any);
+        // Request.Host would decode Punycode.
+        string host = new HostString(http.Request.Headers.Host.ToString()).Host;
+        return host.Equals(proxy?.Host, StringComparison.OrdinalIgnoreCase) && (isFromProxy || origin is "");
+    }
+
+    /// <summary>With TLS, the certificate lists the page's host names.</summary>
+    private static bool IsOwnHost(HostString named, OwnCertificate? tls)
+    {
+        string host = named.Host.Trim('[', ']');
+        return tls is null
+            ? PageGuard.IsLoopback(host)
+            : Uri.CheckHostName(host) != UriHostNameType.Unknown && tls.Certificate.MatchesHostname(host);
     }
 
     private static Task RejectAsync(HttpContext http) =>
@@ -67,6 +85,7 @@ internal static class PageHost
             http,
             StatusCodes.Status403Forbidden,
             "Rejected a cross-origin request or an unknown host name. Open the page at localhost, or with TLS at a name in its certificate."
+                + " Behind a reverse proxy, start the node with --page-origin."
         );
 
     private static Task? FileAsync(HttpContext http)

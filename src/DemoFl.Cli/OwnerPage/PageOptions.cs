@@ -6,7 +6,7 @@ using DemoFl.Identity;
 
 namespace DemoFl.Cli.OwnerPage;
 
-/// <summary><c>--page</c>, <c>--page-tls-cert</c> and <c>--page-tls-key</c>.</summary>
+/// <summary><c>--page</c>, <c>--page-origin</c>, <c>--page-tls-cert</c> and <c>--page-tls-key</c>.</summary>
 internal static class PageOptions
 {
     public static readonly Option<IPEndPoint?> Place = MetricsOption.Port(
@@ -14,6 +14,12 @@ internal static class PageOptions
         "Port of the owner's page, where stewards (see `demofl node steward`) decide requests.",
         example: 7080
     );
+
+    private static readonly Option<string?> Origin = new("--page-origin")
+    {
+        Description = "Public origin of a reverse proxy in front of the owner's page, such as https://demofl.hospital.example.",
+        HelpName = "URL",
+    };
 
     private static readonly Option<FileInfo?> Certificate = new("--page-tls-cert")
     {
@@ -25,7 +31,7 @@ internal static class PageOptions
         Description = "Private key (PEM) for --page-tls-cert. Default: read from the certificate file.",
     };
 
-    public static void AddTo(Command command) => Array.ForEach<Option>([Place, Certificate, Key], command.Options.Add);
+    public static void AddTo(Command command) => Array.ForEach<Option>([Place, Origin, Certificate, Key], command.Options.Add);
 
     /// <summary>The function that starts the page; null if the owner has not enabled it.</summary>
     /// <exception cref="CliException">The options do not fit together.</exception>
@@ -39,9 +45,10 @@ internal static class PageOptions
             throw new CliException("TLS for the owner's page needs both --page and --page-tls-cert. Add the missing option.");
         }
 
+        var origin = parsed.GetValue(Origin) is { } text ? OriginOf(text) : null;
         if (place is null)
         {
-            return null;
+            return origin is null ? null : throw new CliException("--page-origin needs the owner's page. Add --page with a port.");
         }
 
         if (path is null && !IPAddress.IsLoopback(place.Address))
@@ -50,8 +57,20 @@ internal static class PageOptions
         }
 
         var certificate = path is null ? null : new FollowedFile<OwnCertificate>(path, Load, FileWarnings.For(path));
-        return node => PageHost.StartAsync(node, place, certificate);
+        return node => PageHost.StartAsync(node, place, certificate, origin);
 
         OwnCertificate Load(string file) => PemFiles.LoadOwnCertificate(file, key!);
+    }
+
+    /// <summary>The origin as a browser sends it, with an international host name in Punycode.</summary>
+    private static Uri OriginOf(string text)
+    {
+        bool isOrigin = Uri.TryCreate(text, UriKind.Absolute, out var origin) && origin is { PathAndQuery: "/", UserInfo: "", Fragment: "" };
+        if (!isOrigin || origin is not ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true }))
+        {
+            throw new CliException("--page-origin is not an HTTPS origin. Give https://HOST or https://HOST:PORT, without a path.");
+        }
+
+        return new UriBuilder(origin) { Host = origin.IdnHost }.Uri;
     }
 }

@@ -11,11 +11,7 @@ internal static class PageGuard
     public static bool IsAllowed(HttpContext http, IPAddress listening)
     {
         // DNS rebinding: a foreign host name that resolves to loopback would make its site same-origin with these pages.
-        string host = http.Request.Host.Host;
-        bool isOurs =
-            !IPAddress.IsLoopback(listening)
-            || host == "localhost"
-            || (IPAddress.TryParse(host.Trim('[', ']'), out var named) && IPAddress.IsLoopback(named));
+        bool isOurs = !IPAddress.IsLoopback(listening) || IsLoopback(http.Request.Host.Host);
         string origin = http.Request.Headers.Origin.ToString();
         return isOurs
             && (
@@ -28,4 +24,7 @@ internal static class PageGuard
                 )
             );
     }
+
+    public static bool IsLoopback(string host) =>
+        host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var named) && IPAddress.IsLoopback(named));
 }

@@ -1,10 +1,13 @@
 // What the server says, kept up to date: by events, or by asking now and then where there is no room for another watcher.
 // An event stream cannot send a token, so a user who has signed in from another machine asks too.
 
-import { isSignedIn, request } from './session.js'
+import { isSignedIn, read } from './session.js'
 
 const ASK_AGAIN = 5000
 const ASK_SIGNED_IN = 1000
+
+/** The server sends a frame every second. A frozen server or a dead connection only falls silent. */
+const SILENT_SECONDS = 12
 const MOST = { rounds: 240, log: 200 }
 
 /** Calls `changed(state)` whenever there is news. `state.link` is live, asking, waiting or lost. */
@@ -13,9 +16,10 @@ export function follow(changed) {
   let events = null
   let timer = 0
   let turn = 0
+  let silence = 0
 
-  function take(text, link, hasToken = false) {
-    const frame = JSON.parse(text)
+  function take(frame, link, hasToken = false) {
+    silence = 0
     if (link === 'live' && !hasToken && frame.locked && isSignedIn()) {
       close()
       askWithToken()
@@ -43,7 +47,7 @@ export function follow(changed) {
 
   async function ask() {
     try {
-      take(await (await request('console.json')).text(), 'asking', state.locked && isSignedIn())
+      take(await read('console.json'), 'asking', state.locked && isSignedIn())
     } catch {
       lose()
     }
@@ -53,8 +57,8 @@ export function follow(changed) {
   async function askWithToken() {
     const mine = turn
     try {
-      const text = await (await request('console.json')).text()
-      if (mine === turn) take(text, 'live', true)
+      const frame = await read('console.json')
+      if (mine === turn) take(frame, 'live', true)
     } catch {
       lose()
     }
@@ -64,7 +68,7 @@ export function follow(changed) {
   function open() {
     close()
     events = new EventSource('console/events')
-    events.onmessage = event => take(event.data, 'live')
+    events.onmessage = event => take(JSON.parse(event.data), 'live')
     events.onerror = () => {
       // A browser tries again by itself, unless it was turned away.
       if (events.readyState === EventSource.CLOSED) ask()
@@ -77,6 +81,18 @@ export function follow(changed) {
     clearTimeout(timer)
     events?.close()
   }
+
+  setInterval(() => {
+    if (document.hidden) return
+    silence++
+    if (silence < SILENT_SECONDS) return
+    silence = 0
+    lose()
+    if (events.readyState !== EventSource.CLOSED) {
+      close()
+      ask()
+    }
+  }, 1000)
 
   // A page that nobody looks at takes no connection: browsers have few of them for one server.
   document.addEventListener('visibilitychange', () => (document.hidden ? close() : open()))

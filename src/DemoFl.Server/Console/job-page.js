@@ -6,7 +6,7 @@ import { html, set, svg } from './draw.js'
 import { downloads, resultCards, resumption, table } from './job-parts.js'
 import { clock, kindOf, metricText, progressText } from './jobs.js'
 import { planCard, stateOf } from './plans.js'
-import { request, session } from './session.js'
+import { read, session } from './session.js'
 import { treeCard } from './tree.js'
 import { progressOf } from './words.js'
 
@@ -39,7 +39,7 @@ async function load(numbers, wanted) {
   let parts
   loading = true
   try {
-    const jobs = await Promise.all(numbers.map(async number => (await request(`jobs/${number}`)).json()))
+    const jobs = await Promise.all(numbers.map(number => read(`jobs/${number}`)))
     if (jobs.some(job => job.problem)) retry()
     parts = partsOf(jobs)
   } catch (error) {

@@ -44,6 +44,7 @@ function draw() {
   set($('detail'), { text: link === 'lost' && state.heard > 0 ? lost(run) : detail })
   document.title = run ? `${progressOf(run).done}/${progressOf(run).total} · DemoFl` : 'DemoFl'
   drawSession(state)
+  drawStale()
   if (drawJobPage(state, session.results)) {
     set($('facts'), { hidden: true })
     return
@@ -58,6 +59,13 @@ function draw() {
   for (const id of ['progress', 'steps', 'facts']) set($(id), { hidden: !run })
   if (run) drawRun(run, now)
   else for (const id of ['privacy', 'news']) set($(id), { hidden: true })
+}
+
+/** Stands above every view, including a job's page. */
+function drawStale() {
+  const times = [state.link === 'lost' && state.heard, session.results && session.isStale && session.heard].filter(Boolean)
+  const last = new Date(Math.min(...times)).toLocaleString('en-GB')
+  set($('stale'), { text: times.length > 0 ? `This page is out of date, and keeps asking the server. Last update: ${last}.` : '' })
 }
 
 function lost(run) {

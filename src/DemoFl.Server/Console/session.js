@@ -3,12 +3,14 @@
 import { set } from './draw.js'
 
 const POLL = 2000
+const TIMEOUT = 30_000
+const AWAY = 'The server does not answer.'
 const KEY = 'demofl-token'
 
 const $ = id => document.getElementById(id)
 
-/** `results` is the latest results.json, or null while the server withholds it. */
-export const session = { results: null }
+/** `results` is the latest results.json, or null while the server withholds it. `heard` is its time. */
+export const session = { results: null, heard: 0, isStale: false }
 
 let token = sessionStorage.getItem(KEY)
 let prompt = ''
@@ -19,16 +21,20 @@ let changed = () => {}
 export const isSignedIn = () => Boolean(token)
 
 /** Fetches a route with the token. Throws an error whose message is for the user. */
-export async function request(path, method = 'GET') {
+export async function request(path, method = 'GET', signal = null) {
   const sent = token
-  const response = await fetch(path, { method, headers: sent ? { Authorization: `Bearer ${sent}` } : {} }).catch(() => {
-    throw new Error('The server does not answer.')
+  const response = await fetch(path, { method, signal, headers: sent ? { Authorization: `Bearer ${sent}` } : {} }).catch(() => {
+    throw new Error(AWAY)
   })
   if (response.ok) return response
-  const reason = (await response.text()).trim()
+  const isFromProxy = response.headers.get('Content-Type')?.includes('html')
+  const reason = isFromProxy ? `${AWAY} (HTTP ${response.status})` : (await response.text()).trim()
   if (response.status === 401 && sent && sent === token) useToken(null, reason)
   throw new Error(reason)
 }
+
+/** Reads a route's JSON. A request that hangs fails, so that the next one is made. */
+export const read = async path => (await request(path, 'GET', AbortSignal.timeout(TIMEOUT))).json()
 
 export function askForToken(reason) {
   prompt = reason
@@ -52,12 +58,13 @@ async function poll() {
   polling = true
   polled = Date.now()
   try {
-    const results = await (await request('results.json')).json()
+    const results = await read('results.json')
     if (sent === token) {
       if (token && !session.results) prompt = ''
-      session.results = results
+      Object.assign(session, { results, heard: Date.now(), isStale: false })
     }
   } catch (error) {
+    session.isStale = true
     if (token && !session.results) prompt = error.message
   }
   polling = false

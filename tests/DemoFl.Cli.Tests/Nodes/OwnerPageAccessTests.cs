@@ -77,6 +77,31 @@ public sealed class OwnerPageAccessTests : FolderTests
         }
     }
 
+    [Theory]
+    [InlineData("node.example", "https://node.example", 200)]
+    [InlineData("127.0.0.1", "https://node.example", 200)]
+    [InlineData("localhost", "http://localhost", 200)]
+    [InlineData("node.example", "http://node.example", 403)]
+    [InlineData("node.example", "https://node.example:8443", 403)]
+    [InlineData("127.0.0.1", "https://other.example", 403)]
+    [InlineData("other.example", "https://node.example", 403)]
+    public async Task SignIn_BehindAProxy_NeedsTheNamedOrigin(string hostHeader, string origin, int status)
+    {
+        using var owner = new DataOwner(policy: null, Folder.Path);
+        var host = HostOf(owner) with { Events = new EventLines(TextWriter.Null) };
+        string key = new Stewards(Folder.Path).Add("maria");
+        await using var decisions = new DecisionLog(host);
+        var start = PageOptions.Read(CommandLine.Parse(["node", "--page", "0", "--page-origin", "https://Node.example:443/"]))!;
+        await using var page = (WebApplication)await start(new(host, [], decisions));
+        using var http = new HttpClient { BaseAddress = new Uri(page.Urls.Single()) };
+        http.DefaultRequestHeaders.Host = hostHeader;
+        http.DefaultRequestHeaders.Add("Origin", origin);
+
+        using var answer = await http.PostAsJsonAsync("api/session", new { key });
+
+        Assert.Equal(status, (int)answer.StatusCode);
+    }
+
     [Fact]
     public async Task Diagnostics_OfTheNodesSink_AreListedNewestFirstWithIgnoredOnesMarked()
     {

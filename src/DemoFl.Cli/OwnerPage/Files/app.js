@@ -3,10 +3,11 @@
 import { set } from '../console/draw.js'
 import { call, client, onSubmit, Refusal } from '../pages/api.js'
 import { drawFacts, drawNotes } from '../pages/parts.js'
-import { panelOf } from './panels.js'
+import { panelOf, timeText } from './panels.js'
 import { closeRequest, drawList, drawRequest, listenToDecisions } from './requests.js'
 
 const POLL = 2000
+const OVERDUE = 8000
 const SESSION = 'DemoFl-Session'
 
 /** The titles of the sections with panels, which are read when the section is opened. */
@@ -20,6 +21,7 @@ const $ = id => document.getElementById(id)
 let latest = 0
 let timer = null
 let drawnHash = null
+let heard = null
 
 function waitingText(count) {
   if (count === 0) return 'Nothing waits for your decision'
@@ -57,6 +59,15 @@ function draw(node, section, digest) {
   set($('title'), { text: TITLES.get(section) ?? waitingText(waiting.length) })
 }
 
+/** Takes back all that the page says about the present. */
+function drawStale(reason, section) {
+  document.title = 'Out of date · DemoFl'
+  set($('problem'), { text: heard ? `${reason} Last update: ${timeText(heard)}.` : reason })
+  for (const id of ['status', 'waiting']) set($(id), { hidden: true })
+  if (section === 'requests') set($('title'), { text: 'This page is out of date' })
+  if (TITLES.has(section)) drawnHash = null
+}
+
 async function refresh() {
   if (!client.headers[SESSION]) return
   const [turn, hash] = [++latest, location.hash]
@@ -64,24 +75,28 @@ async function refresh() {
   const section = named === 'request' || TITLES.has(named) ? named : 'requests'
   const isOpened = hash !== drawnHash
   clearTimeout(timer)
+  const overdue = setTimeout(() => turn === latest && drawStale(client.away, section), OVERDUE)
   try {
     const node = await call('GET', `api/state?open=${encodeURIComponent(digest)}`)
     const panels = isOpened && TITLES.has(section) ? await call('GET', `api/${section}`) : []
     if (turn !== latest) return
+    heard = Date.now()
     draw(node, section, digest)
     if (isOpened) {
       drawnHash = hash
       $('confirm').close()
       $('panels').replaceChildren(...panels.map(panelOf))
+      set($('read'), { hidden: panels.length === 0, text: `As of ${timeText(heard)}. Reload the page for later entries.` })
       $('title').focus()
     }
   } catch (refusal) {
-    if (!(refusal instanceof Refusal)) throw refusal
     if (refusal.status === 401) forget()
-    set($('problem'), { text: refusal.message })
-    set($('status'), { hidden: true })
+    if (turn === latest) drawStale(refusal instanceof Refusal ? refusal.message : client.away, section)
+    if (!(refusal instanceof Refusal)) throw refusal
+  } finally {
+    clearTimeout(overdue)
+    if (turn === latest) timer = setTimeout(refresh, POLL)
   }
-  if (turn === latest) timer = setTimeout(refresh, POLL)
 }
 
 /** Reloading leaves nothing of the site in the page. */

@@ -70,6 +70,11 @@ function buttonFor(request, action) {
   return button
 }
 
+function questionsOf({ questions }) {
+  if (questions.length === 0) return []
+  return [html('h2', { text: 'What is asked' }), html('ol', { id: 'questions' }, ...questions.map(text => html('li', { text })))]
+}
+
 function inFull(request) {
   const { risk, summary, details } = request.text
   const facts = html('dl', { class: 'terms' })
@@ -79,6 +84,7 @@ function inFull(request) {
     html('section', { class: 'card', 'data-risk': risk },
       html('div', { class: 'head' }, chipsOf(request), html('span', { class: 'about', text: originOf(request) })),
       facts,
+      ...questionsOf(request),
       html('p', { class: 'buttons' }, ...actions.map(action => buttonFor(request, action)))),
     card('Details', ...details.map(({ heading, lines }) => html('details', { class: 'entry' },
       html('summary', { text: heading }),

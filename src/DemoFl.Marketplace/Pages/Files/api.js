@@ -3,6 +3,9 @@
 /** The headers of every call, and the message for a call that gets no answer. */
 export const client = { headers: {}, away: 'The program that shows these pages does not answer. Start it again by: demofl market join' }
 
+/** The limit on a read, in milliseconds. A member's long poll takes up to 25 seconds. */
+const TIMEOUT = 45_000
+
 export class Refusal extends Error {
   constructor(message, status) {
     super(message)
@@ -14,18 +17,20 @@ export class Refusal extends Error {
 export async function call(method, path, content) {
   const isFile = content instanceof Blob
   const type = content === undefined ? {} : { 'Content-Type': isFile ? 'application/octet-stream' : 'application/json' }
-  let answer
+  let answer, said
   try {
     answer = await fetch(path, {
       method,
       headers: { ...client.headers, ...type },
       body: content === undefined || isFile ? content : JSON.stringify(content),
+      signal: method === 'GET' ? AbortSignal.timeout(TIMEOUT) : null,
     })
+    const text = await answer.text()
+    said = text ? JSON.parse(text) : null
   } catch {
-    throw new Refusal(client.away, 0)
+    // A proxy answers in the program's place with a page of its own.
+    throw new Refusal(answer ? `${client.away} (HTTP ${answer.status})` : client.away, answer?.status ?? 0)
   }
-  const text = await answer.text()
-  const said = text ? JSON.parse(text) : null
   if (!answer.ok) throw new Refusal(said?.error ?? `The program answers ${answer.status}.`, answer.status)
   return said
 }

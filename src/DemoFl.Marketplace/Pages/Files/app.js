@@ -16,6 +16,7 @@ const PAGES = ['sign-up', 'sign-in', 'home', 'requests', 'tables', 'buy', 'model
 const PAUSE_MS = 1000
 
 let state = null
+let heard = null
 
 function show(page) {
   for (const id of PAGES) set($(id), { hidden: id !== page })
@@ -50,6 +51,14 @@ function drawHead({ me }) {
   set($('problem'), { hidden: me.problem === null, text: me.problem ?? '' })
 }
 
+/** Marks the page as out of date, and waits before the next attempt. */
+async function pauseAfter(failure) {
+  if (!(failure instanceof Refusal)) reportError(failure)
+  const age = heard ? `This page may be out of date. Last update: ${heard.toLocaleString('en-GB')}. ` : ''
+  set($('problem'), { hidden: false, text: age + failure.message })
+  await new Promise(resolve => { setTimeout(resolve, PAUSE_MS) })
+}
+
 /** Polls the state until the user signs out. */
 async function follow() {
   let version = -1
@@ -59,17 +68,21 @@ async function follow() {
       version = state.version
       drawHead(state)
       await draw()
+      heard = new Date()
     } catch (refusal) {
-      if (!(refusal instanceof Refusal)) throw refusal
       if (refusal.status === 401) return begin()
-      set($('problem'), { hidden: false, text: refusal.message })
-      await new Promise(resolve => { setTimeout(resolve, PAUSE_MS) })
+      // The next answer must not wait for news.
+      version = -1
+      await pauseAfter(refusal)
     }
   }
 }
 
 async function begin() {
-  const { isSignedIn, isNew, member } = await call('GET', 'api/session')
+  let answer
+  while (!answer) answer = await call('GET', 'api/session').catch(pauseAfter)
+  const { isSignedIn, isNew, member } = answer
+  set($('problem'), { hidden: true })
   set($('member'), { text: member })
   document.title = `${member} · DemoFl market`
   set($('nav'), { hidden: !isSignedIn })
