@@ -45,6 +45,18 @@ public sealed class ChainTests
         Assert.Equal("The service at http://chain.test/ is not an Ethereum node.", away.Message);
     }
 
+    [Theory]
+    [InlineData("invalid host specified\n", "403 (invalid host specified). ")]
+    [InlineData("unknown\u001bkey s3cret", "403 (unknown key *). ")]
+    [InlineData("<html>Forbidden</html>", "403. ")]
+    public async Task EthereumNode_Forbidden_QuotesTheReasonWithoutTheApiKey(string page, string expected)
+    {
+        using var web = new HttpClient(new Paged(page, HttpStatusCode.Forbidden));
+        var chain = new EthereumNode(web, new Uri("http://chain.test/v3/s3cret"));
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => chain.IdAsync(default));
+        Assert.Contains(expected, refusal.Message, StringComparison.Ordinal);
+    }
+
     /// <summary>A sale retries when the node is busy, but stops on a revert.</summary>
     [Fact]
     public async Task EthereumNode_BusyOrAgainstTheCall_IsToldApart()
@@ -240,10 +252,10 @@ public sealed class ChainTests
     }
 
     /// <summary>Answers everything with the same page.</summary>
-    private sealed class Paged(string page) : HttpMessageHandler
+    private sealed class Paged(string page, HttpStatusCode status = HttpStatusCode.OK) : HttpMessageHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(page) });
+            Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(page) });
     }
 
     /// <summary>Records the last signed transaction.</summary>

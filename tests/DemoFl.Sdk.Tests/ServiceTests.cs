@@ -72,6 +72,28 @@ public sealed class ServiceTests : FolderTests
         await FailureAsync(host.StartAsync(InTime), "FederationServerOptions.Port");
     }
 
+    [UnixFact]
+    public async Task HostedServer_FailsAfterItsStart_SetsTheExitCode()
+    {
+        await using var service = await Service.StartAsync(Folder);
+        var role = service.Host.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single();
+        int job = await service.Client.SubmitAsync(JobOf(2));
+        try
+        {
+            // The server cannot store the job's next state.
+            Directory.Move(Folder["server", "jobs"], Folder["moved"]);
+            await File.WriteAllTextAsync(Folder["server", "jobs"], "");
+            await Task.WhenAny(service.Client.StopAsync(job), role.ExecuteTask!);
+            await Assert.ThrowsAsync<FederationException>(() => role.ExecuteTask!.WaitAsync(InTime));
+
+            Assert.Equal(1, Environment.ExitCode);
+        }
+        finally
+        {
+            Environment.ExitCode = 0;
+        }
+    }
+
     [Fact]
     public Task Join_EmptyPath_NamesTheOption() =>
         FailureAsync(Federation.JoinAsync(Parties()[0], new() { PolicyFile = "" }, null, InTime), "option PolicyFile is empty");

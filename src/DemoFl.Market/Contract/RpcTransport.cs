@@ -16,6 +16,7 @@ namespace DemoFl.Market;
 internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToken stop) : ClientBase
 {
     private const int Attempts = 3;
+    private const int MaxReasonLength = 200;
 
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(100);
     private static readonly JsonSerializerSettings Settings = new() { NullValueHandling = NullValueHandling.Ignore };
@@ -54,8 +55,13 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
             using var answer = await web.PostAsync(address, content, stop);
             if (!answer.IsSuccessStatusCode)
             {
+                string reason = ReasonIn(Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync(stop)));
+                string advice =
+                    answer.StatusCode == HttpStatusCode.Forbidden
+                        ? "Check that it admits this client and host name; geth lists the names in --http.vhosts."
+                        : "Check that it is an Ethereum JSON-RPC endpoint.";
                 throw new HttpRequestException(
-                    $"{Redacted(address)} returned HTTP {(int)answer.StatusCode}. Check that it is an Ethereum JSON-RPC endpoint.",
+                    $"{Redacted(address)} returned HTTP {(int)answer.StatusCode}{reason}. {advice}",
                     inner: null,
                     answer.StatusCode
                 );
@@ -80,6 +86,20 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
     /// <summary>A busy node or a dropped connection. Every request is safe to repeat, since a transaction's nonce is used once.</summary>
     private static bool IsPassing(HttpRequestException e) =>
         e.StatusCode >= HttpStatusCode.TooManyRequests || e.InnerException is IOException;
+
+    /// <summary>The start of an error's body, in parentheses; empty for a web page. It may repeat the URL with its API key.</summary>
+    private string ReasonIn(string body)
+    {
+        string secret = $"{address.UserInfo}/{address.PathAndQuery}";
+        string[] parts = $"{secret}/{Uri.UnescapeDataString(secret)}".Split(['/', ':', '?', '&', '='], StringSplitOptions.RemoveEmptyEntries);
+        foreach (string part in parts.OrderByDescending(part => part.Length))
+        {
+            body = body.Replace(part, "*", StringComparison.OrdinalIgnoreCase);
+        }
+
+        string reason = string.Concat(body.Trim().Take(MaxReasonLength).Select(letter => letter is >= ' ' and <= '~' ? letter : ' '));
+        return reason is "" or ['<', ..] ? "" : $" ({reason})";
+    }
 
     private HttpRequestException NoNode() => new($"The service at {Redacted(address)} is not an Ethereum node.");
 }

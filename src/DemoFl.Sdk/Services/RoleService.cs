@@ -11,6 +11,9 @@ internal abstract class RoleService : BackgroundService, IHealthCheck
     /// <summary>Gives the reason why the role is not ready, or null.</summary>
     protected Func<string?> Obstacle { get; set; } = () => "It has not started yet.";
 
+    /// <summary>Whether the host stops if the role fails. It would then exit with code 0.</summary>
+    public bool StopsHost { get; set; }
+
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
@@ -36,6 +39,12 @@ internal abstract class RoleService : BackgroundService, IHealthCheck
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
             // This is the orderly end.
+        }
+        catch (Exception) when (StopsHost && _started.Task.IsCompleted && Environment.ExitCode == ExitCode.Success)
+        {
+            // A failed start throws to the host's caller instead.
+            Environment.ExitCode = ExitCode.Failed;
+            throw;
         }
     }
 }
