@@ -3,6 +3,7 @@ using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.Identity;
+using DemoFl.Learning;
 using DemoFl.Relay;
 using Microsoft.Extensions.Logging;
 
@@ -115,7 +116,9 @@ public sealed class CoordinatedRun : IDisposable
             throw await Loop.Outdated;
         }
 
-        throw new IOException($"The run cannot continue: {(await _work.Fatal).Message}", await _work.Fatal);
+        var failure = await _work.Fatal;
+        string cause = MemoryLimit.Caused(failure) ? $"at the server, {MemoryLimit.Exhausted}" : failure.Message;
+        throw new IOException($"The run cannot continue: {cause}", failure);
     }
 
     /// <summary>Requests a graceful stop, giving the open round the specified time to finish.</summary>

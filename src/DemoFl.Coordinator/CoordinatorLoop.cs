@@ -299,7 +299,7 @@ public sealed class CoordinatorLoop(
     }
 
     private CoordinatorEvent Explained(CoordinatorEvent happened) =>
-        happened is CoordinatorEvent.Dropped { Cause: OutCause.Left or OutCause.Unkeyed or OutCause.Unheld } dropped
+        happened is CoordinatorEvent.Dropped { Cause: OutCause.Left or OutCause.Unkeyed or OutCause.Unheld or OutCause.Late } dropped
             ? dropped with { Explanation = ObstacleOf?.Invoke(dropped.Name) }
             : happened;
 

@@ -43,6 +43,7 @@ public sealed class AdminToken
             IdentityFile.Write(path, Encoding.UTF8.GetBytes(made + "\n"), IdentityFile.OwnerOnly, overwrite: false);
         }
 
+        IdentityFile.RestrictAfterGroupChange(path);
         return new AdminToken(Read(path));
     }
 

@@ -37,6 +37,7 @@ public sealed class IdentityKey : IDisposable
     {
         if (File.Exists(path))
         {
+            IdentityFile.RestrictAfterGroupChange(path);
             return Load(path);
         }
 

@@ -72,6 +72,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
             throw new ArgumentException(NodeOptions.Names.In(string.Join(Environment.NewLine, errors))).DueToInput();
         }
 
+        SharedLogs.Watch();
         try
         {
             return await JoinUntilOverAsync(memories, cancellation);

@@ -18,6 +18,10 @@ internal static class DropReasons
 
     public const string Unreachable = "its trainer cannot be reached";
 
+    public const string OutOfMemory = "it ran out of memory; its owner must raise the node's limit, or the job must be smaller";
+
+    public const string LogLost = "its disclosure log has lost entries; its own output has the details";
+
     public const string TrainerFailed = "its trainer failed";
 
     /// <summary>The node cannot write its log or its count of rounds. May follow the name of the work that failed.</summary>

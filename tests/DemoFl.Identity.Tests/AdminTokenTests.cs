@@ -24,6 +24,23 @@ public sealed class AdminTokenTests : FolderTests
         Assert.Throws<IdentityFileException>(() => AdminToken.LoadOrCreate(Folder["admin.token"]));
     }
 
+    [UnixFact]
+    [UnsupportedOSPlatform("windows")]
+    public void LoadOrCreate_AfterAChangeOfFsGroup_KeepsTokenAndKeyAndMakesThemPrivate()
+    {
+        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        var token = AdminToken.LoadOrCreate(Folder["admin.token"]);
+        using var key = IdentityKey.LoadOrCreate(Folder["server.key"]);
+        string[] files = [Folder["admin.token"], Folder["server.key"]];
+        Array.ForEach(files, file => File.SetUnixFileMode(file, Private | UnixFileMode.GroupRead | UnixFileMode.GroupWrite));
+
+        using var again = IdentityKey.LoadOrCreate(Folder["server.key"]);
+
+        Assert.Equal(key.PublicKey.ToArray(), again.PublicKey.ToArray());
+        Assert.Equal(token.Sha256.ToArray(), AdminToken.LoadOrCreate(Folder["admin.token"]).Sha256.ToArray());
+        Assert.All(files, file => Assert.Equal(Private, File.GetUnixFileMode(file)));
+    }
+
     [Fact]
     public void IsShownBy_TheTokenAlone()
     {

@@ -15,6 +15,7 @@ using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Commands;
@@ -92,6 +93,7 @@ internal static class InstitutionCommand
             DiagnosticSink.Report(HostWarnings.OfInstitutionConsole(address, parsed.GetValue(HttpPort)));
         }
 
+        SharedLogs.Watch();
         if (LedgerAmong(peers, parsed) is { } ledger)
         {
             return await RunAsync(ledger, peers, name, (address, port), stay, parsed);

@@ -210,7 +210,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         lock (_gate)
         {
             var known = succeeded ? Known().Without(TrainingCodes.FitInterrupted) : Known();
-            _report = known with
+            _report = known.Without(TrainingCodes.ReportIncomplete) with
             {
                 Job = job,
                 Succeeded = succeeded,
@@ -219,9 +219,8 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
                 Best = models.Best.Path,
                 BestRound = models.Best.Round?.Value,
             };
-            if (succeeded && models.Best.Path is not null && CommittedRounds?.Invoke() is { } all && all > _rounds.Count)
+            if (MissingRounds(models) is { } notice)
             {
-                string notice = $"this server missed the metrics of {all - _rounds.Count} of {all} rounds, which may have the best model.";
                 _report = _report.WithDiagnostics([TrainingCodes.ReportIncomplete.Of(notice)]);
             }
         }
@@ -231,6 +230,22 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
 
     /// <summary>Completes a pending write now.</summary>
     internal void Flush() => _disk.Flush();
+
+    /// <summary>A replicated query also commits each <see cref="Rewind"/>, which has no row.</summary>
+    private string? MissingRounds(RunFolder models)
+    {
+        bool isReplicated = CommittedRounds is not null;
+        int all = CommittedRounds?.Invoke() ?? models.CommittedRounds;
+        int missing = all - _rounds.Count;
+        if (missing <= 0 || (isReplicated && !models.HasModel))
+        {
+            return null;
+        }
+
+        return isReplicated && models.Best.Path is not null
+            ? $"this server missed the metrics of {missing} of {all} rounds, which may have the best model."
+            : $"the report lacks the metrics of {missing} of {all} committed rounds, as after a crash. The result includes those rounds.";
+    }
 
     private RunReport Known()
     {

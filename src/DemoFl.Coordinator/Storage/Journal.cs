@@ -17,10 +17,10 @@ public sealed class Journal : IDisposable
     private readonly string _path;
     private readonly JournalMark _mark;
     private uint _generation;
-    private FileStream _file;
+    private AppendedFile _file;
     private bool _failed;
 
-    private Journal(string path, JournalMark mark, FileStream file, IReadOnlyList<JournalRecord> records) =>
+    private Journal(string path, JournalMark mark, AppendedFile file, IReadOnlyList<JournalRecord> records) =>
         (_path, _mark, _file, _generation) = (path, mark, file, GenerationOf(records));
 
     /// <summary>In bytes.</summary>
@@ -51,7 +51,7 @@ public sealed class Journal : IDisposable
             mark.Set(0, 0);
             DurableFile.WriteNew(path, stream => JournalFrames.Write(stream, first));
             var journal = new Journal(path, mark, OpenFile(path), first);
-            journal.GoOnAt(journal._file.Length);
+            journal.MarkEnd();
             return journal;
         }
         catch
@@ -69,14 +69,18 @@ public sealed class Journal : IDisposable
         // Nothing is made beside what is none.
         Peek(path);
         var mark = JournalMark.Take(path);
-        FileStream? file = null;
+        AppendedFile? file = null;
         try
         {
-            file = OpenFile(path);
-            var (records, end) = JournalFrames.Read(file);
+            IReadOnlyList<JournalRecord> records = [];
+            file = AppendedFile.Open(path, stream =>
+            {
+                (records, long end) = JournalFrames.Read(stream);
+                RequireAll(path, GenerationOf(records), mark.Read(), end);
+                return end;
+            });
             var journal = new Journal(path, mark, file, records);
-            RequireAll(path, journal._generation, mark.Read(), end);
-            journal.GoOnAt(end);
+            journal.MarkEnd();
             return (journal, records);
         }
         catch
@@ -126,9 +130,8 @@ public sealed class Journal : IDisposable
         {
             RequireUsable();
             _failed = true;
-            _file.Write(frame);
-            _file.Flush(flushToDisk: true);
-            _mark.Set(_generation, _file.Position);
+            _file.Append(frame, durable: true);
+            _mark.Set(_generation, _file.Length);
             _failed = false;
         }
     }
@@ -150,7 +153,7 @@ public sealed class Journal : IDisposable
             _file.Dispose();
             DurableFile.Write(_path, stream => JournalFrames.Write(stream, [first, .. records.Skip(1)]));
             (_file, _generation) = (OpenFile(_path), _generation + 1);
-            GoOnAt(_file.Length);
+            MarkEnd();
             _failed = false;
         }
     }
@@ -166,24 +169,19 @@ public sealed class Journal : IDisposable
 
     public void Dispose()
     {
-        // The lock must go even if the bytes of a failed append fail again.
-        using (_mark)
-        {
-            _file.Dispose();
-        }
+        _file.Dispose();
+        _mark.Dispose();
     }
 
     /// <summary>To be shared with whoever only reads; that nobody else writes is what the mark is held for.</summary>
-    private static FileStream OpenFile(string path) => new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Read);
+    private static AppendedFile OpenFile(string path) => AppendedFile.Open(path, file => file.Length);
 
     private static uint GenerationOf(IReadOnlyList<JournalRecord> records) => records.Count > 0 ? records[0].RunCreated?.Generation ?? 0 : 0;
 
-    private void GoOnAt(long end)
+    private void MarkEnd()
     {
-        _file.SetLength(end);
-        _file.Position = end;
-        _file.Flush(flushToDisk: true);
-        _mark.Set(_generation, end);
+        _file.Flush();
+        _mark.Set(_generation, _file.Length);
     }
 
     private static void RequireAll(string path, uint generation, (uint Generation, long Length)? told, long end)

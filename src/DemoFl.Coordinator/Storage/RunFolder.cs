@@ -28,9 +28,14 @@ public sealed class RunFolder : IDisposable
         (_path, _journal, Best, _created, _progress, _retention) = (path, journal, best, created, progress, retention ?? new Retention());
         _contents = new RunContents(path, job);
         _contents.Prepare();
+        HasModel = job.Definition.Task.HasModel;
     }
 
     public RunId Run => _progress.Run;
+
+    internal int CommittedRounds => _progress.CommittedRounds;
+
+    internal bool HasModel { get; }
 
     /// <summary>The best model committed so far.</summary>
     public BestModel Best { get; }

@@ -190,6 +190,13 @@ internal static class NodeCodes
         "Review the request with `demofl approve`, and fix the program."
     );
 
+    public static readonly DiagnosticCode DisclosureLogLost = new(
+        "disclosure-log-lost",
+        Owner,
+        "A disclosure log, or a file beside it, lost entries under a running node. Answers that need it are refused, also after a restart.",
+        "Put the newest copy back. If only this node uses the dataset, that is the file whose name ends in `.last-seen`."
+    );
+
     public static readonly DiagnosticCode DecisionNotLogged = new(
         "decision-not-logged",
         Owner,

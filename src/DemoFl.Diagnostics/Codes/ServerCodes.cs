@@ -69,6 +69,20 @@ internal static class ServerCodes
         "Check the space and the permissions of the server's folder."
     );
 
+    public static readonly DiagnosticCode LogRestored = new(
+        "log-restored",
+        Operator,
+        "A log or journal was removed, replaced or truncated while a server or node had it open, and has been restored whole.",
+        "Find out who changed it. Exclude the folder from log rotation, and copy a log to archive it."
+    );
+
+    public static readonly DiagnosticCode SecretRestricted = new(
+        "secret-restricted",
+        Operator,
+        "A key or admin token had mode 660, as after a change of a pod's `fsGroup`. It is private again.",
+        "Replace it if other users are in the file's group."
+    );
+
     public static readonly DiagnosticCode AuditArchiveFilling = new(
         "audit-archive-filling",
         Operator,

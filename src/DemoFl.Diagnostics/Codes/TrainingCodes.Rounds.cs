@@ -96,8 +96,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode ReportIncomplete = new(
         "report-incomplete",
         Analyst,
-        "A server of a cluster missed the metrics of some rounds, which may have had the best model.",
-        "Use the last model, or compare it with the best one on your own data."
+        "The report lacks committed rounds, because a server was killed, lost the file, or missed them in a cluster.",
+        "The last model is not affected. A cluster may have missed the best one, so compare the two on your own data."
     );
 
     public static readonly DiagnosticCode EventLogDamaged = new(

@@ -111,7 +111,7 @@ internal sealed record LedgerInstitution
             Terms = terms,
             Charge = Gate is null ? null : new LedgerBudget(Gate, terms, Job.Rounds, Path.Combine(Folder, "holder", "charged")).Charge,
         };
-        var recorder = new LedgerRecorder(Folder, terms, LedgerModel.For(terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
+        using var recorder = new LedgerRecorder(Folder, terms, LedgerModel.For(terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
         await using var member = await LedgerMember.StartAsync(settings, recorder, ConsoleLog.At(level));
         Announce(member.Address, member.Pages, Job.Task.DeclarationOf(Job).Sentence(Layout.Plain));
         var interrupted = Task.Delay(Timeout.Infinite, stop);

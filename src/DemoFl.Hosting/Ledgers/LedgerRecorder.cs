@@ -4,13 +4,14 @@ using DemoFl.Ledger;
 namespace DemoFl.Hosting.Ledgers;
 
 /// <summary>Keeps a party's files beside the blocks: its signed tip, the rejected blocks and the model. Thread-safe.</summary>
-internal sealed class LedgerRecorder : ILedgerObserver
+internal sealed class LedgerRecorder : ILedgerObserver, IDisposable
 {
     private readonly Lock _gate = new();
     private readonly string _folder;
     private readonly LedgerModel _model;
     private readonly IdentityKey _key;
     private readonly ILedgerObserver _next;
+    private readonly RejectionLog _rejections;
     private LedgerTip _tip;
 
     /// <param name="folder">The run folder.</param>
@@ -22,6 +23,7 @@ internal sealed class LedgerRecorder : ILedgerObserver
     public LedgerRecorder(string folder, LedgerTerms terms, LedgerModel model, IdentityKey key, ILedgerObserver next)
     {
         (_folder, _model, _key, _next) = (folder, model, key, next);
+        _rejections = new RejectionLog(Blocks);
         var ledger = new LedgerFolder(Blocks);
         var stored = ledger.Exists ? LedgerTip.Read(Blocks, ledger.States().First().Terms) : null;
         if (stored is not null && stored.Preprocessing != model.Preprocessing)
@@ -41,6 +43,8 @@ internal sealed class LedgerRecorder : ILedgerObserver
     public static InvalidDataException Changed(string folder) =>
         new($"{folder} has a ledger with different parameters: its data or keys have changed. Put them back, or start another run.");
 
+    public void Dispose() => _rejections.Dispose();
+
     public void On(LedgerEvent happened)
     {
         lock (_gate)
@@ -51,7 +55,7 @@ internal sealed class LedgerRecorder : ILedgerObserver
             }
             else if (happened is LedgerEvent.Refused refused)
             {
-                new RejectionLog(Blocks).Add(refused);
+                _rejections.Add(refused);
             }
 
             _next.On(happened);

@@ -40,7 +40,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             terms = start.State.Terms;
             var lines = new LedgerLines(output, json, data.Test);
             var model = LedgerModel.For(terms, LedgerJob.TaskOf(job), data.Train);
-            var recorder = new LedgerRecorder(options.Folder, terms, model, keys[job.Garbage % keys.Length], lines);
+            using var recorder = new LedgerRecorder(options.Folder, terms, model, keys[job.Garbage % keys.Length], lines);
             if (recorder.Height > start.State.Height)
             {
                 string missing = $"blocks {start.State.Height + 1} to {recorder.Height} are missing. New ones spend their epsilon again.";

@@ -111,6 +111,19 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
         };
     }
 
+    /// <summary>The paths at which a party's disclosure log can be.</summary>
+    public string[] LogsOf(int party)
+    {
+        if (!Path.Exists(Place))
+        {
+            return [];
+        }
+
+        string suffix = OwnerTableSource.BookSuffix(Partition.Parts, Partition.PartOf(party));
+        var log = new DisclosureLogPlace(DatasetUse.Of(Place).Target + suffix, State);
+        return [log.Beside, log.InState];
+    }
+
     private DrawLog DrawsOf(int party)
     {
         string name = Parties.Count > 0 ? Parties[party] : $"{Hash256.Of(Encoding.UTF8.GetBytes($"{Spec} {Partition.PartOf(party)}"))}";

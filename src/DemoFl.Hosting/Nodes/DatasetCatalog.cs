@@ -43,6 +43,11 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
             _datasets[name] = DataSettings.IsTrainer(spec)
                 ? await OpenTrainersAsync(name, [spec, .. OtherTrainers], logging, cancellation)
                 : new LocalDataset(settings.SourceFor(owner, name)!, parties, _turns, isForOneJob);
+            var source = settings.SourceFor(owner, name);
+            foreach (var (index, party) in parties.Index())
+            {
+                Array.ForEach(source?.LogsOf(index) ?? [owner.TrainerBookOf(party, name)], DisclosureLogPlace.Watch);
+            }
         }
     }
 

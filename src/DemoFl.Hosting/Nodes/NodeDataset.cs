@@ -46,7 +46,7 @@ internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IR
             return null;
         }
 
-        if (!File.Exists(books[party]))
+        if (OwnerBook.IsNew(books[party]))
         {
             tell(DatasetLog.BeginsEmpty("the trainer's data", books[party]));
         }

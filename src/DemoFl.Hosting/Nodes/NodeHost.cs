@@ -10,6 +10,7 @@ using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Storage;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -98,6 +99,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <exception cref="NodeRefusedException">A party that does not stay is rejected, or refuses the job.</exception>
     public async Task<(bool Succeeded, string Reason)[]> RunAsync(ILoggerFactory logging, CancellationToken stop)
     {
+        SharedLogs.Watch();
         var own = new Lazy<Func<OwnCertificate?>>(FollowCertificate);
         using var directory = new ServerDirectory(Servers, Trust, Insecure, s => new ServerConnection(s, null)
         {

@@ -75,5 +75,28 @@ internal static class IdentityFile
         }
     }
 
+    /// <summary>
+    /// Makes a process's own secret private again if it has mode 0660, which Kubernetes gives it when a pod's <c>fsGroup</c> changes.
+    /// The file is written anew, because the pod's user may have changed too.
+    /// </summary>
+    public static void RestrictAfterGroupChange(string path)
+    {
+        const UnixFileMode Shared = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
+        try
+        {
+            if (!OperatingSystem.IsWindows() && File.GetUnixFileMode(path) == Shared)
+            {
+                using var secret = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+                DurableFile.WriteShared(Links.TargetOf(path), secret.CopyTo, OwnerOnly);
+                string text = $"{path} was open to its group, and is private again. Replace it if other users are in that group.";
+                DiagnosticSink.Report(ServerCodes.SecretRestricted.Of(path, text));
+            }
+        }
+        catch (Exception cause) when (IsDenial(cause))
+        {
+            // Reading the file then refuses it, with the remedy.
+        }
+    }
+
     private static bool IsDenial(Exception cause) => cause is IOException and not IdentityFileException or UnauthorizedAccessException;
 }

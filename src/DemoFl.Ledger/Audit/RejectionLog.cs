@@ -1,13 +1,16 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using DemoFl.Storage;
 
 namespace DemoFl.Ledger;
 
 /// <summary>The invalid blocks that a party has rejected, one JSON line each. It is a local record and proves nothing.</summary>
 /// <param name="folder">The ledger's folder.</param>
-internal sealed class RejectionLog(string folder)
+internal sealed class RejectionLog(string folder) : IDisposable
 {
     private readonly string _path = Path.Combine(folder, "rejected.jsonl");
+    private AppendedFile? _file;
 
     public void Add(LedgerEvent.Refused block)
     {
@@ -17,17 +20,21 @@ internal sealed class RejectionLog(string folder)
             ["writer"] = block.Writer,
             ["reason"] = block.Objection,
         };
-        File.AppendAllText(_path, line.ToJsonString() + "\n");
+        _file ??= AppendedFile.Open(_path, AppendedFile.LengthOfLines);
+        _file.Append(Encoding.UTF8.GetBytes(line.ToJsonString() + "\n"), durable: false);
     }
 
-    /// <summary>All entries, except lines that a crash has torn.</summary>
-    public LedgerEvent.Refused[] Read() => File.Exists(_path) ? [.. File.ReadLines(_path).Select(Parse).OfType<LedgerEvent.Refused>()] : [];
+    public void Dispose() => _file?.Dispose();
 
-    private static LedgerEvent.Refused? Parse(string line)
+    /// <summary>All entries, except lines that a crash has torn.</summary>
+    public LedgerEvent.Refused[] Read() =>
+        File.Exists(_path) ? [.. LineFile.Read(_path).Lines.Select(Parse).OfType<LedgerEvent.Refused>()] : [];
+
+    private static LedgerEvent.Refused? Parse(ReadOnlyMemory<byte> line)
     {
         try
         {
-            var json = JsonNode.Parse(line);
+            var json = JsonNode.Parse(line.Span);
             return ((long?)json?["block"], (string?)json?["writer"], (string?)json?["reason"]) is ({ } block, { } writer, { } reason)
                 ? new LedgerEvent.Refused(block, writer, reason)
                 : null;

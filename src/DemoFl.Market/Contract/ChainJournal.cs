@@ -8,48 +8,33 @@ namespace DemoFl.Market;
 /// <summary>Append-only event log of a <see cref="LocalChain"/>, one line per event. Replaying it restores the state.</summary>
 internal sealed class ChainJournal : IDisposable
 {
-    private readonly FileStream _file;
+    private readonly AppendedFile _file;
 
-    private ChainJournal(FileStream file) => _file = file;
+    private ChainJournal(AppendedFile file) => _file = file;
 
     /// <summary>Opens or creates the journal and returns its events.</summary>
     /// <exception cref="InvalidDataException">The journal is corrupt.</exception>
     /// <exception cref="IOException">The file is inaccessible or in use by another process.</exception>
     public static (ChainJournal Journal, IReadOnlyList<ChainEvent> Events) Open(string path)
     {
-        var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read);
-        try
-        {
-            var there = LineFile.Read(path);
-            ChainEvent[] events =
-            [
-                .. there.Lines.Select(
-                    (line, i) =>
-                        ChainEvent.Parse(Encoding.ASCII.GetString(line.Span))
-                        ?? throw new InvalidDataException(
-                            $"{path}:{i + 1} is not a valid entry of a market's journal. Restore the file from a backup: it records all balances."
-                        )
-                ),
-            ];
+        var lines = File.Exists(path) ? LineFile.Read(path).Lines : [];
+        ChainEvent[] events =
+        [
+            .. lines.Select(
+                (line, i) =>
+                    ChainEvent.Parse(Encoding.ASCII.GetString(line.Span))
+                    ?? throw new InvalidDataException(
+                        $"{path}:{i + 1} is not a valid entry of a market's journal. Restore the file from a backup: it records all balances."
+                    )
+            ),
+        ];
 
-            // Truncate a torn last line; it was never acknowledged.
-            file.SetLength(file.Length - there.Rest.Length);
-            file.Position = file.Length;
-            return (new ChainJournal(file), events);
-        }
-        catch
-        {
-            file.Dispose();
-            throw;
-        }
+        // Truncate a torn last line; it was never acknowledged.
+        return (new ChainJournal(AppendedFile.Open(path, AppendedFile.LengthOfLines)), events);
     }
 
     /// <summary>Appends an event and flushes it to disk.</summary>
-    public void Append(ChainEvent happened)
-    {
-        _file.Write(Encoding.ASCII.GetBytes($"{happened}\n"));
-        _file.Flush(flushToDisk: true);
-    }
+    public void Append(ChainEvent happened) => _file.Append(Encoding.ASCII.GetBytes($"{happened}\n"), durable: true);
 
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();

@@ -2,6 +2,8 @@ using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
+using DemoFl.Node.Trainers;
+using DemoFl.Reporting;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -117,6 +119,7 @@ internal sealed class ServerSession : IDisposable
                 throw new Holdup(refusal.Told).ToException(options.Name, refusal.Reason);
             }
 
+            RequireMemory(options, job);
             options.Jobs?.RequireConsent(options);
             options = options.Jobs?.WithBudget(options) ?? options;
             bool trains = job.HasWeights && options.HasData;
@@ -166,6 +169,18 @@ internal sealed class ServerSession : IDisposable
 
             control.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>A party holds its update. The built-in trainer adds its parameters and their gradient.</summary>
+    private static void RequireMemory(NodeOptions options, JobTerms job)
+    {
+        var limit = MemoryLimit.OfProcess;
+        int copies = options.Trainer is ExternalTrainer || job.Model == TrainingPlan.ExternalModel ? 1 : 3;
+        if (job.HasWeights && options.HasData && limit.Shortage(job.Dimension, copies) is { } shortage)
+        {
+            string reason = $"it has {shortage}. It may use {Bytes.Show(limit.Available)}; raise its limit and restart it";
+            throw new Holdup($"it has {shortage}").ToException(options.Name, reason);
         }
     }
 

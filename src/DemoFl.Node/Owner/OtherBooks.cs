@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using DemoFl.Privacy;
+using DemoFl.Storage;
 
 namespace DemoFl.Node.Owner;
 
@@ -19,12 +20,22 @@ public sealed class OtherBooks : IDisposable
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, BookHead> _newest = [];
-    private readonly FileStream? _file;
+    private readonly AppendedFile? _file;
 
     /// <summary>Creates an in-memory store.</summary>
     public OtherBooks() { }
 
-    private OtherBooks(FileStream file) => _file = file;
+    private OtherBooks(string path)
+    {
+        _file = AppendedFile.Open(path, Read, OwnerFolder.PrivateMode);
+        if (_file.Length == 0)
+        {
+            foreach (var head in _newest.Values)
+            {
+                Write(head);
+            }
+        }
+    }
 
     /// <summary>Opens the store in the node's folder.</summary>
     /// <param name="folder">Held by this process for as long as this is open.</param>
@@ -34,10 +45,7 @@ public sealed class OtherBooks : IDisposable
         string path = Path.Combine(folder.Path, "books");
         try
         {
-            var file = new FileStream(path, OwnerFolder.Private(FileMode.OpenOrCreate, FileShare.Read));
-            var books = new OtherBooks(file);
-            books.Read(file);
-            return books;
+            return new OtherBooks(path);
         }
         catch (Exception e) when (RecordException.IsDenial(e))
         {
@@ -81,7 +89,8 @@ public sealed class OtherBooks : IDisposable
         );
 
     /// <summary>Loads the file. The last record of each log wins; a torn final record is discarded.</summary>
-    private void Read(FileStream file)
+    /// <returns>The length to keep; 0 if most records are superseded, so that the newest are written again.</returns>
+    private long Read(FileStream file)
     {
         byte[] all = new byte[file.Length];
         file.ReadExactly(all);
@@ -92,17 +101,7 @@ public sealed class OtherBooks : IDisposable
             _newest[Convert.ToHexString(head.Book.Span)] = head;
         }
 
-        file.SetLength(lines * (long)LineBytes);
-        if (lines > 2 * _newest.Count)
-        {
-            file.SetLength(0);
-            foreach (var head in _newest.Values)
-            {
-                Write(head);
-            }
-        }
-
-        file.Seek(0, SeekOrigin.End);
+        return lines > 2 * _newest.Count ? 0 : lines * (long)LineBytes;
     }
 
     private void Write(BookHead head)
@@ -119,7 +118,7 @@ public sealed class OtherBooks : IDisposable
         head.Signature.Span.CopyTo(line.AsSpan(LineBytes - BookHead.SignatureBytes));
         try
         {
-            _file.Write(line);
+            _file.Append(line, durable: false);
         }
         catch (Exception e) when (RecordException.IsDenial(e))
         {

@@ -11,14 +11,12 @@ internal sealed class RecordChain : IDisposable
     private readonly string _folder;
     private readonly TimeProvider _clock;
     private readonly int _maxBytes;
-    private FileStream _file;
-    private long _length;
-    private bool _untidy;
+    private AppendedFile _file;
     private ChainLink _last;
 
-    private RecordChain(string folder, TimeProvider clock, int maxBytes, FileStream file, ChainLink last)
+    private RecordChain(string folder, TimeProvider clock, int maxBytes, AppendedFile file, ChainLink last)
     {
-        (_folder, _clock, _maxBytes, _file, _length, _last) = (folder, clock, maxBytes, file, file.Length, last);
+        (_folder, _clock, _maxBytes, _file, _last) = (folder, clock, maxBytes, file, last);
     }
 
     /// <summary>Bytes of a last line that was not whole.</summary>
@@ -63,25 +61,17 @@ internal sealed class RecordChain : IDisposable
     {
         try
         {
-            Tidy();
             var (bytes, last) = Compose(notes);
-            if (_length > 0 && _length + bytes.Length > _maxBytes)
+            if (_file.Length > 0 && _file.Length + bytes.Length > _maxBytes)
             {
                 Rotate();
             }
 
-            _untidy = true;
-            _file.Write(bytes);
-            if (durable)
-            {
-                _file.Flush(flushToDisk: true);
-            }
-
-            (_untidy, _length, _last) = (false, _length + bytes.Length, last);
+            _file.Append(bytes, durable);
+            _last = last;
         }
         catch (Exception e) when (RecordException.IsDenial(e))
         {
-            TryTidy();
             throw RecordException.Of(_folder, e);
         }
     }
@@ -92,11 +82,9 @@ internal sealed class RecordChain : IDisposable
     private static RecordChain Continue(
         string folder, TimeProvider clock, int maxBytes, string path, RecordLine? last, (long Whole, int Torn) tail)
     {
-        var file = new FileStream(path, OwnerFolder.Private(FileMode.OpenOrCreate, FileShare.Read));
+        var file = AppendedFile.Open(path, _ => tail.Whole, OwnerFolder.PrivateMode);
         try
         {
-            file.SetLength(tail.Whole);
-            file.Position = tail.Whole;
             DurableFile.SyncDirectory(folder);
             return new RecordChain(folder, clock, maxBytes, file, last?.Link ?? default) { Torn = tail.Torn };
         }
@@ -132,34 +120,11 @@ internal sealed class RecordChain : IDisposable
         return (lines.ToArray(), last);
     }
 
-    /// <summary>Takes back what a write that failed has left behind.</summary>
-    private void Tidy()
-    {
-        if (_untidy)
-        {
-            _file.SetLength(_length);
-            _file.Position = _length;
-            _untidy = false;
-        }
-    }
-
-    private void TryTidy()
-    {
-        try
-        {
-            Tidy();
-        }
-        catch (Exception e) when (RecordException.IsDenial(e))
-        {
-            // The next append tries again.
-        }
-    }
-
     private void Rotate()
     {
         // What is in the old file and not yet on the disk must be there before anything that follows it.
-        _file.Flush(flushToDisk: true);
-        var next = new FileStream(RecordFiles.After(_folder, _file.Name), OwnerFolder.Private(FileMode.Create, FileShare.Read));
+        _file.Flush();
+        var next = AppendedFile.Open(RecordFiles.After(_folder, _file.Path), _ => 0, OwnerFolder.PrivateMode);
         try
         {
             // A file whose name is lost in a crash takes with it what was durable in it.
@@ -172,6 +137,6 @@ internal sealed class RecordChain : IDisposable
         }
 
         _file.Dispose();
-        (_file, _length) = (next, 0);
+        _file = next;
     }
 }

@@ -1,6 +1,7 @@
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Sharing;
+using DemoFl.Storage;
 using DemoFl.Wire;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -55,11 +56,12 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
         {
             // Whatever went wrong is this round's loss, not the node's.
             // The owner hears first, because the server may end the run as soon as it is told.
-            bool isForOwner = e is RecordException || (isAnswer && HasOwnDetails(e));
-            var failure = NodeCodes.AnswerFailed.Of($"{what} of round {order.Round} failed: {NodeCodes.DetailOf(e)}").Within(name);
+            bool isForOwner = e is RecordException || MemoryLimit.Caused(e) || (isAnswer && HasOwnDetails(e));
+            string detail = MemoryLimit.Caused(e) ? MemoryLimit.Exhausted : NodeCodes.DetailOf(e);
+            var failure = NodeCodes.AnswerFailed.Of($"{what} of round {order.Round} failed: {detail}").Within(name);
             if (!isForOwner || !RoundDiagnostics.TryShow(failure))
             {
-                Log.WorkFailed(logger, name, what, order.Round, e is RpcException rpc ? rpc.Status.Detail : e.Message);
+                Log.WorkFailed(logger, name, what, order.Round, e is RpcException rpc ? rpc.Status.Detail : detail);
             }
 
             await post(failed(order.Round, Outward(what, e, isPrivate: order.Noise is not null)));
@@ -81,8 +83,10 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
         RecordException => new(DeclineCause.Unrecorded, $"{what} failed: {DropReasons.Unrecorded}"),
         WireFormatException => new(DeclineCause.Failed, $"{what} failed: {e.Message}"),
         TrainerException { Told: DeclineCause.TooSlow or DeclineCause.TrainerUnreachable } trainer => DropReasons.Of(trainer.Told),
+        _ when SharedLogs.IsLoss(e) => new(DeclineCause.Refused, DropReasons.LogLost),
         _ when Datasets.ReasonOf(e, isPrivate) is { } reason => new(DeclineCause.Refused, reason),
         _ when isPrivate => new(DeclineCause.Failed, DropReasons.Withheld),
+        _ when MemoryLimit.Caused(e) => new(DeclineCause.Failed, $"{what} failed: {DropReasons.OutOfMemory}"),
         TrainerException trainer => DropReasons.Of(trainer.Told),
         NonFiniteUpdateException or TrainingDivergedException => DropReasons.Of(DeclineCause.NotFinite),
         _ => new(DeclineCause.Failed, $"{what} {DropReasons.Unexpected}"),

@@ -1,6 +1,7 @@
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
+using DemoFl.Storage;
 
 namespace DemoFl.Node.Standby;
 
@@ -49,7 +50,8 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         }
         catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))
         {
-            throw Holdup.Unreadable.ToException(node.Name, e.Message.TrimEnd('.'));
+            var holdup = SharedLogs.IsLoss(e) ? Holdup.Unreadable with { Told = DropReasons.LogLost } : Holdup.Unreadable;
+            throw holdup.ToException(node.Name, e.Message.TrimEnd('.'));
         }
     }
 

@@ -56,9 +56,11 @@ internal sealed record DisclosureLogFile(
     }
 
     /// <exception cref="InvalidDataException">The file is corrupt, truncated or not a disclosure log.</exception>
-    public static DisclosureLogFile Read(string path)
+    public static DisclosureLogFile Read(string path) => Parse(File.ReadAllBytes(path), path);
+
+    /// <inheritdoc cref="Read"/>
+    public static DisclosureLogFile Parse(byte[] file, string path)
     {
-        byte[] file = File.ReadAllBytes(path);
         int length = file.Length - SHA256.HashSizeInBytes;
         bool hasSpending = file.AsSpan().StartsWith(HeadOfSpending);
         if (

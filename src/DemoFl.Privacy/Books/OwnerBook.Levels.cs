@@ -44,7 +44,7 @@ public sealed partial class OwnerBook
     internal static string WeightsPathOf(string book) => $"{book}.weights";
 
     private string[] ReadWeights() =>
-        _transient is null && File.Exists(WeightsPathOf(_path)) ? File.ReadAllLines(WeightsPathOf(_path)) : [];
+        _transient is null ? Encoding.UTF8.GetString(SharedLogs.ReadLines(WeightsPathOf(_path))).Split('\n')[..^1] : [];
 
     /// <summary>Adds a line unless it is there; false if others were added since the caller read this many.</summary>
     internal bool TryEnterWeights(string line, int known)
@@ -55,6 +55,7 @@ public sealed partial class OwnerBook
         {
             byte[] text = Encoding.UTF8.GetBytes(string.Concat(lines.Append(line).Select(entry => $"{entry}\n")));
             DurableFile.Write(WeightsPathOf(_path), file => file.Write(text), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            SharedLogs.Remember(WeightsPathOf(_path), text);
         }
 
         return lines.Length == known;

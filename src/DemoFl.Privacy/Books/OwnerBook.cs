@@ -7,7 +7,8 @@ namespace DemoFl.Privacy;
 
 /// <summary>
 /// A dataset's disclosure log and privacy budget, in one file next to it that all runs and node names share. It prevents differencing
-/// attacks, in which two aggregates are subtracted. Deleting the file resets all protection. Safe across threads and processes.
+/// attacks, in which two aggregates are subtracted. Deleting the file while no node runs resets all protection. Safe across threads and
+/// processes.
 /// </summary>
 public sealed partial class OwnerBook
 {
@@ -43,7 +44,7 @@ public sealed partial class OwnerBook
 
     private static string Outdated =>
         "its disclosure log is a stale copy, as after a restored backup: other nodes have seen answers that it lacks; its owner must put "
-        + "the newest copy back (without one, remove the file, which allows all that was refused)";
+        + "the newest copy back (without one, stop the node and remove the file, which allows all that was refused)";
 
     /// <summary>The salt of <see cref="ColumnVersion"/>s.</summary>
     public ulong Salt => BitConverter.ToUInt64(Key);
@@ -55,13 +56,17 @@ public sealed partial class OwnerBook
     public static OwnerBook Open(string path)
     {
         using var fileLock = AcquireLock(path);
-        if (!File.Exists(path))
+        if (IsNew(path))
         {
             Write(path, DisclosureLogFile.Create());
         }
 
-        return new OwnerBook(path, DisclosureLogFile.Read(path).Key);
+        return new OwnerBook(path, Read(path).Key);
     }
+
+    /// <summary>Whether there is no log yet.</summary>
+    /// <exception cref="InvalidDataException">There was one, and it has lost entries while a node used it.</exception>
+    internal static bool IsNew(string path) => SharedLogs.Read(path, Continues) is [] && !File.Exists(path);
 
     /// <summary>Returns the reason why earlier disclosures forbid these answers, or null. Records nothing.</summary>
     /// <inheritdoc cref="Open" path="/exception"/>
@@ -188,7 +193,7 @@ public sealed partial class OwnerBook
 
     private string? RefusalOf(ExactAnswers answers, DisclosureLogFile pages) => RefusalOf(answers, pages.Answers);
 
-    private DisclosureLogFile Load() => _transient ?? DisclosureLogFile.Read(_path);
+    private DisclosureLogFile Load() => _transient ?? Read(_path);
 
     private FileStream? Lock() => _transient is null ? AcquireLock(_path) : null;
 
@@ -200,8 +205,45 @@ public sealed partial class OwnerBook
         }
     }
 
-    private static void Write(string path, DisclosureLogFile pages) =>
-        DurableFile.Write(path, pages.Write, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+    private static DisclosureLogFile Read(string path) => DisclosureLogFile.Parse(SharedLogs.Read(path, Continues), path);
+
+    private static void Write(string path, DisclosureLogFile pages)
+    {
+        using var content = new MemoryStream();
+        pages.Write(content);
+        byte[] bytes = content.ToArray();
+        DurableFile.Write(path, file => file.Write(bytes), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        SharedLogs.Remember(path, bytes);
+    }
+
+    /// <summary>A stale copy may have diverged from the newest one, which its owner is asked to put back.</summary>
+    private static bool Continues(byte[] later, byte[] earlier)
+    {
+        if (TryParse(earlier) is not { } before || before is { Marks: [], Inherited: [] })
+        {
+            return true;
+        }
+
+        if (TryParse(later) is not { } now || !now.HasKeyOf(before))
+        {
+            return false;
+        }
+
+        bool hasInherited = before.Inherited.All(known => now.Inherited.Any(kept => kept.Id == known.Id && kept.Entries >= known.Entries));
+        return before.IsOutdated || (hasInherited && now.Marks.AsSpan().StartsWith(before.Marks.AsSpan()));
+    }
+
+    private static DisclosureLogFile? TryParse(byte[] content)
+    {
+        try
+        {
+            return DisclosureLogFile.Parse(content, path: "");
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Takes the exclusive file lock, since nodes with different names may share a dataset.</summary>
     internal static FileStream AcquireLock(string path)

@@ -11,10 +11,12 @@ internal static class JsonLines
     /// <param name="path">The file, which need not exist.</param>
     /// <param name="type">The type of a line.</param>
     /// <param name="length">The bytes of all complete lines.</param>
-    /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static List<T> Read<T>(string path, JsonTypeInfo<T> type, out int length)
+    /// <exception cref="InvalidDataException">The file is damaged, or has lost entries while a node used it.</exception>
+    public static List<T> Read<T>(string path, JsonTypeInfo<T> type, out int length) =>
+        Parse(SharedLogs.ReadLines(path), path, type, out length);
+
+    private static List<T> Parse<T>(byte[] bytes, string path, JsonTypeInfo<T> type, out int length)
     {
-        byte[] bytes = File.Exists(path) ? File.ReadAllBytes(path) : [];
         List<T> entries = [];
         length = 0;
         try
@@ -27,6 +29,8 @@ internal static class JsonLines
         }
         catch (JsonException e)
         {
+            // A repaired file need not begin with the damaged line.
+            SharedLogs.Remember(path, bytes[..length]);
             throw Damaged(path, entries.Count + 1, e);
         }
 
@@ -38,7 +42,7 @@ internal static class JsonLines
     public static T? ReadWhole<T>(string path, JsonTypeInfo<T> type)
         where T : class =>
         !File.Exists(path) ? null
-        : Read(path, type, out _) is [var only] ? only
+        : Parse(File.ReadAllBytes(path), path, type, out _) is [var only] ? only
         : throw Damaged(path, line: 1, cause: null);
 
     /// <summary>Atomically replaces a file by one line. A shared file needs no lock.</summary>
@@ -70,11 +74,13 @@ internal static class JsonLines
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
+        byte[] earlier = SharedLogs.ReadLines(path);
         using var file = new FileStream(path, options);
         file.SetLength(length);
         file.Position = length;
         file.Write([.. json, (byte)'\n']);
         file.Flush(flushToDisk: true);
+        SharedLogs.Remember(path, [.. earlier, .. json, (byte)'\n']);
     }
 
     private static InvalidDataException Damaged(string path, int line, Exception? cause) =>

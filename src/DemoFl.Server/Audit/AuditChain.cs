@@ -12,14 +12,20 @@ internal sealed class AuditChain(AuditFile file) : IDisposable
 
     private ChainLink? _last;
 
+    /// <summary>Finds the chain's last line, and watches the file from then on.</summary>
+    /// <inheritdoc cref="AuditFile.Append" path="/exception"/>
+    public ChainLink Open()
+    {
+        file.Watch();
+        _last ??= Last(file.Path) ?? Last(file.Previous) ?? default;
+        return _last.Value;
+    }
+
     /// <inheritdoc cref="AuditFile.Append"/>
     public void Append(ReadOnlySpan<byte> entry)
     {
-        var before = _last ?? Last(file.Path) ?? Last(file.Previous) ?? default;
+        var before = Open();
         byte[] line = AuditLine.Linked(entry, before);
-
-        // What a write that fails leaves behind says where the next one stands.
-        _last = null;
         file.Append(line);
         _last = before.Then(line.AsSpan(0, line.Length - 1));
     }

@@ -14,7 +14,7 @@ internal sealed class AuditFile(string path, long maxBytes) : IDisposable
     /// <summary>Its name in a run folder.</summary>
     public const string Name = "audit.jsonl";
 
-    private FileStream? _stream;
+    private AppendedFile? _stream;
 
     public string Path => path;
 
@@ -23,8 +23,12 @@ internal sealed class AuditFile(string path, long maxBytes) : IDisposable
 
     public static string PreviousOf(string path) => System.IO.Path.Combine(System.IO.Path.GetDirectoryName(path)!, "audit.1.jsonl");
 
+    /// <summary>Opens an existing file, so that its loss is noticed before the first line.</summary>
+    /// <inheritdoc cref="Append" path="/exception"/>
+    public void Watch() => _stream ??= File.Exists(path) ? Open() : null;
+
     /// <summary>Adds a line and hands it to the operating system.</summary>
-    /// <exception cref="IOException">It could not be written; nothing of it is taken back.</exception>
+    /// <exception cref="IOException">It could not be written.</exception>
     /// <exception cref="UnauthorizedAccessException">The folder or the file may not be written.</exception>
     public void Append(ReadOnlySpan<byte> line)
     {
@@ -37,16 +41,7 @@ internal sealed class AuditFile(string path, long maxBytes) : IDisposable
             stream = _stream = Open();
         }
 
-        try
-        {
-            stream.Write(line);
-        }
-        catch (IOException)
-        {
-            // Perhaps half a line is there: opening the file again ends it.
-            Dispose();
-            throw;
-        }
+        stream.Append(line, durable: false);
     }
 
     public void Dispose()
@@ -56,27 +51,17 @@ internal sealed class AuditFile(string path, long maxBytes) : IDisposable
     }
 
     /// <summary>A process that was killed in the middle of a line leaves half of one; the next begins on its own.</summary>
-    private FileStream Open()
+    private AppendedFile Open() => AppendedFile.Open(path, stream =>
     {
-        var stream = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete, bufferSize: 0);
-        try
+        if (stream.Length > 0)
         {
-            if (stream.Length > 0)
+            stream.Seek(-1, SeekOrigin.End);
+            if (stream.ReadByte() != '\n')
             {
-                stream.Seek(-1, SeekOrigin.End);
-                if (stream.ReadByte() != '\n')
-                {
-                    stream.Write("\n"u8);
-                }
+                stream.Write("\n"u8);
             }
         }
-        catch
-        {
-            // A full disk fails here at every line, and each would leave a handle.
-            stream.Dispose();
-            throw;
-        }
 
-        return stream;
-    }
+        return stream.Length;
+    });
 }

@@ -34,6 +34,14 @@ internal sealed class AuditLog : IDisposable
     {
         (_file, _clock, _logger, _started) = (new AuditChain(file), clock, logger, clock.GetTimestamp());
         _summaries = clock.CreateTimer(static log => ((AuditLog)log!).Summarise(), this, SummaryPeriod, SummaryPeriod);
+        try
+        {
+            _file.Open();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The first line tries again, and reports the failure.
+        }
     }
 
     /// <summary>Records what happened, at the time of the call.</summary>
@@ -123,6 +131,8 @@ internal sealed class AuditLog : IDisposable
 
     private void Write(byte[] line)
     {
+        // A connection that is refused before its first request has no sink.
+        DiagnosticSink.Current ??= _sink;
         try
         {
             _file.Append(line);
@@ -136,8 +146,6 @@ internal sealed class AuditLog : IDisposable
         {
             if (_lost++ == 0)
             {
-                // A connection that is refused before its first request has no sink.
-                DiagnosticSink.Current ??= _sink;
                 string problem = $"The audit file cannot be written, and lines are lost until it can: {e.Message}";
                 _logger.ReportAgain(ServerCodes.AuditUnwritable.Of(problem));
             }

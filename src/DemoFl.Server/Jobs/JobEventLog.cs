@@ -3,6 +3,7 @@ using System.Text.Json;
 using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Storage;
 
 namespace DemoFl.Relay.Jobs;
 
@@ -14,22 +15,25 @@ internal sealed class JobEventLog : IDisposable
     public JobEventLog(string folder)
     {
         _folder = folder;
-        var file = new FileStream(Path.Combine(folder, JobFolder.Events), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read);
-
-        // Drop a line that a crash has torn.
-        long end = file.Length;
-        while (end > 0 && file.Seek(end - 1, SeekOrigin.Begin) >= 0 && file.ReadByte() != '\n')
+        bool isTorn = false;
+        var file = AppendedFile.Open(Path.Combine(folder, JobFolder.Events), stream =>
         {
-            end--;
+            long end = AppendedFile.LengthOfLines(stream);
+            isTorn = end < stream.Length;
+            return end;
+        });
+        Writer = TextWriter.Synchronized(new ChecksumWriter(file));
+        try
+        {
+            if (isTorn)
+            {
+                Writer.WriteLine(WarningAt(file.Length));
+            }
         }
-
-        bool isTorn = end < file.Length;
-        file.SetLength(end);
-        file.Position = end;
-        Writer = TextWriter.Synchronized(new ChecksumWriter(new StreamWriter(file) { AutoFlush = true }));
-        if (isTorn)
+        catch
         {
-            Writer.WriteLine(WarningAt(end));
+            file.Dispose();
+            throw;
         }
     }
 
@@ -119,11 +123,11 @@ internal sealed class JobEventLog : IDisposable
     }
 
     /// <summary>Passes on whole lines, each with its checksum.</summary>
-    private sealed class ChecksumWriter(TextWriter file) : TextWriter
+    private sealed class ChecksumWriter(AppendedFile file) : TextWriter
     {
         private readonly StringBuilder _line = new();
 
-        public override Encoding Encoding => file.Encoding;
+        public override Encoding Encoding => Encoding.UTF8;
 
         public override void Write(char value)
         {
@@ -135,7 +139,7 @@ internal sealed class JobEventLog : IDisposable
 
             string line = _line.ToString().TrimEnd('\r');
             _line.Clear();
-            file.Write($"{(line.EndsWith('}') ? JsonChecksum.Add(line) : line)}\n");
+            file.Append(Encoding.GetBytes($"{(line.EndsWith('}') ? JsonChecksum.Add(line) : line)}\n"), durable: false);
         }
 
         protected override void Dispose(bool disposing)

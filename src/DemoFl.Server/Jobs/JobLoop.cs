@@ -62,6 +62,7 @@ internal sealed class JobLoop(
         finally
         {
             listener.Current.Waits.Clear();
+            store.EventLogs.CloseAll();
             await ended.CancelAsync();
             await housekeeping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -129,7 +130,7 @@ internal sealed class JobLoop(
             job = await runner.LoadAsync(entry, stop);
             job = job with { Submission = new(entry.Number, entry.Name, entry.Author) { GivenKeys = givenKeys } };
             _disk.Expect(job);
-            using var events = new JobEventLog(store.FolderOf(entry.Number));
+            var events = store.EventLogs.In(store.FolderOf(entry.Number));
             if (!_suspended.TryGetValue(TurnsOf(entry), out int nodes))
             {
                 if (entry.ResumedUnixMs > 0)

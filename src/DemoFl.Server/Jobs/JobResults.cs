@@ -18,6 +18,7 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
     public JobEntry Conclude(JobEntry job)
     {
         string folder = Directory.CreateDirectory(store.FolderOf(job.Number)).FullName;
+        store.EventLogs.Close(store.FolderOf(job.Number));
         string? checkpoint = JobFolder.DiscardsSums(job) ? null : JobFolder.LastCheckpoint(folder, job.RoundsCommitted);
         new ReportDisk(Path.Combine(folder, RunReport.FileName), TimeProvider.System).Repair();
 

@@ -134,6 +134,8 @@ internal sealed partial class JobStore
     /// <summary>A job's run folder.</summary>
     public string FolderOf(uint number) => Path.Combine(_folder, $"{number:0000}");
 
+    public OpenEventLogs EventLogs { get; } = new();
+
     /// <summary>Path of a job's event log, one event per line. The file is created when the job starts.</summary>
     public string EventsOf(uint number) => Path.Combine(FolderOf(number), JobFolder.Events);
 

@@ -92,7 +92,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
                 _refusals[NameOf(refused.Node)] = Refused(refused.Reason);
                 break;
             case CoordinatorEvent.Dropped { Cause: OutCause.Late } late:
-                _refusals[late.Name] = DropReasons.TooSlow;
+                _refusals[late.Name] = late.Explanation ?? DropReasons.TooSlow;
                 break;
             case CoordinatorEvent.TurnedAway rejected:
                 _refusals[rejected.Name] = $"rejected: {rejected.Reason}";

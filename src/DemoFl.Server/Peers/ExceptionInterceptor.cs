@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Relay.Audit;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
@@ -68,7 +69,10 @@ internal sealed class ExceptionInterceptor(ServerSettings settings, ILogger<Exce
 
             // Without this, the audit log would attribute the status to the caller.
             CallOrigin.Of(context).Explain(AuditKind.MessageRefused, "the server failed at this call");
-            throw new RpcException(new Status(StatusCode.Internal, "The server failed at this call; its log says why."));
+            string reason = MemoryLimit.Caused(e)
+                ? "The server ran out of memory; its operator must raise its limit."
+                : "The server failed at this call; its log says why.";
+            throw new RpcException(new Status(StatusCode.Internal, reason));
         }
     }
 

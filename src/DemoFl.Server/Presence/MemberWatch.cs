@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
@@ -20,6 +21,9 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
 
     /// <summary>A roster changes without a signal.</summary>
     private static readonly TimeSpan RosterInterval = TimeSpan.FromSeconds(2);
+
+    /// <summary>The sites that were seen to await approval, and have been in no round since. An approval ends the hold itself.</summary>
+    private readonly ConcurrentDictionary<string, bool> _awaitedApproval = new();
 
     public SiteObstacles? Obstacles { get; init; }
 
@@ -45,7 +49,19 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
 
     private bool TakesLatecomers => job.Definition is { Task.HasModel: true, TakesLatecomers: true };
 
-    private Dictionary<string, JobHold> Holds => presence.HoldsOf(job.Submission.Number).DistinctBy(hold => hold.Name).ToDictionary();
+    private Dictionary<string, JobHold> Holds
+    {
+        get
+        {
+            var holds = presence.HoldsOf(job.Submission.Number).DistinctBy(hold => hold.Name).ToDictionary();
+            foreach (var (name, _) in holds.Where(hold => hold.Value.Kind == HoldKind.Approval))
+            {
+                _awaitedApproval[name] = true;
+            }
+
+            return holds;
+        }
+    }
 
     private IEnumerable<string> Members
     {
@@ -92,6 +108,7 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
         var (holds, named) = (Holds, job.Description.Sites);
         var online = presence.Online.Select(node => node.Name).Concat(contacts.Values).ToHashSet();
         var absent = Members.Union(online).Union(named).Except(asked).Order(StringComparer.Ordinal);
+        Array.ForEach(asked, name => _awaitedApproval.TryRemove(name, out _));
         return new Participation(asked, [.. absent.Select(Explained)]);
 
         AbsentMember Explained(string name)
@@ -110,6 +127,7 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
             {
                 { } hold => SiteObstacles.Words(hold),
                 null when Obstacles?.Of(name) is { } obstacle => obstacle,
+                null when _awaitedApproval.ContainsKey(name) => "it still awaited its owner's approval when the job began",
                 null => online.Contains(name) ? "online, but did not join or answer in time" : "offline",
             };
             return new AbsentMember(name, reason.TrimEnd('.'), IsIntended: false);

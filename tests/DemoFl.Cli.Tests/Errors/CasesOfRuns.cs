@@ -57,6 +57,9 @@ internal static class CasesOfRuns
             f => [.. ServerLine(f), "--listen", "192.0.2.7", "--insecure"],
         ["Plaintext on {address} would show sessions to the network. Give --tls-cert and --tls-key, or say --insecure."] =
             f => [.. ServerLine(f), "--listen", "0.0.0.0"],
+        ["--page-origin needs the owner's page. Add --page with a port."] = f => [.. NodeLine(f), "--page-origin", "https://a.example"],
+        ["--page-origin is not an HTTPS origin. Give https://HOST or https://HOST:PORT, without a path."] =
+            f => [.. NodeLine(f), "--page", "0", "--page-origin", "http://a.example"],
         ["TLS for the owner's page needs both --page and --page-tls-cert. Add the missing option."] =
             f => [.. NodeLine(f), "--page-tls-cert", f["page.crt"]],
         ["--page {address} is open to other machines, so it needs TLS. Add --page-tls-cert, or give only a port."] =

@@ -67,6 +67,21 @@ public sealed class ReportFileTests : FolderTests
     }
 
     [Fact]
+    public void Report_BehindTheJournal_SaysSoUntilItHasEveryRound()
+    {
+        using var folder = RunFolder.Create(Folder.Path, Some.Job(), Entries.Start, 0.5);
+        folder.Append(new V1.JournalRecord { RunSnapshot = new() { LastRound = 3, CommittedRounds = 3 } });
+        var file = New();
+        Commit(file, 1, 3);
+        file.End(succeeded: false, "stopped on request", folder);
+        Assert.Contains("lacks the metrics of 1 of 3", Assert.Single(Read().Notices), StringComparison.Ordinal);
+
+        Commit(file, 2, 3);
+        file.End(succeeded: true, "done", folder);
+        Assert.Empty(Read().Notices);
+    }
+
+    [Fact]
     public void Report_DroppedParty_KeepsItsRoundsThroughFailoverAndRestore()
     {
         using var other = new TemporaryFolder();

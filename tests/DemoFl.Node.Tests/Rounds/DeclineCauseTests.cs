@@ -21,6 +21,7 @@ public sealed class DeclineCauseTests
         (OfTrainer(DeclineCause.NoExamples), DeclineCause.NoExamples, DeclineCause.Failed),
         (OfTrainer(DeclineCause.NotFinite), DeclineCause.NotFinite, DeclineCause.Failed),
         (new Sharing.NonFiniteUpdateException(), DeclineCause.NotFinite, DeclineCause.Failed),
+        (new InsufficientMemoryException(), DeclineCause.Failed, DeclineCause.Failed),
         (new InvalidOperationException(), DeclineCause.Failed, DeclineCause.Failed),
     ];
 
@@ -41,6 +42,16 @@ public sealed class DeclineCauseTests
         Assert.All([.. declines, Decline.NoKeysYet, DropReasons.Of(DeclineCause.Unrecorded)], decline =>
             Assert.Equal(decline.Cause, Received(decline.Reason, V1.DropCause.Unspecified))
         );
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Reason_OutOfMemory_IsNamedUnlessUnderAnEpsilon(bool isPrivate)
+    {
+        string reason = BackgroundWork.Outward(Work, new AggregateException(new InsufficientMemoryException()), isPrivate).Reason;
+
+        Assert.Equal(!isPrivate, EarlierReasons.Read(reason).Reason.Contains("out of memory", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -110,6 +110,23 @@ public sealed class AuditLogTests : IDisposable
 
     private static AuditEvent Event(AuditKind kind) => new(kind, "ipv4:192.0.2.1:5", null, "connection", "because");
 
+    [UnixFact]
+    public void RecordAction_FileRemovedSinceTheStart_ContinuesTheWholeChain()
+    {
+        using (var earlier = Log())
+        {
+            earlier.RecordAction(new AuditedAction("ada", "submit", ""));
+        }
+
+        using var log = Log();
+        File.Delete(Path);
+        log.RecordAction(new AuditedAction("bob", "stop", ""));
+
+        var verdict = AuditTrail.Verify(System.IO.Path.GetDirectoryName(Path)!);
+        Assert.Null(verdict.Problem);
+        Assert.Equal(2, verdict.Lines);
+    }
+
     private AuditLog Log() => new(new AuditFile(Path, AuditFile.DefaultMaxBytes), _clock, NullLogger<AuditLog>.Instance);
 
     private sealed class ListLogger(List<string> printed) : ILogger<AuditLog>

@@ -68,6 +68,21 @@ public sealed class AbsentMemberTests : FolderTests
         Assert.True(Assert.Single(named.ParticipationOf([party]).NotAsked).IsIntended);
     }
 
+    [Fact]
+    public void Participation_ApprovalAfterTheJobBegan_IsNotCalledLate()
+    {
+        using var key = IdentityKey.Create();
+        var presence = new NodePresence();
+        var session = new Session(default, new("harbour", key.PublicKey, default), default, canLead: true);
+        var watch = new MemberWatch(TestServer.Settings(Folder["server"], key), Some.Job(), presence, new Dictionary<NodeId, string>());
+        presence.Report(session, new NodeReport { Holds = { new JobHold { Kind = HoldKind.Approval } } });
+        watch.ParticipationOf([]);
+
+        presence.Report(session, new NodeReport());
+
+        Assert.Contains("awaited its owner's approval", Assert.Single(watch.ParticipationOf([]).NotAsked).Reason, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(0, false)]
     [InlineData(3, true)]

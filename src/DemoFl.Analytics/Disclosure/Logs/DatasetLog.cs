@@ -62,7 +62,7 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
         }
 
         search.Predecessors.ForEach(earlier => Inherit(earlier, log));
-        if (!File.Exists(log))
+        if (!File.Exists(log) && OwnerBook.IsNew(log))
         {
             string lost = search.Vanished is [] ? "" : $" Datasets that are gone had {string.Join(", ", search.Vanished)}.";
             TellOnce(BeginsEmpty(path, log) + lost);

@@ -35,6 +35,20 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
             $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Beside)), 0, 8)}-{Path.GetFileName(Beside)}"
         );
 
+    /// <summary>Reads a log and the files beside it, so that a node notices their loss before its first job, too.</summary>
+    public static void Watch(string log)
+    {
+        try
+        {
+            _ = OwnerBook.IsNew(log);
+            Array.ForEach([.. Growing, OwnValidation.PathOf], pathOf => SharedLogs.ReadLines(pathOf(log)));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            // Only the jobs that need the log are refused.
+        }
+    }
+
     /// <summary>The copy that has all entries; null if there is no log yet. Writes nothing.</summary>
     /// <exception cref="InvalidDataException">A copy is corrupt, or each has entries that the other lacks.</exception>
     public string? Newest()

@@ -48,7 +48,8 @@ internal static class LogInheritance
     {
         if (File.Exists(from))
         {
-            string text = string.Concat(CompleteLines(to).Union(CompleteLines(from)).Select(line => $"{line}\n"));
+            string[] own = CompleteLines(to);
+            string text = string.Concat(own.Concat(CompleteLines(from).Except(own)).Select(line => $"{line}\n"));
             DurableFile.Write(to, file => file.Write(Encoding.UTF8.GetBytes(text)), Private);
         }
     }
@@ -60,7 +61,7 @@ internal static class LogInheritance
         foreach (string path in Directory.GetFiles(Path.GetDirectoryName(earlier)!))
         {
             string extension = Path.GetExtension(path);
-            if (path == earlier + extension && extension is not ("" or ".lock" or ".tmp") && !File.Exists(heir + extension))
+            if (path == earlier + extension && extension is not ("" or ".lock" or ".tmp" or ".last-seen") && !File.Exists(heir + extension))
             {
                 using var source = File.OpenRead(path);
                 DurableFile.Write(heir + extension, source.CopyTo, OperatingSystem.IsWindows() ? null : File.GetUnixFileMode(path));

@@ -1,6 +1,7 @@
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Reporting;
 
 namespace DemoFl.Jobs;
 
@@ -12,6 +13,8 @@ internal static class TrainingJob
     {
         var start = StartModel.Of(values);
         string text = start is null ? values.Identity : $"{values.Identity} start-sha256={start.Sha256}";
+
+        RequireMemory(start?.Layout.Length ?? 0, copies: 1);
 
         // The server knows only an external model's tensors.
         var job =
@@ -28,6 +31,18 @@ internal static class TrainingJob
     /// <summary>Changes the options of a job that averages updates. Other jobs have none.</summary>
     public static Job WithOptions(this Job job, Func<TrainingOptions, TrainingOptions> change) =>
         job.Rules.Options is { } options ? job with { Rules = job.Rules with { Options = change(options) } } : job;
+
+    /// <summary>A server holds the sum of the updates, and the initial weights of a built-in model.</summary>
+    private static void RequireMemory(int parameters, int copies)
+    {
+        var limit = MemoryLimit.OfProcess;
+        if (limit.Shortage(parameters, copies) is { } shortage)
+        {
+            throw new SettingsException(
+                $"The server has {shortage}. It may use {Bytes.Show(limit.Available)}; raise its limit, or train a smaller model."
+            );
+        }
+    }
 
     private static Job BuiltIn(JobValues values, string text, StartModel? start)
     {
@@ -47,6 +62,7 @@ internal static class TrainingJob
             };
         }
 
+        RequireMemory(model.Layout.Length, copies: 2);
         float[] first = start?.ArrangedFor(model) ?? model.Initialise(values.Seed);
         return new Job(text, model.Layout, first, rules, model, heldOut) { Table = table, PreparationLevel = values.NamedLevel() };
     }

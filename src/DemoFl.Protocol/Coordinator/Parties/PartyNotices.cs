@@ -66,7 +66,7 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
                 member.IsSgdOnly && rules.Options is { IsLbfgs: true }
                     ? $"{member.Name} is left out, because its custom trainer cannot take part in an exact fit. "
                         + "To include it, start a new job with on-party-lost: continue, which then trains by SGD"
-                    : $"{member.Name} is left out, because it was late for the job's roll call or did not answer it";
+                    : $"{member.Name} is left out, because the job's roll call has fixed the parties without it";
             Warn(TrainingCodes.PartyLeftOut.Of(member.Name, text), effects);
         }
 

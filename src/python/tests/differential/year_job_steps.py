@@ -1,5 +1,7 @@
 """Steps of the analysts. At most one job waits at a time, because the model does not know the schedule."""
 
+import json
+
 from year_checks import check, find_coordinator
 from year_federation import ADMINISTRATOR
 from year_metrics import by_kind
@@ -57,6 +59,21 @@ def download_results(federation, random):
         require((folder / "model.safetensors").exists(), f"job {number} has no model")
 
 
+def check_report(federation, number):
+    """The report of a stopped job has every committed round, or says that it does not."""
+    def stopped_job():
+        [job] = [job for job in federation.ask("job", "list") if job["number"] == number]
+        expect(f"job {number}", job["state"], "JOB_STATE_STOPPED")
+        return job
+
+    committed = eventually(stopped_job)["roundsCommitted"]
+    folder = federation.folder / "copies" / federation.unique("results")
+    federation.run("job", "download", number, "--out", folder, federation.profile())
+    report = json.loads((folder / "report.json").read_text())
+    rows, codes = len(report["rounds"]), [found["code"] for found in report["diagnostics"]]
+    require(("report-incomplete" in codes) == (rows < committed), f"the report has {rows} of {committed} rounds, and says {codes}")
+
+
 def operate(federation, operation):
     server = federation.processes[find_coordinator(federation)]
     expect(f"the answer to '{operation}'", server.fetch(f"/operate/{operation}", federation.token(ADMINISTRATOR), "POST")[0], 202)
@@ -90,3 +107,4 @@ def crash_during_training(federation, random):
     check(federation)
     federation.run("job", "stop", number, federation.profile())
     model.jobs[number].state = "stopped"
+    check_report(federation, number)

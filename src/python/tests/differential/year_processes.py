@@ -120,9 +120,13 @@ class Process:
     def events(self):
         return read_events(self._output)
 
+    @property
+    def errors(self):
+        return self._errors.read_text()
+
     def fetch(self, path, token=None, method="GET"):
         if self.code is not None:
-            raise Violation(f"{self.name} has exited with {self.code}: {self._errors.read_text()[-600:]}")
+            raise Violation(f"{self.name} has exited with {self.code}: {self.errors[-600:]}")
         return fetch(self.port, path, token, method)
 
     def json(self, path):

@@ -16,6 +16,7 @@ import traceback
 from pathlib import Path
 
 import year_job_steps  # noqa: F401
+import year_log_steps  # noqa: F401
 import year_member_steps  # noqa: F401
 import year_metrics
 import year_server_steps  # noqa: F401

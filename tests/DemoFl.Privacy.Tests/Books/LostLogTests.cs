@@ -1,0 +1,81 @@
+using DemoFl.Storage;
+
+namespace DemoFl.Privacy.Tests.Books;
+
+/// <summary>A disclosure log that changes under a running node. Each task stands for a process.</summary>
+public sealed class LostLogTests : FolderTests
+{
+    private string Book => Folder["patients.csv.book"];
+
+    [Theory]
+    [InlineData("removed")]
+    [InlineData("emptied")]
+    [InlineData("earlier")]
+    [InlineData("foreign")]
+    public async Task Spend_AfterTheLogHasLostEntries_IsRefusedUntilTheyAreBack(string fault)
+    {
+        await AsNode(() =>
+        {
+            Spend();
+            File.Copy(Book, Folder["earlier"]);
+            OwnerBook.Open(Folder["foreign"]);
+            Folder.Write("emptied", "");
+            Spend();
+            File.Delete(Book);
+            if (fault != "removed")
+            {
+                File.Copy(Folder[fault], Book);
+            }
+
+            AssertLost(Spend);
+        });
+
+        await AsNode(() =>
+        {
+            AssertLost(Spend);
+            File.Copy(SharedLogs.SavedCopyOf(Book), Book, overwrite: true);
+            Spend();
+        });
+
+        Assert.Equal(3, OwnerBook.Open(Book).Loss().EpsilonAt(1e-6), 0.01);
+        Assert.False(File.Exists(SharedLogs.SavedCopyOf(Book)));
+    }
+
+    [Fact]
+    public Task Spend_AfterAnotherNodesSpending_Continues()
+    {
+        var other = ExecutionContext.Capture()!;
+        return AsNode(() =>
+        {
+            Spend();
+            ExecutionContext.Run(other, _ => Spend(), null);
+            Spend();
+
+            Assert.Equal(3, OwnerBook.Open(Book).Loss().EpsilonAt(1e-6), 0.01);
+        });
+    }
+
+    [Fact]
+    public Task FilesBesideTheLog_AfterLosingTheirLastLine_AreRefused() =>
+        AsNode(() =>
+        {
+            new AskedQuestion("run", "ana", "first", "{}").AppendTo(Book);
+            OwnerBook.Open(Book).TryEnterWeights("first", known: 0);
+            File.WriteAllText(AskedQuestion.PathOf(Book), "");
+            File.Delete(OwnerBook.WeightsPathOf(Book));
+
+            AssertLost(() => AskedQuestion.Read(Book));
+            AssertLost(() => OwnerBook.Open(Book).TryEnterWeights("second", known: 0));
+        });
+
+    private static Task AsNode(Action work) =>
+        Task.Run(() =>
+        {
+            SharedLogs.Watch();
+            work();
+        });
+
+    private static void AssertLost(Action use) => Assert.True(SharedLogs.IsLoss(Assert.Throws<InvalidDataException>(use)));
+
+    private void Spend() => OwnerBook.Open(Book).Spend(PrivacySpending.Pure(1), PrivacyBudget.Usual);
+}
