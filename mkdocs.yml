@@ -102,6 +102,7 @@ nav:
       - develop/operation.md
       - develop/compatibility.md
       - develop/formats.md
+      - develop/records.md
       - develop/trainers.md
       - develop/extending.md
       - develop/testing.md
