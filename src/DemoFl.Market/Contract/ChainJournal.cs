@@ -10,6 +10,9 @@ internal sealed class ChainJournal : IDisposable
 {
     private readonly AppendedFile _file;
 
+    /// <summary>Events that the chain has executed, and whose append has failed. Later events depend on them.</summary>
+    private string _unwritten = "";
+
     private ChainJournal(AppendedFile file) => _file = file;
 
     /// <summary>Opens or creates the journal and returns its events.</summary>
@@ -34,7 +37,12 @@ internal sealed class ChainJournal : IDisposable
     }
 
     /// <summary>Appends an event and flushes it to disk.</summary>
-    public void Append(ChainEvent happened) => _file.Append(Encoding.ASCII.GetBytes($"{happened}\n"), durable: true);
+    public void Append(ChainEvent happened)
+    {
+        _unwritten += $"{happened}\n";
+        _file.Append(Encoding.ASCII.GetBytes(_unwritten), durable: true);
+        _unwritten = "";
+    }
 
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();

@@ -122,15 +122,21 @@ internal sealed class JobEventLog : IDisposable
         }
     }
 
-    /// <summary>Passes on whole lines, each with its checksum.</summary>
+    /// <summary>Passes on whole lines, each with its checksum, until the job has ended here or at another server.</summary>
     private sealed class ChecksumWriter(AppendedFile file) : TextWriter
     {
         private readonly StringBuilder _line = new();
+        private bool _isClosed;
 
         public override Encoding Encoding => Encoding.UTF8;
 
         public override void Write(char value)
         {
+            if (_isClosed)
+            {
+                return;
+            }
+
             if (value != '\n')
             {
                 _line.Append(value);
@@ -144,6 +150,7 @@ internal sealed class JobEventLog : IDisposable
 
         protected override void Dispose(bool disposing)
         {
+            _isClosed = true;
             file.Dispose();
             base.Dispose(disposing);
         }

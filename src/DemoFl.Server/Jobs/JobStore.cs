@@ -160,6 +160,12 @@ internal sealed partial class JobStore
                 DurableFile.SyncDirectory(_folder);
             }
 
+            if (IsOver(job))
+            {
+                // A deposed coordinator may still have its own event log open, and would restore it over the result.
+                EventLogs.Close(folder);
+            }
+
             foreach (var file in Listed(job).Except(Listed(Find(job.Number))))
             {
                 string path = Path.Combine(folder, file.Name);

@@ -42,7 +42,14 @@ internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store,
 
     private async Task<JobOutcome> RunAsync(string path, Job job, IRunObserver observer, CancellationToken stop)
     {
-        var settings = server with { Folder = path, Resume = File.Exists(Path.Combine(path, RunFiles.Journal)) };
+        string journal = Path.Combine(path, RunFiles.Journal);
+        var settings = server with { Folder = path, Resume = File.Exists(journal) };
+        if (!settings.Resume && (store.Find(job.Submission.Number)?.RoundsCommitted > 0 || JournalMark.Peek(journal)?.Length > 0))
+        {
+            // A new run would lose the committed rounds, and spend a privacy budget again.
+            throw new JobRefusedException("the job's journal was removed since its last turn; put it back and resume the job, or retry it");
+        }
+
         var (folder, progress) = Server.OpenFolder(settings, job);
         using (folder)
         {

@@ -35,7 +35,7 @@ internal static class CasesOfNodes
             f => ["approve", "1", "--deny", "--note", "a\nb", "--state", f.Path],
         ["There is no request {id} in {folder}. Pass the node's --state or --keys without --name, or name the --table."] =
             f => ["approve", "1", "--state", f.Path],
-        ["The disclosure logs {file} and {file} each have entries that the other lacks. Remove one, and lower max-epsilon by its spending."] =
+        ["The disclosure logs {file} and {file} each have entries that the other lacks. Stop the node, remove one, and lower max-epsilon by its spending."] =
             f => ["privacy", "book", WithTwoLogs(f), "--state", f.Path],
         ["--index {n} with --count {n} is out of range: --parts is {n}."] =
             f => [.. NodeLine(f), "--index", "1"],

@@ -64,7 +64,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
             : Continues(beside, inState) && questions <= 0 ? Beside
             : throw new InvalidDataException(
                 $"The disclosure logs {Beside} and {InState} each have entries that the other lacks. "
-                    + "Remove one, and lower max-epsilon by its spending."
+                    + "Stop the node, remove one, and lower max-epsilon by its spending."
             );
     }
 
