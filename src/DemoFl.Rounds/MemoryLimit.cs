@@ -30,7 +30,7 @@ internal sealed record MemoryLimit(long Available)
         long least = (copies * model) + (LargeVectors.IsLarge(parameters) ? LeastOverhead : 0);
         double advised = (((copies + 1) * model) + AdvisedOverhead) / HeapShareOfContainer;
         return least > Available
-            ? $"too little memory for a model of {Bytes.Show(model)}, which needs a limit of about {Bytes.Show(advised)}"
+            ? $"too little memory for a model of {Bytes.Show(model)}, which needs a limit of about {Bytes.Show(advised)} or more"
             : null;
     }
 }

@@ -59,7 +59,7 @@ internal sealed class SharedLogs
         }
     }
 
-    /// <summary>Sets the content that a log must continue, as after a write under its lock.</summary>
+    /// <summary>Notes the content of a log that the caller has written under its lock.</summary>
     public static void Remember(string path, byte[] content)
     {
         if (OfFlow.Value is { } logs)
@@ -73,7 +73,17 @@ internal sealed class SharedLogs
 
     private static ReadOnlySpan<byte> CompleteLines(byte[] content) => content.AsSpan(0, content.AsSpan().LastIndexOf((byte)'\n') + 1);
 
-    private static byte[] ContentOf(string path) => File.Exists(path) ? File.ReadAllBytes(path) : [];
+    private static byte[] ContentOf(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return [];
+        }
+
+        // On Windows, a reader that does not share the file fails its writers.
+        using var file = new BinaryReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        return file.ReadBytes(checked((int)file.BaseStream.Length));
+    }
 
     private static InvalidDataException Loss(string path)
     {

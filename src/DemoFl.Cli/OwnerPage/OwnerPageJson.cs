@@ -94,7 +94,8 @@ internal sealed record RequestView(
         request switch
         {
             { Kind: RequestKind.Plan } => StudyPlan.Find(request.Terms)?.Questions.Select(PlanWords.Of) ?? [],
-            { Kind: RequestKind.Question or RequestKind.Cohort or RequestKind.Filter } => [request.Title],
+            { Kind: RequestKind.Cohort } => request.Terms.Split('\n', StringSplitOptions.RemoveEmptyEntries),
+            { Kind: RequestKind.Question or RequestKind.Filter } => [request.Title],
             { Job: { } job } => [string.Join(", ", job.Settings.Prepend(job.Task))],
             _ => [],
         };

@@ -65,8 +65,8 @@ internal static class PageOptions
     /// <summary>The origin as a browser sends it, with an international host name in Punycode.</summary>
     private static Uri OriginOf(string text)
     {
-        bool isOrigin = Uri.TryCreate(text, UriKind.Absolute, out var origin) && origin is { PathAndQuery: "/", UserInfo: "", Fragment: "" };
-        if (!isOrigin || origin is not ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true }))
+        bool isBare = Uri.TryCreate(text, UriKind.Absolute, out var origin) && origin is { PathAndQuery: "/", UserInfo: "", Fragment: "" };
+        if (!isBare || origin is not ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true }))
         {
             throw new CliException("--page-origin is not an HTTPS origin. Give https://HOST or https://HOST:PORT, without a path.");
         }

@@ -91,7 +91,8 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
     private string ReasonIn(string body)
     {
         string secret = $"{address.UserInfo}/{address.PathAndQuery}";
-        string[] parts = $"{secret}/{Uri.UnescapeDataString(secret)}".Split(['/', ':', '?', '&', '='], StringSplitOptions.RemoveEmptyEntries);
+        string bothForms = $"{secret}/{Uri.UnescapeDataString(secret)}";
+        string[] parts = bothForms.Split(['/', ':', '?', '&', '='], StringSplitOptions.RemoveEmptyEntries);
         foreach (string part in parts.OrderByDescending(part => part.Length))
         {
             body = body.Replace(part, "*", StringComparison.OrdinalIgnoreCase);

@@ -29,8 +29,6 @@ internal static class JsonLines
         }
         catch (JsonException e)
         {
-            // A repaired file need not begin with the damaged line.
-            SharedLogs.Remember(path, bytes[..length]);
             throw Damaged(path, entries.Count + 1, e);
         }
 

@@ -5,17 +5,22 @@ namespace DemoFl.Cli.Tests.Nodes;
 public sealed class LostBudgetTests : FolderTests
 {
     [Fact]
-    public async Task PrivateJob_DisclosureLogRemovedBeforeTheNodesFirstJob_IsRefused()
+    public async Task PrivateJob_DisclosureLogRemovedUnderAnIdleNode_IsRefusedAfterItsRestart()
     {
         string book = Folder["alice-trial.csv.book"];
-        await using var sites = await StandingFederation.StartAsync(Folder);
-        sites.WriteTables("trial", 1);
-        sites.WriteTables("registry", 1);
         OwnerBook.Open(book).Spend(PrivacySpending.Pure(9), PrivacyBudget.Usual);
-        _ = sites.Start("alice", host => host with { KeepsBook = true });
-        await sites.UntilAsync(presence => presence.Online.Any());
+        await using (var idle = await StandingFederation.StartAsync(Folder))
+        {
+            idle.WriteTables("trial", 1);
+            idle.WriteTables("registry", 1);
+            _ = idle.Start("alice", host => host with { KeepsBook = true });
+            await idle.UntilAsync(presence => presence.Online.Any());
+            File.Delete(book);
+        }
 
-        File.Delete(book);
+        Assert.True(File.Exists($"{book}.last-seen"));
+        await using var sites = await StandingFederation.StartAsync(Folder);
+        _ = sites.Start("alice", host => host with { KeepsBook = true });
         var job = sites.RunAsync(1, "dataset=trial model=softmax epsilon=3 rounds=1");
 
         Assert.Contains("disclosure log has lost entries", await sites.HoldAsync(1, V1.HoldKind.Refused), StringComparison.Ordinal);

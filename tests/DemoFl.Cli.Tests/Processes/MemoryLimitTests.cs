@@ -15,7 +15,7 @@ public sealed class MemoryLimitTests : FolderTests
         var (exitCode, _, error) = await RunWithLittleMemoryAsync(Server);
 
         ErrorTable.AssertSays(
-            "The server has too little memory for a model of {size}, which needs a limit of about {size}. "
+            "The server has too little memory for a model of {size}, which needs a limit of about {size} or more. "
                 + "It may use {size}; raise its limit, or train a smaller model.",
             exitCode,
             error

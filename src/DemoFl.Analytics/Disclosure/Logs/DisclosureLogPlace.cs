@@ -35,17 +35,25 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
             $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Beside)), 0, 8)}-{Path.GetFileName(Beside)}"
         );
 
-    /// <summary>Reads a log and the files beside it, so that a node notices their loss before its first job, too.</summary>
-    public static void Watch(string log)
+    /// <summary>Reads a log and the files beside it, so that <see cref="SharedLogs"/> notices their loss between jobs, too.</summary>
+    public static void Check(string log)
     {
-        try
+        Try(() => OwnerBook.IsNew(log));
+        foreach (var pathOf in Growing.Append(OwnValidation.PathOf))
         {
-            _ = OwnerBook.IsNew(log);
-            Array.ForEach([.. Growing, OwnValidation.PathOf], pathOf => SharedLogs.ReadLines(pathOf(log)));
+            Try(() => SharedLogs.ReadLines(pathOf(log)));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+
+        static void Try(Action read)
         {
-            // Only the jobs that need the log are refused.
+            try
+            {
+                read();
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+            {
+                // Only the jobs that need the log are refused.
+            }
         }
     }
 

@@ -91,7 +91,7 @@ async function refresh() {
     }
   } catch (refusal) {
     if (refusal.status === 401) forget()
-    if (turn === latest) drawStale(refusal instanceof Refusal ? refusal.message : client.away, section)
+    else if (turn === latest) drawStale(refusal instanceof Refusal ? refusal.message : client.away, section)
     if (!(refusal instanceof Refusal)) throw refusal
   } finally {
     clearTimeout(overdue)

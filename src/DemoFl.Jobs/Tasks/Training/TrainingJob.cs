@@ -14,7 +14,7 @@ internal static class TrainingJob
         var start = StartModel.Of(values);
         string text = start is null ? values.Identity : $"{values.Identity} start-sha256={start.Sha256}";
 
-        RequireMemory(start?.Layout.Length ?? 0, copies: 1);
+        RequireMemory(values, start?.Layout.Length ?? 0, copies: 1);
 
         // The server knows only an external model's tensors.
         var job =
@@ -32,11 +32,11 @@ internal static class TrainingJob
     public static Job WithOptions(this Job job, Func<TrainingOptions, TrainingOptions> change) =>
         job.Rules.Options is { } options ? job with { Rules = job.Rules with { Options = change(options) } } : job;
 
-    /// <summary>A server holds the sum of the updates, and the initial weights of a built-in model.</summary>
-    private static void RequireMemory(int parameters, int copies)
+    /// <summary>A server holds the sum of the updates, its optimiser's moments, and the initial weights of a built-in model.</summary>
+    private static void RequireMemory(JobValues values, int parameters, int copies)
     {
         var limit = MemoryLimit.OfProcess;
-        if (limit.Shortage(parameters, copies) is { } shortage)
+        if (limit.Shortage(parameters, copies + Moments.PerParameter(values.ServerStep.Method)) is { } shortage)
         {
             throw new SettingsException(
                 $"The server has {shortage}. It may use {Bytes.Show(limit.Available)}; raise its limit, or train a smaller model."
@@ -62,7 +62,7 @@ internal static class TrainingJob
             };
         }
 
-        RequireMemory(model.Layout.Length, copies: 2);
+        RequireMemory(values, model.Layout.Length, copies: 2);
         float[] first = start?.ArrangedFor(model) ?? model.Initialise(values.Seed);
         return new Job(text, model.Layout, first, rules, model, heldOut) { Table = table, PreparationLevel = values.NamedLevel() };
     }
