@@ -107,6 +107,7 @@ nav:
       - develop/operation.md
       - develop/compatibility.md
       - develop/formats.md
+      - develop/records.md
       - develop/trainers.md
       - develop/evaluation.md
       - develop/job-code.md

@@ -1,5 +1,5 @@
-using DemoFl.Analytics.Evaluations;
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Evaluations;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -41,7 +41,7 @@ internal static class JobRequests
         var hidden = JobSettings.All.Where(s => s.IsDefaultIn(texts)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
         string[] columns = [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []];
         const string Persons = "Up to all persons in the dataset, which is not read before you approve";
-        var summary = new RequestSummary(WorstOf(offer), Persons, columns, RecipientsOf(offer));
+        var summary = new RequestSummary(WorstOf(offer), Persons, columns, AnswersOf(offer));
         return new JobRequest(
             IdOf(offer),
             offer.Run.ToString(),
@@ -86,7 +86,7 @@ internal static class JobRequests
             $"Approval does not bind the server to the stated {terms}. To limit them over all jobs, set {keys} in your policy.";
     }
 
-    private static string RecipientsOf(JobOffer offer)
+    private static string AnswersOf(JobOffer offer)
     {
         if (offer.Declaration.SumsStaySecret)
         {
@@ -95,7 +95,7 @@ internal static class JobRequests
 
         return offer.Terms is { KMin: TwoSites.Count, Noise: not null }
             ? "The other site learns your site's totals, with noise. The server's users get both sites' sum."
-            : "The analyst, the server's users and the other sites get the results.";
+            : RecipientsOf(offer, RequestWords.List([.. offer.Brief.Readers], words: 3));
     }
 
     /// <summary>Rates a job by the terms that the node enforces.</summary>

@@ -48,7 +48,7 @@ internal sealed class TrainerDataset(IReadOnlyList<ITrainer> trainers, IReadOnly
             return null;
         }
 
-        if (!File.Exists(books[party]))
+        if (OwnerBook.IsNew(books[party]))
         {
             tell(DatasetLog.BeginsEmpty("the trainer's data", books[party]));
         }

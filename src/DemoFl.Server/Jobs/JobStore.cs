@@ -134,6 +134,8 @@ internal sealed partial class JobStore
     /// <summary>A job's run folder.</summary>
     public string FolderOf(uint number) => Path.Combine(_folder, $"{number:0000}");
 
+    public OpenEventLogs EventLogs { get; } = new();
+
     /// <summary>Path of a job's event log, one event per line. The file is created when the job starts.</summary>
     public string EventsOf(uint number) => Path.Combine(FolderOf(number), JobFolder.Events);
 
@@ -156,6 +158,12 @@ internal sealed partial class JobStore
             {
                 Directory.CreateDirectory(folder);
                 DurableFile.SyncDirectory(_folder);
+            }
+
+            if (IsOver(job))
+            {
+                // A deposed coordinator may still have its own event log open, and would restore it over the result.
+                EventLogs.Close(folder);
             }
 
             foreach (var file in Listed(job).Except(Listed(Find(job.Number))))

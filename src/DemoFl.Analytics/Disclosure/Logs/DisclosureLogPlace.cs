@@ -35,6 +35,28 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
             $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Beside)), 0, 8)}-{Path.GetFileName(Beside)}"
         );
 
+    /// <summary>Reads a log and the files beside it, so that <see cref="SharedLogs"/> notices their loss between jobs, too.</summary>
+    public static void Check(string log)
+    {
+        Try(() => OwnerBook.IsNew(log));
+        foreach (var pathOf in Growing.Append(OwnValidation.PathOf))
+        {
+            Try(() => SharedLogs.ReadLines(pathOf(log)));
+        }
+
+        static void Try(Action read)
+        {
+            try
+            {
+                read();
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+            {
+                // Only the jobs that need the log are refused.
+            }
+        }
+    }
+
     /// <summary>The copy that has all entries; null if there is no log yet. Writes nothing.</summary>
     /// <exception cref="InvalidDataException">A copy is corrupt, or each has entries that the other lacks.</exception>
     public string? Newest()
@@ -50,7 +72,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
             : Continues(beside, inState) && questions <= 0 ? Beside
             : throw new InvalidDataException(
                 $"The disclosure logs {Beside} and {InState} each have entries that the other lacks. "
-                    + "Remove one, and lower max-epsilon by its spending."
+                    + "Stop the node, remove one, and lower max-epsilon by its spending."
             );
     }
 

@@ -73,6 +73,11 @@ function buttonFor(request, action) {
   return button
 }
 
+function questionsOf({ questions }) {
+  if (questions.length === 0) return []
+  return [html('h2', { text: 'What is asked' }), html('ol', { id: 'questions' }, ...questions.map(text => html('li', { text })))]
+}
+
 function inFull(request) {
   const { risk, summary, details } = request.text
   const facts = html('dl', { class: 'terms' })
@@ -82,6 +87,7 @@ function inFull(request) {
     html('section', { class: 'card', 'data-risk': risk },
       html('div', { class: 'head' }, chipsOf(request), html('span', { class: 'about', text: originOf(request) })),
       facts,
+      ...questionsOf(request),
       html('p', { class: 'buttons' }, ...actions.map(action => buttonFor(request, action)))),
     codeOf(request),
     card('Details', ...details.map(({ heading, lines }) => html('details', { class: 'entry' },
