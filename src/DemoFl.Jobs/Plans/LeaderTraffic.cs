@@ -23,7 +23,7 @@ internal static class LeaderTraffic
     {
         string one = Bytes.Show(vectorBytes);
         string two = Bytes.Show(2 * vectorBytes);
-        if (job.IsCoopetitive)
+        if (job.Task.DeclarationOf(job).SumsStaySecret)
         {
             output.WriteLine(IRunPlan.Line("leader", $"many times more than a party, for the three-party computation"));
         }

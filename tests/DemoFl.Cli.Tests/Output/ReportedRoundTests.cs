@@ -1,6 +1,7 @@
 using System.Text.Json;
 using DemoFl.Cli.Output;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Hosting.Runs;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 
@@ -25,6 +26,13 @@ public sealed class ReportedRoundTests
         Assert.Equal((7, 10, 9, 3), (row.Number("round"), row.Number("parties"), row.Number("intersection"), row.Number("leaders")));
         Assert.Equal((1_234, 5_607, 1_034), (row.Number("bytesUp"), row.Number("bytesDown"), row.Number("partyBytesUp")));
         Assert.Equal([1.2346, 0.5, 0.875], new[] { "seconds", "loss", "accuracy" }.Select(k => row[k]!.GetValue<double>()));
+    }
+
+    [Fact]
+    public void TotalBytesPerParty_WithSeparateSums_IncludesThem()
+    {
+        var result = new RunResult(0, new RunReport { Rounds = [ReportedRound.Of(Report)] }, "");
+        Assert.Equal((103.4, 123.4), (result.BytesPerParty, result.TotalBytesPerParty));
     }
 
     /// <summary>JSON has no NaN: a parent process, or anybody, must be able to read the line.</summary>

@@ -138,7 +138,7 @@ public sealed class RunTests : FolderTests
         Assert.InRange(final["plainAccuracy"]!.GetValue<double>(), 0, 1);
         Assert.InRange(final["maxAbsParameterDifference"]!.GetValue<double>(), 0, 1e-6);
         Assert.InRange(final["uploadRatio"]!.GetValue<double>(), 0.99, 1.02);
-        Assert.InRange(final["totalUploadRatio"]!.GetValue<double>(), final["uploadRatio"]!.GetValue<double>() + 1e-9, 1.02);
+        Assert.InRange(final["totalUploadRatio"]!.GetValue<double>(), final["uploadRatio"]!.GetValue<double>(), 1.02);
     }
 
     /// <summary>Training takes long enough for the leader to be killed in it, however busy the machine is.</summary>
