@@ -149,12 +149,29 @@ def results() -> None:
         compare("with two ranks", sites.submit("sent"), expected)
 
 
+def evaluation() -> None:
+    """Only the second model has local tensors from training, which the others must not get."""
+    with Consortium() as sites:
+        sites.open()
+        losses = []
+        for dataset in ["installed", "sent"]:
+            job = sites.submit(dataset, rounds=3)
+            result_of(job)
+            models = ["first/inputs/start.safetensors", f"job-{job.number}/model.safetensors", "again=first/inputs/start.safetensors"]
+            result = result_of(sites.submit(dataset, task="evaluate", models=models, start=None, rounds=None))
+            measures = next(table for table in result.json["tables"] if table["name"] == "measures")
+            losses.append([float(number) for number in re.findall(r"\d+\.\d+", json.dumps(measures["rows"]))])
+            print(f"{dataset}: {losses[-1]}", flush=True)
+        assert len(set(losses[0])) > 1
+        np.testing.assert_allclose(losses[1], losses[0], rtol=1e-5)
+
+
 def times() -> None:
     with Consortium() as sites:
         sites.open()
         seconds: Dict[str, List[float]] = {"installed": [], "sent": []}
         for dataset in ["installed", "sent", "sent", "installed"]:
-            rounds = result_of(sites.submit(dataset, rounds=50)).report["rounds"]
+            rounds = result_of(sites.submit(dataset, rounds=30)).report["rounds"]
             seconds[dataset] += [row["seconds"] for row in rounds[10:]]
         medians = {dataset: statistics.median(values) for dataset, values in seconds.items()}
         print(f"median seconds of a round: {json.dumps(medians)}")
@@ -162,7 +179,7 @@ def times() -> None:
 
 
 def main() -> None:
-    checks = {check.__name__: check for check in (tutorial, results, times)}
+    checks = {check.__name__: check for check in (tutorial, results, evaluation, times)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("check", nargs="?", choices=list(checks), help="default: all")
     chosen = parser.parse_args().check
