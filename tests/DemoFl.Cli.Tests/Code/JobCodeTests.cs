@@ -2,7 +2,6 @@ using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
@@ -34,7 +33,7 @@ public sealed class JobCodeTests : CodeFolderTests
         await using var federation = await StandingFederation.StartAsync(Folder);
         Array.ForEach(StandingFederation.Names, name => Start(federation, name));
         var job = RunAsync(federation, 1);
-        await federation.UntilAsync(presence => presence.HoldsOf(1).Count() == 3);
+        await federation.UntilAsync(presence => presence.HoldsOf(1).Count == 3);
         Assert.False(File.Exists(Folder["starts"]));
 
         // The stored copies serve only the review.

@@ -46,7 +46,7 @@ public sealed class PooledEvaluationTests
     {
         await RunAsync([ResultOf(Drawn(1)), ResultOf(Drawn(2)), ResultOf([.. Drawn(3).Where((example, i) => example.Label == 0 || i < 6)])]);
 
-        Assert.All(BySite, row => Assert.Equal(row[0] is not SiteReport.Pooled && row[1] is not "n", row[^1]));
+        Assert.All(BySite, row => Assert.Equal(row[0] is not "All sites" && row[1] is not "n", row[^1]));
     }
 
     [Fact]
