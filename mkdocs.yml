@@ -27,6 +27,7 @@ nav:
       - start/quickstart.md
       - start/tutorial-pytorch.md
       - start/tutorial-hospitals.md
+      - start/tutorial-code.md
       - start/tutorial-study.md
       - start/tutorial-federation.md
   - Concepts:
@@ -97,6 +98,7 @@ nav:
       - develop/parties.md
       - develop/contributors.md
       - develop/consensus.md
+      - develop/queue.md
       - develop/studies.md
       - develop/sites.md
       - develop/disclosure.md
@@ -105,7 +107,10 @@ nav:
       - develop/operation.md
       - develop/compatibility.md
       - develop/formats.md
+      - develop/records.md
       - develop/trainers.md
       - develop/evaluation.md
+      - develop/job-code.md
       - develop/extending.md
+      - develop/csharp-libraries.md
       - develop/testing.md

@@ -35,6 +35,9 @@ public sealed class CoordinatorLoop(
     /// <summary>Capacity of the input queue.</summary>
     public const int MailCapacity = 65_536;
 
+    /// <summary>The patience is longer than any round's deadlines, so that a suspension never aborts a round.</summary>
+    internal static readonly CoordinatorInput.StopRequested Suspension = new(TimeSpan.FromDays(7)) { Reason = "another job has its turn" };
+
     private readonly Lock _stepping = new();
     private readonly LoopInbox<CoordinatorInput> _inbox = new(new CoordinatorInput.Tick(), MailCapacity, clock);
     private readonly List<CoordinatorEffect> _effects = [];
@@ -51,6 +54,21 @@ public sealed class CoordinatorLoop(
 
     internal RunDefinition Definition => job.Definition;
 
+    /// <summary>
+    /// Suspends the run at its next commit. Only then does the journal have all of its state: after a calibration or a repeated round, a
+    /// resumed run would use up another round number, and so shuffle and sample differently. Any thread may set it.
+    /// </summary>
+    internal bool YieldsAtCommit { get; set; }
+
+    /// <summary>Whether <see cref="YieldsAtCommit"/> has taken effect.</summary>
+    internal bool HasYielded { get; private set; }
+
+    /// <summary>Gives the reason for a request to stop that has none.</summary>
+    internal Func<string?>? StopReason { get; set; }
+
+    /// <summary>Awaited before the nodes hear of the run's end. Nodes can still join meanwhile.</summary>
+    internal Func<Task>? BeforeEnd { get; set; }
+
     /// <summary>Awaited before the nodes hear that the run has succeeded.</summary>
     internal Func<Task>? BeforeSuccess { get; set; }
 
@@ -65,6 +83,9 @@ public sealed class CoordinatorLoop(
 
     /// <summary>The leader set L after the last step.</summary>
     public LeaderSet? Leaders => _snapshot.Leaders;
+
+    /// <summary>The highest term opened, after the last step.</summary>
+    internal Term Term => _snapshot.Term;
 
     /// <inheritdoc cref="CoordinatorMachine.SgdOnlyObjection"/>
     public string? SgdOnlyObjection => _snapshot.SgdOnlyObjection;
@@ -112,7 +133,11 @@ public sealed class CoordinatorLoop(
     /// <summary>Reports an event to the observers, including events from outside the state machine.</summary>
     public void Report(CoordinatorEvent happened)
     {
-        Log.Happened(logger, happened);
+        if (!job.Submission.IsPrivate)
+        {
+            Log.Happened(logger, happened);
+        }
+
         observer.On(happened);
     }
 
@@ -131,6 +156,7 @@ public sealed class CoordinatorLoop(
             Session = Google.Protobuf.ByteString.CopyFromUtf8(session.Token),
             Server = new V1.Credentials { Name = self.Name, PublicKey = Field.Of(self.Key.PublicKey) },
             Job = JobAnnouncement.Of(job, session.ChoosesDataset, session.WantsSettings),
+            Code = Field.Of(session is { TakesCode: true, HasData: true } && job.Description.Code is { } code ? code.Bytes : default),
             KeepAlive = session.TakesKeepAlives,
             Prefetch = true,
             WithoutData = !session.HasData,
@@ -158,7 +184,7 @@ public sealed class CoordinatorLoop(
             Watch(input);
             lock (_stepping)
             {
-                machine.Step(input, _inbox.Now, _effects);
+                Step(input);
             }
 
             // Before the effects, because a node asks for a round's model as soon as it hears of the round.
@@ -177,6 +203,22 @@ public sealed class CoordinatorLoop(
         sessions.End();
 
         return _outcome.Value;
+    }
+
+    private void Step(CoordinatorInput input)
+    {
+        if (input is CoordinatorInput.CommitDone && YieldsAtCommit)
+        {
+            HasYielded = true;
+            machine.Step(Suspension, _inbox.Now, _effects);
+        }
+
+        if (input is CoordinatorInput.StopRequested { Reason: null } request)
+        {
+            input = request with { Reason = StopReason?.Invoke() };
+        }
+
+        machine.Step(input, _inbox.Now, _effects);
     }
 
     /// <summary>Passes an input to the watcher and reports messages outside the sender's role, which the state machine drops.</summary>
@@ -233,6 +275,7 @@ public sealed class CoordinatorLoop(
                     }
 
                     await durable.KeepEndAsync(finished.Reason);
+                    await (BeforeEnd?.Invoke() ?? Task.CompletedTask);
                 }
 
                 if (m.Message is ServerMessage.RunFinished { Succeeded: true } && BeforeSuccess is { } deliver)
@@ -256,8 +299,8 @@ public sealed class CoordinatorLoop(
 
                 break;
             case CoordinatorEffect.AcceptVectors m:
-                vectors.Open(m.Spec);
-                work.Opened(m.Spec);
+                vectors.Open(m.Spec, machine.Leaders);
+                work.Opened(m.Spec, machine.Leaders);
                 break;
             case CoordinatorEffect.AcceptSums m:
                 vectors.AcceptSums(m.Round, m.Attempt, m.Leaders);
@@ -303,7 +346,7 @@ public sealed class CoordinatorLoop(
     }
 
     private CoordinatorEvent Explained(CoordinatorEvent happened) =>
-        happened is CoordinatorEvent.Dropped { Cause: OutCause.Left or OutCause.Unkeyed or OutCause.Unheld } dropped
+        happened is CoordinatorEvent.Dropped { Cause: OutCause.Left or OutCause.Unkeyed or OutCause.Unheld or OutCause.Late } dropped
             ? dropped with { Explanation = ObstacleOf?.Invoke(dropped.Name) }
             : happened;
 

@@ -7,10 +7,11 @@ namespace DemoFl.Coordinator;
 internal static class JobAnnouncement
 {
     /// <summary>An approval is bound to the whole announcement, so the default of a key that release 4 lacks must not change it.</summary>
-    private static readonly string[] UnusedKeys = ["by-site=false", "candidates=none", "curves=false", "on-party-lost=auto", "two-sites=false"];
+    private static readonly string[] UnusedKeys =
+        ["by-site=false", "candidates=none", "curves=false", "on-party-lost=auto", "readers=auto", "two-sites=false"];
 
     /// <summary>These name files and processes of the server.</summary>
-    private static readonly string[] ServerKeys = ["data", "models", "schema", "start", "strategy"];
+    private static readonly string[] ServerKeys = ["code", "data", "models", "schema", "start", "strategy"];
 
     private static readonly string[] PlanKeys = ["by-site", "candidates", "on-leader-lost", "parties"];
 
@@ -32,6 +33,7 @@ internal static class JobAnnouncement
             Subject = job.Definition.Handler,
             Table = job.Table?.Text ?? "",
             Plan = job.Description.Plan,
+            CodeSha256 = job.Description.Code?.Hash ?? "",
             Noise = SubjectOrders.ToWire(job.Rules.Noise),
             HybridOnly = job.Rules.HybridKeys,
             FixedParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait,
@@ -82,6 +84,7 @@ internal static class JobAnnouncement
             Name = job.Submission.Name,
             Task = job.Definition.Task.Name,
             Author = job.Submission.Author,
+            Readers = { job.Submission.Readers },
             Purpose = job.Description.Purpose,
             Dataset = job.Description.Dataset,
             Declaration = job.Definition.Declaration.Subject,

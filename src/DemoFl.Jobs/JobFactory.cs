@@ -16,14 +16,14 @@ public static class JobFactory
     {
         values = StartDefaults.Apply(values);
         var task = values.Task;
-        var job = PartyLossKey.Apply(task.Create(values), values);
+        var job = PartyLossKey.Apply(CodeKey.Apply(task.Create(values), values), values);
         return job with
         {
             Settings = values.Texts,
             HasTestFile = job.HeldOut is not null && task.ServerResources(values).Any(resource => resource.Path is not null),
             ConvertsDurations = values.HasSchema && values.ReadSchema(values.Schema).ConvertsDurations,
             Submission = new() { GivenKeys = [.. values.Given.Keys] },
-            Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds) { IsBuiltIn = true },
+            Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds) { IsBuiltIn = true, HasShortRounds = task.HasShortRounds },
             Description = QueueKeys.Apply(job.Description, values) with
             {
                 Diagnostics = [.. task.Diagnostics(values), .. job.Description.Diagnostics],

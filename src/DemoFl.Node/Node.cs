@@ -72,6 +72,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
             throw new ArgumentException(NodeOptions.Names.In(string.Join(Environment.NewLine, errors))).DueToInput();
         }
 
+        SharedLogs.Watch();
         try
         {
             return await JoinUntilOverAsync(memories, cancellation);
@@ -103,7 +104,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
                     return outcome;
                 }
 
-                _lost ??= "it is stopping";
+                _lost ??= "the run is interrupted";
                 (_patience, _absence) = (options.AbsencePatience, $"{options.Name} waits for {_server.Address}: {_lost}.");
                 await PauseAsync(Delay, cancellation);
             }

@@ -85,11 +85,20 @@ public sealed record ServerSettings
     /// <summary>Finished jobs that a service keeps, at least 1; null keeps every one.</summary>
     internal int? KeptJobs { get; init; }
 
+    /// <summary>The time after which a service's training job yields to another; null runs them in order of submission.</summary>
+    internal TimeSpan? TimeSlice { get; init; }
+
+    /// <summary>Whether a service's jobs are private unless they say otherwise.</summary>
+    internal bool HasPrivateJobs { get; init; }
+
     /// <summary>Whether the HTTP port asks callers on this machine for a token too.</summary>
     internal bool HttpRequiresToken { get; init; }
 
     /// <summary>Whether the server belongs to a local run, which does not wait for a faulty party.</summary>
     internal bool IsLocalRun { get; init; }
+
+    /// <summary>The parties of the server's only job; 0 for a service.</summary>
+    internal int ExpectedNodes { get; init; }
 
     /// <summary>What peers may take of the ports.</summary>
     internal HostLimits Limits { get; init; } = new();

@@ -15,6 +15,7 @@ using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Commands;
@@ -92,13 +93,21 @@ internal static class InstitutionCommand
             DiagnosticSink.Report(HostWarnings.OfInstitutionConsole(address, parsed.GetValue(HttpPort)));
         }
 
+        SharedLogs.Watch();
         if (LedgerAmong(peers, parsed) is { } ledger)
         {
+            ServerCommand.RequireNoReaders(ledger);
             return await RunAsync(ledger, peers, name, (address, port), stay, parsed);
         }
 
         string folder = parsed.GetValue(Folder)?.FullName ?? Config.Resolve(parsed, Path.Combine("runs", name));
         var values = JobAmong(peers, parsed);
+        if (CodeKey.IsSetIn(values.Texts))
+        {
+            throw new CliException("code is set, but institutions run no job's code. Leave it out, and start the code as a --trainer.");
+        }
+
+        ServerCommand.RequireNoReaders(values);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
         var job = StoredJob.Make(folder, values, JobFactory.Make);

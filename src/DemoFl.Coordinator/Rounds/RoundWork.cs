@@ -64,7 +64,7 @@ public sealed class RoundWork(
     internal ModelAttendance? Attendance { get; set; }
 
     /// <summary>Takes a round that has opened.</summary>
-    internal void Opened(RoundOrder order) => Warn(Disk?.Check(order));
+    internal void Opened(RoundOrder order, LeaderSet? leaders) => Warn(Disk?.Check(order, leaders));
 
     /// <summary>Takes the end of a run that was stopped or has failed.</summary>
     internal void Interrupted() => Enqueue(() =>
@@ -151,7 +151,9 @@ public sealed class RoundWork(
         _closing = sum is null ? Aggregate.OfUploads(effect.Spec, uploads) : await sum.OfAsync(uploads);
 
         // A calibration is of no use after a restart: parties keep their updates only while they stay connected.
-        if (effect.Leaders is not null && !effect.Spec.IsCalibration() && _closing is RingAggregate ring)
+        // An immediate round has no release to resume.
+        bool awaitsRelease = effect.Leaders is not null && effect.Spec.Path != ReleasePath.Immediate;
+        if (awaitsRelease && !effect.Spec.IsCalibration() && _closing is RingAggregate ring)
         {
             await durable.KeepAsync(effect, ring);
         }
@@ -230,7 +232,7 @@ public sealed class RoundWork(
         }
         catch (Exception e) when (e is UnusableSumException or InvalidDataException)
         {
-            Log.CommitFailed(logger, round, e.Message);
+            Log.CommitFailed(logger, round, job.Submission.IsPrivate ? "the private job's log says why" : e.Message);
             answer = new CoordinatorInput.CommitFailed(round, e.Message);
         }
 

@@ -21,6 +21,44 @@ internal static class NodeCodes
         "Lower the learning rate, and check the data for missing or extreme values."
     );
 
+    public static readonly DiagnosticCode CodeFailed = new(
+        "code-failed",
+        Owner,
+        "A job's own code has failed at this node. The server gets none of its output, which may quote the data.",
+        "Read the output on the owner's page, and tell the job's author as much as you may."
+    );
+
+    public static readonly DiagnosticCode CodeWithoutSandbox = new(
+        "code-without-sandbox",
+        Analyst,
+        "Bubblewrap cannot start on this machine, so a rehearsal runs the job's code with your own files and network.",
+        "To rehearse as the nodes will run it, install bubblewrap on Linux."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
+    public static readonly DiagnosticCode CodeFilesHidden = new(
+        "code-files-hidden",
+        Owner,
+        "A folder for a job's code contains the node's own files, another dataset, or files that are named like keys, sockets or "
+            + "disclosure logs. The code cannot see them.",
+        "If the code needs one of them, put a copy under another name into the folder."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
+    public static readonly DiagnosticCode CodeSent = new(
+        "code-sent",
+        Analyst,
+        "A submission sends these files of the job's code to the server and the owners.",
+        "To leave a file out, list it in the folder's `.gitignore`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode TrainerAwaited = new(
         "trainer-awaited",
         Owner,
@@ -58,6 +96,16 @@ internal static class NodeCodes
         "Neither `--data` nor `--trainer` is given, so the node trains on synthetic data.",
         "Pass `--data FILE`, or confirm with `--data generated`."
     );
+
+    public static readonly DiagnosticCode PrivateJob = new(
+        "private-job",
+        Owner,
+        "The server says that it shows a job's answers only to the named users and its administrators. The node cannot verify that.",
+        "To decide on each job and its readers, start the node with `--require-approval`."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
 
     public static readonly DiagnosticCode ExactAnswersAllowed = new(
         "exact-answers-allowed",
@@ -188,6 +236,13 @@ internal static class NodeCodes
         Owner,
         "The program of `--on-request` has failed, or has not ended within 30 seconds. The request still waits.",
         "Review the request with `demofl approve`, and fix the program."
+    );
+
+    public static readonly DiagnosticCode DisclosureLogLost = new(
+        "disclosure-log-lost",
+        Owner,
+        "A disclosure log, or a file beside it, lost entries under a running node. Answers that need it are refused, also after a restart.",
+        "Put the newest copy back. If only this node uses the dataset, that is the file whose name ends in `.last-seen`."
     );
 
     public static readonly DiagnosticCode DecisionNotLogged = new(

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Evaluations;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -40,7 +41,7 @@ internal static class JobRequests
         var hidden = JobSettings.All.Where(s => s.IsDefaultIn(texts)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
         string[] columns = [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []];
         const string Persons = "Up to all persons in the dataset, which is not read before you approve";
-        var summary = new RequestSummary(WorstOf(offer), Persons, columns, RecipientsOf(offer));
+        var summary = new RequestSummary(WorstOf(offer), Persons, columns, AnswersOf(offer));
         return new JobRequest(
             IdOf(offer),
             offer.Run.ToString(),
@@ -58,6 +59,14 @@ internal static class JobRequests
             Summary = offer.HasTwoSites ? TwoSites.AddTo(summary) : summary,
         };
     }
+
+    /// <summary>One sentence on the readers of the job's results.</summary>
+    public static string RecipientsOf(JobOffer offer) => RecipientsOf(offer, string.Join(", ", offer.Brief.Readers));
+
+    private static string RecipientsOf(JobOffer offer, string readers) =>
+        offer.IsPrivate
+            ? $"The job is private: {TextTable.Printable(readers)}, administrators and the other sites get the results."
+            : "The analyst, the server's users and the other sites get the results.";
 
     /// <summary>Names the limits that neither the job's announcement nor the policy enforces; empty if there are none.</summary>
     public static string MissingLimits(JobOffer offer, OwnerPolicy? policy)
@@ -77,7 +86,7 @@ internal static class JobRequests
             $"Approval does not bind the server to the stated {terms}. To limit them over all jobs, set {keys} in your policy.";
     }
 
-    private static string RecipientsOf(JobOffer offer)
+    private static string AnswersOf(JobOffer offer)
     {
         if (offer.Declaration.SumsStaySecret)
         {
@@ -86,7 +95,7 @@ internal static class JobRequests
 
         return offer.Terms is { KMin: TwoSites.Count, Noise: not null }
             ? "The other site learns your site's totals, with noise. The server's users get both sites' sum."
-            : "The analyst, the server's users and the other sites get the results.";
+            : RecipientsOf(offer, RequestWords.List([.. offer.Brief.Readers], words: 3));
     }
 
     /// <summary>Rates a job by the terms that the node enforces.</summary>

@@ -1,14 +1,16 @@
 using DemoFl.Analytics.BySite;
+using DemoFl.Hosting.Code;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Nodes;
 
 /// <summary>Supplies one party of a <see cref="NodeHost"/> with datasets and approvals, and keeps its models.</summary>
-internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int party) : IJobOwner
+internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns codeRuns, int party) : IJobOwner
 {
     private readonly string _name = host.NameOf(party);
 
@@ -21,6 +23,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public bool ApprovesJobs => host.RequiresApproval;
 
     public bool KeepsModels => host.KeepsModels;
+
+    public bool TakesCode => host.Data.TakesCode;
 
     public OwnerPolicy? Policy => host.Owner.Policy;
 
@@ -56,10 +60,12 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
         {
             HasTwoSites = offer.HasTwoSites,
+            HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
         };
-        var trainer = dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
+        var code = codeRuns.Open(offer);
+        var trainer = code?.Trainer ?? dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
         var decidedByJob = TaskRegistry.All.Where(task => task.HasOwnApproval(view)).Select(task => task.Name);
         if (offer.Declaration is { IsAllowedByDefault: true } or { NeedsApproval: true })
         {
@@ -81,6 +87,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
         void BeforeAnswer(JobOffer current)
         {
+            code?.RequireApproved();
             Consent.RequireStillApproved(current, view);
 
             // A plan reads the table for each question, and asks again if it has changed.
@@ -98,7 +105,19 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public void RequireApproval(JobOffer offer)
     {
         var dataset = datasets.Find(offer.Dataset)!;
+        var code = codeRuns.Open(offer);
+        if (code is not null)
+        {
+            Consent.RequireCode(code);
+        }
+
         Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
+        code?.RequireStarted(offer);
+        if (offer.IsPrivate)
+        {
+            NotePrivate(offer);
+        }
+
         if (party == 0)
         {
             host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon: offer.Terms.Noise is not null);
@@ -109,8 +128,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         }
     }
 
+    public void EndCode(Func<uint, bool> hasEnded) => codeRuns.Close((_, job) => hasEnded(job));
+
     public void Close(Func<string, uint, bool> hasEnded)
     {
+        codeRuns.Close(hasEnded);
         if (FailureOf(() => Consent.Forget(hasEnded)) is { } failure)
         {
             string text = $"{_name} cannot remove the approval of a job that has ended: {failure}";
@@ -135,6 +157,18 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     public void TellOfEnd(string message) => (host.RunEnded ?? Tell)(message);
 
+    private bool HasPrivateJobs() => File.Exists(host.Owner.PrivateJobsMark);
+
+    private void NotePrivate(JobOffer offer)
+    {
+        DiagnosticSink.Report(NodeCodes.PrivateJob.Of($"job {offer.Brief.Number}", JobRequests.RecipientsOf(offer)));
+        using var oneParty = host.Owner.Gate.EnterScope();
+        if (host.KeepsBook && !HasPrivateJobs() && FailureOf(() => DurableFile.Write(host.Owner.PrivateJobsMark, _ => { })) is { } failure)
+        {
+            throw new Holdup("it cannot write to its state folder") { MayPass = true }.ToException(_name, failure.TrimEnd('.'));
+        }
+    }
+
     private PartyDataset ViewOf(NodeDataset dataset, JobOffer offer) =>
         dataset.ViewFor(party, host.MinRows, host.KeepsBook) with
         {
@@ -142,6 +176,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Purpose = offer.Brief.Purpose,
             Filter = offer.Terms.Filter,
             HasTwoSites = offer.HasTwoSites,
+            HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
             IsAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited,

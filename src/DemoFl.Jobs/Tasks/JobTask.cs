@@ -50,6 +50,9 @@ internal abstract class JobTask
     /// <summary>Whether it is so short that a service runs it between two rounds of another job.</summary>
     public virtual bool RunsBetweenRounds => false;
 
+    /// <summary>Whether a round takes little more than its round trips.</summary>
+    public virtual bool HasShortRounds => false;
+
     /// <summary>Whether every party needs a table. Otherwise images or a trainer will do.</summary>
     public virtual bool NeedsTables => true;
 
@@ -128,6 +131,7 @@ internal abstract class JobTask
     public virtual string? KeyObjection(JobValues values) =>
         values.FirstChanged(
             Strangers.SelectMany(task => task.Keys).Concat(CohortKeys.Settings.Select(s => s.Key)).Except(Keys).Except(SharedKeys)
+                .Where(key => key != CodeKey.Key) // its own rule asks for trainers
         )
             is { } key
             ? $"{key} is set, but does not apply to task {Name}. Leave it out, or set another task."

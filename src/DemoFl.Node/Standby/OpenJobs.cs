@@ -1,6 +1,7 @@
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
+using DemoFl.Storage;
 
 namespace DemoFl.Node.Standby;
 
@@ -27,6 +28,8 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
             && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
             && known.Offer.Terms.Plan == offer.Terms.Plan
             && known.Offer.Declaration.NeedsApproval == offer.Declaration.NeedsApproval
+            // The owner keeps a job's code itself, and may have replaced its process.
+            && (known.Offer.Terms.CodeSha256, offer.Terms.CodeSha256) is ("", "")
             && (HasBegun(offer.Run) || ReferenceEquals(known.Data.Rules?.Policy, owner.Policy))
                 ? known.Data
                 : owner.Open(offer);
@@ -50,7 +53,8 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         }
         catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))
         {
-            throw Holdup.Unreadable.ToException(node.Name, e.Message.TrimEnd('.'));
+            var holdup = SharedLogs.IsLoss(e) ? Holdup.Unreadable with { Told = DropReasons.LogLost } : Holdup.Unreadable;
+            throw holdup.ToException(node.Name, e.Message.TrimEnd('.'));
         }
     }
 

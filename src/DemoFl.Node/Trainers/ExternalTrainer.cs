@@ -52,9 +52,18 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <summary>The privacy budget of the trainer's data; null if it is not tracked. Set it before the node joins.</summary>
     public SpendingRule? Spending { get; set; }
 
+    /// <summary>The number of other jobs after which the trainer still has its state of the one that it was last asked about.</summary>
+    internal uint KeptJobs { get; private set; }
+
     IReadOnlyDictionary<string, IPartySubject> IAnswersSubjects.Subjects => _job?.Noise is null
         ? new Dictionary<string, IPartySubject>()
         : new() { [TrainingDeclarations.PrivateTrainer.Subject] = new PrivateTrainerParty(this, _job.Dimension) };
+
+    /// <summary>The process of a job's own code; null for a trainer that the owner starts.</summary>
+    internal ITrainerProcess? Process { get; init; }
+
+    /// <summary>The hash of the newest committed model, or null.</summary>
+    internal Hash256? LastModel => _lastCommit?.Model;
 
     private Trainer.TrainerClient Client => new(new GuardedInvoker(_channel));
 
@@ -87,6 +96,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <inheritdoc/>
     public async Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation)
     {
+        await (Process?.UseModelAsync(job.StartSha256, cancellation) ?? Task.CompletedTask);
         if (job.Noise is { Plan: null })
         {
             return "the federation trains a built-in model with differential privacy, for which this node must clip the gradient of each row itself; start it with --data instead of --trainer";
@@ -96,6 +106,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
         // Scores return in the stream.
         _onlyStreams = job.WantsScores;
+        KeptJobs = 0;
         _described = RequestOf(job);
         var request = new DescribeRequest(_described) { Tensors = { TensorsOf(job.Tensors) } };
         try
@@ -104,6 +115,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
                 ? await own.DescribeAsync(request, cancellation)
                 : await Client.DescribeAsync(request, Options(DescribeDeadline, cancellation));
             Report(description.Diagnostics);
+            KeptJobs = description.KeptJobs;
             (_measures, HasValidationData) = (description.Statistics, description.Evaluates);
             return description.Objection.Length > 0 ? $"its trainer objects: {TrainerWords.Quote(description.Objection)}"
                 : request.PerExample && !description.PerExample ? DoesNotClip
@@ -191,6 +203,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
     private async Task<T> InvokeAsync<T>(RoundOrder spec, Func<TrainerCall, Task<T>> run, CancellationToken cancellation)
     {
+        await (Process?.RequireRunningAsync(cancellation) ?? Task.CompletedTask);
         var time = TrainingTime(spec.UploadDeadline);
         string key = _job?.LeastUploadTime is null ? "upload-deadline" : "deadline-cap";
         var options = Options(time, cancellation);
@@ -198,7 +211,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         var direct = own?.ExchangeWithin(time);
         if (own is null && !_onlyStreams)
         {
-            direct = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true).TryAsync;
+            var shared = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true, Process?.WindowFolder);
+            direct = shared.TryAsync;
         }
 
         try
@@ -214,6 +228,13 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         {
             Log.TrainerLate(logger, party, spec.Round, address);
             throw new OperationCanceledException(cancellation);
+        }
+        catch (RpcException e) when (Process is not null && e.StatusCode != StatusCode.DeadlineExceeded)
+        {
+            // A process that has died is no outage to wait for: the next round starts it again.
+            await Process.ReportFailureAsync();
+            var told = e.StatusCode == StatusCode.Unavailable ? DeclineCause.TrainerFailed : TrainerWords.Told(e);
+            throw new TrainerException($"the job's code failed: {TrainerWords.Quote(e.Status.Detail)}", e) { Told = told };
         }
         catch (RpcException e)
         {

@@ -27,6 +27,9 @@ public abstract partial record CoordinatorInput
         /// <summary>Whether the node knows <see cref="RoundOrder.HasChecksum"/>.</summary>
         public bool KnowsChecksum { get; init; }
 
+        /// <summary>Whether the node knows <see cref="RoundOrder.Path"/>.</summary>
+        public bool LocksSums { get; init; }
+
         /// <summary>How long the node's newest training of this run has taken, by its own word; zero if it does not say.</summary>
         public TimeSpan TrainingTime { get; init; }
 
@@ -44,7 +47,11 @@ public abstract partial record CoordinatorInput
     public sealed record NodeSaid(NodeId Node, NodeMessage Message) : CoordinatorInput;
 
     /// <summary>A party's vector is complete at the coordinator.</summary>
-    public sealed record VectorReceived(NodeId Party, Round Round, Hash256 NonceHash) : CoordinatorInput;
+    public sealed record VectorReceived(NodeId Party, Round Round, Hash256 NonceHash) : CoordinatorInput
+    {
+        /// <summary>H(B) of the folded sum whose key ended the upload; null if it had no key.</summary>
+        public Hash256? Unlocked { get; init; }
+    }
 
     /// <summary>More bytes of a party's vector or a leader's sum have arrived. The host may leave out most of these inputs.</summary>
     public sealed record TransferAdvanced(NodeId Sender, Round Round) : CoordinatorInput;
@@ -79,7 +86,11 @@ public abstract partial record CoordinatorInput
     /// The operator asks for an orderly stop. An open round has <paramref name="Patience"/> left to finish, and is given up then; no other one opens. Asked more
     /// than once, the earliest end counts.
     /// </summary>
-    public sealed record StopRequested(TimeSpan Patience = default) : CoordinatorInput;
+    public sealed record StopRequested(TimeSpan Patience = default) : CoordinatorInput
+    {
+        /// <summary>The reason that the nodes are told if only the run stops; null if the server does.</summary>
+        public string? Reason { get; init; }
+    }
 
     /// <summary>The operator wants no other round to open once the present one is over; or, with false, wants the run to go on.</summary>
     public sealed record HoldRequested(bool Hold) : CoordinatorInput;

@@ -145,6 +145,7 @@ public sealed class CoordinatorMachine
                 break;
             case CoordinatorInput.StopRequested m:
                 _stop.Ask(m.Patience, now);
+                _stop.Reason = m.Reason;
                 break;
             case CoordinatorInput.HoldRequested m:
                 _hold = m.Hold;
@@ -194,7 +195,7 @@ public sealed class CoordinatorMachine
         _leaders.OnDeparture(m.Node);
         var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.Release, m.IsSgdOnly, m.SignsEarly)
         {
-            HasData = m.HasData, AcceptedLeaders = m.AcceptedLeaders.ToHashSet(), KnowsChecksum = m.KnowsChecksum,
+            HasData = m.HasData, AcceptedLeaders = m.AcceptedLeaders.ToHashSet(), KnowsChecksum = m.KnowsChecksum, LocksSums = m.LocksSums,
         };
         _members.Arrive(member);
         if (Phase == CoordinatorPhase.Gathering)
@@ -380,7 +381,8 @@ public sealed class CoordinatorMachine
 
         _run.ChooseSolver(_members, effects);
         Member[] eligible = [.. _members.Everyone.Where(m => IsEligible(m.Node))];
-        _round.Open(_run.OpenNext(eligible, m => _candidacy.Objects(m, _leaders.Seated), effects), _pace.Usual, now, effects);
+        var request = _run.OpenNext(eligible, m => _candidacy.Objects(m, _leaders.Seated), effects);
+        _round.Open(request, _run.NextQuestion!, _pace.Usual, now, effects);
         _pace.Open(_round.Spec!.Participants, now);
         Enter(CoordinatorPhase.InRound);
     }
@@ -424,7 +426,7 @@ public sealed class CoordinatorMachine
         {
             if (round.Spec is not RoundSpec { Purpose: not RoundPurpose.Update })
             {
-                _tenure.ServeRound(effects);
+                _tenure.ServeRound(now, effects);
             }
 
             GoOn(now, effects);
@@ -447,11 +449,11 @@ public sealed class CoordinatorMachine
 
     private void Stop(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        _round.Abort("the server is stopping");
+        _round.Abort(_stop.Reason ?? "the server is stopping");
         EndRoundIfOver(now, effects);
         if (Phase != CoordinatorPhase.Finished)
         {
-            End(new ServerMessage.RunSuspended(StoppedOnRequest), new NextStep.End(false, StoppedOnRequest), effects);
+            End(new ServerMessage.RunSuspended(_stop.Reason ?? StoppedOnRequest), new NextStep.End(false, StoppedOnRequest), effects);
         }
     }
 

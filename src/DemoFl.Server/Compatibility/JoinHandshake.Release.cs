@@ -29,6 +29,9 @@ internal sealed partial class JoinHandshake
     /// <summary>Whether the job only evaluates models.</summary>
     public bool Evaluates { get; init; }
 
+    /// <summary>Whether the job brings its own code.</summary>
+    public bool HasCode { get; init; }
+
     /// <summary>The name of the job's dataset; empty for each node's unnamed one.</summary>
     public string Dataset { get; init; } = "";
 
@@ -65,6 +68,11 @@ internal sealed partial class JoinHandshake
         if (HasPlan && ReleaseOf(request) < NodeRelease.Current)
         {
             return ("is a study plan", "PLANS_UNKNOWN");
+        }
+
+        if (HasCode && !request.KnowsCode && !request.WithoutData)
+        {
+            return ("brings its own code", "CODE_UNKNOWN");
         }
 
         if (Needs is not null && !request.Subjects)

@@ -59,12 +59,19 @@ internal sealed class LiveRun : IDisposable
         }
 
         job = job with { Rules = job.Rules with { OnPartyLost = PartyLossChoice.Of(job, progress, settings.IsLocalRun) } };
+        job = job with { Rules = job.Rules with { Care = TenureChoice.Of(job) } };
         WaitsForParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait;
         var backoff = settings.IsLocalRun ? RunBackoff.Local : RunBackoff.SingleRun;
         job = job with { Rules = job.Rules with { Sites = job.Description.Sites, AuthenticatesNodes = settings.Trust.VouchesForKeys } };
         job = job with { Rules = job.Rules with { RosterCandidates = new(settings.Rosters?.Current.Content.Candidates ?? []) } };
         bool hasFixedMembers = settings.IsLocalRun || job.Description.HasFixedMembers;
         job = job with { Description = job.Description with { HasFixedMembers = hasFixedMembers } };
+        if (settings.IsLocalRun)
+        {
+            // The launcher has started the job's code as its parties' trainers.
+            job = job with { Description = job.Description with { Code = null } };
+        }
+
         _run = new CoordinatedRun(
             job with
             {
@@ -74,13 +81,15 @@ internal sealed class LiveRun : IDisposable
             durable,
             progress,
             settings.VectorMemoryBudget,
-            [new RunSignals(durable.Run, _meter, clock, observer), feed],
+            [new RunSignals(durable.Run, _meter, clock, observer) { IsPrivate = job.Submission.IsPrivate }, feed],
             new LoopWatcher(feed, audit),
             loggers,
             clock
         );
         var (loop, sessions, vectors, traffic) = (_run.Loop, _run.Sessions, _run.Vectors, _run.Traffic);
         Id = durable.Run;
+        Job = job.Submission.Number;
+        loop.StopReason = () => Job > 0 && !listener.Readiness.HasEnded ? "the job is stopped" : null;
         Obstacles = new SiteObstacles(job.Submission.Number, listener.Current, sessions);
         loop.ObstacleOf = Obstacles.Of;
         loop.OnExposed = node => listener.Current.Presence.AddExposure(node, durable.Run);
@@ -104,6 +113,7 @@ internal sealed class LiveRun : IDisposable
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
                 HasFixedScales = job.Table is { HasFixedScales: true },
                 ConvertsDurations = job.ConvertsDurations,
+                HasCode = job.Description.Code is not null,
                 Dataset = job.Description.Dataset,
                 HasPlan = job.Description.Plan.Length > 0,
                 Evaluates = job.Description.Files.Count > 0,
@@ -133,6 +143,7 @@ internal sealed class LiveRun : IDisposable
         )
         {
             Roster = _roster,
+            IsPrivate = job.Submission.IsPrivate,
         };
         Relay = new RelayService(sessions, traffic, keepAlives, clock);
         Window = new RunWindow(job, feed, _run, removed, facts, clock);
@@ -173,6 +184,9 @@ internal sealed class LiveRun : IDisposable
     public SessionTable Sessions => _run.Sessions;
 
     public RunId Id { get; }
+
+    /// <summary>The job's number; 0 outside a queue.</summary>
+    public uint Job { get; }
 
     public CoordinatorLoop Loop => _run.Loop;
 

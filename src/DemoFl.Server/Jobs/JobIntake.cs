@@ -1,3 +1,4 @@
+using DemoFl.Coordinator;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
 using DemoFl.V1;
@@ -7,12 +8,13 @@ using Grpc.Core;
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>One submission: collects its inputs in a scratch folder, validates the job against them, and queues both.</summary>
-internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, TimeProvider clock) : IDisposable
+internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy readers, Caller caller, TimeProvider clock) : IDisposable
 {
     private const int MaxNameLength = 100;
 
     private readonly ScratchFolder _scratch = store.NewScratch();
     private ParsedJob? _parsed;
+    private bool _isRepeat;
     private IEnumerable<string> _givenKeys = [];
 
     /// <summary>Reads a submission and its files, and completes its settings.</summary>
@@ -34,6 +36,11 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             if (!expected.Remove(input.Name) || input.Size > Learning.Blob.MaxLength)
             {
                 throw new JobRefusedException("A job's files are its schema and its start model, each smaller than 8 GiB.");
+            }
+
+            if (input.Name == JobInput.Code.Name && input.Size > DemoFl.Storage.CodeArchive.MaxBytes)
+            {
+                throw new JobRefusedException("A job's code has at most 1 MiB. Leave data and results out of its folder.");
             }
 
             if (!await JobFileStream.ReceiveAsync(input, Path.Combine(_scratch.Path, input.Name), async () => (await NextAsync())?.Piece))
@@ -62,7 +69,15 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
         }
 
         _givenKeys = job.GivenKeys;
-        return new JobSubmission { Name = job.Name, Settings = { job.Settings } };
+        _isRepeat = true;
+        var repeat = new JobSubmission { Name = job.Name, Settings = { job.Settings } };
+        if (JobAccess.IsPrivate(job) && job.Author != caller.Name)
+        {
+            // The first author stays a reader.
+            repeat.Settings[JobKeyNames.Readers] = string.Join(',', JobAccess.ReadersOf(job).Prepend(caller.Name).Distinct());
+        }
+
+        return repeat;
     }
 
     /// <exception cref="JobRefusedException">The job cannot run here or on another server.</exception>
@@ -98,6 +113,12 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             entry.MarkLongQuery();
         }
 
+        readers.Apply(entry);
+        if (!_isRepeat)
+        {
+            readers.RequireUsers(entry);
+        }
+
         var checkedJob = new JobSubmission
         {
             Name = entry.Name,
@@ -121,6 +142,11 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
 
         foreach (var (input, path) in JobInput.NamedBy(job.Settings).Where(n => n.Input.CopyIn(_scratch.Path) is null))
         {
+            if (input == JobInput.Code)
+            {
+                throw new JobRefusedException($"code: {path} was not uploaded. Submit the job with `demofl job submit`.");
+            }
+
             RequireAdministrator($"{input.Key}: {path} was not uploaded. Name a file on your machine.");
             input.Keep(desk.PathOf(path), _scratch.Path);
         }

@@ -29,11 +29,14 @@ internal sealed class CoordinatorService(
     /// <summary>Null without a roster.</summary>
     public RosterWatch? Roster { get; init; }
 
+    /// <summary>Whether the logs must not say which setting of the job rules a node out.</summary>
+    public bool IsPrivate { get; init; }
+
     public override async Task Attend(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
     {
         if (loop.LastWord?.RunSuspended is not null)
         {
-            throw new RpcException(new Grpc.Core.Status(StatusCode.Unavailable, "The server is stopping; join again when it is back."));
+            throw new RpcException(new Grpc.Core.Status(StatusCode.Unavailable, "The run is interrupted; join again when it continues."));
         }
 
         var session = await AdmitAsync(requests, responses, context);
@@ -69,7 +72,7 @@ internal sealed class CoordinatorService(
             session.Node, session.Credentials.Name, session.Incarnation, session.CanLead, session.Number)
         {
             Release = session.Release, IsSgdOnly = session.IsSgdOnly, SignsEarly = session.SignsEarly, TrainingTime = session.TrainingTime,
-            KnowsChecksum = session.KnowsChecksum,
+            KnowsChecksum = session.KnowsChecksum, LocksSums = session.LocksSums,
             HasData = session.HasData, AcceptedLeaders = session.AcceptedLeaders,
         });
         var reading = Answer.ReadingAsync(context, () => ReadAsync(session, requests, context, ended.Token));
@@ -169,7 +172,8 @@ internal sealed class CoordinatorService(
         }
         catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
         {
-            origin.ExplainJoin(e);
+            bool namesSetting = IsPrivate && e.StatusCode == StatusCode.FailedPrecondition;
+            origin.ExplainJoin(namesSetting ? new RpcException(new(e.StatusCode, "Not admitted to a private job."), e.Trailers) : e);
             throw;
         }
     }
@@ -203,7 +207,7 @@ internal sealed class CoordinatorService(
             {
                 await loop.PostAsync(new CoordinatorInput.NodeSaid(session.Node, message));
             }
-            else
+            else if (!IsOfEarlierLeaders(message))
             {
                 audit.Record(
                     new AuditEvent(AuditKind.BadSignature, context.Peer, session, message.GetType().Name, "the signature does not verify"),
@@ -229,11 +233,16 @@ internal sealed class CoordinatorService(
         return _longFrames.SendAsync(length, () => responses.WriteInTimeAsync(message, cancellation), cancellation);
     }
 
+    /// <summary>A leader's key can overtake its report, which then arrives after the commit and perhaps after an election.</summary>
+    private bool IsOfEarlierLeaders(NodeMessage message) =>
+        message is NodeMessage.DigestsReported report && report.Digests.All(signed => signed.Digest.Term < loop.Term);
+
     /// <summary>Signatures within messages: an offer and an agreement are their sender's, each digest its leader's.</summary>
     private bool Verified(Session session, NodeMessage message) => message switch
     {
         NodeMessage.OfferMade { Offer: var signed } => signed.Signer.PublicKey.Span.SequenceEqual(session.Credentials.PublicKey.Span)
             && Signature.Verify(session.Credentials.PublicKey.Span, KeyOffer.Domain, signed.Offer.Statement(), signed.Signature.Span),
+        NodeMessage.DigestSigned own => _digests.IsSignedBy(session.Credentials.PublicKey, own.Signed),
         NodeMessage.DigestsReported report => report.Digests.All(d => loop.Leaders is { } leaders && d.Slot.Index < leaders.Seats.Length
             && sessions.Find(leaders.Seats[d.Slot.Index].Holder) is { } leader
             && _digests.IsSignedBy(leader.Credentials.PublicKey, d)),

@@ -74,6 +74,7 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
             }
 
             session.Previews = proof.Preview;
+            session.KeptJobs = proof.KeptJobs;
             session.TrainingTime = TimeSpan.FromSeconds(proof.TrainingS);
             proven(session);
             if (proof.Roster.Length > 0)
@@ -148,9 +149,10 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
                 TakesKeepAlives = request.KeepAlive, OnlyLooks = request.Looks, HearsOfCopies = request.HearsOfCopies,
                 HearsChanges = request.HearsChanges, Release = ReleaseOf(request), IsSgdOnly = request.SgdOnly,
                 SignsEarly = request.SignsEarly, HearsOfExposure = request.HearsOfExposure, RosterVersion = request.RosterVersion,
-                KnowsChecksum = request.Checksums,
+                KnowsChecksum = request.Checksums, LocksSums = request.Locks,
                 HasData = !request.WithoutData, AcceptedLeaders = AcceptedLeaders.FromWire(request),
                 ChoosesDataset = request.Datasets, WantsSettings = request.WantsSettings, KeepsModel = request.KeepsModel,
+                TakesCode = request.TakesCode,
                 FetchesPartiesFrom = request.FetchesPartiesFrom > 0 ? request.FetchesPartiesFrom : null,
             }
             : throw Refused(StatusCode.InvalidArgument, "NAME_INVALID", $"the name is not valid; use {NodeName.Rule}");

@@ -39,6 +39,12 @@ internal static class CasesOfRuns
             f => [.. ServerLine(f, port: "7000"), "--http-port", "7000"],
         ["--keep-jobs requires --service, and a number of at least 1."] =
             f => [.. ServerLine(f), "--keep-jobs", "5"],
+        ["--time-slice and --private-jobs require --service."] =
+            f => [.. ServerLine(f), "--private-jobs"],
+        ["--time-slice is a time from 1ms to 168h, such as 10m. To run jobs in order, leave it out."] =
+            f => [.. ServerLine(f), "--time-slice", "10"],
+        ["Only a service keeps a job private. Submit it to `demofl server --service`, or leave readers out."] =
+            f => [.. ServerLine(f), "--set", "readers=author"],
         ["--service takes its jobs by `demofl job submit`, and resumes them automatically. Leave out the job file, --set and --resume."] =
             f => [.. ServerLine(f), "--service"],
         ["--cluster-port and --begin-with-majority require a cluster. Pass its peers file with --cluster."] =
@@ -57,6 +63,9 @@ internal static class CasesOfRuns
             f => [.. ServerLine(f), "--listen", "192.0.2.7", "--insecure"],
         ["Plaintext on {address} would show sessions to the network. Give --tls-cert and --tls-key, or say --insecure."] =
             f => [.. ServerLine(f), "--listen", "0.0.0.0"],
+        ["--page-origin needs the owner's page. Add --page with a port."] = f => [.. NodeLine(f), "--page-origin", "https://a.example"],
+        ["--page-origin is not an HTTPS origin. Give https://HOST or https://HOST:PORT, without a path."] =
+            f => [.. NodeLine(f), "--page", "0", "--page-origin", "http://a.example"],
         ["TLS for the owner's page needs both --page and --page-tls-cert. Add the missing option."] =
             f => [.. NodeLine(f), "--page-tls-cert", f["page.crt"]],
         ["--page {address} is open to other machines, so it needs TLS. Add --page-tls-cert, or give only a port."] =

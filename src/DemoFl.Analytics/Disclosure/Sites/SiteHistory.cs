@@ -42,11 +42,11 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         string[] left = [.. RepeatedBy(query).SelectMany(answer => answer.Parties).Except(_parties)];
         if (left is not [])
         {
-            return $"with an earlier answer it reveals the totals of {NamesOf(left)}, which can no longer be asked; use other columns";
+            return $"with an earlier answer it reveals the totals of {Told(left)}, which can no longer be asked; use other columns";
         }
 
         return !isTested && NewcomersTo(query) is [_, ..] joined
-            ? $"with an earlier answer it reveals the totals of {NamesOf(joined)}, whose consent is missing; upgrade the server and nodes"
+            ? $"with an earlier answer it reveals the totals of {Told(joined)}, whose consent is missing; upgrade the server and nodes"
             : null;
     }
 
@@ -68,7 +68,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         if (exposed is not [])
         {
             string title = $"trees on {string.Join(", ", columns.Order(StringComparer.Ordinal))}";
-            string rule = $"with earlier answers, trees reveal the totals of {NamesOf(exposed)}; set an epsilon";
+            string rule = $"with earlier answers, trees reveal the totals of {Told(exposed)}; set an epsilon";
             var request = new OwnerRequest(RequestKind.Question, $"question: {TextTable.Printable(title)}\nsites: {_group}\n", title)
             {
                 Details = [$"It was refused: {rule}."],
@@ -106,7 +106,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         {
             string work = trains ? "training" : "evaluation";
             string remedy = trains ? "name the same sites, or set an epsilon" : "name the same sites";
-            string rule = $"with an earlier job, {work} reveals the totals of {NamesOf(exposed)}; {remedy}";
+            string rule = $"with an earlier job, {work} reveals the totals of {Told(exposed)}; {remedy}";
             string title = $"{work} with a changed set of {_parties.Length} sites";
             var request = new OwnerRequest(RequestKind.Question, $"question: {work}\nsites: {_group}\n", title)
             {
@@ -183,6 +183,9 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
 
     private string? NameOf(string party) =>
         source.NameOfSite(party) ?? Questions.Select(q => q.SiteNames?.GetValueOrDefault(party)).LastOrDefault(name => name is not null);
+
+    /// <summary>The parties in a refusal. The node does not know which earlier jobs this job's readers may see.</summary>
+    private string Told(string[] parties) => source.HasPrivateJobs() ? "the sites that are in only one of them" : NamesOf(parties);
 
     private string NamesOf(string[] parties) =>
         string.Join(
