@@ -99,7 +99,7 @@ internal sealed class JobConsent(NodeHost host, string name)
     }
 
     /// <summary>Whether a job without a plan is approved, or needs no approval.</summary>
-    public bool Allows(JobOffer job) => !host.RequiresApproval || _jobs.StateOf(JobRequests.IdOf(job)) == RequestState.Approved;
+    public bool Allows(JobOffer job) => !NeedsApproval(job) || _jobs.StateOf(JobRequests.IdOf(job)) == RequestState.Approved;
 
     /// <summary>Deletes the requests of the jobs that have ended, by run and number.</summary>
     public void Forget(Func<string, uint, bool> hasEnded) => _jobs.RemoveAll(request => hasEnded(request.Job!.Run, request.Job.Job));

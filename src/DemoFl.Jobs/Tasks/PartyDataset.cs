@@ -67,6 +67,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
                 Author = Author,
                 Purpose = Purpose,
                 NameOfSite = NameOfSite,
+                HasPrivateJobs = HasPrivateJobs,
             };
 
     private bool IsOwnJob { get; init; }
