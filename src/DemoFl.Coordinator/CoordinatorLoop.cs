@@ -126,7 +126,7 @@ public sealed class CoordinatorLoop(
     /// <summary>Reports an event to the observers, including events from outside the state machine.</summary>
     public void Report(CoordinatorEvent happened)
     {
-        if (!job.Submission.IsPrivate)
+        if (!job.Submission.IsRestricted)
         {
             Log.Happened(logger, happened);
         }

@@ -73,7 +73,7 @@ internal static class ServerCommand
     /// <summary>Only a service keeps a job from some of its users.</summary>
     public static void RequireNoReaders(JobValues job)
     {
-        if (Coordinator.Definitions.JobReaders.IsPrivate(job.Texts))
+        if (Coordinator.Definitions.JobReaders.IsRestricted(job.Texts))
         {
             throw new CliException("Only a service keeps a job private. Submit it to `demofl server --service`, or leave readers out.");
         }

@@ -49,10 +49,13 @@ internal sealed record JobDescription
 /// <param name="Author">The name of the submitter's token, or empty.</param>
 internal sealed record Submission(uint Number = 0, string Name = "", string Author = "")
 {
+    /// <summary>The same object in every turn of a queued job; null outside a queue.</summary>
+    public KeptSearch? Search { get; init; }
+
     /// <inheritdoc cref="JobReaders.Of"/>
     public IReadOnlyList<string> Readers { get; init; } = [];
 
-    public bool IsPrivate => Readers.Count > 0;
+    public bool IsRestricted => Readers.Count > 0;
 
     /// <summary>The keys that the author set explicitly; null if unknown.</summary>
     public IReadOnlyList<string>? GivenKeys { get; init; }

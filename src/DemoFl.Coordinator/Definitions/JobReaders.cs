@@ -10,12 +10,12 @@ internal static class JobReaders
 
     public static string TextIn(IReadOnlyDictionary<string, string> settings) => settings.GetValueOrDefault(JobKeyNames.Readers, Auto);
 
-    public static bool IsPrivate(IReadOnlyDictionary<string, string> settings) => TextIn(settings) is not (Auto or All);
+    public static bool IsRestricted(IReadOnlyDictionary<string, string> settings) => TextIn(settings) is not (Auto or All);
 
     /// <summary>The author and the named users of a private job; empty for another job.</summary>
     public static string[] Of(IReadOnlyDictionary<string, string> settings, string author)
     {
         var named = TextIn(settings).Split(',', StringSplitOptions.TrimEntries).Except([Author, author]);
-        return IsPrivate(settings) ? [author, .. named] : [];
+        return IsRestricted(settings) ? [author, .. named] : [];
     }
 }

@@ -81,6 +81,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
         new TrainingState(progress.Model!.Blob, progress.CommittedRounds, progress.Clip, progress.Moments, progress.JudgedFor(job))
         {
             Beside = progress.LastCommit?.Beside.Memory ?? default,
+            Search = job.Submission.Search?.After(progress.LastCommit?.Round),
             History = EarlierRuns.WithDirection(TrainingRecords.FromWire(progress.LastCommit?.History), job)
                 ?? EarlierRuns.HistoryOf(progress, job),
         };
@@ -95,6 +96,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
             return commit;
         }
 
+        job.Submission.Search?.Keep(round, state.Search);
         var record = commit.Record;
         record.NextClip = state.Clip.Clip;
         record.QuietRounds = (uint)state.Clip.QuietRounds;

@@ -230,7 +230,7 @@ public sealed class RoundWork(
         }
         catch (Exception e) when (e is UnusableSumException or InvalidDataException)
         {
-            Log.CommitFailed(logger, round, job.Submission.IsPrivate ? "the private job's log says why" : e.Message);
+            Log.CommitFailed(logger, round, job.Submission.IsRestricted ? "the private job's log says why" : e.Message);
             answer = new CoordinatorInput.CommitFailed(round, e.Message);
         }
 

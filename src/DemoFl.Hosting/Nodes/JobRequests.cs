@@ -60,7 +60,7 @@ internal static class JobRequests
     public static string RecipientsOf(JobOffer offer) => RecipientsOf(offer, string.Join(", ", offer.Brief.Readers));
 
     private static string RecipientsOf(JobOffer offer, string readers) =>
-        offer.IsPrivate
+        offer.IsRestricted
             ? $"The job is private: {TextTable.Printable(readers)}, administrators and the other sites get the results."
             : "The analyst, the server's users and the other sites get the results.";
 

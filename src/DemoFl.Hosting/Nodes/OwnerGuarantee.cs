@@ -24,7 +24,7 @@ internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
     {
         int floor = Math.Max(host.Floors.MinLeaders, host.Owner.Policy?.MinLeaders ?? 0);
         List<string> sentences = [.. Sentences(sites)];
-        if (job.IsPrivate)
+        if (job.IsRestricted)
         {
             sentences.Add($"{JobRequests.RecipientsOf(job)} Your approval also covers this plan with other readers.");
         }

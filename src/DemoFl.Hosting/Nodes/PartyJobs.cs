@@ -88,7 +88,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     {
         var dataset = datasets.Find(offer.Dataset)!;
         Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
-        if (offer.IsPrivate)
+        if (offer.IsRestricted)
         {
             NotePrivate(offer);
         }

@@ -22,7 +22,7 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     public string? Dataset => Brief.Dataset.Length > 0 ? Brief.Dataset : null;
 
     /// <summary>Whether the server says that only some of its users can read the job.</summary>
-    public bool IsPrivate => Brief.Readers.Count > 0;
+    public bool IsRestricted => Brief.Readers.Count > 0;
 
     public Declaration Declaration => Terms.Declaration;
 

@@ -10,18 +10,18 @@ namespace DemoFl.Relay.Access;
 internal static class JobAccess
 {
     /// <summary>Whether the job is kept out of the server's logs and metrics, whose readers are unknown.</summary>
-    public static bool IsPrivate(JobEntry job) => JobReaders.IsPrivate(job.Settings);
+    public static bool IsRestricted(JobEntry job) => JobReaders.IsRestricted(job.Settings);
 
     /// <inheritdoc cref="JobReaders.Of"/>
     public static string[] ReadersOf(JobEntry job) => JobReaders.Of(job.Settings, job.Author);
 
     /// <summary>Whether a user may see the job. The caller is null without a token, even on the server's machine.</summary>
     public static bool MaySee(Caller? caller, JobEntry job) =>
-        !IsPrivate(job) || (caller is not null && (caller.IsAdministrator || ReadersOf(job).Contains(caller.Name)));
+        !IsRestricted(job) || (caller is not null && (caller.IsAdministrator || ReadersOf(job).Contains(caller.Name)));
 
     /// <summary>Whether a job's messages may describe another. They are stored, so all its readers must be able to see that one.</summary>
     public static bool MayMention(JobEntry job, JobEntry other) =>
-        !IsPrivate(other) || (IsPrivate(job) && !ReadersOf(job).Except([Caller.Admin, .. ReadersOf(other)]).Any());
+        !IsRestricted(other) || (IsRestricted(job) && !ReadersOf(job).Except([Caller.Admin, .. ReadersOf(other)]).Any());
 
     /// <summary>The words for another job in a job's messages.</summary>
     public static string Mention(JobEntry job, JobEntry other) => MayMention(job, other) ? $"job {other.Number}" : "a private job";
@@ -29,7 +29,7 @@ internal static class JobAccess
     /// <summary>The words for a job in the server's log and the audit log.</summary>
     public static string InLog(JobEntry job, string detail = "")
     {
-        if (IsPrivate(job))
+        if (IsRestricted(job))
         {
             return $"job {job.Number} (private)";
         }

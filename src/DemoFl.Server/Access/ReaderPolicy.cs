@@ -22,7 +22,7 @@ internal sealed class ReaderPolicy(ServerSettings settings, CurrentRun current, 
             job.Settings[JobKeyNames.Readers] = JobReaders.Author;
         }
 
-        if (JobAccess.IsPrivate(job) && Servers.FirstOrDefault(server => !server.View.HasPrivateJobs).Name is { } earlier)
+        if (JobAccess.IsRestricted(job) && Servers.FirstOrDefault(server => !server.View.HasPrivateJobs).Name is { } earlier)
         {
             throw new JobRefusedException($"{earlier} runs an earlier release, which would show a private job to every user. Upgrade it.");
         }

@@ -74,7 +74,7 @@ internal sealed class LiveRun : IDisposable
             durable,
             progress,
             settings.VectorMemoryBudget,
-            [new RunSignals(durable.Run, _meter, clock, observer) { IsPrivate = job.Submission.IsPrivate }, feed],
+            [new RunSignals(durable.Run, _meter, clock, observer) { IsRestricted = job.Submission.IsRestricted }, feed],
             new LoopWatcher(feed, audit),
             loggers,
             clock
@@ -134,7 +134,7 @@ internal sealed class LiveRun : IDisposable
         )
         {
             Roster = _roster,
-            IsPrivate = job.Submission.IsPrivate,
+            IsRestricted = job.Submission.IsRestricted,
         };
         Relay = new RelayService(sessions, traffic, keepAlives, clock);
         Window = new RunWindow(job, feed, _run, removed, facts, clock);

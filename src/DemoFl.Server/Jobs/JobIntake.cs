@@ -66,7 +66,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
         _givenKeys = job.GivenKeys;
         _isRepeat = true;
         var repeat = new JobSubmission { Name = job.Name, Settings = { job.Settings } };
-        if (JobAccess.IsPrivate(job) && job.Author != caller.Name)
+        if (JobAccess.IsRestricted(job) && job.Author != caller.Name)
         {
             // The first author stays a reader.
             repeat.Settings[JobKeyNames.Readers] = string.Join(',', JobAccess.ReadersOf(job).Prepend(caller.Name).Distinct());

@@ -30,7 +30,7 @@ internal sealed class CoordinatorService(
     public RosterWatch? Roster { get; init; }
 
     /// <summary>Whether the logs must not say which setting of the job rules a node out.</summary>
-    public bool IsPrivate { get; init; }
+    public bool IsRestricted { get; init; }
 
     public override async Task Attend(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
     {
@@ -166,7 +166,7 @@ internal sealed class CoordinatorService(
         }
         catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
         {
-            bool namesSetting = IsPrivate && e.StatusCode == StatusCode.FailedPrecondition;
+            bool namesSetting = IsRestricted && e.StatusCode == StatusCode.FailedPrecondition;
             origin.ExplainJoin(namesSetting ? new RpcException(new(e.StatusCode, "Not admitted to a private job."), e.Trailers) : e);
             throw;
         }

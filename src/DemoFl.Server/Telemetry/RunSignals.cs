@@ -26,7 +26,7 @@ internal sealed class RunSignals : IRunObserver
     }
 
     /// <summary>Whether to leave out the job's figures and its numbers of parties. The server's load is still measured.</summary>
-    public bool IsPrivate { get; init; }
+    public bool IsRestricted { get; init; }
 
     public void On(CoordinatorEvent happened)
     {
@@ -36,7 +36,7 @@ internal sealed class RunSignals : IRunObserver
 
     public void On(RoundReport report)
     {
-        if (!IsPrivate)
+        if (!IsRestricted)
         {
             Measure(report);
         }
@@ -72,7 +72,7 @@ internal sealed class RunSignals : IRunObserver
             case CoordinatorEvent.KeysReady m:
                 _meter.KeyTime.Record(m.Took.TotalSeconds);
                 break;
-            case CoordinatorEvent.RoundStarted m when IsPrivate:
+            case CoordinatorEvent.RoundStarted m when IsRestricted:
                 _round.Open(m.Spec.Round, RoundStage.Uploading);
                 break;
             case CoordinatorEvent.RoundStarted m:
@@ -96,7 +96,7 @@ internal sealed class RunSignals : IRunObserver
             case CoordinatorEvent.Resumed:
                 _round.Resume();
                 break;
-            case CoordinatorEvent.Committed when IsPrivate:
+            case CoordinatorEvent.Committed when IsRestricted:
                 _round.End(RoundWatch.Committed);
                 break;
             case CoordinatorEvent.Committed m:

@@ -86,7 +86,7 @@ internal sealed class ServerMeter : IDisposable
 
     private static IEnumerable<Measurement<int>> Waits(CurrentRun current) =>
         from job in current.Jobs?.Store.All ?? []
-        where JobStore.IsStalled(job) && !JobAccess.IsPrivate(job)
+        where JobStore.IsStalled(job) && !JobAccess.IsRestricted(job)
         from wait in current.Waits.GetValueOrDefault(job.Number, []).Take(JobWait.MaxPerJob)
         select new Measurement<int>(1, new("demofl.job", (long)job.Number), new("demofl.site", wait.Site), new("demofl.cause", wait.Cause));
 

@@ -221,7 +221,7 @@ def takes_turns(trainer: Any) -> bool:
 
 
 def _is_ours(method: object) -> bool:
-    return str(getattr(method, "__module__", "")).startswith("demofl.")
+    return inspect.ismethod(method) and str(method.__module__).startswith("demofl.")
 
 
 def trains_a_clone(trainer: object) -> bool:

@@ -27,9 +27,8 @@ IN_ORDER = ["script", "function", "flower"]
 _QUERY = {"task": "regression", "schema": "schema.json", "formula": "age ~ arm", "parties": 3}
 _KITS_SLICE = 600
 _SECONDS = 240
-_DITHER = {"rtol": 2e-5, "atol": 2e-5}
-"""The trainers' nodes dither their updates in secret, so two runs of one job differ in the last bits. The tables' nodes use a seed."""
-_EXACT = {"rtol": 0, "atol": 0}
+_ROUNDING = {"rtol": 2e-5, "atol": 2e-5}
+"""Nodes round and dither their updates with secret random numbers, so two runs of one job differ in the last bits, too."""
 
 
 def draws(seed):
@@ -65,7 +64,7 @@ def check(draw):
         alone = []
         for job, result in zip(jobs, results):
             alone.append(ada.submit(**job))
-            _require_equal(result, alone[-1].wait(progress=False, timeout=_SECONDS), _EXACT if kind in TABLE_JOBS else _DITHER)
+            _require_equal(result, alone[-1].wait(progress=False, timeout=_SECONDS))
         assert warned <= _warnings_in(caught), f"taking turns warns: {warned}"
 
     switches = sum(_stored(job.number, "events.jsonl").count('"suspended"') for job in mixed)
@@ -83,7 +82,7 @@ def _join_tables(stack, address, kind, seed):
     pathlib.Path("policy.yaml").write_text("level: audited\nsubjects: [regression, trees]\n")
     for site in ("north", "east", "south"):
         options = [f"--name={site}", f"--keys={site}", f"--data=trial/{site}.csv", "--policy=policy.yaml", "--exit-with-input"]
-        stack.enter_context(Process(["node", f"--server={address}", "--stay", "--dither=seeded", *options]))
+        stack.enter_context(Process(["node", f"--server={address}", "--stay", *options]))
     return [{**job, "schema": "schema.json", "parties": 3, "seed": seed, "heartbeat": "30s"} for job in TABLE_JOBS[kind]]
 
 
@@ -135,7 +134,7 @@ def _warnings_in(caught):
     return codes
 
 
-def _require_equal(result, alone, tolerance):
+def _require_equal(result, alone):
     if alone.model_path is None:
         assert alone.tables
         for name in alone.tables:
@@ -145,5 +144,5 @@ def _require_equal(result, alone, tolerance):
         assert result.model_path.read_text() == alone.model_path.read_text(), "the trees differ"
     else:
         for name in alone.model.keys() - {"solver.totals"}:  # a convex estimator counts the examples in random slots of that tensor
-            np.testing.assert_allclose(result.model[name], alone.model[name], err_msg=name, **tolerance)
-    pd.testing.assert_frame_equal(result.history, alone.history, **tolerance)
+            np.testing.assert_allclose(result.model[name], alone.model[name], err_msg=name, **_ROUNDING)
+    pd.testing.assert_frame_equal(result.history, alone.history, **_ROUNDING)
