@@ -27,6 +27,7 @@ nav:
       - start/quickstart.md
       - start/tutorial-pytorch.md
       - start/tutorial-hospitals.md
+      - start/tutorial-code.md
       - start/tutorial-study.md
       - start/tutorial-federation.md
   - Concepts:
@@ -44,6 +45,7 @@ nav:
       - guides/experiments.md
       - guides/jobs.md
       - guides/averaging.md
+      - guides/evaluation.md
       - guides/differential-privacy.md
       - guides/robust-aggregation.md
       - guides/compression.md
@@ -56,6 +58,7 @@ nav:
       - guides/regression.md
       - guides/survival.md
       - guides/validation.md
+      - guides/sites.md
       - guides/r.md
   - Ledger and market:
       - guides/ledger.md
@@ -97,12 +100,17 @@ nav:
       - develop/consensus.md
       - develop/queue.md
       - develop/studies.md
+      - develop/sites.md
       - develop/disclosure.md
       - develop/learning.md
       - develop/ledger-and-market.md
       - develop/operation.md
       - develop/compatibility.md
       - develop/formats.md
+      - develop/records.md
       - develop/trainers.md
+      - develop/evaluation.md
+      - develop/job-code.md
       - develop/extending.md
+      - develop/csharp-libraries.md
       - develop/testing.md

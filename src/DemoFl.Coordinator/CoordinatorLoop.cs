@@ -84,6 +84,9 @@ public sealed class CoordinatorLoop(
     /// <summary>The leader set L after the last step.</summary>
     public LeaderSet? Leaders => _snapshot.Leaders;
 
+    /// <summary>The highest term opened, after the last step.</summary>
+    internal Term Term => _snapshot.Term;
+
     /// <inheritdoc cref="CoordinatorMachine.SgdOnlyObjection"/>
     public string? SgdOnlyObjection => _snapshot.SgdOnlyObjection;
 
@@ -98,6 +101,10 @@ public sealed class CoordinatorLoop(
 
     /// <summary>W_t of the open round, or null.</summary>
     public ModelSnapshot? ModelOf(Round round) => round == _snapshot.Round ? work.Model : null;
+
+    /// <summary>The job's file with this hash, or null.</summary>
+    internal ModelSnapshot? FileOf(Hash256 hash) =>
+        job.Description.Files.FirstOrDefault(file => file.Hash == hash) is { } found ? new ModelSnapshot(found) : null;
 
     /// <summary>The full party list of a recent round, or null.</summary>
     public PartyChanges? PartiesOf(Round round) => _orders.PartiesOf(round);
@@ -149,6 +156,7 @@ public sealed class CoordinatorLoop(
             Session = Google.Protobuf.ByteString.CopyFromUtf8(session.Token),
             Server = new V1.Credentials { Name = self.Name, PublicKey = Field.Of(self.Key.PublicKey) },
             Job = JobAnnouncement.Of(job, session.ChoosesDataset, session.WantsSettings),
+            Code = Field.Of(session is { TakesCode: true, HasData: true } && job.Description.Code is { } code ? code.Bytes : default),
             KeepAlive = session.TakesKeepAlives,
             Prefetch = true,
             WithoutData = !session.HasData,
@@ -291,8 +299,8 @@ public sealed class CoordinatorLoop(
 
                 break;
             case CoordinatorEffect.AcceptVectors m:
-                vectors.Open(m.Spec);
-                work.Opened(m.Spec);
+                vectors.Open(m.Spec, machine.Leaders);
+                work.Opened(m.Spec, machine.Leaders);
                 break;
             case CoordinatorEffect.AcceptSums m:
                 vectors.AcceptSums(m.Round, m.Attempt, m.Leaders);
@@ -338,7 +346,7 @@ public sealed class CoordinatorLoop(
     }
 
     private CoordinatorEvent Explained(CoordinatorEvent happened) =>
-        happened is CoordinatorEvent.Dropped { Cause: OutCause.Left or OutCause.Unkeyed or OutCause.Unheld } dropped
+        happened is CoordinatorEvent.Dropped { Cause: OutCause.Left or OutCause.Unkeyed or OutCause.Unheld or OutCause.Late } dropped
             ? dropped with { Explanation = ObstacleOf?.Invoke(dropped.Name) }
             : happened;
 

@@ -57,11 +57,20 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>The job keys that the job sets explicitly; null if the server does not say.</summary>
     internal ValueList<string>? GivenKeys { get; init; }
 
+    /// <summary>The hash of the job's own code in hex, or empty.</summary>
+    internal string CodeSha256 { get; init; } = "";
+
     /// <summary>The hash of the start model in hex, or empty.</summary>
     internal string StartSha256 { get; init; } = "";
 
     /// <summary>The start file's fingerprint of frozen weights, or empty.</summary>
     internal string FrozenFingerprint { get; init; } = "";
+
+    /// <summary>For a trainer: whether the model is only evaluated.</summary>
+    internal bool OnlyEvaluates { get; init; }
+
+    /// <summary>For a trainer: whether its evaluation must give each example's scores.</summary>
+    internal bool WantsScores { get; init; }
 
     /// <summary>Whether the server reads an accuracy's remainder, and training figures of the received model.</summary>
     internal bool ReadsExtendedFigures { get; init; }

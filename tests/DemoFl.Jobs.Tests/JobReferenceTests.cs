@@ -19,7 +19,7 @@ public sealed class JobReferenceTests
         Assert.All(JobSettings.All.Zip(lines), pair =>
         {
             Assert.StartsWith(pair.First.Key, pair.Second, StringComparison.Ordinal);
-            Assert.Contains($" {pair.First.Default} ", pair.Second, StringComparison.Ordinal);
+            Assert.Contains($" {ListedDefaults.Of(pair.First) ?? "unset"} ", pair.Second, StringComparison.Ordinal);
             Assert.EndsWith($"({pair.First.Range})", pair.Second, StringComparison.Ordinal);
         });
     }
@@ -36,7 +36,7 @@ public sealed class JobReferenceTests
     public void Schema_LimitsOfAKey_AreTheReaders(string key)
     {
         var property = Schema["properties"]![key]!.AsObject();
-        Assert.True(Accepts(key, property["default"]!.ToString()));
+        Assert.True(Accepts(key, property["default"]?.ToString() ?? JobSettings.Named(key).Default));
         if (property["enum"] is JsonArray choices)
         {
             Assert.All(choices, c => Assert.True(Accepts(key, c!.ToJsonString().Trim('"'))));
@@ -103,6 +103,10 @@ public sealed class JobReferenceTests
                     (string[])["2", "a", "a, b.c", "", "-1", "a,", "../a"],
                     t => Assert.Equal(Regex.IsMatch(t, property["pattern"]!.GetValue<string>()), Accepts(key, t)));
                 break;
+            case var _ when key == "models":
+                Assert.True(Accepts(key, "a,b,c,d,e,f,g,last=h"));
+                Assert.False(Accepts(key, "a,b,c,d,e,f,g,h,i") || Accepts(key, ""));
+                break;
             case var _ when key is "sites" or "candidates":
                 Assert.True(Accepts(key, $"a, {new string('x', 63)}"));
                 Assert.False(Accepts(key, new string('x', 64)) || Accepts(key, ""));
@@ -119,7 +123,7 @@ public sealed class JobReferenceTests
     public void Guide_EveryKeyAndRule_HasItsLine()
     {
         string guide = JobReference.Markdown;
-        Assert.All(JobSettings.All, s => Assert.Single(Regex.Matches(guide, $@"(?m)^\| `{s.Key}` \| `{Regex.Escape(s.Default)}` ({string.Concat(s.OtherDefaults().Select(d => $@"\({d.Variant.Label}: `{d.Default}`\) "))})\|.*(fixed|may change) \|$")));
+        Assert.All(JobSettings.All, s => Assert.Single(Regex.Matches(guide, $@"(?m)^\| `{s.Key}` \| {Regex.Escape(ListedDefaults.Cell(s))} \|.*(fixed|may change) \|$")));
         Assert.All(JobSettings.Rules, c => Assert.Contains($": {c.Rule}.\n", guide, StringComparison.Ordinal));
     }
 

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -22,9 +23,11 @@ internal sealed class Study
     private readonly SmallestCount _smallest;
     private int _replayed;
 
-    public Study(StudyState state)
+    /// <param name="state">The question and its sums.</param>
+    /// <param name="analysis">The method, if it is not that of the question's task.</param>
+    public Study(StudyState state, Analysis? analysis = null)
     {
-        (State, Analysis) = (state, Analysis.Of(state.Question));
+        (State, Analysis) = (state, analysis ?? Analysis.Of(state.Question));
         (Cohort, _smallest) = (new Cohort(Analysis), new SmallestCount(MinRows, Math.Max(1, state.Parties.Length)));
         Labels = new StudyLabels(Analysis.Schema, state.Notes);
 
@@ -71,6 +74,9 @@ internal sealed class Study
 
     /// <summary>The effect of a finished model's first term; null if it cannot be compared between subgroups.</summary>
     public ExposureEffect? Exposure { get; set; }
+
+    /// <summary>The figures that each site can compute on its own rows; null if the question has none.</summary>
+    public SiteAnalysis? BySite { get; set; }
 
     /// <summary>The cohort's rows at all sites.</summary>
     public long Rows { get; set; }

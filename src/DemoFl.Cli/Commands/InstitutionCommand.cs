@@ -15,6 +15,7 @@ using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Commands;
@@ -92,6 +93,7 @@ internal static class InstitutionCommand
             DiagnosticSink.Report(HostWarnings.OfInstitutionConsole(address, parsed.GetValue(HttpPort)));
         }
 
+        SharedLogs.Watch();
         if (LedgerAmong(peers, parsed) is { } ledger)
         {
             ServerCommand.RequireNoReaders(ledger);
@@ -100,6 +102,11 @@ internal static class InstitutionCommand
 
         string folder = parsed.GetValue(Folder)?.FullName ?? Config.Resolve(parsed, Path.Combine("runs", name));
         var values = JobAmong(peers, parsed);
+        if (CodeKey.IsSetIn(values.Texts))
+        {
+            throw new CliException("code is set, but institutions run no job's code. Leave it out, and start the code as a --trainer.");
+        }
+
         ServerCommand.RequireNoReaders(values);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
@@ -119,7 +126,8 @@ internal static class InstitutionCommand
             Subjects = handlers, AllowedByName = parsed.GetValue(Allow)!, Books = books,
             Stays = parsed.GetValue(Json) ? null : Console.WriteLine,
             SealedModels = (owner.ModelsOf(name), path => Console.Error.WriteLine($"Saved the model as {path}")),
-            Policy = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin)), Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
+            Policy = owner.Applied(new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin))),
+            Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
         };
         if (settings.Errors() is { Count: > 0 } errors)
         {
@@ -166,6 +174,14 @@ internal static class InstitutionCommand
     private static IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, DataOwner owner, ParseResult parsed)
     {
         var view = Data.Read(parsed).ViewFor(owner, OwnData.InRange(parsed, MinRows, 1, int.MaxValue));
+        view = view with { Owner = view.Owner with { Consents = owner.Policy?.BySite } };
+        if (view.HasTrainer)
+        {
+            string book = owner.TrainerBookOf(parsed.GetValue(Name)!, DataSettings.Unnamed);
+            var ofTrainer = view.Owner with { Book = () => book, Tell = line => owner.Notifier?.Say(line) };
+            view = view with { Owner = ofTrainer, IsAudited = owner.LevelOf(dataset: null) == DemoFl.Privacy.ProtectionLevel.Audited };
+        }
+
         var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view.ForOwnJob(job, parsed.GetValue(Name)!));
         return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(Allow)!).Contains(task)
             ? throw new CliException($"The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy.")

@@ -19,7 +19,7 @@ internal static class PolicyPanels
         [
             new("Your approval", [.. Consent(host, policy)]),
             new("Protection of answers", [.. Protection(host, policy)]),
-            new("Secure aggregation", [.. Aggregation(host.FloorsNow, policy)]),
+            new("Secure aggregation", [.. Aggregation(host.FloorsNow, policy with { Leads = policy.Leads && host.Data.MayLead })]),
             new("Limits", [.. Limits(policy).OfType<string>()]),
         ];
         return [new Panel("Rules for the next job", $"{source} The node's operator can change them.", entries)];
@@ -29,9 +29,26 @@ internal static class PolicyPanels
     {
         yield return host.RequiresApproval
             ? "Every job waits for your approval."
-            : "Training and the allowed tasks start without asking you.";
+            : $"{(policy.Trains ? "Training" : "Evaluation")} and the allowed tasks start without asking you.";
+        foreach (string path in host.Data.CodePaths)
+        {
+            yield return $"A job's own code may read {path} once you have approved it, {(host.Data.MayLead ? "in" : "without")} a sandbox.";
+        }
+
         string[] tasks = [.. (policy.Subjects ?? host.Allowed).Except(["training"])];
-        yield return tasks is [] ? "Outside study plans, only training is allowed." : $"Besides training, you allow {Prose.List(tasks)}.";
+        yield return (host.KeepsBook ? policy.BySite : policy.BySite ?? false) switch
+        {
+            true => "Your site's own figures are released without asking you, if a job asks for them and all sites consent.",
+            false => "Requests for your site's own figures are declined.",
+            null => "Releasing your site's own figures needs a separate approval.",
+        };
+        string usual = policy.Trains ? "training" : "evaluation";
+        yield return tasks is [] ? $"Outside study plans, only {usual} is allowed." : $"Besides {usual}, you allow {Prose.List(tasks)}.";
+        if (host.Data.HasTrainer)
+        {
+            yield return "Your trainer may evaluate models. Their curves need your approval, unless you allow curves at level audited.";
+        }
+
         yield return policy switch
         {
             _ when !policy.Plans || host.Data.Specs.Keys.All(name => LevelOf(policy, name) == ProtectionLevel.Dp) =>
@@ -71,7 +88,13 @@ internal static class PolicyPanels
     {
         bool allowsPlain = policy.Layouts?.Any(layout => !Delivery.Of(layout).HasLeaders) ?? floors.AllowPlain;
         yield return allowsPlain ? "The server may ask for your answers unmasked." : "Your answers are masked before they leave.";
-        yield return $"Every sum has at least {Math.Max(floors.MinKMin, policy.MinKMin ?? 0)} sites.";
+        int sites = Math.Max(floors.MinKMin, policy.LowestKMin);
+        yield return $"Every sum has at least {sites} sites.";
+        if (sites <= TwoSites.Count)
+        {
+            yield return "In a sum over two sites, the other site learns your site's totals.";
+        }
+
         yield return $"The masks are divided among at least {Math.Max(floors.MinLeaders, policy.MinLeaders ?? 0)} nodes, the leaders.";
         yield return policy.Leads ? "Your node may be a leader." : "Your node is never a leader.";
         if (policy.FixedParties)
@@ -91,6 +114,7 @@ internal static class PolicyPanels
             Only("servers", policy.Servers),
             Only("runs", policy.Runs),
             Only("models", policy.Models),
+            policy.Trains ? null : "The task training is refused.",
             Only("leaders", policy.Leaders),
             Only("aggregation modes", policy.Layouts?.Select(layout => Delivery.Of(layout).Name)),
             policy.DataShare is { } share ? $"Training uses at most {NumberText.Trimmed(100 * share)} % of your examples." : null,

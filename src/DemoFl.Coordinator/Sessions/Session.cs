@@ -69,6 +69,9 @@ public sealed partial class Session
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.KnowsChecksum"/>
     internal bool KnowsChecksum { get; init; }
 
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.LocksSums"/>
+    internal bool LocksSums { get; init; }
+
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.HasData"/>
     internal bool HasData { get; init; } = true;
 
@@ -98,6 +101,9 @@ public sealed partial class Session
 
     /// <summary>Like <see cref="OnlyLooks"/>, for every task.</summary>
     internal bool Previews { get; set; }
+
+    /// <summary>Whether the node's owner reviews jobs' code.</summary>
+    internal bool TakesCode { get; init; }
 
     /// <summary>Whether it chooses its dataset by the job's brief.</summary>
     internal bool ChoosesDataset { get; init; }

@@ -1,4 +1,6 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
+using DemoFl.Hosting.Code;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -65,7 +67,7 @@ internal sealed class JobConsent(NodeHost host, string name)
         {
             try
             {
-                RequirePlan(job, offer, view.LoggedSource(), lastWrite);
+                RequirePlan(job, offer, view.LoggedSource(), view.Owner, lastWrite);
             }
             catch (NoAnswerException e)
             {
@@ -76,7 +78,7 @@ internal sealed class JobConsent(NodeHost host, string name)
                 throw Unfiled(e);
             }
         }
-        else if (host.RequiresApproval)
+        else if (NeedsApproval(job))
         {
             var request = JobRequests.Of(job);
             var summary = request.Summary! with { Also = JobRequests.MissingLimits(job, host.Owner.Policy) };
@@ -89,21 +91,45 @@ internal sealed class JobConsent(NodeHost host, string name)
     public void RequireStillApproved(JobOffer job, PartyDataset view)
     {
         string id = JobRequests.IdOf(job);
-        if (host.RequiresApproval && view.Plan is not { NeedsApproval: true } && _jobs.StateOf(id) != RequestState.Approved)
+        if (NeedsApproval(job) && view.Plan is not { NeedsApproval: true } && _jobs.StateOf(id) != RequestState.Approved)
         {
             string note = _jobs.NoteOf(OwnerRequest.OfJob(JobRequests.Of(job)));
             throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the job's approval", note));
         }
     }
 
+    /// <summary>Whether a job without a plan is approved, or needs no approval.</summary>
+    public bool Allows(JobOffer job) => !host.RequiresApproval || _jobs.StateOf(JobRequests.IdOf(job)) == RequestState.Approved;
+
     /// <summary>Deletes the requests of the jobs that have ended, by run and number.</summary>
     public void Forget(Func<string, uint, bool> hasEnded) => _jobs.RemoveAll(request => hasEnded(request.Job!.Run, request.Job.Job));
 
-    private void RequireJob(OwnerRequest request)
+    /// <summary>Returns if the owner has approved this version of a job's code for its dataset.</summary>
+    /// <exception cref="NodeRefusedException">The code is denied, or waits for the owner.</exception>
+    public void RequireCode(CodeRun run) => Storing(() =>
+        {
+            var store = run.Store with { Arrived = Notify };
+            store.Keep(run.Code);
+            RequireApproved(store.Place, run.Request, isOutdated: () => false);
+
+            void Notify(OwnerRequest asked) => host.Owner.Notifier?.Call(asked.Id, asked.Kind, asked.Title, asked.Author, run.Store.Data);
+        });
+
+    private bool NeedsApproval(JobOffer job)
+    {
+        bool isAllowed = host.Owner.Subjects.Union(host.Allowed).Contains(job.Declaration.Task);
+        bool asksFreely = isAllowed && (!host.KeepsBook || host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited);
+        return host.RequiresApproval || (job.Declaration.NeedsApproval && !asksFreely);
+    }
+
+    private void RequireJob(OwnerRequest request) =>
+        Storing(() => RequireApproved(new ApprovalPlace(name, _jobs), request, isOutdated: () => false));
+
+    private void Storing(Action submit)
     {
         try
         {
-            RequireApproved(new ApprovalPlace(name, _jobs), request, isOutdated: () => false);
+            submit();
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -112,7 +138,7 @@ internal sealed class JobConsent(NodeHost host, string name)
         }
     }
 
-    private void RequirePlan(JobOffer job, PlanOffer offer, OwnerTableSource source, Func<DateTime?> lastWrite)
+    private void RequirePlan(JobOffer job, PlanOffer offer, OwnerTableSource source, SiteOwner owner, Func<DateTime?> lastWrite)
     {
         var written = lastWrite();
         if (_review is not { } review || (review.Job, review.Written) != (job.Digest, written))
@@ -129,6 +155,12 @@ internal sealed class JobConsent(NodeHost host, string name)
             try
             {
                 var request = new PlanReview(offer, source, cancellation).ToRequest();
+                if (job.Brief.Settings.Contains($"{SiteRelease.Key}=true"))
+                {
+                    // The job will not wait for this request, so the owner gets it before the plan's.
+                    owner.Of(source).Decide(PlanSheets.RequestOf(offer.Plan, request.Version, parties: ""));
+                }
+
                 string[] guarantee = new OwnerGuarantee(host, name, job).OfPlan(offer.Plan.Sites);
                 _review = new Review(job.Digest, written, request with { Guarantee = guarantee });
             }
@@ -156,11 +188,12 @@ internal sealed class JobConsent(NodeHost host, string name)
             {
                 IsLifted = () => IsLifted() || approvals.NoteOf(request) != note,
             };
-            throw denied.ToException(name, $"its owner has denied {request.Job?.Title ?? $"the plan {request.Id}"}");
+            throw denied.ToException(name, $"its owner has denied {request.Job?.Title ?? $"the {request.Kind} {request.Id}"}");
         }
 
         string review = $"review it with {new RequestNumbers(host.Owner.State).CommandFor(place.Name, approvals.Find(request) ?? request)}";
-        throw (Waiting with { IsLifted = IsLifted }).ToException(name, $"{request.Job?.Title ?? "the plan"} waits for approval; {review}");
+        string title = request.Job?.Title ?? $"the {request.Kind}";
+        throw (Waiting with { IsLifted = IsLifted }).ToException(name, $"{title} waits for approval; {review}");
 
         bool IsLifted() => isOutdated() || HasChanged(approvals, request, state);
     }

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Evaluations;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -31,8 +32,16 @@ internal static class JobRequests
             texts[CohortKeys.Where] = offer.Terms.Filter ?? QueryKey.None;
         }
 
+        // Likewise the models that it evaluates.
+        if (offer.Declaration.Evaluates && EvaluationRequest.Find(offer.Terms.Plan) is { } evaluation)
+        {
+            texts[EvaluateTask.Models.Key] = string.Join(", ", evaluation.Models.AsEnumerable());
+        }
+
         var hidden = JobSettings.All.Where(s => s.IsDefaultIn(texts)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
         string[] columns = [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []];
+        const string Persons = "Up to all persons in the dataset, which is not read before you approve";
+        var summary = new RequestSummary(WorstOf(offer), Persons, columns, AnswersOf(offer));
         return new JobRequest(
             IdOf(offer),
             offer.Run.ToString(),
@@ -47,12 +56,7 @@ internal static class JobRequests
             [.. DeclarationsOf(offer).Select(d => $"{d.Title}. {d.Consent(offer.Terms.Layout)}")]
         )
         {
-            Summary = new RequestSummary(WorstOf(offer), "Up to all persons in the dataset, which is not read before you approve", columns)
-            {
-                Answers = offer.Declaration.SumsStaySecret
-                    ? "The sums stay secret. The details say who gets the model."
-                    : RecipientsOf(offer, RequestWords.List([.. brief.Readers], words: 3)),
-            },
+            Summary = offer.HasTwoSites ? TwoSites.AddTo(summary) : summary,
         };
     }
 
@@ -69,7 +73,7 @@ internal static class JobRequests
     {
         // The privacy budget limits rounds with noise, and training announces its columns.
         bool limitsRounds = policy?.MaxRounds is not null || offer.Terms.Noise is not null;
-        bool limitsColumns = policy?.Columns is not null || offer.Declaration.TrainsWeights;
+        bool limitsColumns = policy?.Columns is not null || offer.Declaration.TrainsWeights || offer.Declaration.Evaluates;
         return (limitsRounds, limitsColumns) switch
         {
             (false, false) => Advice("rounds or columns", "max-rounds and columns"),
@@ -80,6 +84,18 @@ internal static class JobRequests
 
         static string Advice(string terms, string keys) =>
             $"Approval does not bind the server to the stated {terms}. To limit them over all jobs, set {keys} in your policy.";
+    }
+
+    private static string AnswersOf(JobOffer offer)
+    {
+        if (offer.Declaration.SumsStaySecret)
+        {
+            return "The sums stay secret. The details say who gets the model.";
+        }
+
+        return offer.Terms is { KMin: TwoSites.Count, Noise: not null }
+            ? "The other site learns your site's totals, with noise. The server's users get both sites' sum."
+            : RecipientsOf(offer, RequestWords.List([.. offer.Brief.Readers], words: 3));
     }
 
     /// <summary>Rates a job by the terms that the node enforces.</summary>
@@ -95,6 +111,11 @@ internal static class JobRequests
             );
         }
 
+        if (offer.HasTwoSites)
+        {
+            return TwoSites.Finding;
+        }
+
         return offer.Declaration switch
         {
             { Protection: Protection.Dp } => new(
@@ -102,6 +123,12 @@ internal static class JobRequests
                 "The answers have noise (differential privacy), which limits what they reveal about any one row. The job uses up some of "
                     + "your privacy budget.",
                 IfPermitted
+            ),
+            { Evaluates: true } => new(
+                Risk.Medium,
+                "Your examples are hidden in totals over all sites, but these have no noise. A model that is made to single out one person "
+                    + "can reveal their label.",
+                "Approve if you trust the source of the models."
             ),
             { Protection: Protection.Strict, ShowsSingleRows: false, TrainsWeights: false } => new(
                 Risk.Low,

@@ -1,7 +1,6 @@
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node;
-using DemoFl.Node.Trainers;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
@@ -24,16 +23,19 @@ internal abstract class NodeDataset
 }
 
 /// <summary>Data that the owner's own trainer holds.</summary>
-/// <param name="trainers">One for each party; owned by the caller.</param>
+/// <param name="trainers">One for each party; owned by the caller. A job's own code takes their place.</param>
 /// <param name="books">The parties' disclosure logs, in the state folder because the data has no path here.</param>
 /// <param name="tell">Shows the owner a line.</param>
-internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IReadOnlyList<string> books, Action<string> tell)
+internal sealed class TrainerDataset(IReadOnlyList<ITrainer> trainers, IReadOnlyList<string> books, Action<string> tell)
     : NodeDataset
 {
     private const string NoTable = "its trainer holds the data";
 
     public static PartyDataset View(int minRows, bool keepsBook) =>
-        new(_ => throw new NoAnswerException(NoTable), () => throw new NoAnswerException(NoTable), minRows, keepsBook);
+        new(_ => throw new NoAnswerException(NoTable), () => throw new NoAnswerException(NoTable), minRows, keepsBook)
+        {
+            HasTrainer = true,
+        };
 
     public override ITrainer TrainerFor(int party, RunId run, int minRows, PreparationLog? log) => trainers[party];
 
@@ -46,7 +48,7 @@ internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IR
             return null;
         }
 
-        if (!File.Exists(books[party]))
+        if (OwnerBook.IsNew(books[party]))
         {
             tell(DatasetLog.BeginsEmpty("the trainer's data", books[party]));
         }

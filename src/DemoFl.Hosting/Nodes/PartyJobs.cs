@@ -1,3 +1,5 @@
+using DemoFl.Analytics.BySite;
+using DemoFl.Hosting.Code;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -8,7 +10,7 @@ using DemoFl.Storage;
 namespace DemoFl.Hosting.Nodes;
 
 /// <summary>Supplies one party of a <see cref="NodeHost"/> with datasets and approvals, and keeps its models.</summary>
-internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int party) : IJobOwner
+internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns codeRuns, int party) : IJobOwner
 {
     private readonly string _name = host.NameOf(party);
 
@@ -21,6 +23,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public bool ApprovesJobs => host.RequiresApproval;
 
     public bool KeepsModels => host.KeepsModels;
+
+    public bool TakesCode => host.Data.TakesCode;
 
     public OwnerPolicy? Policy => host.Owner.Policy;
 
@@ -47,14 +51,27 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             );
         var (written, budget) = (dataset.LastWrite(), host.Owner.Budget);
         var view = ViewOf(dataset, offer);
+        if (offer.Declaration.Evaluates && !view.HasTrainer)
+        {
+            const string Reason = "the job evaluates your own model, which needs a trainer; start the node with --trainer";
+            throw new Holdup("it has no trainer for the model; for a model of a table, use the task validate").ToException(_name, Reason);
+        }
+
         var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
         {
+            HasTwoSites = offer.HasTwoSites,
             HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
         };
-        var trainer = dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
+        var code = codeRuns.Open(offer);
+        var trainer = code?.Trainer ?? dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
         var decidedByJob = TaskRegistry.All.Where(task => task.HasOwnApproval(view)).Select(task => task.Name);
+        if (offer.Declaration is { IsAllowedByDefault: true } or { NeedsApproval: true })
+        {
+            decidedByJob = decidedByJob.Append(offer.Declaration.Task);
+        }
+
         SpendingRule? spending = null;
         return new JobData(
             host.Owner.RulesOf(_name),
@@ -70,6 +87,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
         void BeforeAnswer(JobOffer current)
         {
+            code?.RequireApproved();
             Consent.RequireStillApproved(current, view);
 
             // A plan reads the table for each question, and asks again if it has changed.
@@ -87,7 +105,14 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public void RequireApproval(JobOffer offer)
     {
         var dataset = datasets.Find(offer.Dataset)!;
+        var code = codeRuns.Open(offer);
+        if (code is not null)
+        {
+            Consent.RequireCode(code);
+        }
+
         Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
+        code?.RequireStarted(offer);
         if (offer.IsRestricted)
         {
             NotePrivate(offer);
@@ -103,9 +128,12 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         }
     }
 
+    public void EndCode(Func<uint, bool> hasEnded) => codeRuns.Close((_, job) => hasEnded(job));
+
     public void Close(Func<string, uint, bool> hasEnded)
     {
-        if (ApprovesJobs && FailureOf(() => Consent.Forget(hasEnded)) is { } failure)
+        codeRuns.Close(hasEnded);
+        if (FailureOf(() => Consent.Forget(hasEnded)) is { } failure)
         {
             string text = $"{_name} cannot remove the approval of a job that has ended: {failure}";
             DiagnosticSink.Report(NodeCodes.ApprovalNotRemoved.Of(_name, text));
@@ -147,9 +175,20 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Author = offer.Brief.Author,
             Purpose = offer.Brief.Purpose,
             Filter = offer.Terms.Filter,
+            HasTwoSites = offer.HasTwoSites,
             HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
+            IsAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited,
+            Owner = new SiteOwner(_name)
+            {
+                Consents = Policy?.BySite,
+                Book = host.KeepsBook ? () => host.Owner.TrainerBookOf(_name, offer.Dataset ?? DataSettings.Unnamed) : null,
+                Author = offer.Brief.Author,
+                Purpose = offer.Brief.Purpose,
+                OnRequest = request => host.Owner.Notifier?.AnnounceAt(_name, request),
+                Tell = line => host.Owner.Notifier?.Say(line),
+            },
         };
 
     private static string? FailureOf(Action work)

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node.Owner;
@@ -26,6 +27,12 @@ internal static class PolicySettings
             t => !t[..^1].Contains(OwnerPolicy.AnyEnding),
             (p, v) => p with { Models = v }
         ),
+        PolicySetting.Truth("training", "accept the task training; with false, models can still be evaluated. Default: true", (p, b) =>
+            p with
+            {
+                Trains = b,
+            }
+        ),
         PolicySetting.Texts(
             "subjects",
             $"names: {string.Join(", ", TaskRegistry.Consents)}, training",
@@ -36,7 +43,7 @@ internal static class PolicySettings
         new(
             "level",
             "audited, strict or dp; DATASET=LEVEL for one dataset, as in [strict, trial=audited]",
-            "weakest protection level accepted. Default: strict, and weaker rounds with a warning",
+            "weakest protection level accepted. If unset, the node accepts strict, and also weaker rounds with a warning",
             IsList: true,
             WithLevels
         ),
@@ -45,6 +52,11 @@ internal static class PolicySettings
             {
                 Plans = b,
             }
+        ),
+        PolicySetting.Truth(
+            SiteRelease.Key,
+            "release this site's own figures to jobs that set by-site, if all sites do. Default: the owner is asked about each question",
+            (p, b) => p with { BySite = b }
         ),
         PolicySetting.Choices(
             "layouts",
@@ -70,6 +82,11 @@ internal static class PolicySettings
             {
                 MinKMin = (int)n,
             }
+        ),
+        PolicySetting.Truth(
+            TwoSites.Key,
+            "accept sums over two sites, from which the other learns this site's totals; lowers a min-k and --min-k of 3 to 2",
+            (p, b) => p with { AllowsTwoSites = b }
         ),
         PolicySetting.Texts(
             "leaders",
@@ -108,7 +125,8 @@ internal static class PolicySettings
         PolicySetting.Number(
             "max-epsilon",
             1_000,
-            "lifetime privacy budget per row, over all jobs; if set, jobs of any task without an epsilon are refused. Default: 10, for jobs with an epsilon",
+            "lifetime privacy budget per row, over all jobs; if set, jobs of any task without an epsilon are refused. "
+                + "If unset, they are accepted, and jobs with an epsilon share a budget of 10",
             (p, x) => p with { MaxEpsilon = x }
         ),
         PolicySetting.Number("max-delta", 0.01, "delta of the privacy budget. Default: 0.00001", (p, x) => p with { MaxDelta = x }),

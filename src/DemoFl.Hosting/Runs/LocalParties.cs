@@ -1,7 +1,9 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Jobs;
+using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Tables;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -37,6 +39,11 @@ internal static class LocalParties
     {
         JobPaths.Warn(path, set);
         LocalParty[] parties = [.. data.Concat(trainers.Select(trainer => DataSettings.TrainerPrefix + trainer)).Select(LocalParty.Parse)];
+        if (CodeKey.IsSetIn(PeekAtFile(path, set)))
+        {
+            parties = ForCode(parties);
+        }
+
         if (parties.Length == 0)
         {
             return (LocalJob.Read(path, set), []);
@@ -44,16 +51,18 @@ internal static class LocalParties
 
         bool isOneForAll = (data, trainers) is ([], [_]);
         var given = JobFile.Peek(path, set);
-        if (!isOneForAll && parties.Length < DefaultCount && !given.ContainsKey(AggregationKeys.KMin.Key))
+        bool hasTwo = bool.TryParse(given.GetValueOrDefault(TwoSites.Key), out bool isSet) && isSet;
+        if (!isOneForAll && parties.Length < DefaultCount && !hasTwo && !given.ContainsKey(AggregationKeys.KMin.Key))
         {
             throw new CliException(
                 "Secure aggregation needs three parties: of two, each can subtract its own update from the sum. "
-                    + "Add parties, or for a test lower k-min, leaders and the option --min-k."
+                    + $"Add parties, or to accept two, set `{TwoSites.Key}: true` in the job. "
+                    + "Separate nodes also need it in their policies."
             );
         }
 
         var defaults = Defaults(parties, given, folder);
-        if (!isOneForAll || !given.ContainsKey(QueueKeys.Sites))
+        if (!isOneForAll || !(hasTwo || given.ContainsKey(QueueKeys.Sites)))
         {
             defaults[CommonKeys.Parties.Key] = $"{(isOneForAll ? DefaultCount : parties.Length)}";
         }
@@ -65,6 +74,22 @@ internal static class LocalParties
         return Objection(job, parties, given) is { } objection
             ? throw new CliException(objection)
             : (LocalJob.Read(path, [.. set, $"processes={processes}"], parties), parties);
+    }
+
+    /// <summary>A job in a pipe can be read only once.</summary>
+    private static Dictionary<string, string> PeekAtFile(string? path, string[] set) =>
+        JobFile.Peek(path is not null && JobPaths.LengthOf(path) > 0 ? path : null, set);
+
+    /// <summary>Gives each party the job's code as its trainer.</summary>
+    private static LocalParty[] ForCode(LocalParty[] parties)
+    {
+        if (parties is [] || Array.Exists(parties, party => party.Trainer is not null))
+        {
+            throw new CliException("code is set, so each party needs data and no trainer. Use `demofl run` with --party PATH for each.");
+        }
+
+        const string Prefix = DataSettings.TrainerPrefix + DataSettings.CodePrefix;
+        return Array.ConvertAll(parties, party => party with { Data = Prefix + DataSettings.RequireCodeData(HomePath.Expand(party.Data)) });
     }
 
     /// <summary>
@@ -84,8 +109,8 @@ internal static class LocalParties
     private static Dictionary<string, string> Defaults(LocalParty[] parties, Dictionary<string, string> given, string folder)
     {
         var defaults = new Dictionary<string, string>();
-        bool takesAnyData =
-            TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is { NeedsTables: false };
+        var task = TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name));
+        bool takesAnyData = task is { NeedsTables: false };
         bool hasTrainer = takesAnyData && parties.Any(party => party.Trainer is not null);
         bool isExternal =
             hasTrainer && given.GetValueOrDefault(ModelKeys.Model.Key, TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
@@ -93,6 +118,11 @@ internal static class LocalParties
         {
             // Trainers that share a machine are slow without having failed.
             defaults[DeadlineKeys.Upload.Key] = "24h";
+        }
+
+        if (task is { NeedsTables: false, HasModel: false })
+        {
+            return defaults;
         }
 
         if (isExternal || !given.ContainsKey(CommonKeys.Data.Key))

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -102,7 +103,8 @@ internal sealed class RunCheck
         string[] data = [.. options.Parties.Select(party => party.Data).DefaultIfEmpty(job.Data)];
         if (job.Task.NeedsTrainers(job) && !data.All(DataSettings.IsTrainer))
         {
-            AddWrong("model is external, so every party needs a trainer. Add --trainer FILE.py:NAME, or use 'demofl node --trainer'.");
+            string cause = job.Task.HasModel ? "model is external" : $"task is {job.Task.Name}";
+            AddWrong($"{cause}, so every party needs a trainer. Add --trainer FILE.py:NAME, or use 'demofl node --trainer'.");
         }
 
         if (job.Task.NeedsTables && Array.Find(data, d => DataSettings.IsTrainer(d) || !Datasets.IsTable(d)) is { } other)
@@ -141,6 +143,7 @@ internal sealed class RunCheck
                 Datasets.Check(party.Data, DatasetLimits.None);
             }
 
+            _ = CodeKey.Of(options.Resume ? job.WithInputsIn(options.Folder) : job);
             bool awaitsStart = job.Start == LocalParties.StartIn(options.Folder) && options.Parties[0].IsScript;
             int values = awaitsStart ? 0 : StoredJob.Match(options.Folder, job, JobFactory.Make).Job.Definition.LongestAnswer;
             _warnings.AddRange(job.Task.Diagnostics(options.Resume ? job.WithInputsIn(options.Folder) : job));
@@ -201,7 +204,11 @@ internal sealed class RunCheck
             _problems.Add($"leaders is {job.Leaders}, below the nodes' minimum of {options.MinLeaders}. Raise leaders, or lower --min-leaders.");
         }
 
-        if (job.KMin < options.MinKMin)
+        if (TwoSites.WouldAdmit(job.KMin, job.LocalFloor(options.MinKMin)))
+        {
+            _problems.Add($"k-min is 2, and {TwoSites.Refusal}. Locally, the job's key or --min-k 2 suffices.");
+        }
+        else if (job.KMin < job.LocalFloor(options.MinKMin))
         {
             _problems.Add($"k-min is {job.KMin}, below the nodes' minimum of {options.MinKMin}. Raise k-min, or lower --min-k.");
         }

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
 using DemoFl.Learning;
 
@@ -16,6 +17,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <inheritdoc cref="OwnerTableSource.Purpose"/>
     public string Purpose { get; init; } = "";
 
+    /// <inheritdoc cref="OwnerTableSource.HasTwoSites"/>
+    public bool HasTwoSites { get; init; }
+
     /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
     public Func<string, string?> NameOfSite { get; init; } = _ => null;
 
@@ -28,6 +32,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         {
             Author = Author,
             Purpose = Purpose,
+            HasTwoSites = HasTwoSites,
             KeepsBook = KeepsBook,
             IsOwnJob = IsOwnJob,
             NameOfSite = NameOfSite,
@@ -40,6 +45,30 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <summary>The study plan that the job announced; null for none.</summary>
     public PlanOffer? Plan { get; init; }
 
+    /// <summary>Sees the site's own figures, and decides on their release. For a table, see <see cref="SiteOwner.Of"/>.</summary>
+    public SiteOwner Owner { get; init; } = new("");
+
+    /// <summary>Whether the owner's own trainer holds the data.</summary>
+    public bool HasTrainer { get; init; }
+
+    /// <inheritdoc cref="OwnerTableSource.IsAudited"/>
+    public bool IsAudited { get; init; }
+
+    /// <summary>The disclosure log and the approvals of a trainer's data, which cannot be opened; null if no log is kept.</summary>
+    public OwnerTableSource? TrainerLog() =>
+        Owner.Book is null
+            ? null
+            : new OwnerTableSource(Owner.Data, (schema, fields) => Source().Open(schema, fields))
+            {
+                FindBook = Owner.Book,
+                OnRequest = Owner.OnRequest,
+                IsAudited = IsAudited,
+                HasTwoSites = HasTwoSites,
+                Author = Author,
+                Purpose = Purpose,
+                NameOfSite = NameOfSite,
+            };
+
     private bool IsOwnJob { get; init; }
 
     /// <summary>The same dataset for a job that its owner has started, whose plan or filter therefore needs no approval.</summary>
@@ -47,6 +76,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         this with
         {
             IsOwnJob = true,
+            Owner = new SiteOwner(site) { Book = Owner.Book, Tell = Owner.Tell, Consents = job.Get(SiteKeys.BySite) && Owner.Consents != false },
             Filter = job.TextOf(CohortKeys.Where),
             Plan = job.Task.PlanOf(job) is { } plan ? new PlanOffer(plan, site) { NeedsApproval = false } : null,
         };

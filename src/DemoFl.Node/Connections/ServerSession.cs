@@ -2,6 +2,8 @@ using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
+using DemoFl.Node.Trainers;
+using DemoFl.Reporting;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -117,6 +119,12 @@ internal sealed class ServerSession : IDisposable
                 throw new Holdup(refusal.Told).ToException(options.Name, refusal.Reason);
             }
 
+            if (job.CodeSha256 is not "" && options is { HasData: true, Trainer: not Trainers.ExternalTrainer { Process: not null } })
+            {
+                throw Holdup.NoCode.ToException(options.Name, "the job brings its own code, which only `demofl node` can run");
+            }
+
+            RequireMemory(options, job);
             options.Jobs?.RequireConsent(options);
             options = options.Jobs?.WithBudget(options) ?? options;
             bool trains = job.HasWeights && options.HasData;
@@ -166,6 +174,18 @@ internal sealed class ServerSession : IDisposable
 
             control.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>A party holds its update. The built-in trainer adds its parameters and their gradient.</summary>
+    private static void RequireMemory(NodeOptions options, JobTerms job)
+    {
+        var limit = MemoryLimit.OfProcess;
+        int copies = options.Trainer is ExternalTrainer || job.Model == TrainingPlan.ExternalModel ? 1 : 3;
+        if (job.HasWeights && options.HasData && limit.Shortage(job.Dimension, copies) is { } shortage)
+        {
+            string reason = $"it has {shortage}. It may use {Bytes.Show(limit.Available)}; raise its limit and restart it";
+            throw new Holdup($"it has {shortage}").ToException(options.Name, reason);
         }
     }
 
@@ -300,8 +320,10 @@ internal sealed class ServerSession : IDisposable
         Credentials = Records.ToWire(new Credentials(options.Name, options.Key.PublicKey, options.Certificate)), KeepAlive = true, Subjects = true,
         RoundDetails = true,
         SgdOnly = options.HasData && (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
-        Datasets = options.Jobs is not null, SignsEarly = true, HearsOfExposure = true, AdaptiveTables = true,
+        Datasets = options.Jobs is not null, SignsEarly = true, HearsOfExposure = true, Evaluates = true, AdaptiveTables = true,
         Checksums = !HasUndeclaredSecretSums(options),
+        Locks = !HasUndeclaredSecretSums(options),
+        KnowsCode = true, TakesCode = options.Jobs?.Owner.TakesCode ?? false,
         WithoutData = !options.HasData,
         AcceptedLeaders = { LeadersOf(options) },
         WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },

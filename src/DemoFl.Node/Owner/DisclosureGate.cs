@@ -38,7 +38,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     private bool ReadsTables { get; init; }
 
-    private bool AllowsExactTraining { get; init; }
+    private string[] AllowedByName { get; init; } = [];
 
     private IReadOnlyDictionary<string, IPartySubject> Allowed { get; init; } = new Dictionary<string, IPartySubject>();
 
@@ -56,7 +56,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             HasData = options.HasData,
             ReadsTables = options.Trainer is TableTrainer,
             Allowed = options.Subjects,
-            AllowsExactTraining = options.AllowedByName.Concat(options.Owner?.Policy.Subjects ?? []).Contains(Declarations.Training),
+            AllowedByName = [.. options.AllowedByName, .. options.Owner?.Policy.Subjects ?? []],
         };
 
     /// <summary>Why the node takes no role in a job, not even a leader's; or null.</summary>
@@ -68,7 +68,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         var refusals = declared.TrainsWeights ? _rules.Policy.Refuses(facts) : _rules.Policy.RefusesTerms(facts);
         var unbound = LeaderNames.Unbound(_rules.Policy, Trust);
         return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals, .. unbound])
-            ?? (BelowFloors(job) is { } floor ? new PartyRefusal(floor, floor) : null)
+            ?? BelowFloors(facts)
             ?? Downgrade(declared)
             ?? (job is { HasWeights: true, Filter: not null } && HasData && !ReadsTables ? CannotFilter : null)
             ?? (declared.SumsStaySecret ? NotAllowed(declared) : null);
@@ -127,6 +127,11 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             return "the round has a checksum, which would describe a sum that must stay secret";
         }
 
+        if (order.LocksSums && (declared.SumsStaySecret || handler is IJointSubject))
+        {
+            return "the round has locked sums, whose keys would reveal a sum that must stay secret";
+        }
+
         // An unknown task whose vectors go to the leaders may also be one whose sums must stay secret.
         bool cannotLead = declared.SumsStaySecret
             ? handler is not IJointSubject
@@ -166,15 +171,16 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     /// <param name="order">The round request.</param>
     /// <param name="counts">False for a blank answer, and for a vector that is sent again to a replacement leader.</param>
     /// <param name="note">Describes the vector; called only if the owner keeps a record.</param>
+    /// <param name="key">Describes the release that ends the upload, or null.</param>
     /// <exception cref="RecordException">Nothing can be written, so the vector must not leave.</exception>
-    public void ReleaseVector(RoundOrder order, bool counts, Func<RecordNote> note)
+    public void ReleaseVector(RoundOrder order, bool counts, Func<RecordNote> note, RecordNote? key = null)
     {
         if (counts)
         {
             _rules.Budget?.Take(isRoundZero: order.Round == default);
         }
 
-        record?.Require(note());
+        record?.Require(key is null ? [note()] : [note(), key]);
     }
 
     /// <summary>Records a leader's sum before it leaves.</summary>
@@ -229,11 +235,14 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     /// <summary>Every other exact task already needs the owner's consent by name.</summary>
     private PartyRefusal? Downgrade(Declaration declared) =>
-        declared is { TrainsWeights: true, Protection: not Protection.Dp } && HasData && !AllowsExactTraining && Latch.IsSet(Dataset)
+        declared is { IsAllowedByDefault: true, Protection: not Protection.Dp }
+        && HasData
+        && !AllowedByName.Contains(declared.Task)
+        && Latch.IsSet(Dataset)
             ? new PartyRefusal(
-                "this node joined a job with an epsilon, and the server now trains without noise; start the node with --allow training "
-                    + "to accept that",
-                "it joined a job with an epsilon, and its owner has not allowed 'training' without one"
+                $"this node joined a job with an epsilon, and the server now {(declared.Evaluates ? "evaluates" : "trains")} "
+                    + $"without noise; start the node with --allow {declared.Task} to accept that",
+                $"it joined a job with an epsilon, and its owner has not allowed '{declared.Task}' without one"
             )
             : null;
 
@@ -256,16 +265,11 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     }
 
     /// <summary>The node's state machine checks these floors again in every round.</summary>
-    private string? BelowFloors(JobTerms job) =>
-        job.Delivery.HasLeaders switch
-        {
-            false when !Floors.AllowPlain =>
-                "the layout is plain, which shows updates to the server; start the node with --allow-plain to accept that",
-            true when job.Leaders < Floors.MinLeaders =>
-                $"the federation has {job.Leaders} leaders, fewer than this node's floor of {Floors.MinLeaders}; raise 'leaders' in the "
-                    + "job, or lower --min-leaders",
-            true when job.KMin < Floors.MinKMin =>
-                $"k_min is {job.KMin}, below this node's floor of {Floors.MinKMin}; raise 'k-min' in the job, or lower --min-k",
-            _ => null,
-        };
+    private PartyRefusal? BelowFloors(JobFacts job)
+    {
+        const string Plain = "the layout is plain, which shows updates to the server; start the node with --allow-plain to accept that";
+        bool isExposed = !Delivery.Of(job.Layout).HasLeaders && !Floors.AllowPlain;
+        string? reason = isExposed ? Plain : job.Below(Floors).FirstOrDefault()?.Reason;
+        return reason is null ? null : new PartyRefusal(reason, reason);
+    }
 }

@@ -19,6 +19,8 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
 
     private delegate void PieceTaker(ReadOnlySpan<byte> piece, long offset);
 
+    public JobTerms Job => session.Job;
+
     public ModelCalls Downloads { get; } = new(request =>
     {
         session.Record?.Count(request);
@@ -65,6 +67,27 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         return bytes;
     }
 
+    /// <summary>A file that the announced job names by its hash.</summary>
+    public async Task<Blob> FetchFileAsync(Round round, Hash256 hash, long bytes, CancellationToken cancellation)
+    {
+        var request = new ModelRequest { Round = round.Value, File = Field.Of(hash) };
+        session.Record?.Count(request);
+        using var call = session.Vectors.FetchModel(request, session.Call(cancellation));
+        var writer = new BlobWriter(Math.Clamp(bytes, 0, Blob.MaxLength));
+        while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
+        {
+            if (!writer.TryWrite(call.ResponseStream.Current.Piece.Span))
+            {
+                throw new WireFormatException($"The model is longer than its {bytes} bytes.");
+            }
+
+            PooledPieces.Release(call.ResponseStream.Current);
+        }
+
+        var file = writer.ToBlob();
+        return file.Hash == hash ? file : throw new WireFormatException("The model is not the one that the job announced.");
+    }
+
     /// <summary>Hands over the pieces, each with its offset in bytes, and gives their length together, with what of them was known.</summary>
     private async Task<long> FetchAsync(RoundOrder spec, KnownContent? known, PieceTaker take, CancellationToken cancellation)
     {
@@ -96,28 +119,27 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     }
 
     /// <summary>Sends a vector; after a broken stream asks how far it came and goes on there.</summary>
-    public async Task SubmitAsync(VectorKey key, OutgoingVector words, ReadOnlyMemory<byte> lanes, ByteString nonceHash, CancellationToken cancellation)
+    public async Task SubmitAsync(VectorHeader header, OutgoingVector words, CancellationToken cancellation)
     {
         long offset = 0;
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                await SendAsync(key, words, lanes, nonceHash, offset, cancellation);
+                await SendAsync(header, words, offset, cancellation);
                 return;
             }
             catch (RpcException e) when (CallFailure.MayPass(e) && attempt < MaxTries)
             {
                 await Task.Delay(Backoff.Delay(attempt), cancellation);
-                session.Record?.Count(key);
-                var progress = await session.Vectors.VectorStateAsync(key, session.Call(cancellation));
+                session.Record?.Count(header.Key);
+                var progress = await session.Vectors.VectorStateAsync(header.Key, session.Call(cancellation));
                 offset = checked((long)progress.ReceivedBytes);
             }
         }
     }
 
-    private async Task SendAsync(
-        VectorKey key, OutgoingVector words, ReadOnlyMemory<byte> lanes, ByteString nonceHash, long offset, CancellationToken cancellation)
+    private async Task SendAsync(VectorHeader header, OutgoingVector words, long offset, CancellationToken cancellation)
     {
         using var call = session.Vectors.SubmitVector(session.Call(cancellation));
 
@@ -127,9 +149,9 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         {
             await WriteAsync(call.RequestStream, new VectorFrame
             {
-                Header = new VectorHeader
+                Header = new VectorHeader(header)
                 {
-                    Key = key, ByteLength = (ulong)words.Length, Offset = (ulong)offset, NonceHash = nonceHash, Lanes = Field.Of(lanes),
+                    ByteLength = (ulong)words.Length, Offset = (ulong)offset, HasKey = words.LockKey is not null,
                 },
             }, cancellation);
             ReadOnlyMemory<byte> rest = default;
@@ -139,6 +161,11 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
                 var piece = rest[..Math.Min(WireLimits.PieceBytes, rest.Length)];
                 (rest, at) = (rest[piece.Length..], at + piece.Length);
                 await WriteAsync(call.RequestStream, new VectorFrame { Piece = UnsafeByteOperations.UnsafeWrap(piece) }, cancellation);
+            }
+
+            if (words.LockKey is { } lockKey)
+            {
+                await WriteAsync(call.RequestStream, new VectorFrame { LockKey = Field.Of(lockKey.Reveal()) }, cancellation);
             }
 
             await call.RequestStream.CompleteAsync();

@@ -69,7 +69,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     /// <summary>The policy of the announced job, or null.</summary>
     public OwnerRules? Rules => Offer is null ? null : _jobs.DataOf(Offer.Run)?.Rules;
 
-    private bool HasPresence => _stays || Owner.ApprovesJobs || Owner.ListedDatasets.Count > 0;
+    private bool HasPresence => _stays || Owner.ApprovesJobs || Owner.TakesCode || Owner.ListedDatasets.Count > 0;
 
     private int Connection => _link.Now?.Connection ?? 0;
 
@@ -159,7 +159,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     {
         // A queue can wait for other parties. A single job fails in its first round instead, with the reason.
         // An owner is never asked to approve a plan that the policy refuses.
-        bool refusesNow = Offer!.Brief.Number > 0 || Offer.Declaration.Protection == Learning.Protection.Approved;
+        bool refusesNow = Offer!.Brief.Number > 0 || Offer.Declaration is { Protection: Learning.Protection.Approved } or { NeedsApproval: true };
         if (refusesNow && node.HasData && DisclosureGate.Of(node).AsParty(Offer.Terms) is { } refusal)
         {
             throw new Holdup(refusal.Told).ToException(node.Name, refusal.Reason);
@@ -211,7 +211,8 @@ internal sealed class JobAttendance : IAsyncDisposable
             catch (NodeRefusedException refusal)
             {
                 bool isNews = Hold(refusal);
-                if (!_stays && refusal.Holdup?.Kind != HoldKind.Approval && (!_jobs.HasSuspended || IsAboutOpenJob(refusal)))
+                bool waits = refusal.Holdup?.Kind is HoldKind.Approval or HoldKind.Loading;
+                if (!_stays && !waits && (!_jobs.HasSuspended || IsAboutOpenJob(refusal)))
                 {
                     throw;
                 }
@@ -273,6 +274,7 @@ internal sealed class JobAttendance : IAsyncDisposable
         while (await timer.WaitForNextTickAsync(stop))
         {
             _holds.RemoveLifted();
+            Owner.EndCode(job => _link.Now?.HasEnded(job) == true);
         }
     }
 }

@@ -59,6 +59,12 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         ? new Dictionary<string, IPartySubject>()
         : new() { [TrainingDeclarations.PrivateTrainer.Subject] = new PrivateTrainerParty(this, _job.Dimension) };
 
+    /// <summary>The process of a job's own code; null for a trainer that the owner starts.</summary>
+    internal ITrainerProcess? Process { get; init; }
+
+    /// <summary>The hash of the newest committed model, or null.</summary>
+    internal Hash256? LastModel => _lastCommit?.Model;
+
     private Trainer.TrainerClient Client => new(new GuardedInvoker(_channel));
 
     /// <summary>
@@ -90,13 +96,16 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <inheritdoc/>
     public async Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation)
     {
+        await (Process?.UseModelAsync(job.StartSha256, cancellation) ?? Task.CompletedTask);
         if (job.Noise is { Plan: null })
         {
             return "the federation trains a built-in model with differential privacy, for which this node must clip the gradient of each row itself; start it with --data instead of --trainer";
         }
 
         (_job, _columns) = (job, FixedColumns.Of(job.Model, job.Input, job.Classes, job.Tensors));
-        _onlyStreams = false;
+
+        // Scores return in the stream.
+        _onlyStreams = job.WantsScores;
         KeptJobs = 0;
         _described = RequestOf(job);
         var request = new DescribeRequest(_described) { Tensors = { TensorsOf(job.Tensors) } };
@@ -118,6 +127,12 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
         catch (RpcException e) when (!cancellation.IsCancellationRequested)
         {
+            if (job.OnlyEvaluates)
+            {
+                // Its silence must not pass for a site without validation data.
+                throw new TrainerException(TrainerWords.Of(e, address, DescribeDeadline), e) { Told = TrainerWords.Told(e) };
+            }
+
             // It may be back for the next round; until then this node is worth its leader's slot.
             Log.TrainerSilent(logger, party, TrainerWords.Of(e, address, DescribeDeadline));
             return null;
@@ -188,6 +203,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
     private async Task<T> InvokeAsync<T>(RoundOrder spec, Func<TrainerCall, Task<T>> run, CancellationToken cancellation)
     {
+        await (Process?.RequireRunningAsync(cancellation) ?? Task.CompletedTask);
         var time = TrainingTime(spec.UploadDeadline);
         string key = _job?.LeastUploadTime is null ? "upload-deadline" : "deadline-cap";
         var options = Options(time, cancellation);
@@ -195,7 +211,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         var direct = own?.ExchangeWithin(time);
         if (own is null && !_onlyStreams)
         {
-            direct = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true).TryAsync;
+            var shared = new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true, Process?.WindowFolder);
+            direct = shared.TryAsync;
         }
 
         try
@@ -211,6 +228,13 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         {
             Log.TrainerLate(logger, party, spec.Round, address);
             throw new OperationCanceledException(cancellation);
+        }
+        catch (RpcException e) when (Process is not null && e.StatusCode != StatusCode.DeadlineExceeded)
+        {
+            // A process that has died is no outage to wait for: the next round starts it again.
+            await Process.ReportFailureAsync();
+            var told = e.StatusCode == StatusCode.Unavailable ? DeclineCause.TrainerFailed : TrainerWords.Told(e);
+            throw new TrainerException($"the job's code failed: {TrainerWords.Quote(e.Status.Detail)}", e) { Told = told };
         }
         catch (RpcException e)
         {
@@ -314,7 +338,9 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private DescribeRequest RequestOf(JobTerms job) => new()
     {
         Party = party, Model = job.Model, PerExample = job.Noise?.Unit == PrivacyUnit.Record, AveragingKeys = { job.AveragingKeys },
-        Run = job.Run?.ToString() ?? "", GivenKeys = { job.GivenKeys.GetValueOrDefault() }, KnowsGivenKeys = job.GivenKeys is not null,
+        OnlyEvaluates = job.OnlyEvaluates, WantsScores = job.WantsScores,
+        Run = job.OnlyEvaluates ? $"{job.Run}-{job.StartSha256}" : $"{job.Run}",
+        GivenKeys = { job.GivenKeys.GetValueOrDefault() }, KnowsGivenKeys = job.GivenKeys is not null,
         StartSha256 = job.StartSha256, FrozenFingerprint = job.FrozenFingerprint,
         LastRun = _lastCommit?.Run.ToString() ?? "", LastModelSha256 = _lastCommit?.Model.ToString() ?? "",
     };

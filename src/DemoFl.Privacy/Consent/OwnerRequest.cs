@@ -16,6 +16,7 @@ internal enum RequestState
 internal static class RequestKind
 {
     public const string Job = "job";
+    public const string Code = "code";
     public const string Plan = "plan";
     public const string Cohort = "cohort";
     public const string Question = "question";
@@ -23,6 +24,7 @@ internal static class RequestKind
     public const string Filter = "filter";
     public const string Roster = "roster";
     public const string Sites = "sites";
+    public const string Figures = "figures";
     public const string Person = "person";
 }
 
@@ -44,7 +46,9 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     public string Subject =>
         Kind switch
         {
+            RequestKind.Code => "a job's code",
             RequestKind.Sites => "a changed set of sites",
+            RequestKind.Figures => "the release of your own figures",
             RequestKind.Person => "a person identifier column",
             _ => Job?.Title ?? $"a {Kind}",
         };

@@ -48,6 +48,11 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         }
 
         var (job, local) = LocalParties.Read(given.File, set, [.. parties.Select(party => $"{party.Name}={party.Data}")], [], folder);
+        if (Jobs.CodeKey.IsSetIn(job.Texts))
+        {
+            throw new CliException("code is set, and a run in this process starts no Python. Rehearse the job with `demofl run`.");
+        }
+
         var run = new RunOptions(
             folder,
             options.Resume,
@@ -62,7 +67,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             Spares = OptionValues.InRange("--spares", options.Spares, 0, LocalLeaders.MaxSpares),
         };
         job = LocalPlan.WithDefaults(job, run);
-        if (job.Task.NeedsTrainers(job) && Array.Find(parties, party => party.Trainer is null) is { } table)
+        if (job.Task.NeedsTrainers(job) && job.Task.HasModel && Array.Find(parties, party => party.Trainer is null) is { } table)
         {
             throw new CliException($"The job trains your own model, and {table.Name} has only a table. Give it a training function.");
         }
@@ -74,11 +79,12 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
     private ModelWeights? DefaultStart(Dictionary<string, string> keys)
     {
         bool isExternal = keys.GetValueOrDefault(ModelKeys.Model.Key, TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
-        bool needsTables =
-            TaskRegistry.Find(keys.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is not { NeedsTables: false };
+        bool takesNoStart =
+            TaskRegistry.Find(keys.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name))
+                is not { NeedsTables: false, HasModel: true };
         if (
             !isExternal
-            || needsTables
+            || takesNoStart
             || keys.ContainsKey(ModelKeys.Start.Key)
             || Array.Find(parties, party => party.Trainer is not null) is not { } first
         )

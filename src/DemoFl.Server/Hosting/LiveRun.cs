@@ -59,12 +59,19 @@ internal sealed class LiveRun : IDisposable
         }
 
         job = job with { Rules = job.Rules with { OnPartyLost = PartyLossChoice.Of(job, progress, settings.IsLocalRun) } };
+        job = job with { Rules = job.Rules with { Care = TenureChoice.Of(job) } };
         WaitsForParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait;
         var backoff = settings.IsLocalRun ? RunBackoff.Local : RunBackoff.SingleRun;
         job = job with { Rules = job.Rules with { Sites = job.Description.Sites, AuthenticatesNodes = settings.Trust.VouchesForKeys } };
         job = job with { Rules = job.Rules with { RosterCandidates = new(settings.Rosters?.Current.Content.Candidates ?? []) } };
         bool hasFixedMembers = settings.IsLocalRun || job.Description.HasFixedMembers;
         job = job with { Description = job.Description with { HasFixedMembers = hasFixedMembers } };
+        if (settings.IsLocalRun)
+        {
+            // The launcher has started the job's code as its parties' trainers.
+            job = job with { Description = job.Description with { Code = null } };
+        }
+
         _run = new CoordinatedRun(
             job with
             {
@@ -106,8 +113,10 @@ internal sealed class LiveRun : IDisposable
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
                 HasFixedScales = job.Table is { HasFixedScales: true },
                 ConvertsDurations = job.ConvertsDurations,
+                HasCode = job.Description.Code is not null,
                 Dataset = job.Description.Dataset,
                 HasPlan = job.Description.Plan.Length > 0,
+                Evaluates = job.Description.Files.Count > 0,
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,
                 HybridKeys = job.Rules.Delivery.HasLeaders ? job.Rules.HybridKeys : null,
                 OfEarlierRelease = loop.Report,

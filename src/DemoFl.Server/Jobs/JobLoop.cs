@@ -70,6 +70,7 @@ internal sealed class JobLoop(
         finally
         {
             listener.Current.Waits.Clear();
+            store.EventLogs.CloseAll();
             await ended.CancelAsync();
             await housekeeping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -143,7 +144,7 @@ internal sealed class JobLoop(
             string[] readers = JobAccess.ReadersOf(entry);
             job = job with { Submission = new(entry.Number, entry.Name, entry.Author) { GivenKeys = givenKeys, Readers = readers } };
             _disk.Expect(job);
-            using var events = new JobEventLog(store.FolderOf(entry.Number));
+            var events = store.EventLogs.In(store.FolderOf(entry.Number));
             var (nodes, isAtCommit) = _suspended.GetValueOrDefault(TurnsOf(entry));
             if (!_suspended.ContainsKey(TurnsOf(entry)))
             {

@@ -95,7 +95,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
                 _refusals[NameOf(refused.Node)] = Refused(refused.Reason);
                 break;
             case CoordinatorEvent.Dropped { Cause: OutCause.Late } late:
-                _refusals[late.Name] = DropReasons.TooSlow;
+                _refusals[late.Name] = late.Explanation ?? DropReasons.TooSlow;
                 break;
             case CoordinatorEvent.TurnedAway rejected:
                 _refusals[rejected.Name] = $"rejected: {rejected.Reason}";
@@ -130,7 +130,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
         // Training that has committed rounds is worth keeping, however long its parties are away.
         var deadline =
-            job.Description.GatherDeadline > TimeSpan.Zero && (job.Definition.Task.RunsBetweenRounds || status.RoundsCommitted == 0)
+            job.Description.GatherDeadline > TimeSpan.Zero && (!job.Definition.Task.HasModel || status.RoundsCommitted == 0)
                 ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs))
                     + job.Description.GatherDeadline
                 : (DateTimeOffset?)null;
@@ -173,6 +173,10 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         if (isBeginning && fewerWouldDo && job.Description.Sites.Count == 0 && !expectsMore)
         {
             waiting += $"; start more nodes, or stop the job and submit it with parties set to {present.Count}";
+        }
+        else if (isBeginning && job.Rules.KMin > present.Count && present.Count == Privacy.TwoSites.Count && absent is [])
+        {
+            waiting += $"; if there are only two sites, stop the job, and {Privacy.TwoSites.Remedy}";
         }
 
         Waits =

@@ -26,7 +26,8 @@ public sealed class PolicyMatrixTests : FolderTests
     {
         ["servers"] = _ => "another",
         ["runs"] = _ => new string('0', 32),
-        ["models"] = d => d.TrainsWeights ? "cnn" : null,
+        ["models"] = d => d.TrainsWeights || d.Evaluates ? "cnn" : null,
+        ["training"] = d => d.TrainsWeights ? "false" : null,
         ["subjects"] = d => d.IsAllowedByDefault || d.Protection == Protection.Approved ? null : "another",
         ["plans"] = d => d.Protection == Protection.Approved ? "false" : null,
         ["level"] = d =>
@@ -47,8 +48,8 @@ public sealed class PolicyMatrixTests : FolderTests
         ["data-share"] = d => d.Task.EndsWith("trees", StringComparison.Ordinal) ? "0.5" : null,
     };
 
-    /// <summary>Keys with tests of their own: the first two below, the others where keys are agreed or leaders are elected.</summary>
-    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead"];
+    /// <summary>Keys with tests of their own: the first two below, the others with their features.</summary>
+    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead", "by-site", "two-sites"];
 
     public static TheoryData<string> Subjects =>
         [Declarations.Training, PrivateTraining.Subject, .. TaskRegistry.Handlers.Select(h => h.Subject)];

@@ -28,7 +28,10 @@ public sealed class PolicyReaderTests : FolderTests
         { "max-rounds-a-day", ["1", "1000000000"], ["0", "-1"] },
         { "standardize", ["true", "false", "False"], ["yes", ""] },
         { "plans", ["true", "false", "False"], ["yes", ""] },
+        { "by-site", ["true", "false"], ["ask", ""] },
+        { "two-sites", ["true"], ["2", ""] },
         { "fixed-parties", ["true", "false"], ["wait", ""] },
+        { "training", ["true", "false"], ["never", ""] },
         { "hybrid-keys", ["true", "True", "false"], ["yes", ""] },
         { "max-epsilon", ["0.5", "1000"], ["0", "1001", "-1", "low"] },
         { "max-delta", ["1e-9", "0.01"], ["0", "0.1"] },
@@ -46,7 +49,8 @@ public sealed class PolicyReaderTests : FolderTests
     {
         foreach (string value in good)
         {
-            bool isDefault = (key, value) is ("standardize" or "plans" or "lead", "true") or ("hybrid-keys" or "fixed-parties", "false");
+            bool isDefault =
+                (key, value) is ("standardize" or "training" or "plans" or "lead", "true") or ("hybrid-keys" or "fixed-parties", "false");
             Assert.Equal(isDefault, Read($"{key}: {value}\n") == new OwnerPolicy());
         }
 

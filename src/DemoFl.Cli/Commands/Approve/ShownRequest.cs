@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
 
@@ -16,6 +17,9 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     /// <summary>The person whom the node log names for a decision.</summary>
     public string Decider { get; init; } = $"{Environment.UserName} (command line)";
 
+    /// <summary>The code to print with the request. Lists leave it out, because it can be long.</summary>
+    public RequestSection[] Code { get; init; } = [];
+
     /// <summary>Identifies the place and the content, whatever the decision.</summary>
     public string Digest => RequestNumbers.KeyOf(Place.Name, Request);
 
@@ -23,8 +27,8 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
 
     public string StateName => $"{Request.State}".ToLowerInvariant();
 
-    /// <summary>False for a roster or a column of persons, because no message goes back to anyone.</summary>
-    public bool TakesNote => Request.Kind is not (RequestKind.Roster or RequestKind.Person);
+    /// <summary>False for a roster, own figures or a column of persons, because no message goes back to anyone.</summary>
+    public bool TakesNote => Request.Kind is not (RequestKind.Roster or RequestKind.Figures or RequestKind.Person);
 
     public string Note => Request.State == RequestState.Denied ? Place.Approvals.NoteOf(Request) : "";
 
@@ -60,6 +64,11 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     /// <exception cref="FormatException">The note cannot be sent.</exception>
     public ShownRequest? Decide(RequestState state, string note = "")
     {
+        if (state == RequestState.Approved && Request.Kind == RequestKind.Code && !new CodeStore(StateFolder, Place.Name).WasShown(Request))
+        {
+            throw new CliException("Nobody has been shown this code yet. Read it first, with --show or on the owner's page.");
+        }
+
         if (!Place.Approvals.Decide(Request, state, note))
         {
             return null;

@@ -1,0 +1,54 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Protocol;
+using DemoFl.Relay;
+using DemoFl.Storage;
+using DemoFl.Tables;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The job key <c>code</c>: a folder of training code, which nodes run if their owners approve it.</summary>
+internal static class CodeKey
+{
+    public const string Key = "code";
+
+    public static readonly JobSetting<string> Setting = JobSetting.Text(
+        Key,
+        QueryKey.None,
+        "none, FOLDER",
+        "a folder with the script train.py or with trainer.py, which each node runs once its owner has approved it",
+        text => (HomePath.Expand(text), text)
+    );
+
+    public static readonly JobVariant Variant = new(Key, Key, Trains, $"model={TrainingPlan.ExternalModel} evaluate=false");
+
+    public static readonly JobContradiction Rule = new(
+        [Key, "task", "model", "start", "epsilon", "unit"],
+        "code is for jobs that use trainers, and with epsilon requires unit owner",
+        Objection
+    );
+
+    public static bool IsSetIn(IReadOnlyDictionary<string, string> texts) => JobInput.NamedBy(texts).Any(n => n.Input == JobInput.Code);
+
+    /// <summary>Reads the job's code; null if it has none.</summary>
+    public static CodeArchive? Of(JobValues values) => IsSetIn(values.Texts) ? CodeArchive.Load(values.Get(Setting)) : null;
+
+    public static Job Apply(Job job, JobValues values) =>
+        Of(values) is { } code
+            ? job with { Text = $"{job.Text} code-sha256={code.Hash}", Description = job.Description with { Code = code } }
+            : job;
+
+    private static bool Trains(IReadOnlyDictionary<string, string> texts) =>
+        IsSetIn(texts) && texts.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name) == TaskRegistry.Default.Name;
+
+    private static string? Objection(JobValues values) =>
+        values switch
+        {
+            _ when !IsSetIn(values.Texts) => null,
+            _ when !values.Task.NeedsTrainers(values) => "code is set, but this task or model uses no trainer. Leave one of them out.",
+            { Task.HasModel: true, Start: StartModel.Random } =>
+                "code is set, and start is not. Submit the job with --sample-data PATH, or set start to a rehearsal's start.safetensors.",
+            { IsPrivate: true, Unit: PrivacyUnit.Record } =>
+                "code is set, and no node can check that it clips each record's gradient. Set unit to owner, or leave epsilon out.",
+            _ => null,
+        };
+}

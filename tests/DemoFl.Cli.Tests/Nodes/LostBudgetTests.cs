@@ -1,0 +1,31 @@
+using DemoFl.Privacy;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+public sealed class LostBudgetTests : FolderTests
+{
+    [Fact]
+    public async Task PrivateJob_DisclosureLogRemovedUnderAnIdleNode_IsRefusedAfterItsRestart()
+    {
+        string book = Folder["alice-trial.csv.book"];
+        OwnerBook.Open(book).Spend(PrivacySpending.Pure(9), PrivacyBudget.Usual);
+        await using (var idle = await StandingFederation.StartAsync(Folder))
+        {
+            idle.WriteTables("trial", 1);
+            idle.WriteTables("registry", 1);
+            _ = idle.Start("alice", host => host with { KeepsBook = true });
+            await idle.UntilAsync(presence => presence.Online.Any());
+            File.Delete(book);
+        }
+
+        Assert.True(File.Exists($"{book}.last-seen"));
+        await using var sites = await StandingFederation.StartAsync(Folder);
+        _ = sites.Start("alice", host => host with { KeepsBook = true });
+        var job = sites.RunAsync(1, "dataset=trial model=softmax epsilon=3 rounds=1");
+
+        Assert.Contains("disclosure log has lost entries", await sites.HoldAsync(1, V1.HoldKind.Refused), StringComparison.Ordinal);
+        Assert.False(File.Exists(book));
+        sites.Suspend();
+        await job;
+    }
+}
