@@ -20,6 +20,11 @@ internal sealed class TurnNodes(Job job)
     {
         get
         {
+            if (!job.Definition.Task.HasModel)
+            {
+                return "only training takes turns";
+            }
+
             if (job.Strategy is not null)
             {
                 return "its strategy may have state";
