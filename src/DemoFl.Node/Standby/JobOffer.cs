@@ -28,7 +28,7 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     public bool HasTwoSites => Terms is { KMin: <= Privacy.TwoSites.Count, Noise: null, Delivery.HasLeaders: true };
 
     /// <summary>Whether the server says that only some of its users can read the job.</summary>
-    public bool IsPrivate => Brief.Readers.Count > 0;
+    public bool IsRestricted => Brief.Readers.Count > 0;
 
     public Declaration Declaration => Terms.Declaration;
 
