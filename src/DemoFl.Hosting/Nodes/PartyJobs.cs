@@ -113,7 +113,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
         Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
         code?.RequireStarted(offer);
-        if (offer.IsPrivate)
+        if (offer.IsRestricted)
         {
             NotePrivate(offer);
         }
