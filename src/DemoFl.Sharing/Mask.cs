@@ -40,7 +40,7 @@ public static class Mask
         Apply(seed.LanesKey, lanes, subtract: true);
     }
 
-    /// <summary>Subtracts the masks of some seeds, adds those of others and hashes the result, in one pass over the vector's memory.</summary>
+    /// <summary>Subtracts the masks of some seeds, adds those of others and hashes the result, in one pass over the vector.</summary>
     internal static void ApplyAll(
         ReadOnlySpan<MaskSeed> seeds, ReadOnlySpan<MaskSeed> added, RingVector vector, RingVector lanes, IncrementalHash? hash)
     {

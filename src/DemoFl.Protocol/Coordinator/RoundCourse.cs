@@ -33,7 +33,8 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
     public void Open(RoundOrder spec, Question question, TimeSpan usual, TimeSpan now, List<CoordinatorEffect> effects)
     {
         // Every connected node verifies the request, and may replace a leader.
-        spec = spec with { HasChecksum = !rules.SumsStaySecret && members.Unsorted.All(m => m.KnowsChecksum), Path = PathOf(spec, question) };
+        spec = spec with { HasChecksum = !rules.SumsStaySecret && members.Unsorted.All(m => m.KnowsChecksum) };
+        spec = spec with { Path = PathOf(spec, question) };
         _round = new CoordinatorRound(spec, rules, parties, leaders.Seated, now, usual);
         _round.Open(effects);
         _attendance.Open(spec);

@@ -45,7 +45,8 @@ public static class RoundSpecs
             Field.Int(value.KMin, "round_spec.k_min", WireLimits.MaxParties), Field.Milliseconds(value.UploadDeadlineMs, "round_spec.upload_deadline_ms"),
             Field.Milliseconds(value.CloseDeadlineMs, "round_spec.close_deadline_ms"))
         {
-            Details = TrainingRecords.FromWire(value.Details), HasChecksum = value.Checksum, Path = Field.Path(value.Path, "round_spec.path"),
+            Details = TrainingRecords.FromWire(value.Details), HasChecksum = value.Checksum,
+            Path = Field.Path(value.Path, "round_spec.path"),
         };
     }
 
