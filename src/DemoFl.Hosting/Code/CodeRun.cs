@@ -36,7 +36,8 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         Offer = offer;
         Code = code;
         Store = new CodeStore(host.Owner.State, data);
-        Request = CodeRequest.Of(code, offer.Brief, host.Data.Code.Sandbox);
+        var request = CodeRequest.Of(code, offer.Brief, host.Data.Code.Sandbox);
+        Request = offer.HasTwoSites ? request with { Summary = Privacy.TwoSites.AddTo(request.Summary!) } : request;
         Folder = new CodeJobFolder(Store, host.Name, offer.Run, code.Hash);
         _site = new CodeSite(host.Data.CodeFor(host.Owner, data), data, Folder.FullName) { Threads = host.Data.Threads };
         _site.EarlierState = Folder.StateOf(offer.Terms.StartSha256);
