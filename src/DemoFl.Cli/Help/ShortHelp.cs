@@ -9,6 +9,7 @@ namespace DemoFl.Cli.Help;
 internal static class ShortHelp
 {
     private const string Client = "--proxy --tls-ca --tls-cert --tls-key";
+    private const string Sandbox = "--code-launcher --sandbox --sandbox-folder --sandbox-device";
     private const string Simulation = "--parts --index --partition --partition-seed";
     private const string Party =
         $"{Simulation} --min-k --min-leaders --min-rows --no-log --on-request --metrics-port --threads --proxy --log";
@@ -20,15 +21,16 @@ internal static class ShortHelp
     public static readonly IReadOnlyDictionary<string, string> Omitted = new Dictionary<string, string>
     {
         ["demofl"] = "stats keys roster token config",
-        ["demofl run"] = "--allow-plain --min-k --min-leaders --spares --keep-checkpoints --log",
+        ["demofl run"] = $"{Sandbox} --code-python --allow-plain --min-k --min-leaders --spares --keep-checkpoints --log",
         ["demofl server"] = $"{Server} --cluster --cluster-port --begin-with-majority --keep-jobs",
         ["demofl node"] =
             $"approve {Party} --count --roster --tls-ca --federation-key --token --insecure --approve-roster --allow-plain --no-book "
-            + "--no-data --keep-trying --list-dataset --page-tls-cert --page-tls-key",
+            + $"{Sandbox} --no-data --keep-trying --list-dataset --page-tls-cert --page-tls-key",
         ["demofl institution"] = $"{Party} --begin-with-majority --http-trusted --keep-checkpoints",
         ["demofl privacy"] = "cohort",
         ["demofl stats"] = $"{Server} {Client}",
         ["demofl job"] = Client,
+        ["demofl job submit"] = $"{Sandbox} --code-python",
         ["demofl token"] = Client,
         ["demofl status"] = Client,
     };

@@ -83,6 +83,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
         )
         {
             BeforeAnswer = BeforeAnswer,
+            HasCodeOf = later => codeRuns.Open(later) == code,
         };
 
         void BeforeAnswer(JobOffer current)

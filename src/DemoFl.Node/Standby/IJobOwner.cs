@@ -62,6 +62,9 @@ internal sealed record JobData(
     Func<bool> HasChanged
 )
 {
+    /// <summary>Whether its trainer is still the one for a later announcement's code, or for its lack of code.</summary>
+    public Func<JobOffer, bool> HasCodeOf { get; init; } = _ => true;
+
     /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn.</summary>
     public Action<JobOffer> BeforeAnswer { get; init; } = _ => { };
 }

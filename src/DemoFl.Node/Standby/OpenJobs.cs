@@ -28,8 +28,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
             && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
             && known.Offer.Terms.Plan == offer.Terms.Plan
             && known.Offer.Declaration.NeedsApproval == offer.Declaration.NeedsApproval
-            // The owner keeps a job's code itself, and may have replaced its process.
-            && (known.Offer.Terms.CodeSha256, offer.Terms.CodeSha256) is ("", "")
+            && known.Data.HasCodeOf(offer)
             && (HasBegun(offer.Run) || ReferenceEquals(known.Data.Rules?.Policy, owner.Policy))
                 ? known.Data
                 : owner.Open(offer);
