@@ -6,10 +6,6 @@ namespace DemoFl.Coordinator;
 /// <summary>Describes a job to a node that joins, and to its owner.</summary>
 internal static class JobAnnouncement
 {
-    /// <summary>An approval is bound to the whole announcement, so the default of a key that release 4 lacks must not change it.</summary>
-    private static readonly string[] UnusedKeys =
-        ["by-site=false", "candidates=none", "curves=false", "on-party-lost=auto", "readers=auto", "two-sites=false"];
-
     /// <summary>These name files and processes of the server.</summary>
     private static readonly string[] ServerKeys = ["code", "data", "models", "schema", "start", "strategy"];
 
@@ -74,10 +70,10 @@ internal static class JobAnnouncement
     {
         // Every owner reviews a plan, and its request states the job's guarantee. With by-site, a second request comes with it.
         string[] ofPlans = job.Description.Plan.Length > 0 ? PlanKeys : [];
-        var settings = job
-            .Settings.Where(s => withSettings ? !ServerKeys.Contains(s.Key) : ofPlans.Contains(s.Key))
-            .Select(s => $"{s.Key}={s.Value}")
-            .Except(UnusedKeys);
+        var settings = LaterKeys
+            .WithoutUnused(job.Settings)
+            .Where(s => withSettings ? !ServerKeys.Contains(s.Key) : ofPlans.Contains(s.Key))
+            .Select(s => $"{s.Key}={s.Value}");
         return new V1.JobBrief
         {
             Number = job.Submission.Number,

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Compatibility;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
@@ -18,7 +19,7 @@ internal sealed class JobDesk : IJobDesk
     {
         var values = Refusing(settings, () => ValuesOf(settings));
         return new ParsedJob(
-            ReleasedKeys.QueuedTextsOf(values),
+            LaterKeys.WithoutUnused(values.Texts),
             () => Refusing(settings, () => values.Task.ServerResources(values).ToArray()),
             folder => Refusing(settings, () => StoredJob.Load(folder, values.WithInputsIn(folder), JobFactory.Make), folder)
         )

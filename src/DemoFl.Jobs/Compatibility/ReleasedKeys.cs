@@ -28,17 +28,5 @@ internal static class ReleasedKeys
     public static Dictionary<string, string> TextsOf(JobValues values) =>
         values.Texts.Where(text => Order.Contains(text.Key) || values.IsGiven(text.Key)).ToDictionary();
 
-    /// <summary>A job's texts without the unused keys that a cluster's server of release 4 or 5 would reject.</summary>
-    public static Dictionary<string, string> QueuedTextsOf(JobValues values) =>
-        values
-            .Texts.Where(text => text.Key != LeaderKeys.Candidates.Key || values.Candidates.Length > 0)
-            .Where(text => text.Key != AggregationKeys.AllowsTwo.Key || values.Get(AggregationKeys.AllowsTwo))
-            .Where(text => text.Key != SiteKeys.BySite.Key || values.Get(SiteKeys.BySite))
-            .Where(text => values.Task is EvaluateTask || (text.Key != EvaluateTask.Models.Key && text.Key != EvaluateTask.Curves.Key))
-            .Where(text => text.Key != CodeKey.Key || CodeKey.IsSetIn(values.Texts))
-            .Where(text => text.Key != QueueKeys.Readers || text.Value != Coordinator.Definitions.JobReaders.Auto)
-            .Where(text => text.Key != PartyLossKey.Setting.Key || text.Value != PartyLossKey.Setting.Default)
-            .ToDictionary();
-
     public static bool IsWritten(JobSetting setting, string text) => text != setting.Default || AlwaysWritten.Contains(setting.Key);
 }

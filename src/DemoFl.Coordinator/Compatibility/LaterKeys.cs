@@ -1,0 +1,25 @@
+namespace DemoFl.Coordinator.Compatibility;
+
+/// <summary>
+/// The job keys that release 4 lacks. A job that does not use one is queued and announced without it, because a cluster's server
+/// rejects a key that it does not know, and an owner's approval is bound to the whole announcement.
+/// </summary>
+internal static class LaterKeys
+{
+    private static readonly Dictionary<string, string> Defaults = new()
+    {
+        ["by-site"] = "false",
+        ["candidates"] = "none",
+        ["code"] = "none",
+        ["competing"] = "none",
+        ["curves"] = "false",
+        ["hazard-ratio"] = "false",
+        ["models"] = "none",
+        ["on-party-lost"] = "auto",
+        ["readers"] = "auto",
+        ["two-sites"] = "false",
+    };
+
+    public static Dictionary<string, string> WithoutUnused(IEnumerable<KeyValuePair<string, string>> settings) =>
+        settings.Where(setting => Defaults.GetValueOrDefault(setting.Key) != setting.Value).ToDictionary();
+}
