@@ -27,7 +27,7 @@ internal sealed class SiteReleaseParty
     /// <param name="release">The state, as the server has sent it.</param>
     /// <param name="sheets">The figures.</param>
     /// <param name="offer">The site's values and consent.</param>
-    /// <exception cref="NoAnswerException">The request contradicts the state, or allows dropouts.</exception>
+    /// <exception cref="NoAnswerException">The request contradicts the state, allows dropouts, or is plain.</exception>
     public PartyAnswer Answer(RoundOrder order, NodeId self, SiteRelease release, SiteSheet[] sheets, SiteOffer offer)
     {
         if (offer.Own.Length != sheets.Length || !HasPooledWith(order))
@@ -82,6 +82,12 @@ internal sealed class SiteReleaseParty
 
     private static SitePlaces PlacesOf(RoundOrder order, SiteRelease release, SiteSheet[] sheets)
     {
+        // One site's random words hide the others' figures only in a sum.
+        if (!order.Delivery.HasLeaders)
+        {
+            throw new NoAnswerException("figures of single sites need secure aggregation; leave layout out");
+        }
+
         int sites = order.Participants.Length;
         return order.KMin == sites && order.Noise is null && order.Length == release.NextLength(sites, sheets)
             ? new SitePlaces(sites)

@@ -70,6 +70,11 @@ internal abstract class QueryTask : JobTask
             return $"layout is ledger, which only trains, and task is {Name}. Leave layout out.";
         }
 
+        if (values.Get(SiteKeys.BySite) && !values.Delivery.HasLeaders)
+        {
+            return "by-site is set, but layout plain shows a site's figures even if another site withholds its own. Leave layout out.";
+        }
+
         if (RequiredKeys.FirstOrDefault(key => values.Texts.GetValueOrDefault(key) == QueryKey.None) is { } missing)
         {
             return $"task is {Name}, and {missing} is not set. Set it.";

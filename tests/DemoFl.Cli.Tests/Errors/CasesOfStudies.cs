@@ -56,6 +56,8 @@ internal static class CasesOfStudies
             ["stats", "study", Cohort(f), "--set", "questions={a: {task: validate, fitted: model.json}}"],
         ["question '{name}': set by-site beside questions. Owners consent to it for the whole plan."] = f =>
             ["stats", "study", Cohort(f), "--set", "questions={a: {task: table-one, by-site: true}}"],
+        ["by-site is set, but layout plain shows a site's figures even if another site withholds its own. Leave layout out."] = f =>
+            Evaluate(f, "models=m", "by-site=true", "layout=plain"),
         ["by-site is set, but the plan asks all sites for no Table 1, model or validation. Leave it out."] = f =>
             ["stats", "study", Cohort(f), "--set=by-site=true", "--set=questions={a: {task: survival, formula: 'Surv(age, age > 9) ~ 1'}}"],
         ["The fitted formula is damaged, or of a later release. Use the file as the run wrote it."] = f =>

@@ -147,6 +147,8 @@ public sealed class BySiteTests : FolderTests
 
         Assert.Equal(hasFigures, answer.Exemption != LogExemption.NoData);
         Assert.Throws<NoAnswerException>(() => party.Answer(order with { KMin = 2 }, order.Participants[0], release, sheets, offer));
+        var plain = order with { Layout = Layout.Plain };
+        Assert.Throws<NoAnswerException>(() => party.Answer(plain, order.Participants[0], release, sheets, offer));
     }
 
     /// <summary>At the first site, a and b differ in one row. Elsewhere they differ in many, which hide it in pooled answers.</summary>
