@@ -110,5 +110,28 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
     [GeneratedRegex(@"\x00(?<field>[0-9]+)(:(?<level>[0-9]+))?\x00", RegexOptions.ExplicitCapture)]
     private static partial Regex Placeholder();
 
-    private static double Mode(IEnumerable<double> values) => values.CountBy(value => value).MaxBy(value => value.Value).Key;
+    /// <summary>The earliest of the most frequent values. A hash table of distinct values would take several times the memory.</summary>
+    private static double Mode(IEnumerable<double> values)
+    {
+        double[] sorted = [.. values];
+        int[] positions = [.. Enumerable.Range(0, sorted.Length)];
+        Array.Sort(sorted, positions);
+        var mode = (Value: double.NaN, Count: 0, First: 0);
+        for (int start = 0, end = 0; start < sorted.Length; start = end)
+        {
+            int first = int.MaxValue;
+            for (; end < sorted.Length && sorted[end].Equals(sorted[start]); end++)
+            {
+                first = Math.Min(first, positions[end]);
+            }
+
+            int count = end - start;
+            if (count > mode.Count || (count == mode.Count && first < mode.First))
+            {
+                mode = (sorted[start], count, first);
+            }
+        }
+
+        return mode.Value;
+    }
 }

@@ -65,8 +65,11 @@ internal sealed class ScoreBins
         );
         var bins = new ScoreBins(study, mean, squares is [] ? throw Dominance.RefusalOf(study) : Math.Sqrt(squares[0] / study.Rows));
         var sorted = study.Define("sorted grid points", rows =>
-            [.. CountedScores(study, rows, score).Select(s => (double)bins.PointOf(s)).Order()]
-        );
+        {
+            double[] points = [.. CountedScores(study, rows, score).Select(s => (double)bins.PointOf(s))];
+            Array.Sort(points);
+            return points;
+        });
         int[] crowded = [0];
         for (int step = GridPoints / Parts; step > 0 && crowded is not []; step /= Parts)
         {

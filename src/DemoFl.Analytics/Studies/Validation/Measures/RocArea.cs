@@ -43,7 +43,7 @@ internal static class RocArea
     /// <summary>The exact area of one site's rows.</summary>
     public static Measure At(StudyRows rows, ScoredRows scored)
     {
-        var (outcomes, distinct) = (scored.Outcome.ValuesOf(rows), rows[scored.Score].Distinct().Order().ToArray());
+        var (outcomes, distinct) = (scored.Outcome.ValuesOf(rows), SortedDistinct(rows[scored.Score]));
         int[] ranks = Array.ConvertAll(rows[scored.Score], score => Array.BinarySearch(distinct, score));
         var classes = new (double Events, double Others)[distinct.Length];
         foreach (var (rank, y) in ranks.Zip(outcomes))
@@ -53,6 +53,24 @@ internal static class RocArea
 
         var (moments, events) = (MomentsOf(ranks, outcomes, PlacementsOf(classes)), outcomes.Sum());
         return Measure.OfShare(Name, moments[0] / events, ErrorOf(moments, events, rows.Count - events));
+    }
+
+    /// <summary>Nearly all scores differ, so a hash set would take several times their memory.</summary>
+    private static double[] SortedDistinct(double[] scores)
+    {
+        double[] sorted = [.. scores];
+        Array.Sort(sorted);
+        int count = 0;
+        foreach (double score in sorted)
+        {
+            if (count == 0 || !score.Equals(sorted[count - 1]))
+            {
+                sorted[count++] = score;
+            }
+        }
+
+        Array.Resize(ref sorted, count);
+        return sorted;
     }
 
     /// <summary>By bin and class, the share of the other class that a row is ordered correctly against. Ties count half.</summary>
