@@ -13,7 +13,11 @@ public sealed class EvaluationTests : FolderTests
     {
         var other = Party.ForEvaluation("cyd", Evaluate, new() { ["w"] = [0, 0] });
 
-        await FailureAsync(Federation.RunAsync([.. Parties()[..2], other], Job(), null, null, InTime), "the model 'good' does not fit");
+        var run = Federation.RunAsync([.. Parties()[..2], other], Job(), null, null, InTime);
+
+        // A local run also quotes the owner's diagnostic, which begins alike. A service's analyst gets only this refusal.
+        var failure = await FailureAsync(run, "the model 'good' does not fit its trainer");
+        Assert.Contains("cyd", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
