@@ -45,6 +45,7 @@ public sealed class ConventionTests : FolderTests
     [InlineData("node", "--config", "--token")]
     [InlineData("node", "log", "approve")]
     [InlineData("job show", "--profile", "--tls-key")]
+    [InlineData("job submit", "--sample-data", "--sandbox-device")]
     [InlineData("stats cox", "--formula", "--tokens")]
     public async Task Help_OtherWay_IsOnlyNamedUntilHelpAll(string command, string common, string other)
     {

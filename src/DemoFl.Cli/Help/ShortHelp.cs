@@ -29,6 +29,7 @@ internal static class ShortHelp
         ["demofl privacy"] = "cohort",
         ["demofl stats"] = $"{Server} {Client}",
         ["demofl job"] = Client,
+        ["demofl job submit"] = "--code-launcher --sandbox --sandbox-folder --sandbox-device",
         ["demofl token"] = Client,
         ["demofl status"] = Client,
     };
