@@ -30,7 +30,7 @@ internal static class ShortHelp
         ["demofl privacy"] = "cohort",
         ["demofl stats"] = $"{Server} {Client}",
         ["demofl job"] = Client,
-        ["demofl job submit"] = $"{Sandbox} --code-python",
+        ["demofl job submit"] = Sandbox,
         ["demofl token"] = Client,
         ["demofl status"] = Client,
     };
