@@ -56,7 +56,7 @@ internal sealed record JobDescription
 internal sealed record Submission(uint Number = 0, string Name = "", string Author = "")
 {
     /// <summary>The same object in every turn of a queued job; null outside a queue.</summary>
-    public KeptSearch? Search { get; init; }
+    public CarriedState? Carried { get; init; }
 
     /// <inheritdoc cref="JobReaders.Of"/>
     public IReadOnlyList<string> Readers { get; init; } = [];

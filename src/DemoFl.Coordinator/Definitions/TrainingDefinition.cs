@@ -81,7 +81,8 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
         new TrainingState(progress.Model!.Blob, progress.CommittedRounds, progress.Clip, progress.Moments, progress.JudgedFor(job))
         {
             Beside = progress.LastCommit?.Beside.Memory ?? default,
-            Search = job.Submission.Search?.After(progress.LastCommit?.Round),
+            Search = job.Submission.Carried?.After(progress.LastCommit?.Round)?.Search,
+            ShownFigures = job.Submission.Carried?.After(progress.LastCommit?.Round)?.ShownFigures ?? default,
             History = EarlierRuns.WithDirection(TrainingRecords.FromWire(progress.LastCommit?.History), job)
                 ?? EarlierRuns.HistoryOf(progress, job),
         };
@@ -96,7 +97,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
             return commit;
         }
 
-        job.Submission.Search?.Keep(round, state.Search);
+        job.Submission.Carried?.Keep(round, state);
         var record = commit.Record;
         record.NextClip = state.Clip.Clip;
         record.QuietRounds = (uint)state.Clip.QuietRounds;

@@ -37,7 +37,7 @@ internal sealed class JobLoop(
     /// <summary>The number of parties that each suspended job had, and whether it yielded at a commit.</summary>
     private readonly Dictionary<(uint Number, long Resumed), (int Parties, bool IsAtCommit)> _suspended = [];
 
-    private readonly Dictionary<(uint Number, long Resumed), KeptSearch> _searches = [];
+    private readonly Dictionary<(uint Number, long Resumed), CarriedState> _carried = [];
 
     /// <summary>The start of the outage in which each job's last turn ended, and the aborts that had counted until then.</summary>
     private readonly Dictionary<(uint Number, long Resumed), (DateTimeOffset? Since, int Aborts)> _outages = [];
@@ -118,7 +118,7 @@ internal sealed class JobLoop(
         {
             _suspended.Remove(finished);
             _outages.Remove(finished);
-            _searches.Remove(finished);
+            _carried.Remove(finished);
         }
 
         foreach (uint finished in listener.Current.Waits.Keys.Where(n => !unfinished.Any(j => j.Number == n)))
@@ -163,8 +163,8 @@ internal sealed class JobLoop(
                 job = job with { Rules = job.Rules with { GathersOnResume = true, MinimumNodes = nodes, GatheringPatience = patience } };
             }
 
-            _searches.TryAdd(TurnsOf(entry), new KeptSearch());
-            job = job with { Submission = job.Submission with { Search = _searches[TurnsOf(entry)] } };
+            _carried.TryAdd(TurnsOf(entry), new CarriedState());
+            job = job with { Submission = job.Submission with { Carried = _carried[TurnsOf(entry)] } };
             var (outage, aborts) = _outages.GetValueOrDefault(TurnsOf(entry));
             job = job with { Rules = job.Rules with { Backoff = RunBackoff.Queued with { EarlierAborts = aborts } } };
             var turn = new JobTurn(entry, job, _sites, listener.Current, desk.Observe(events.Writer), clock) { EarlierOutage = outage };

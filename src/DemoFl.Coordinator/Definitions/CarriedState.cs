@@ -1,0 +1,26 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Coordinator.Definitions;
+
+/// <summary>
+/// Carries the training state that the journal lacks from one turn of a queued job to the next. A new L-BFGS search would stop at another
+/// point, and a new count of contributors would withhold a metric or repeat an evaluation. For one run at a time.
+/// </summary>
+internal sealed class CarriedState
+{
+    private Round _round;
+
+    public LbfgsSearch? Search { get; private set; }
+
+    public ValueList<int> ShownFigures { get; private set; }
+
+    public void Keep(Round round, TrainingState state)
+    {
+        _round = round;
+        Search = state.Search;
+        ShownFigures = state.ShownFigures;
+    }
+
+    /// <summary>This state if it belongs to the journal's last commit, or else null.</summary>
+    public CarriedState? After(ulong? committed) => committed == _round.Value ? this : null;
+}
