@@ -31,6 +31,7 @@ public sealed class CodePageTests(Chromium chromium)
         await steward.Page.Keyboard.PressAsync("Enter");
         await steward.Page.Locator("#list a").ClickAsync();
         await CountsAsync(steward.Page.Locator("#code pre"), 2);
+        await CountsAsync(steward.Page.Locator("#code ~ .buttons button"), 2);
 
         string shown = await steward.Page.Locator("#code").InnerTextAsync();
         Assert.Contains($"{Markup}<U+202E>", shown, StringComparison.Ordinal);

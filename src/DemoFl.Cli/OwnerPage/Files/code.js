@@ -1,6 +1,5 @@
 // A request's code and its difference from the last approved version. It is fetched once, because it can be large.
 
-import { card } from '../console/cards.js'
 import { html } from '../console/draw.js'
 import { call } from '../pages/api.js'
 
@@ -15,10 +14,11 @@ function sectionOf({ heading, lines }) {
 }
 
 export function codeOf({ kind, digest }) {
-  if (kind !== 'code') return ''
+  if (kind !== 'code') return []
   const place = html('div', { id: 'code', text: 'Loading the code…' })
   call('GET', `api/code?open=${digest}`).then(
     sections => place.replaceChildren(...sections.map(sectionOf)),
     refusal => place.replaceChildren(`The code cannot be shown, so do not approve it yet. ${refusal.message}`))
-  return card('The code', html('p', { class: 'about', text: 'Unusual characters are shown by their number, such as <U+202E>.' }), place)
+  const hint = html('p', { class: 'about', text: 'Unusual characters are shown by their number, such as <U+202E>.' })
+  return [html('h2', { text: 'The code' }), hint, place]
 }

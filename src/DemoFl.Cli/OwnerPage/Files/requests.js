@@ -88,8 +88,8 @@ function inFull(request) {
       html('div', { class: 'head' }, chipsOf(request), html('span', { class: 'about', text: originOf(request) })),
       facts,
       ...questionsOf(request),
+      ...codeOf(request),
       html('p', { class: 'buttons' }, ...actions.map(action => buttonFor(request, action)))),
-    codeOf(request),
     card('Details', ...details.map(({ heading, lines }) => html('details', { class: 'entry' },
       html('summary', { text: heading }),
       html('ul', {}, ...lines.map(text => html('li', { text })))))))
