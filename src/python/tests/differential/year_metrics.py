@@ -118,14 +118,17 @@ def coordinator_counters(events):
         expected[f"rounds_total {outcome}"] = expected[f"round_duration_seconds_count {outcome}"] = count
     whole = max(0, len(rounds) - len(events["roundTakenUp"]))
     begun = len(events["roundStarted"]) + len(events["roundTakenUp"]) + len(events["reorganising"])
+    # A round with one possible set has no release of its own, and relays nothing.
+    releases = sum(event["stage"] == "Releasing" for event in events["stageReached"])
+    released = max(0, releases - (begun - whole))
     for phase in ("upload", "closing", "release", "commit"):
-        expected[f"round_phase_duration_seconds_count {phase}"] = Between(0 if phase == "release" else whole, begun)
+        expected[f"round_phase_duration_seconds_count {phase}"] = Between(released if phase == "release" else whole, begun)
     # The softmax model has 650 parameters of at least four bytes each.
     for account in ("vectors receive", "models transmit"):
         expected[f"relay_io_bytes_total {account}"] = Between(whole * 650 * 4)
-    # A round with one possible set has no release of its own, and relays nothing.
-    for account in ("sums receive", "relay receive", "relay transmit"):
-        expected[f"relay_io_bytes_total {account}"] = Between(0)
+    expected["relay_io_bytes_total sums receive"] = Between(0)
+    for account in ("relay receive", "relay transmit"):
+        expected[f"relay_io_bytes_total {account}"] = Between(released)
     for account in ("control receive", "control transmit"):
         expected[f"relay_io_bytes_total {account}"] = Between(whole)
     return expected
