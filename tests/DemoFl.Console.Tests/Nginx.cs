@@ -5,7 +5,7 @@ namespace DemoFl.Console.Tests;
 /// <summary>A reverse proxy with TLS and otherwise default settings, which serves the owner's page under a path.</summary>
 internal sealed class Nginx : IDisposable
 {
-    public const string Program = "/usr/sbin/nginx";
+    public static readonly string Program = Path.Combine(Repository.Root, "artifacts", "nginx", "usr", "sbin", "nginx");
 
     private readonly TemporaryFolder _folder = new();
     private readonly ReservedPorts _ports = new(1);
