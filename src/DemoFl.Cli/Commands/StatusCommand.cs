@@ -64,8 +64,13 @@ internal static class StatusCommand
     private static IEnumerable<string> LinesOf(FederationStatus status)
     {
         yield return $"phase     {status.Phase}";
-        yield return $"round     {StatusFigures.Progress(status)}";
-        yield return $"term      {status.Term}";
+        bool showsRun = status.Phase != ClusterWatch.Busy;
+        if (showsRun)
+        {
+            yield return $"round     {StatusFigures.Progress(status)}";
+            yield return $"term      {status.Term}";
+        }
+
         bool coordinates = OperatorConnection.IsCoordinators(status);
         if (coordinates && status.Phase is ClusterWatch.Idle or ClusterWatch.Busy)
         {
@@ -77,7 +82,7 @@ internal static class StatusCommand
             yield return $"nodes     {status.NodesPresent} present, {status.NodesKeyed} with keys";
         }
 
-        yield return $"accuracy  {StatusFigures.Accuracy(status)}";
+        yield return showsRun ? $"accuracy  {StatusFigures.Accuracy(status)}" : "job       private";
         if (status.RosterVersion > 0)
         {
             yield return $"roster    version {status.RosterVersion}";
