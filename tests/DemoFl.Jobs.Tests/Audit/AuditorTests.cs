@@ -166,7 +166,7 @@ public sealed class AuditorTests(ITestOutputHelper output)
     public Task Run_DrawnSequencesOfSites_RecoverNobody() => DrawAsync(ChangeOfSites);
 
     [Fact]
-    public Task Run_DrawnSequencesOfFigures_RecoverNobody() => DrawAsync(FiguresBySite);
+    public async Task Run_DrawnSequencesOfFigures_RecoverNobody() => Assert.NotEqual(0, await DrawAsync(FiguresBySite));
 
     /// <summary>Each question is asked pooled and then by site, with every owner's consent.</summary>
     private static (Auditor, Probe[]) FiguresBySite(int seed)
@@ -205,7 +205,8 @@ public sealed class AuditorTests(ITestOutputHelper output)
         return (new Auditor(table), probes);
     }
 
-    private async Task DrawAsync(Func<int, (Auditor, Probe[])> draw)
+    /// <returns>The number of answers with figures of single sites.</returns>
+    private async Task<int> DrawAsync(Func<int, (Auditor, Probe[])> draw)
     {
         int sequences = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_SEQUENCES"), out int asked) ? asked : 4;
         int first = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_FIRST_SEED"), out int given) ? given : 0;
@@ -229,5 +230,6 @@ public sealed class AuditorTests(ITestOutputHelper output)
         output.WriteLine($"{released} answers have figures of single sites.");
         Assert.DoesNotContain(findings, found => found.Finding >= Finding.Recovered);
         Assert.InRange(answered, questions / 3, questions);
+        return released;
     }
 }
