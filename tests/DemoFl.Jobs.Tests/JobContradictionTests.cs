@@ -38,6 +38,7 @@ public sealed class JobContradictionTests
 
     [Theory]
     [InlineData("k-min=10")]
+    [InlineData("code=a start=a epsilon=1 unit=owner")]
     [InlineData("k-min=3 fraction=0.21")]
     [InlineData("leaders=10")]
     [InlineData("leaders=15 layout=plain")]

@@ -53,7 +53,6 @@ internal static class ModelKeys
 
     public static readonly KeyGroup Group = new("Training", "guides/jobs.md", [Model, CodeKey.Setting, Start, Rounds, Seed, Fraction, Partition])
     {
-        Variants = [CodeKey.Variant],
         Rules =
         [
             CodeKey.Rule,

@@ -63,7 +63,8 @@ internal static class PrivateJob
         [Epsilon, Delta, Unit, GradientClip, PrivateTrainerJob.SampleRate]
     )
     {
-        Variants = [Variant, .. PrivateTrainerJob.VariantsOf(Variant)],
+        // A job's code replaces the first variant's model, and the later ones depend on the model.
+        Variants = [Variant, CodeKey.Variant, .. PrivateTrainerJob.VariantsOf(Variant)],
         Rules =
         [
             new(
