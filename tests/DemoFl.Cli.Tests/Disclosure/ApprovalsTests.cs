@@ -49,13 +49,13 @@ public sealed class ApprovalsTests : FolderTests
     }
 
     /// <summary>
-    /// The review only words a plan's request, by its difference from an approved one. A person request admits no job: its decision
-    /// only chooses the column that minimum counts go by.
+    /// A plan's review and the store of code only find the approved version to compare with. A person request admits no job: its
+    /// decision only chooses the column that minimum counts go by.
     /// </summary>
     [Fact]
     public void Source_OutsideTheOwnersCommands_ReadsDecisionsOnlyWhereConsentIsEnforced() =>
         Assert.Equal(
-            ["DatasetConsent", "JobConsent", "PersonRequest", "PlanReview", "RosterFollower", "SiteOwner"],
+            ["CodeRun", "CodeStore", "DatasetConsent", "JobConsent", "PersonRequest", "PlanReview", "RosterFollower", "SiteOwner"],
             FilesWith(@"\bRequestState\b", "/DemoFl.Cli/Commands/", "/DemoFl.Marketplace/")
         );
 
