@@ -101,11 +101,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         }
 
         bool isAudited = level == ProtectionLevel.Audited;
-        return new FitSites(
-            () => log.ForJob(Source()) with { IsAudited = isAudited },
-            task.ColumnNames,
-            job.KMin
-        );
+        return new FitSites(() => log.ForJob(Source()) with { IsAudited = isAudited }, task.ColumnNames, job.KMin);
     }
 
     private TrainTest ReadAdmitted(JobTerms job, RunId run, ProtectionLevel level)

@@ -107,13 +107,15 @@ public static class Federation
             throw new InvalidOperationException($"The host already has {key}. Add one server, and give each node its own name.");
         }
 
-        services.AddLogging().AddKeyedSingleton(key, (provider, _) =>
-        {
-            var service = make(provider);
-            var onFailure = provider.GetRequiredService<IOptions<HostOptions>>().Value.BackgroundServiceExceptionBehavior;
-            service.StopsHost = onFailure == BackgroundServiceExceptionBehavior.StopHost;
-            return service;
-        });
+        services
+            .AddLogging()
+            .AddKeyedSingleton(key, (provider, _) =>
+            {
+                var service = make(provider);
+                var onFailure = provider.GetRequiredService<IOptions<HostOptions>>().Value.BackgroundServiceExceptionBehavior;
+                service.StopsHost = onFailure == BackgroundServiceExceptionBehavior.StopHost;
+                return service;
+            });
         services.AddSingleton<IHostedService>(Find);
         services.AddHealthChecks().Add(new(key, Find, failureStatus: null, tags: ["ready"]));
 

@@ -57,7 +57,9 @@ internal sealed class BatchTally(Loss<Tensor, Tensor, Tensor>? criterion)
 
         int width = _scores.Count / _labels.Count;
         bool isSoftmax = criterion is null && _scores.Chunk(width).All(row => row.Min() >= 0 && Math.Abs(row.Sum() - 1) < 0.01);
-        return criterion is BCELoss || isSoftmax ? ClassScores.FromProbabilities(_labels, _scores) : ClassScores.FromLogits(_labels, _scores);
+        return criterion is BCELoss || isSoftmax
+            ? ClassScores.FromProbabilities(_labels, _scores)
+            : ClassScores.FromLogits(_labels, _scores);
     }
 
     /// <summary>Cross-entropy and NLL divide by the class weights of the targets that they do not ignore.</summary>

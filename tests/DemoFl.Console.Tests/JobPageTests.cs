@@ -13,9 +13,8 @@ public sealed class JobPageTests(Chromium chromium)
     {
         const string KeepStream = "window.EventSource = class extends EventSource { constructor(url) { window.stream = super(url) } }";
         await using var service = await StoredService.StartAsync();
-        await using var watched = await chromium.OpenAsync(
-            new Uri(service.Listener.Pages!, "#job=1"),
-            prepare: context => Task.WhenAll(context.AddInitScriptAsync(KeepStream), context.Clock.InstallAsync())
+        await using var watched = await chromium.OpenAsync(new Uri(service.Listener.Pages!, "#job=1"), prepare: context =>
+            Task.WhenAll(context.AddInitScriptAsync(KeepStream), context.Clock.InstallAsync())
         );
         var page = watched.Page;
         watched.Expected = "status of 502";
@@ -27,7 +26,14 @@ public sealed class JobPageTests(Chromium chromium)
 
         async Task FailAsync(string route, long milliseconds)
         {
-            await page.RouteAsync(route, call => call.FulfillAsync(new() { Status = 502, ContentType = "text/html", Body = "<hr>" }));
+            await page.RouteAsync(route, call => call.FulfillAsync(
+                    new()
+                    {
+                        Status = 502,
+                        ContentType = "text/html",
+                        Body = "<hr>",
+                    }
+                ));
             await page.Clock.RunForAsync(milliseconds);
             await SaysAsync(page.Locator("#stale:visible"), "out of date");
             await page.UnrouteAsync(route);

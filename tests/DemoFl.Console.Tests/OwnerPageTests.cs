@@ -42,7 +42,9 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         await _sites.StartAsync(proxy.Origin);
         await proxy.StartAsync(_sites.Page);
         await _sites.SubmitAsync("trial", Trial);
-        await using var steward = await chromium.OpenAsync(proxy.Page, new() { IgnoreHTTPSErrors = true }, context => context.Clock.InstallAsync());
+        await using var steward = await chromium.OpenAsync(proxy.Page, new() { IgnoreHTTPSErrors = true }, context =>
+            context.Clock.InstallAsync()
+        );
         await using var analyst = await chromium.OpenAsync(_sites.Console, prepare: context => context.Clock.InstallAsync());
         _page = steward.Page;
         _console = analyst.Page;

@@ -5,7 +5,9 @@ namespace DemoFl.Jobs.Tests;
 public class LaterKeysTests
 {
     private static readonly string[] NewInRelease4 =
-        "propensity max-weight times ph-test fitted score score-type outcome folds questions lr-schedule l2-penalty deadline-cap".Split(' ');
+        "propensity max-weight times ph-test fitted score score-type outcome folds questions lr-schedule l2-penalty deadline-cap".Split(
+            ' '
+        );
 
     [Fact]
     public void WithoutUnused_DefaultJob_HasOnlyTheKeysOfRelease4()

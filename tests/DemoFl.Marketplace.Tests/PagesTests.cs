@@ -37,7 +37,12 @@ public sealed class PagesTests(Chromium chromium)
         await using var buyer = await SignedUpAsync(pages, "Ana");
         buyer.Expected = "status of 502";
         var longPoll = new System.Text.RegularExpressions.Regex(@"after=\d");
-        var errorPage = new RouteFulfillOptions { Status = 502, ContentType = "text/html", Body = "<hr>" };
+        var errorPage = new RouteFulfillOptions
+        {
+            Status = 502,
+            ContentType = "text/html",
+            Body = "<hr>",
+        };
         await buyer.Page.RouteAsync("**/api/session", call => call.FulfillAsync(errorPage), new() { Times = 1 });
         await buyer.Page.RouteAsync(longPoll, call => call.FulfillAsync(errorPage));
         await buyer.Page.ReloadAsync();

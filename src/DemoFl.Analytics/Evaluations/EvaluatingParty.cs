@@ -101,7 +101,9 @@ internal sealed class EvaluatingParty(SiteOwner owner, OwnerTableSource? source,
         string terms = $"evaluation: {request.ToJson()}\nsites: {ExactGroup.Of(order)}\n";
         int examples = own.Sum(sheet => sheet.Rows);
         var consent = SiteOwner.RequestOf(terms, $"{request}", $"Your {examples:N0} validation examples", []);
-        var offer = new SiteOffer(owner, consent with { Version = $"{examples}" }, own, _ => Log?.RecordOwn(order, own[0], request.MinRows));
+        var offer = new SiteOffer(owner, consent with { Version = $"{examples}" }, own, _ =>
+            Log?.RecordOwn(order, own[0], request.MinRows)
+        );
         return _release.Answer(order, self, release, [figures.Sheet], offer);
     }
 

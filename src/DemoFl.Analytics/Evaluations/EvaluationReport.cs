@@ -31,7 +31,9 @@ internal sealed class EvaluationReport
         }
 
         var result = new EvaluationReport(pooled).Pooled();
-        return state.BySite is null ? result : SiteReport.AddTo(result, state.BySite, state.Parties.Length, [new EvaluationSheet(pooled).Sheet]);
+        return state.BySite is null
+            ? result
+            : SiteReport.AddTo(result, state.BySite, state.Parties.Length, [new EvaluationSheet(pooled).Sheet]);
     }
 
     private static string TextOf(Measure? measure) =>

@@ -87,7 +87,10 @@ internal sealed class EvaluationSheet
         _groups.Add((new FigureGroup(measures == 1 ? pooled[0].Name : $"{pooled[0].Name} with calibration", pooled), Own));
 
         Measure[] Named(Measure[] all) =>
-            [.. all.Take(measures).Select(measure => measure with { Name = _pooled.NameOf(_pooled.NameOf(measure.Name, curve), curve.Model) })];
+            [
+                .. all.Take(measures)
+                    .Select(measure => measure with { Name = _pooled.NameOf(_pooled.NameOf(measure.Name, curve), curve.Model) }),
+            ];
 
         OwnGroup Own(SiteResult[] results)
         {

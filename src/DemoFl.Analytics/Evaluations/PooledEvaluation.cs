@@ -25,7 +25,9 @@ internal sealed class PooledEvaluation
             : state.Census.Select(ObjectionTo).FirstOrDefault(objection => objection is not null);
         if (Refusal is null && Request.HasCurves && state.Totals is not [])
         {
-            var classes = state.Census.SelectMany((census, model) => ExampleScores.CurvesOf(census.Classes).Select(label => (model, label)));
+            var classes = state.Census.SelectMany(
+                (census, model) => ExampleScores.CurvesOf(census.Classes).Select(label => (model, label))
+            );
             Curves = [.. classes.Select((curve, i) => new ClassCurve(state, curve.model, curve.label, state.Curves.ElementAtOrDefault(i)))];
         }
 
@@ -52,7 +54,8 @@ internal sealed class PooledEvaluation
         return (request.Models.Length * ofModel) + 1;
     }
 
-    public string ClassName(int model, int label) => Request.Classes.Length == State.Census[model].Classes ? Request.Classes[label] : $"{label}";
+    public string ClassName(int model, int label) =>
+        Request.Classes.Length == State.Census[model].Classes ? Request.Classes[label] : $"{label}";
 
     /// <summary>The name of a measure, with its class if the model has more than one curve.</summary>
     public string NameOf(string measure, ClassCurve curve) =>
@@ -140,7 +143,9 @@ internal sealed class PooledEvaluation
 
         IEnumerable<long> Answer(SiteResult result, int model)
         {
-            var shown = result.Figures.Zip(State.Census[model].IsShown, (figure, isShown) => isShown && figure.Count > 0 ? figure : default);
+            var shown = result.Figures.Zip(State.Census[model].IsShown, (figure, isShown) =>
+                isShown && figure.Count > 0 ? figure : default
+            );
             return shown.SelectMany(figure => WordsOf(figure.Sum).Concat(WordsOf(figure.Count)));
         }
 

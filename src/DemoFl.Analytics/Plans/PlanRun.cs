@@ -20,9 +20,13 @@ internal sealed class PlanRun : IRoundSubject
         if (now.Current is not { } planned)
         {
             int answered = now.Finished.Count(question => question.Failure is null);
-            var end = answered > 0
-                ? new NextStep.End(true, $"{answered} of {now.Finished.Length} questions answered")
-                : new NextStep.End(false, $"no question was answered; '{now.Plan.Questions[0].Name}' failed: {now.Finished[0].Failure}");
+            var end =
+                answered > 0
+                    ? new NextStep.End(true, $"{answered} of {now.Finished.Length} questions answered")
+                    : new NextStep.End(
+                        false,
+                        $"no question was answered; '{now.Plan.Questions[0].Name}' failed: {now.Finished[0].Failure}"
+                    );
             return now.BySite?.Next(Name, state, parties, new PlanSheets(now).Sheets, end) ?? end;
         }
 

@@ -33,8 +33,8 @@ internal static class ValuePaths
         spec switch
         {
             _ when DataSettings.IsTrainer(spec) => DataSettings.TrainerPrefix + Trainer(spec[DataSettings.TrainerPrefix.Length..], folder),
-            _ when DataSettings.CodePathOf(spec) is not null =>
-                DataSettings.CodePrefix + File(spec[DataSettings.CodePrefix.Length..], folder),
+            _ when DataSettings.CodePathOf(spec) is not null => DataSettings.CodePrefix
+                + File(spec[DataSettings.CodePrefix.Length..], folder),
             _ => Datasets.Resolve(spec, folder),
         };
 

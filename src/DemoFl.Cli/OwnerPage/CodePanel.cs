@@ -9,7 +9,8 @@ internal static class CodePanel
     private const string About = "This output stays at your site. It may quote your data, so read it before you pass it on.";
 
     /// <summary>Empty for a node that runs no job's code.</summary>
-    public static Panel[] Of(NodeHost host) => host.Data.TakesCode ? [Panel.Read("Failures of jobs’ code", About, () => Failures(host))] : [];
+    public static Panel[] Of(NodeHost host) =>
+        host.Data.TakesCode ? [Panel.Read("Failures of jobs’ code", About, () => Failures(host))] : [];
 
     private static IEnumerable<PanelEntry> Failures(NodeHost host) =>
         from data in host.Data.CodePaths

@@ -36,7 +36,8 @@ internal sealed class CodeJobFolder(CodeStore store, string node, RunId run, str
 
         if (makers is not [])
         {
-            const string Text = "Another version of the code has trained this model, so any local tensors start from their initial values. "
+            const string Text =
+                "Another version of the code has trained this model, so any local tensors start from their initial values. "
                 + "To keep them, the job needs the unchanged code.";
             DiagnosticSink.Report(TrainerCodes.LocalTensorsReset.Of(model, Text).ForOwner());
         }

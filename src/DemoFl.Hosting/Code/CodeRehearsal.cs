@@ -18,12 +18,21 @@ internal sealed class CodeRehearsal(CodeArchive code, CodeSite site) : IAsyncDis
             settings = settings with { Sandbox = SandboxKind.None };
         }
 
-        return settings with { Python = settings.Python ?? LocalTrainers.Interpreter() };
+        return settings with
+        {
+            Python = settings.Python ?? LocalTrainers.Interpreter(),
+        };
     }
 
     /// <summary>Runs the code on sample data until it has saved its start model, in a scratch folder.</summary>
     /// <exception cref="CliException">It fails.</exception>
-    public static async Task SaveStartAsync(CodeArchive code, CodeSettings settings, string data, string start, CancellationToken cancellation)
+    public static async Task SaveStartAsync(
+        CodeArchive code,
+        CodeSettings settings,
+        string data,
+        string start,
+        CancellationToken cancellation
+    )
     {
         var site = new CodeSite(await CompleteAsync(settings, cancellation), data, Path.GetDirectoryName(start)!)
         {

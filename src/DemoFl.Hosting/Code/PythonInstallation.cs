@@ -16,7 +16,10 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
     {
         var start = new ProcessStartInfo(CodeProcess.Find(python), ["-m", "demofl._installation", .. packages]) { WorkingDirectory = "/" };
         await using var process = new CodeProcess(start);
-        if (await process.Exit.WaitAsync(cancellation) != 0 || Array.FindLast(process.Lines, line => line is ['{', .., '}']) is not { } json)
+        if (
+            await process.Exit.WaitAsync(cancellation) != 0
+            || Array.FindLast(process.Lines, line => line is ['{', .., '}']) is not { } json
+        )
         {
             throw new CodeException(
                 "its Python cannot run a job's code",

@@ -6,7 +6,8 @@ namespace DemoFl.Hosting.Code;
 /// <summary>Builds a command line of bubblewrap. The sandbox has the system's programs, and otherwise only the paths added here.</summary>
 internal sealed class Sandbox
 {
-    public const string Remedy = "install bubblewrap and allow it user namespaces, under systemd with the drop-in job-code.conf; "
+    public const string Remedy =
+        "install bubblewrap and allow it user namespaces, under systemd with the drop-in job-code.conf; "
         + "in a restricted pod, install the code as a trainer, or set sandbox to none";
 
     private const string Told = "its sandbox for a job's code cannot start";

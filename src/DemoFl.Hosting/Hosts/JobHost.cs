@@ -7,9 +7,10 @@ namespace DemoFl.Hosting;
 internal static class JobHost
 {
     /// <exception cref="CliException">The time slice is out of range.</exception>
-    public static TimeSpan CheckedSlice(TimeSpan slice) => slice > TimeSpan.Zero && slice <= TimeSpan.FromDays(7)
-        ? slice
-        : throw new CliException("--time-slice is a time from 1ms to 168h, such as 10m. To run jobs in order, leave it out.");
+    public static TimeSpan CheckedSlice(TimeSpan slice) =>
+        slice > TimeSpan.Zero && slice <= TimeSpan.FromDays(7)
+            ? slice
+            : throw new CliException("--time-slice is a time from 1ms to 168h, such as 10m. To run jobs in order, leave it out.");
 
     /// <summary>Runs until it is stopped, which is the orderly end.</summary>
     /// <exception cref="IOException">The server's folder cannot be used, or what has become of a job cannot be kept in it.</exception>

@@ -106,7 +106,8 @@ internal sealed class JobConsent(NodeHost host, string name)
 
     /// <summary>Returns if the owner has approved this version of a job's code for its dataset.</summary>
     /// <exception cref="NodeRefusedException">The code is denied, or waits for the owner.</exception>
-    public void RequireCode(CodeRun run) => Storing(() =>
+    public void RequireCode(CodeRun run) =>
+        Storing(() =>
         {
             var store = run.Store with { Arrived = Notify };
             store.Keep(run.Code);

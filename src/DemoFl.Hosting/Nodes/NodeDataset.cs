@@ -26,8 +26,7 @@ internal abstract class NodeDataset
 /// <param name="trainers">One for each party; owned by the caller. A job's own code takes their place.</param>
 /// <param name="books">The parties' disclosure logs, in the state folder because the data has no path here.</param>
 /// <param name="tell">Shows the owner a line.</param>
-internal sealed class TrainerDataset(IReadOnlyList<ITrainer> trainers, IReadOnlyList<string> books, Action<string> tell)
-    : NodeDataset
+internal sealed class TrainerDataset(IReadOnlyList<ITrainer> trainers, IReadOnlyList<string> books, Action<string> tell) : NodeDataset
 {
     private const string NoTable = "its trainer holds the data";
 

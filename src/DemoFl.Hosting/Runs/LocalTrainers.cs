@@ -112,10 +112,11 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
             Rehearsal = line => Show(line, party.Name, messages, report),
         };
         _rehearsals.Add(new CodeRehearsal(code, site));
-        _rehearsals[^1].Start(
-            () => ready.SetResult(party with { Data = DataSettings.TrainerPrefix + site.Address }),
-            why => _failure.TrySetResult(FailureOf(party.Name, why, ready.Task.IsCompleted ? ExitCode.Failed : ExitCode.Usage))
-        );
+        _rehearsals[^1]
+            .Start(
+                () => ready.SetResult(party with { Data = DataSettings.TrainerPrefix + site.Address }),
+                why => _failure.TrySetResult(FailureOf(party.Name, why, ready.Task.IsCompleted ? ExitCode.Failed : ExitCode.Usage))
+            );
         return ready.Task;
     }
 

@@ -130,7 +130,11 @@ internal abstract class JobTask
     /// <summary>The error for a key of another task, or null.</summary>
     public virtual string? KeyObjection(JobValues values) =>
         values.FirstChanged(
-            Strangers.SelectMany(task => task.Keys).Concat(CohortKeys.Settings.Select(s => s.Key)).Except(Keys).Except(SharedKeys)
+            Strangers
+                .SelectMany(task => task.Keys)
+                .Concat(CohortKeys.Settings.Select(s => s.Key))
+                .Except(Keys)
+                .Except(SharedKeys)
                 .Where(key => key != CodeKey.Key) // its own rule asks for trainers
         )
             is { } key

@@ -77,7 +77,12 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         this with
         {
             IsOwnJob = true,
-            Owner = new SiteOwner(site) { Book = Owner.Book, Tell = Owner.Tell, Consents = job.Get(SiteKeys.BySite) && Owner.Consents != false },
+            Owner = new SiteOwner(site)
+            {
+                Book = Owner.Book,
+                Tell = Owner.Tell,
+                Consents = job.Get(SiteKeys.BySite) && Owner.Consents != false,
+            },
             Filter = job.TextOf(CohortKeys.Where),
             Plan = job.Task.PlanOf(job) is { } plan ? new PlanOffer(plan, site) { NeedsApproval = false } : null,
         };

@@ -54,7 +54,15 @@ internal sealed class LockedSums(VectorStreams streams, DisclosureGate gate, Bac
     private static NodeInput.SumFailed Failed(Round round, Decline why) => new(round, why.Reason);
 
     private static VectorHeader HeaderOf(RoundOrder spec, VectorKind kind, Attempt attempt) =>
-        new() { Key = new VectorKey { Round = spec.Round.Value, Attempt = (uint)attempt.Number, Kind = kind } };
+        new()
+        {
+            Key = new VectorKey
+            {
+                Round = spec.Round.Value,
+                Attempt = (uint)attempt.Number,
+                Kind = kind,
+            },
+        };
 
     /// <summary>Looks the seeds up now, because only the loop may read them from the round.</summary>
     private Func<CancellationToken, Task> Prepare(OpenRound round, NodeEffect.ReleaseSum release, SumTerms terms)

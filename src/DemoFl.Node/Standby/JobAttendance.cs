@@ -159,7 +159,8 @@ internal sealed class JobAttendance : IAsyncDisposable
     {
         // A queue can wait for other parties. A single job fails in its first round instead, with the reason.
         // An owner is never asked to approve a plan that the policy refuses.
-        bool refusesNow = Offer!.Brief.Number > 0 || Offer.Declaration is { Protection: Learning.Protection.Approved } or { NeedsApproval: true };
+        bool refusesNow =
+            Offer!.Brief.Number > 0 || Offer.Declaration is { Protection: Learning.Protection.Approved } or { NeedsApproval: true };
         if (refusesNow && node.HasData && DisclosureGate.Of(node).AsParty(Offer.Terms) is { } refusal)
         {
             throw new Holdup(refusal.Told).ToException(node.Name, refusal.Reason);

@@ -33,7 +33,9 @@ internal sealed class ReceivedScores
     {
         if (_parts is [])
         {
-            throw new NoAnswerException("its trainer gives no scores, which curves need; see docs/guides/evaluation.md, or leave curves out");
+            throw new NoAnswerException(
+                "its trainer gives no scores, which curves need; see docs/guides/evaluation.md, or leave curves out"
+            );
         }
 
         uint[] labels = [.. _parts.SelectMany(part => part.Labels)];

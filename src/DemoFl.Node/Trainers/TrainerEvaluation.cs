@@ -78,7 +78,12 @@ internal sealed class TrainerEvaluation(NodeOptions node, JobTerms job, RoundOrd
         bool isPercent = correct > result.Evaluated * (1 + 1e-6);
         var accuracy = result.HasAccuracy || correct > 0 ? new Ratio(isPercent ? correct / 100 : correct, result.Evaluated) : default;
         var named = result.Metrics.ToDictionary(metric => metric.Name, metric => new Ratio(metric.Sum, metric.Count));
-        Ratio[] figures = [new(result.LossSum, result.Evaluated), accuracy, .. request.Metrics.Select(name => named.GetValueOrDefault(name))];
+        Ratio[] figures =
+        [
+            new(result.LossSum, result.Evaluated),
+            accuracy,
+            .. request.Metrics.Select(name => named.GetValueOrDefault(name)),
+        ];
         return new SiteResult(figures, result.Scores);
     }
 }

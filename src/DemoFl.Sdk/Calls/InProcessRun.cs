@@ -81,7 +81,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         bool isExternal = keys.GetValueOrDefault(ModelKeys.Model.Key, TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
         bool takesNoStart =
             TaskRegistry.Find(keys.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name))
-                is not { NeedsTables: false, HasModel: true };
+            is not { NeedsTables: false, HasModel: true };
         if (
             !isExternal
             || takesNoStart

@@ -32,7 +32,12 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         {
             string? objection = await host.InTurnAsync(name, () => trainer.Objection(job), cancellation);
             uint kept = trainer.TakesTurns ? PartyTrainer.KeptRuns : 0u;
-            return new TrainerDescription { Objection = objection ?? "", Evaluates = trainer.Evaluates, KeptJobs = kept };
+            return new TrainerDescription
+            {
+                Objection = objection ?? "",
+                Evaluates = trainer.Evaluates,
+                KeptJobs = kept,
+            };
         }
         catch (Exception e) when (!cancellation.IsCancellationRequested)
         {

@@ -142,7 +142,10 @@ internal sealed class JobLoop(
             var givenKeys = entry.GivenKeys.Count > 0 ? entry.GivenKeys : null;
             job = await runner.LoadAsync(entry, stop);
             string[] readers = JobAccess.ReadersOf(entry);
-            job = job with { Submission = new(entry.Number, entry.Name, entry.Author) { GivenKeys = givenKeys, Readers = readers } };
+            job = job with
+            {
+                Submission = new(entry.Number, entry.Name, entry.Author) { GivenKeys = givenKeys, Readers = readers },
+            };
             _disk.Expect(job);
             var events = store.EventLogs.In(store.FolderOf(entry.Number));
             var (nodes, isAtCommit) = _suspended.GetValueOrDefault(TurnsOf(entry));

@@ -9,7 +9,14 @@ namespace DemoFl.Cli.Tests.Code;
 public sealed class SandboxTests : CodeFolderTests
 {
     private static readonly string[] Secrets =
-        ["keys/alice.key", "other.csv", "state/approval", "policy.yaml", "old/t.csv.book", "old/t.csv.book.asked"];
+    [
+        "keys/alice.key",
+        "other.csv",
+        "state/approval",
+        "policy.yaml",
+        "old/t.csv.book",
+        "old/t.csv.book.asked",
+    ];
 
     [SandboxFact]
     public async Task Code_InTheSandbox_OnlyReadsTheDataAndLeavesNoProcess() =>

@@ -7,10 +7,8 @@ internal static class CasesOfCode
 {
     public static readonly Dictionary<string, Func<TemporaryFolder, string[]>> All = new(StringComparer.Ordinal)
     {
-        ["There is no folder {folder}. Set code to the folder of the training code."] = f =>
-            Submit(f, f["absent"]),
-        ["The code has neither train.py nor trainer.py. Give its main file one of these names."] = f =>
-            Submit(f, f.Path),
+        ["There is no folder {folder}. Set code to the folder of the training code."] = f => Submit(f, f["absent"]),
+        ["The code has neither train.py nor trainer.py. Give its main file one of these names."] = f => Submit(f, f.Path),
         ["The code is neither a folder nor an intact archive of one. Set code to the folder of the training code."] = f =>
             Submit(f, f.Write("train.py", "pass")),
         ["The code has more than 1 MiB, {n} files or {n} lines. List data and results in its .gitignore."] = f =>
@@ -19,10 +17,8 @@ internal static class CasesOfCode
             Submit(f, CodeWith(f, "model.pkl")),
         ["The code cannot write the start model: {reason}."] = f =>
             [.. Submit(f, CodeWith(f, "train.py")), "--sandbox=none", "--code-python", f["absent"]],
-        ["--sample-data lets a job's code write the start model. Set code in the job, and leave start out."] = f =>
-            Submit(f, "none"),
-        ["{option} applies to a job's code, and needs {setting}. Leave it out."] = f =>
-            [.. NodeLine(f), "--sandbox=none"],
+        ["--sample-data lets a job's code write the start model. Set code in the job, and leave start out."] = f => Submit(f, "none"),
+        ["{option} applies to a job's code, and needs {setting}. Leave it out."] = f => [.. NodeLine(f), "--sandbox=none"],
         ["Data for a job's code needs `demofl node` with --code-python, and without --count or --parts."] = f =>
             [.. NodeLine(f), $"--dataset=a=code:{f.Path}"],
         ["There is no {path}. Name the file or folder that the job's code reads."] = f =>

@@ -35,14 +35,10 @@ internal static class CasesOfStudies
             Validate(f),
         ["models: {file} does not exist. Name a safetensors file, such as a job's model.safetensors."] = f =>
             Evaluate(f, $"models={f["none"]}"),
-        ["models: {file}: '{tensor}' is not finite. Export a model whose values are finite."] = f =>
-            Evaluate(f, $"models={NotFinite(f)}"),
-        ["models has two named '{name}'. Name each, as in first=FILE,second=FILE."] = f =>
-            Evaluate(f, "models=a/model,b/model"),
-        ["{key} is set, but task evaluate takes its files from the key models. Name the file there."] = f =>
-            Evaluate(f, "start=m"),
-        ["task evaluate has no level dp and takes no epsilon. Leave them out."] = f =>
-            Evaluate(f, "models=m", "level=dp"),
+        ["models: {file}: '{tensor}' is not finite. Export a model whose values are finite."] = f => Evaluate(f, $"models={NotFinite(f)}"),
+        ["models has two named '{name}'. Name each, as in first=FILE,second=FILE."] = f => Evaluate(f, "models=a/model,b/model"),
+        ["{key} is set, but task evaluate takes its files from the key models. Name the file there."] = f => Evaluate(f, "start=m"),
+        ["task evaluate has no level dp and takes no epsilon. Leave them out."] = f => Evaluate(f, "models=m", "level=dp"),
         ["level is set, which in task evaluate covers only the curves. Set curves to true, or leave level out."] = f =>
             Evaluate(f, "models=m", "level=audited"),
         ["metrics has {name}, which is the name of a pooled measure. Leave it out, or rename it in the trainers."] = f =>

@@ -70,7 +70,12 @@ public sealed class ReportFileTests : FolderTests
     public void Report_BehindTheJournal_SaysSoUntilItHasEveryRound()
     {
         using var folder = RunFolder.Create(Folder.Path, Some.Job(), Entries.Start, 0.5);
-        folder.Append(new V1.JournalRecord { RunSnapshot = new() { LastRound = 3, CommittedRounds = 3 } });
+        folder.Append(
+            new V1.JournalRecord
+            {
+                RunSnapshot = new() { LastRound = 3, CommittedRounds = 3 },
+            }
+        );
         var file = New();
         Commit(file, 1, 3);
         file.End(succeeded: false, "stopped on request", folder);

@@ -83,9 +83,11 @@ public sealed class ExactAveragingTests
     {
         await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "rounds=2", $"k-min={kMin}"));
         var crash = federation.StrikeServerAsync(new Round(round), stage);
-        federation.JoinAll(
-            Counts.Select(count => StubTrainer.Moving((_, _) => 100, count)),
-            (options, _) => options with { Policy = new NodePolicy(MinKMin: kMin) }
+        federation.JoinAll(Counts.Select(count => StubTrainer.Moving((_, _) => 100, count)), (options, _) =>
+            options with
+            {
+                Policy = new NodePolicy(MinKMin: kMin),
+            }
         );
         await crash;
 

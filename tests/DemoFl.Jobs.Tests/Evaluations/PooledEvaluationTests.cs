@@ -44,7 +44,11 @@ public sealed class PooledEvaluationTests
     [Fact]
     public async Task SiteWithThreeEvents_WithholdsAllButTheNumbersOfExamples()
     {
-        await RunAsync([ResultOf(Drawn(1)), ResultOf(Drawn(2)), ResultOf([.. Drawn(3).Where((example, i) => example.Label == 0 || i < 6)])]);
+        await RunAsync([
+            ResultOf(Drawn(1)),
+            ResultOf(Drawn(2)),
+            ResultOf([.. Drawn(3).Where((example, i) => example.Label == 0 || i < 6)]),
+        ]);
 
         Assert.All(BySite, row => Assert.Equal(row[0] is not "All sites" && row[1] is not "n", row[^1]));
     }
@@ -67,7 +71,11 @@ public sealed class PooledEvaluationTests
     public async Task Census_OfUnfitSites_EndsTheJobBeforeAnySum(bool hasExamples, string reason)
     {
         var threeClasses = ResultOf([(0, 0)]) with { Scores = new([2], [1, 2, 3], areLogits: true) };
-        var end = await RunAsync([ResultOf(Drawn(1)), ResultOf(Drawn(2)), hasExamples ? threeClasses : SiteResult.WithoutExamples(Request)]);
+        var end = await RunAsync([
+            ResultOf(Drawn(1)),
+            ResultOf(Drawn(2)),
+            hasExamples ? threeClasses : SiteResult.WithoutExamples(Request),
+        ]);
 
         Assert.Contains(reason, end.Reason, StringComparison.Ordinal);
         Assert.Empty(_state.Totals);
@@ -98,14 +106,25 @@ public sealed class PooledEvaluationTests
     [InlineData(2u, 0.5, true, "none of the model's classes")]
     [InlineData(0u, 1.5, false, "give them as logits")]
     public void Scores_ThatAreInvalid_AreRefused(uint label, double score, bool isLogit, string reason) =>
-        Assert.Contains(reason, Assert.Throws<NoAnswerException>(() => new ExampleScores([label], [score], isLogit)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            reason,
+            Assert.Throws<NoAnswerException>(() => new ExampleScores([label], [score], isLogit)).Message,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Confusion_WithASmallCell_IsTheSameForEachSmallCount()
     {
         foreach (int missed in Enumerable.Range(1, 9))
         {
-            var matrix = ConfusionMatrix.Of([[80, 23], [missed, 50 - missed]], minRows: 10, groups: null);
+            var matrix = ConfusionMatrix.Of(
+                [
+                    [80, 23],
+                    [missed, 50 - missed],
+                ],
+                minRows: 10,
+                groups: null
+            );
             Assert.Equal([74, 20, 0, 41, 9], matrix.Least.SelectMany(row => row).Append(matrix.Slack));
         }
     }
@@ -117,7 +136,19 @@ public sealed class PooledEvaluationTests
     {
         var groups = new Analytics.Studies.RiskGroups(null!, [], [(100, 20, 0), (100, 50, 0)]);
 
-        Assert.Equal(slack, ConfusionMatrix.Of([[110, 20], [missed, 70 - missed]], minRows: 10, groups).Slack);
+        Assert.Equal(
+            slack,
+            ConfusionMatrix
+                .Of(
+                    [
+                        [110, 20],
+                        [missed, 70 - missed],
+                    ],
+                    minRows: 10,
+                    groups
+                )
+                .Slack
+        );
     }
 
     [Fact]

@@ -156,10 +156,7 @@ internal sealed class Hospitals
         foreach (var (site, party) in parties.Index())
         {
             IRoundContent content = Consents is null ? new Broadcast(state) : new SigningNode(state, order.Participants[site]);
-            var (vector, answer) = (
-                new RingVector(RingWidth.Bits64, order.Length),
-                await party.AnswerAsync(order, content, round.Token)
-            );
+            var (vector, answer) = (new RingVector(RingWidth.Bits64, order.Length), await party.AnswerAsync(order, content, round.Token));
             Assert.False(Declarations.Of(order).LacksEntry(answer));
             answer.Write(vector, lanes);
             sum.Add(vector);

@@ -33,10 +33,23 @@ public sealed class LockedRoundTests
     {
         RoundOrder[] unfit =
         [
-            OneSet with { Participants = Some.Nodes(4) },
-            OneSet with { Participants = Some.Nodes(4).Remove(Some.Node(2)) },
-            OneSet with { Layout = Layout.Rotating, Path = ReleasePath.Locked },
-            Noisy with { Path = ReleasePath.Immediate },
+            OneSet with
+            {
+                Participants = Some.Nodes(4),
+            },
+            OneSet with
+            {
+                Participants = Some.Nodes(4).Remove(Some.Node(2)),
+            },
+            OneSet with
+            {
+                Layout = Layout.Rotating,
+                Path = ReleasePath.Locked,
+            },
+            Noisy with
+            {
+                Path = ReleasePath.Immediate,
+            },
         ];
 
         Assert.NotNull(Assert.Single(Answer(OneSet).OfType<NodeEffect.SubmitVector>()).Release);

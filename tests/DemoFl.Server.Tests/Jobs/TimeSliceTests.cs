@@ -98,7 +98,14 @@ public sealed class TimeSliceTests
         {
             _last++;
             long now = _clock.GetUtcNow().ToUnixTimeMilliseconds();
-            _jobs.Add(new JobEntry { Number = _last, Author = author, SubmittedUnixMs = now });
+            _jobs.Add(
+                new JobEntry
+                {
+                    Number = _last,
+                    Author = author,
+                    SubmittedUnixMs = now,
+                }
+            );
             _clock.Advance(TimeSpan.FromSeconds(1));
         }
     }

@@ -51,11 +51,11 @@ internal sealed class EvaluateTask : QueryTask
     public override bool RunsBetweenRounds => false;
 
     public override IEnumerable<PartyHandler> Handlers =>
-        EvaluationDeclarations.All.Select(declared => new PartyHandler(
-            declared.Task,
-            declared.Subject,
-            dataset => new EvaluatingParty(dataset.Owner, dataset.TrainerLog(), dataset.MinRows)
-        ));
+        EvaluationDeclarations.All.Select(declared => new PartyHandler(declared.Task, declared.Subject, dataset => new EvaluatingParty(
+            dataset.Owner,
+            dataset.TrainerLog(),
+            dataset.MinRows
+        )));
 
     public override bool NeedsTrainers(JobValues values) => true;
 
@@ -100,7 +100,10 @@ internal sealed class EvaluateTask : QueryTask
         {
             Classes = Array.TrueForAll(files, file => file.Classes.SequenceEqual(files[0].Classes)) ? files[0].Classes : [],
         };
-        var begin = new EvaluationState(EvaluationState.Current, request) { BySite = values.Get(SiteKeys.BySite) ? SiteRelease.Asked : null };
+        var begin = new EvaluationState(EvaluationState.Current, request)
+        {
+            BySite = values.Get(SiteKeys.BySite) ? SiteRelease.Asked : null,
+        };
         var run = new EvaluationRun(DeclarationOf(values).Subject, StudyTask.NamedKMin(values));
         int longest = SiteKeys.LongestAnswer(values, PooledEvaluation.LongestAnswer(request));
         var job = JobFactory.Make(values, run, begin.ToState(), longest, EvaluationRun.RoundsOf(request), Name, Attempts);

@@ -50,7 +50,12 @@ internal sealed record EvaluatedFile(Blob Content, string[] Classes)
     {
         try
         {
-            var classes = JsonElement.Parse(fingerprint).GetProperty("classes").EnumerateObject().OrderBy(c => c.Value.GetInt32()).ToArray();
+            var classes = JsonElement
+                .Parse(fingerprint)
+                .GetProperty("classes")
+                .EnumerateObject()
+                .OrderBy(c => c.Value.GetInt32())
+                .ToArray();
             bool areNumbered = classes.Index().All(entry => entry.Item.Value.GetInt32() == entry.Index);
             return areNumbered && classes.Length <= ExampleScores.MaxClasses ? Array.ConvertAll(classes, entry => entry.Name) : [];
         }

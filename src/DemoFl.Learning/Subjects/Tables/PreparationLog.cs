@@ -26,7 +26,14 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
 
     /// <summary>A dataset whose log entries and requests describe this job.</summary>
     public OwnerTableSource ForJob(OwnerTableSource dataset) =>
-        dataset with { Author = Author, Purpose = Purpose, NameOfSite = NameOfSite, HasTwoSites = HasTwoSites, HasPrivateJobs = HasPrivateJobs };
+        dataset with
+        {
+            Author = Author,
+            Purpose = Purpose,
+            NameOfSite = NameOfSite,
+            HasTwoSites = HasTwoSites,
+            HasPrivateJobs = HasPrivateJobs,
+        };
 
     /// <inheritdoc cref="OwnerTableSource.HasPrivateJobs"/>
     public Func<bool> HasPrivateJobs { get; init; } = () => false;

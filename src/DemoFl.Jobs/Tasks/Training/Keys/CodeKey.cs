@@ -34,7 +34,11 @@ internal static class CodeKey
 
     public static Job Apply(Job job, JobValues values) =>
         Of(values) is { } code
-            ? job with { Text = $"{job.Text} code-sha256={code.Hash}", Description = job.Description with { Code = code } }
+            ? job with
+            {
+                Text = $"{job.Text} code-sha256={code.Hash}",
+                Description = job.Description with { Code = code },
+            }
             : job;
 
     private static bool Trains(IReadOnlyDictionary<string, string> texts) =>

@@ -51,7 +51,11 @@ internal static class ModelKeys
         "fraction of the nodes selected in each round"
     );
 
-    public static readonly KeyGroup Group = new("Training", "guides/jobs.md", [Model, CodeKey.Setting, Start, Rounds, Seed, Fraction, Partition])
+    public static readonly KeyGroup Group = new(
+        "Training",
+        "guides/jobs.md",
+        [Model, CodeKey.Setting, Start, Rounds, Seed, Fraction, Partition]
+    )
     {
         Rules =
         [
