@@ -220,7 +220,8 @@ def takes_turns(trainer: Any) -> bool:
         return False
     if hasattr(trainer, "takes_turns"):
         return bool(trainer.takes_turns)
-    if client_object(trainer) is not None or not (supports(trainer, HasPartyState) and supports(trainer, LoadsPartyState)):
+    keeps_state = supports(trainer, HasPartyState) and supports(trainer, LoadsPartyState)
+    if client_object(trainer) is not None or not keeps_state:
         return False
     # A subclass with its own train() may have state that the inherited party_state() lacks.
     return _is_ours(trainer.train) or not _is_ours(trainer.party_state)

@@ -83,8 +83,9 @@ def _open(window: Any) -> Any:
         raise NoWindow("this trainer cannot use such shared memory")
     try:
         if (folder := os.environ.get("DEMOFL_WINDOWS")) and window.name.isalnum():  # a sandbox hides the node's process
-            file = open(os.path.join(folder, f"demofl-{window.name}"), "r+b", buffering=0)
-            os.unlink(file.name)  # so that no update outlasts a node that is killed
+            path = os.path.join(folder, f"demofl-{window.name}")
+            file = open(path, "r+b", buffering=0)
+            os.unlink(path)  # so that no update outlasts a node that is killed
             return file
         # O_PATH pins the file without opening it. Only the node's user can read the random name that it must have.
         pinned = os.open(f"/proc/{window.process}/fd/{window.file}", os.O_PATH)
