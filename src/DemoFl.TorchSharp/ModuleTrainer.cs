@@ -23,7 +23,7 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
     private bool _isSampled;
 
     /// <summary>The hash of the final model that the kept tensors belong to, or null.</summary>
-    private Protocol.Hash256? _result;
+    private string? _result;
 
     public IReadOnlyList<string> Local
     {
@@ -274,8 +274,8 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         return 0;
     }
 
-    private static Protocol.Hash256 HashOf(ModelWeights model) =>
-        Protocol.Hash256.Of([.. model.Names.SelectMany(name => SHA256.HashData(MemoryMarshal.AsBytes(model[name].AsSpan())))]);
+    private static string HashOf(ModelWeights model) =>
+        string.Concat(model.Names.Select(name => Convert.ToHexString(SHA256.HashData(MemoryMarshal.AsBytes(model[name].AsSpan())))));
 
     /// <summary>Loads a model, and the party's own tensors as they were after so many rounds.</summary>
     private void Write(ModuleTensor[] tensors, ModelWeights model, int rounds)
