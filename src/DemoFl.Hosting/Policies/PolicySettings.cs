@@ -55,7 +55,7 @@ internal static class PolicySettings
         ),
         PolicySetting.Truth(
             SiteRelease.Key,
-            "release this site's own figures to jobs that set by-site, if all sites do. Default: the owner is asked about each question",
+            "release this site's own figures to jobs that set by-site, if all sites do. If unset, the owner is asked about each question",
             (p, b) => p with { BySite = b }
         ),
         PolicySetting.Choices(
