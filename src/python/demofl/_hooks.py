@@ -192,7 +192,7 @@ def standardizes(trainer: object) -> bool:
 
 def trains(trainer: object) -> bool:
     """False if it only evaluates."""
-    return hasattr(trainer, "train")
+    return hasattr(trainer, "train") or supports(trainer, ClipsGradients)
 
 
 def says_it_evaluates(trainer: Any) -> Optional[bool]:

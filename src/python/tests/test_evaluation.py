@@ -30,7 +30,7 @@ def test_an_evaluation_is_answered_by_the_summary_alone(serve):
     ({}, False), ({"evaluate": lambda self, parameters, plan: None}, True), ({"evaluate": lambda self, x, y: None}, False),
     ({"evaluate": lambda self, x, y: None, "evaluates": True}, True)])
 def test_only_the_contracts_evaluate_is_called(serve, members, expected):
-    caller = serve(type("Own", (), {"describe": lambda self, job: None, **members})())
+    caller = serve(type("Own", (), {"describe": lambda self, job: None, "train": lambda self, parameters, plan: None, **members})())
     assert caller.describe({}).evaluates == expected
     with pytest.raises(grpc.RpcError, match="must return a demofl.Evaluation" if expected else "no validation data"):
         evaluate(caller)
