@@ -50,7 +50,9 @@ public sealed class BenchCommandTests : FolderTests
 
         // These rows need optional Python packages.
         Assert.Equal(names, rows.Select(Name).Except(["cnn-pytorch", "statistics-pandas", "statistics-pandas-cpu"]));
-        Assert.All(rows.Where(row => !Name(row).EndsWith("-cpu", StringComparison.Ordinal)), row =>
+
+        // A quick run's CPU time can be zero, and the difference of two can be negative.
+        Assert.All(rows.Where(row => !Name(row).Contains("-cpu", StringComparison.Ordinal)), row =>
             Assert.True(row.GetProperty("ratio").GetDouble() > 0)
         );
         Assert.All(rows, row => Assert.Equal(JsonValueKind.Null, row.GetProperty("ok").ValueKind));
