@@ -38,7 +38,7 @@ public sealed class RunTests : FolderTests
     public async Task Run_WrongInput_IsRefusedByTheOptionsName_AndLeavesNoFolder()
     {
         var start = JobOf(1).Start;
-        await RefusedAsync(Parties()[..2], new() { Start = start }, "LocalRunOptions.MinK");
+        await RefusedAsync(Parties()[..2], new() { Start = start }, "two-sites: true");
         await RefusedAsync([.. Parties()[..2], Parties()[0]], JobOf(1), "Two parties are named ada");
         await RefusedAsync(Parties(), new(), "JobOptions.Start");
         await RefusedAsync(Parties(), new() { Start = start, ["runds"] = 1 }, "rounds");
