@@ -22,13 +22,13 @@ internal sealed class CoordinatorHost(
     TimeProvider clock
 ) : IDisposable
 {
-    private static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(50);
+    internal static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The usual time in which every node finds a new coordinator.</summary>
     private static readonly TimeSpan ShortestSearch = TimeSpan.FromSeconds(1);
 
     /// <summary>Longer than a node's longest pause between two attempts.</summary>
-    private static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(6);
+    internal static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(6);
 
     /// <summary>Bounds a report update, because every log snapshot contains the latest one.</summary>
     private const int MaxNewsBytes = 16 * 1024;

@@ -45,4 +45,22 @@ public sealed class EndingTests
             Assert.Equal((true, "2 rounds committed"), await member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
         }
     }
+
+    [Fact]
+    public async Task Run_Resumed_TellsAPartyThatReturnsAfterTheLastCommit()
+    {
+        var gate = new Gate(new Protocol.Round(0));
+        await using var federation = await Federation.StartAsync(Rules.Of(nodes: 4, rounds: 1));
+        federation.JoinAll(Enumerable.Range(0, 4).Select(_ => gate.Trainer()));
+        await federation.Events.WhenAsync<Protocol.CoordinatorEvent.RoundStarted>();
+        await federation.StopServerAsync();
+        await federation.ReviveServerAsync();
+        federation.JoinAll(3);
+        await federation.Events.WhenAsync<Protocol.CoordinatorEvent.Committed>();
+
+        var late = federation.Join("n-3", StubTrainer.Steady());
+
+        await federation.CompleteAsync();
+        Assert.Equal((true, "1 round committed"), await late.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+    }
 }
