@@ -55,10 +55,10 @@ public sealed class EndingTests
         await federation.Events.WhenAsync<Protocol.CoordinatorEvent.RoundStarted>();
         await federation.StopServerAsync();
         await federation.ReviveServerAsync();
-        federation.JoinAll(3);
+        federation.JoinAll(3, (options, i) => options with { Name = $"again-{i}" });
         await federation.Events.WhenAsync<Protocol.CoordinatorEvent.Committed>();
 
-        var late = federation.Join("n-3", StubTrainer.Steady());
+        var late = federation.Join("again-3", StubTrainer.Steady());
 
         await federation.CompleteAsync();
         Assert.Equal((true, "1 round committed"), await late.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
