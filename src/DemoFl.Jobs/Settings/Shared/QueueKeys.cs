@@ -62,7 +62,13 @@ internal static class QueueKeys
             Default = JobReaders.Auto,
             Range = $"{JobReaders.Auto}, {JobReaders.All}, {JobReaders.Author}, NAME[,NAME...]",
             Shapes = false,
-            Form = () => new JsonObject { ["type"] = new JsonArray("array", "string"), ["minLength"] = 1, ["maxLength"] = MaxReadersLength },
+            Form = () =>
+                new JsonObject
+                {
+                    ["type"] = new JsonArray("array", "string"),
+                    ["minLength"] = 1,
+                    ["maxLength"] = MaxReadersLength,
+                },
             Parse = text => ReadersIn(text) is { } list ? (list, list) : null,
         },
         GatherDeadline,
