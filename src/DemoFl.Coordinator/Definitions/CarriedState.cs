@@ -14,11 +14,11 @@ internal sealed class CarriedState
 
     public ValueList<int> ShownFigures { get; private set; }
 
-    public void Keep(Round round, TrainingState state)
+    public void Keep(Round round, LbfgsSearch? search, ValueList<int> shownFigures)
     {
         _round = round;
-        Search = state.Search;
-        ShownFigures = state.ShownFigures;
+        Search = search;
+        ShownFigures = shownFigures;
     }
 
     /// <summary>This state if it belongs to the journal's last commit, or else null.</summary>
