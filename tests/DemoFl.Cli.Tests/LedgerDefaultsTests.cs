@@ -12,11 +12,11 @@ public sealed class LedgerDefaultsTests : FolderTests
 
     /// <summary>The risks 0.1, 0.5 and 0.9 are linear in the logit, so the best log loss is the mean of the groups' entropies.</summary>
     [Theory]
-    [InlineData("parties=3")]
+    [InlineData("parties=3 rounds=60")]
     [InlineData("parties=4 garbage=1")]
     public async Task Run_WideBoundsAndMissingValues_ReachesTheBestLossWithoutAWarning(string settings)
     {
-        Assert.Empty(await WarningsAsync($"rounds=60 {settings}"));
+        Assert.Empty(await WarningsAsync(settings));
 
         double best = (Math.Log(2) - (0.1 * Math.Log(0.1)) - (0.9 * Math.Log(0.9))) / 2;
         string measures = await SucceedAsync("model", "evaluate", Folder["run", "model.safetensors"], "--data", Folder["t.csv"], "--json");
