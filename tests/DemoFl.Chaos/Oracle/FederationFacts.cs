@@ -28,7 +28,7 @@ internal sealed record FederationFacts(IReadOnlyList<CommittedRound> Committed, 
         var events = federation.Events.All;
         var records = JournalFile.Read(Path.Combine(federation.RunFolder, "journal"));
         var wrong = new List<string>();
-        var committed = CommittedIn(records, events, federation.NameOf, wrong);
+        var committed = CommittedIn(records, events, federation.NameOf, wrong, federation.Nodes);
         RequireRising(records, wrong);
         RequireEventsFit(events, committed, wrong);
         wrong.AddRange(federation.Audit.Check(committed, federation.RunFolder));
@@ -36,7 +36,8 @@ internal sealed record FederationFacts(IReadOnlyList<CommittedRound> Committed, 
     }
 
     internal static List<CommittedRound> CommittedIn(
-        IEnumerable<JournalRecord> records, IReadOnlyList<ChaosEvent> events, Func<string, string> nameOf, List<string> wrong)
+        IEnumerable<JournalRecord> records, IReadOnlyList<ChaosEvent> events, Func<string, string> nameOf, List<string> wrong,
+        IReadOnlyList<string>? sites = null)
     {
         var opened = events.Where(e => e.IsOpening).GroupBy(e => e.Round!.Value);
         var selected = opened.ToDictionary(g => g.Key, g => (int)g.Last().Line["parties"]!);
@@ -50,9 +51,10 @@ internal sealed record FederationFacts(IReadOnlyList<CommittedRound> Committed, 
                 continue;
             }
 
+            // A round with one possible set has no closing record, and must have all sites.
             string[] parties = closing?.Round == commit.Round
                 ? [.. closing.Intersection.Select(c => nameOf(new NodeId(new Hash256(c.Party.Span)).ToString()))]
-                : [];
+                : [.. sites ?? []];
             if (committed.Any(c => c.Round == commit.Round))
             {
                 wrong.Add($"round {commit.Round} is committed twice");

@@ -126,7 +126,7 @@ internal sealed class LongTraining : IScenario
     {
         var wrong = new List<string>();
         var records = JournalFile.Read(Path.Combine(service.JobFolder, "journal"));
-        var committed = FederationFacts.CommittedIn(records, [], service.NameOf, wrong);
+        var committed = FederationFacts.CommittedIn(records, [], service.NameOf, wrong, service.Nodes);
         float[] last = Safetensors.Read(Path.Combine(service.JobFolder, "checkpoints", committed[^1].Checkpoint)).Values;
         service.Models[ExactModel.HashOf(last)] = last;
         float[] before = GridUpdates.StartOf(last.Length);
