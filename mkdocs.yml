@@ -25,6 +25,7 @@ nav:
       - Contents: README.md
       - start/install.md
       - start/quickstart.md
+      - start/examples.md
       - start/tutorial-pytorch.md
       - start/tutorial-hospitals.md
       - start/tutorial-code.md

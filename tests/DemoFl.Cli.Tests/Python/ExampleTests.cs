@@ -1,12 +1,14 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.Compression;
+using System.Text.RegularExpressions;
+using DemoFl.Cli.Tests.Manual;
 
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary>The package's examples run to their ends, on data of the same form and no meaning.</summary>
 [Collection(nameof(ProcessCollection))]
-public sealed class ExampleTests : FolderTests
+public sealed partial class ExampleTests : FolderTests
 {
     private static readonly string Examples = Path.Combine(Interpreter.Package, "examples");
 
@@ -43,9 +45,31 @@ public sealed class ExampleTests : FolderTests
         Assert.Contains("difference after 2 rounds: ", output, StringComparison.Ordinal);
     }
 
-    [PythonFact("grpc", "google.protobuf", "torch")]
-    public async Task Segmentation_ThreeOwnLoops_ReportThePooledDice() =>
-        Assert.Matches(@"Dice: (0\.9\d+) federated, \1 on the pooled scans", await RunAsync("segmentation.py"));
+    [PythonFact("grpc", "google.protobuf", "torch", "pandas", "matplotlib")]
+    public async Task Segmentation_FourSites_ReportTheirOwnDice()
+    {
+        // The script fails if a score differs from the direct computation.
+        string output = await RunAsync("segmentation.py", "--out", Folder.Path);
+
+        AssertPrintsQuote("north-alone", output);
+        Assert.True(File.Exists(Folder["segmentation.png"]));
+    }
+
+    [PythonFact("grpc", "google.protobuf", "pandas")]
+    public async Task ExternalControls_SponsorAndThreeHospitals_EqualThePooledFit()
+    {
+        string output = await RunAsync("external_controls.py", "--out", Folder.Path);
+
+        Assert.Contains(new Tutorial("examples.md").Quote("hazard ratio"), output, StringComparison.Ordinal);
+        Assert.True(File.Exists(Folder["external-controls.svg"]));
+    }
+
+    /// <summary>Compares with the output that the manual quotes, apart from the digits, which vary with PyTorch's version.</summary>
+    internal static void AssertPrintsQuote(string part, string output)
+    {
+        string quote = new Tutorial("examples.md").Quote(part);
+        Assert.Contains(Digit().Replace(quote, "0"), Digit().Replace(output, "0"), StringComparison.Ordinal);
+    }
 
     /// <summary>Rows of the breast cancer table's form.</summary>
     internal static void WriteHospitals(string path)
@@ -80,4 +104,7 @@ public sealed class ExampleTests : FolderTests
         using var file = new GZipStream(File.Create(Folder[name]), CompressionLevel.Fastest);
         file.Write(content);
     }
+
+    [GeneratedRegex(@"\d")]
+    private static partial Regex Digit();
 }

@@ -11,9 +11,19 @@ public sealed class FrameworkTests
         ? Path.Combine(package, "../../examples/quickstart-pytorch")
         : null;
 
-    [FrameworkFact("transformers", "peft")]
-    public async Task Lora_HuggingFaceTrainer_SendsOnlyAdaptersAndEqualsFedAvg() =>
-        Assert.Contains("from a plain FedAvg loop", await RunAsync(InPackage("examples/lora.py")), StringComparison.Ordinal);
+    /// <summary>PyTorch's rendezvous listens on every interface, so the example gets a network that has only loopback.</summary>
+    [FrameworkFact("transformers", "peft", "matplotlib")]
+    public async Task Lora_SiteOfTwoRanks_SendsOnlyAdaptersAndEqualsFedAvg()
+    {
+        using var folder = new TemporaryFolder();
+        string[] isolated = ["--map-root-user", "--net", "sh", "-c", "PATH=$PATH:/usr/sbin:/sbin ip link set lo up && exec \"$@\"", "sh"];
+        string[] example = [Program, InPackage("examples/lora.py"), "--out", folder.Path];
+
+        string output = await Interpreter.RunInAsync("unshare", [.. isolated, .. example]).SucceededAsync();
+
+        ExampleTests.AssertPrintsQuote("plain FedAvg loop", output);
+        Assert.True(File.Exists(folder["lora.png"]));
+    }
 
     [FrameworkFact("pytest", "transformers", "peft")]
     public Task Peft_ItsOwnTests_Pass() => PassAsync("tests/test_peft.py");
