@@ -45,7 +45,7 @@ internal sealed class SharedLogs
 
             if (logs._copies.TryGetValue(path, out byte[]? copy) && Lacks(copy))
             {
-                DurableFile.WriteShared(SavedCopyOf(path), file => file.Write(copy), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+                TrySave(path, copy);
                 throw Loss(path);
             }
 
@@ -68,6 +68,44 @@ internal sealed class SharedLogs
             {
                 logs._copies[path] = content;
             }
+        }
+    }
+
+    /// <summary>The content that this or an earlier process saw last; empty if none has seen any.</summary>
+    public static byte[] LastSeen(string path)
+    {
+        var logs = OfFlow.Value ?? new SharedLogs();
+        lock (logs._gate)
+        {
+            return logs._copies.GetValueOrDefault(path) is { Length: > 0 } copy ? copy : ContentOf(SavedCopyOf(path));
+        }
+    }
+
+    /// <summary>Accepts that a log is gone, because its entries are now elsewhere.</summary>
+    public static void Forget(string path)
+    {
+        Remember(path, []);
+        if (File.Exists(SavedCopyOf(path)))
+        {
+            File.Delete(SavedCopyOf(path));
+        }
+    }
+
+    private static void TrySave(string path, byte[] copy)
+    {
+        try
+        {
+            var folder = new FileInfo(path).Directory!;
+            if (folder.Parent is { Exists: true })
+            {
+                folder.Create();
+            }
+
+            DurableFile.WriteShared(SavedCopyOf(path), file => file.Write(copy), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // This process still refuses the log, and each later read tries again.
         }
     }
 

@@ -111,17 +111,11 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
         };
     }
 
-    /// <summary>The paths at which a party's disclosure log can be.</summary>
-    public string[] LogsOf(int party)
+    /// <summary>The place of a party's disclosure log; null while the data is missing.</summary>
+    public DisclosureLogPlace? LogPlaceOf(int party)
     {
-        if (!Path.Exists(Place))
-        {
-            return [];
-        }
-
         string suffix = OwnerTableSource.BookSuffix(Partition.Parts, Partition.PartOf(party));
-        var log = new DisclosureLogPlace(DatasetUse.Of(Place).Target + suffix, State);
-        return [log.Beside, log.InState];
+        return Path.Exists(Place) ? new DisclosureLogPlace(DatasetUse.Of(Place).Target + suffix, State) : null;
     }
 
     private DrawLog DrawsOf(int party)

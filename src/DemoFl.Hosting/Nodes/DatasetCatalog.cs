@@ -12,11 +12,10 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
 {
     /// <summary>Allows for a trainer that starts at the same moment.</summary>
     private static readonly TimeSpan TrainerPatience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LogCheckInterval = TimeSpan.FromSeconds(10);
 
     private readonly SemaphoreSlim _turns = new(settings.Threads);
     private readonly List<ExternalTrainer> _trainers = [];
-    private Timer? _logChecks;
+    private DisclosureLogWatch? _logWatch;
     private volatile SortedDictionary<string, NodeDataset> _datasets = new(StringComparer.Ordinal);
 
     /// <summary>The trainers of the parties after the first, as <c>trainer:ADDRESS</c>.</summary>
@@ -53,8 +52,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
                 : new LocalDataset(settings.SourceFor(owner, name)!, parties, _turns, isForOneJob);
         }
 
-        CheckLogs();
-        _logChecks = new Timer(_ => CheckLogs(), null, LogCheckInterval, LogCheckInterval);
+        _logWatch = new DisclosureLogWatch(settings, owner, parties);
     }
 
     /// <summary>Puts a policy in force for the jobs that are opened from now on. Nothing changes if it does not fit the datasets.</summary>
@@ -92,8 +90,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
 
     public void Dispose()
     {
-        _logChecks?.Dispose();
-        CheckLogs();
+        _logWatch?.Dispose();
         _trainers.ForEach(trainer => trainer.Dispose());
         _turns.Dispose();
     }
@@ -107,26 +104,6 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
 
         DataSettings.RequireCodeData(path);
         return new TrainerDataset([SpareJobs.Trainer], [owner.TrainerBookOf(parties[0], name)], line => owner.Notifier?.Say(line));
-    }
-
-    /// <summary>Finds the disclosure logs anew each time, because a dataset's link may lead to another export by now.</summary>
-    private void CheckLogs()
-    {
-        foreach (string name in _datasets.Keys)
-        {
-            try
-            {
-                var source = settings.SourceFor(owner, name);
-                foreach (var (index, party) in parties.Index())
-                {
-                    Array.ForEach(source?.LogsOf(index) ?? [owner.TrainerBookOf(party, name)], DisclosureLogPlace.Check);
-                }
-            }
-            catch (Exception e) when (Refusals.IsExpected(e))
-            {
-                // The dataset is being replaced. A job that needs it reports that.
-            }
-        }
     }
 
     private async Task<TrainerDataset> OpenTrainersAsync(

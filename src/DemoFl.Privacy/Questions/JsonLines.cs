@@ -82,5 +82,5 @@ internal static class JsonLines
     }
 
     private static InvalidDataException Damaged(string path, int line, Exception? cause) =>
-        new($"{path} is damaged in line {line}; restore it from a backup.", cause);
+        new($"{path} is damaged in line {line}. Stop the node, and restore the file from a backup.", cause);
 }

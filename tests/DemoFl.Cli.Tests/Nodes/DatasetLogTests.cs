@@ -1,5 +1,6 @@
 using DemoFl.Diagnostics;
 using DemoFl.Privacy;
+using DemoFl.Storage;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
@@ -151,6 +152,38 @@ public sealed class DatasetLogTests : FolderTests
         File.Move(Folder["a.csv"], Folder["b.csv"]);
 
         Assert.Equal(1, Charges(Prepare(Folder["b.csv"])));
+    }
+
+    [Fact]
+    public void Prepare_TheLastExportsFolderWasRemovedUnderTheNode_InheritsWhatTheNodeSaw()
+    {
+        SharedLogs.Watch();
+        Directory.CreateDirectory(Folder["may"]);
+        File.CreateSymbolicLink(Folder["current.csv"], Write("may/patients.csv", Patients()));
+        string earlier = Spend(Prepare(Folder["current.csv"]));
+        OwnerBook.Open(earlier).EnterQuestion(new LoggedQuestion("run", "", "a question", "strict", 10, [], []));
+
+        File.Delete(Folder["current.csv"]);
+        Directory.Delete(Folder["may"], recursive: true);
+        File.CreateSymbolicLink(Folder["current.csv"], Write("june.csv", Patients()));
+        string log = Prepare(Folder["current.csv"]);
+
+        Assert.Equal(1, Charges(log));
+        Assert.Single(QuestionLog.Read(log));
+        Assert.Empty(_diagnostics);
+    }
+
+    [Fact]
+    public void Prepare_ARenamedTableWhoseLogHadLostEntries_IsRefused()
+    {
+        SharedLogs.Watch();
+        string earlier = Spend(Prepare(Write("a.csv", Patients())));
+        byte[] outdated = File.ReadAllBytes(earlier);
+        Spend(earlier);
+        File.WriteAllBytes(earlier, outdated);
+        File.Move(Folder["a.csv"], Folder["b.csv"]);
+
+        Assert.True(SharedLogs.IsLoss(Assert.Throws<InvalidDataException>(() => Prepare(Folder["b.csv"]))));
     }
 
     private static string[] Patients(int seed = 1)

@@ -28,4 +28,23 @@ public sealed class LostBudgetTests : FolderTests
         sites.Suspend();
         await job;
     }
+
+    [Fact]
+    public async Task DisclosureLog_RemovedWithItsTableUnderAnIdleNode_ContinuesInTheStateFolder()
+    {
+        string book = Folder["alice-trial.csv.book"];
+        OwnerBook.Open(book).Spend(PrivacySpending.Pure(9), PrivacyBudget.Usual);
+        await using (var idle = await StandingFederation.StartAsync(Folder))
+        {
+            idle.WriteTables("trial", 1);
+            idle.WriteTables("registry", 1);
+            _ = idle.Start("alice", host => host with { KeepsBook = true });
+            await idle.UntilAsync(presence => presence.Online.Any());
+            File.Delete(Folder["alice-trial.csv"]);
+            File.Delete(book);
+        }
+
+        string kept = Assert.Single(Directory.GetFiles(Folder.Path, "*-alice-trial.csv.book", SearchOption.AllDirectories));
+        Assert.Equal(9, OwnerBook.Open(kept).Loss().EpsilonAt(1e-6), 0.01);
+    }
 }

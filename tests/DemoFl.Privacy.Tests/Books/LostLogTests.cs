@@ -42,6 +42,20 @@ public sealed class LostLogTests : FolderTests
     }
 
     [Fact]
+    public async Task IsNew_AfterTheLogsFolderWasRemoved_IsRefusedAlsoAfterARestart()
+    {
+        string book = Path.Combine(Directory.CreateDirectory(Folder["disclosure-logs"]).FullName, "patients.csv.book");
+        await AsNode(() =>
+        {
+            OwnerBook.Open(book).Spend(PrivacySpending.Pure(1), PrivacyBudget.Usual);
+            Directory.Delete(Folder["disclosure-logs"], recursive: true);
+            AssertLost(() => OwnerBook.IsNew(book));
+        });
+
+        await AsNode(() => AssertLost(() => OwnerBook.IsNew(book)));
+    }
+
+    [Fact]
     public Task Spend_AfterAnotherNodesSpending_Continues()
     {
         var other = ExecutionContext.Capture()!;

@@ -86,6 +86,8 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
 
     private void Inherit(DisclosureLogPlace place, string log)
     {
+        place.Rescue();
+        place.RequireWhole();
         string version = TableComparison.VersionOf(place.Beside) + TableComparison.VersionOf(place.InState);
         bool isAdded = _added.GetValueOrDefault(place) == version && File.Exists(log);
         if (!isAdded && place.Newest() is { } earlier && LogInheritance.Add(earlier, log))

@@ -57,6 +57,49 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         }
     }
 
+    /// <summary>Refuses a log that has lost entries in either place.</summary>
+    /// <exception cref="InvalidDataException">It has.</exception>
+    public void RequireWhole()
+    {
+        OwnerBook.IsNew(Beside);
+        OwnerBook.IsNew(InState);
+    }
+
+    /// <summary>
+    /// For data that the node no longer offers: if the log has gone with it, writes the entries that the node saw last to the state folder,
+    /// where the data's next export finds them. Returns whether it has done so.
+    /// </summary>
+    /// <exception cref="InvalidDataException">A copy is corrupt.</exception>
+    public bool Rescue()
+    {
+        byte[] lastSeen = File.Exists(Beside) ? [] : SharedLogs.LastSeen(Beside);
+        if (lastSeen is [] || !Directory.Exists(State))
+        {
+            return false;
+        }
+
+        // The log comes last, so that a failed attempt is repeated.
+        Func<string, string>[] files = [.. Growing, OwnValidation.PathOf, book => book];
+        Directory.CreateDirectory(Path.GetDirectoryName(InState)!);
+        using var fileLock = OwnerBook.AcquireLock(InState);
+        long questionBytes = Growing.Sum(pathOf => SharedLogs.LastSeen(pathOf(Beside)).Length);
+        bool hasAllQuestions = questionBytes >= QuestionBytes(InState);
+        var log = DisclosureLogFile.Parse(lastSeen, Beside);
+        bool isNewest = !File.Exists(InState) || (hasAllQuestions && Continues(log, DisclosureLogFile.Read(InState)));
+        foreach (var pathOf in files)
+        {
+            byte[] content = SharedLogs.LastSeen(pathOf(Beside));
+            if (isNewest && content.Length > 0)
+            {
+                DurableFile.Write(pathOf(InState), file => file.Write(content), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            }
+
+            SharedLogs.Forget(pathOf(Beside));
+        }
+
+        return isNewest;
+    }
+
     /// <summary>The copy that has all entries; null if there is no log yet. Writes nothing.</summary>
     /// <exception cref="InvalidDataException">A copy is corrupt, or each has entries that the other lacks.</exception>
     public string? Newest()
