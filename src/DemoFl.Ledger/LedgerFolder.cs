@@ -63,9 +63,10 @@ public sealed class LedgerFolder(string path)
     }
 
     /// <summary>Stores a block. Existing blocks at or above its height move to the <c>forks</c> folder.</summary>
-    /// <exception cref="IOException">The block cannot be written.</exception>
+    /// <exception cref="IOException">The block cannot be written, or the ledger has lost a file.</exception>
     public void Add(Block block)
     {
+        RequireBlocksBefore(block.Head.Height);
         long end = block.Head.Height;
         while (File.Exists(FileOf(end)))
         {
@@ -133,6 +134,16 @@ public sealed class LedgerFolder(string path)
                 return (state.And(read), read);
             });
             yield return (state, block);
+        }
+    }
+
+    private void RequireBlocksBefore(long height)
+    {
+        if (!Exists || Directory.EnumerateFiles(path, $"*{Ending}").Count() < height - 1)
+        {
+            throw new IOException(
+                $"The ledger in {path} has lost its terms or a block. Restore the files from a backup or from another member, and resume."
+            );
         }
     }
 

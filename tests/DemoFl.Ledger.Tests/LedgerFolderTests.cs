@@ -106,6 +106,20 @@ public sealed class LedgerFolderTests : IDisposable
         _folder.Delete(recursive: true);
     }
 
+    [Theory]
+    [InlineData("terms.json")]
+    [InlineData("00000001.block")]
+    public async Task Add_AfterAFileWasRemoved_IsRefused(string file)
+    {
+        var written = (await _made.WriteAsync(4)).Blocks;
+        Keep(written[..3]);
+        File.Delete(Path.Combine(_folder.FullName, file));
+
+        var error = Assert.Throws<IOException>(() => Ledger.Add(written[3].Block));
+
+        Assert.Contains("has lost its terms or a block", error.Message, StringComparison.Ordinal);
+    }
+
     private List<LedgerEvent.Added> Keep(List<LedgerEvent.Added> written)
     {
         Ledger.Begin(_made.Terms);

@@ -37,6 +37,18 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
     /// <summary>Counts the run's committed rounds at a cluster's server, which has no rows for those that it missed.</summary>
     internal Func<int>? CommittedRounds { get; init; }
 
+    /// <summary>Whether the report says that the run has succeeded. A resumed run withdraws that with its first event.</summary>
+    internal bool HasSucceeded
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return Known().Succeeded;
+            }
+        }
+    }
+
     /// <summary>Chains another observer after this one.</summary>
     public IRunObserver And(IRunObserver next) => new ObserverPair(this, next);
 
@@ -231,6 +243,9 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
     /// <summary>Completes a pending write now.</summary>
     internal void Flush() => _disk.Flush();
 
+    internal static string LackOf(int missing, int all) =>
+        $"the report lacks the metrics of {missing} of {all} committed rounds, as after a crash. The result includes those rounds.";
+
     /// <summary>A replicated query also commits each <see cref="Rewind"/>, which has no row.</summary>
     private string? MissingRounds(RunFolder models)
     {
@@ -244,7 +259,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
 
         return isReplicated && models.Best.Path is not null
             ? $"this server missed the metrics of {missing} of {all} rounds, which may have the best model."
-            : $"the report lacks the metrics of {missing} of {all} committed rounds, as after a crash. The result includes those rounds.";
+            : LackOf(missing, all);
     }
 
     private RunReport Known()

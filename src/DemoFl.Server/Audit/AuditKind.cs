@@ -32,4 +32,7 @@ internal enum AuditKind
 
     /// <summary>A node joined the run.</summary>
     Admitted,
+
+    /// <summary>Lines before this one could not be written.</summary>
+    LinesLost,
 }

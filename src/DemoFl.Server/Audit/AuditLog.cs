@@ -135,12 +135,14 @@ internal sealed class AuditLog : IDisposable
         DiagnosticSink.Current ??= _sink;
         try
         {
-            _file.Append(line);
             if (_lost > 0)
             {
+                _file.Append(AuditLine.More(_clock.GetUtcNow(), AuditKind.LinesLost, peer: "", _lost));
                 Log.AuditResumed(_logger, _lost);
                 _lost = 0;
             }
+
+            _file.Append(line);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -51,7 +51,7 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
         {
             try
             {
-                UpdateReport(Path.Combine(folder, RunReport.FileName), outcome);
+                UpdateReport(Path.Combine(folder, RunReport.FileName), job, outcome);
                 desk.Conclude(events.Writer, outcome);
             }
             catch (Exception e) when (IsJobFault(e) && !FullDisk.Caused(e))
@@ -67,9 +67,23 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
     private static JobEntry WithResults(JobEntry job, string folder, string? checkpoint, params string[] damaged) =>
         new(job) { Results = { JobFolder.ResultsIn(folder, checkpoint).Except(damaged).Select(name => JobFolder.Describe(folder, name)) } };
 
-    private static void UpdateReport(string path, JobOutcome outcome)
+    /// <summary>A job that ends while it waits has no run that would complete its report.</summary>
+    private static void UpdateReport(string path, JobEntry job, JobOutcome outcome)
     {
-        if (RunReport.Read(path) is { } report && (report.Reason, report.Checkpoint) != (outcome.Reason, outcome.Checkpoint))
+        if (RunReport.Read(path) is not { } report)
+        {
+            return;
+        }
+
+        int missing = (int)job.RoundsCommitted - report.Rounds.Count;
+        bool isTold = report.Findings.Any(found => found.Is(TrainingCodes.ReportIncomplete));
+        bool hasUntoldGap = missing > 0 && !job.RunsBetweenRounds && !isTold;
+        if (hasUntoldGap)
+        {
+            report = report.WithDiagnostics([TrainingCodes.ReportIncomplete.Of(ReportFile.LackOf(missing, (int)job.RoundsCommitted))]);
+        }
+
+        if (hasUntoldGap || (report.Reason, report.Checkpoint) != (outcome.Reason, outcome.Checkpoint))
         {
             (report with { Succeeded = outcome.Succeeded, Reason = outcome.Reason, Checkpoint = outcome.Checkpoint }).Write(path);
         }

@@ -97,14 +97,16 @@ public sealed class AuditLogTests : IDisposable
     {
         var printed = new List<string>();
         string gone = System.IO.Path.Combine(_folder.Path, "gone", "audit.jsonl");
-        using var log = new AuditLog(new AuditFile(gone, 100), _clock, new ListLogger(printed));
+        using var log = new AuditLog(new AuditFile(gone, AuditFile.DefaultMaxBytes), _clock, new ListLogger(printed));
         log.Record(Event(AuditKind.JoinRefused), "192.0.2.1");
         log.Record(Event(AuditKind.JoinRefused), "192.0.2.1");
         Assert.Single(printed, line => line.Contains("cannot be written", StringComparison.Ordinal));
 
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(gone)!);
         log.Record(Event(AuditKind.JoinRefused), "192.0.2.1");
-        Assert.Single(AuditReader.Lines(gone));
+        string[] lines = File.ReadAllLines(gone);
+        Assert.Equal(2, lines.Length);
+        Assert.Contains("\"kind\":\"lines_lost\",\"peer\":\"\",\"more\":2,", lines[0], StringComparison.Ordinal);
         Assert.Contains(printed, line => line.Contains("2 lines were lost", StringComparison.Ordinal));
     }
 

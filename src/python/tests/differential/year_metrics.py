@@ -126,7 +126,8 @@ def coordinator_counters(events):
     # The softmax model has 650 parameters of at least four bytes each.
     for account in ("vectors receive", "models transmit"):
         expected[f"relay_io_bytes_total {account}"] = Between(whole * 650 * 4)
-    expected["relay_io_bytes_total sums receive"] = Between(0)
+    # A leader releases at least the 32 bytes of its key.
+    expected["relay_io_bytes_total sums receive"] = Between(released * 32)
     for account in ("relay receive", "relay transmit"):
         expected[f"relay_io_bytes_total {account}"] = Between(released)
     for account in ("control receive", "control transmit"):
