@@ -22,13 +22,7 @@ internal sealed class CoordinatorHost(
     TimeProvider clock
 ) : IDisposable
 {
-    internal static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(50);
-
-    /// <summary>The usual time in which every node finds a new coordinator.</summary>
-    private static readonly TimeSpan ShortestSearch = TimeSpan.FromSeconds(1);
-
-    /// <summary>Longer than a node's longest pause between two attempts.</summary>
-    internal static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Bounds a report update, because every log snapshot contains the latest one.</summary>
     private const int MaxNewsBytes = 16 * 1024;
@@ -99,7 +93,11 @@ internal sealed class CoordinatorHost(
         CancellationToken whileElected
     )
     {
-        Log.TookOffice(_logger, progress.LastRound.Next);
+        if (MayLog(job.Number))
+        {
+            Log.TookOffice(_logger, progress.LastRound.Next);
+        }
+
         var loaded = await LoadAsync(job, progress, stop, whileElected);
         var durable = new ClusterRun(job, progress.Run, files, agree);
         var held = announced with { Rules = announced.Rules with { Run = progress.Run }, Start = default };
@@ -118,9 +116,8 @@ internal sealed class CoordinatorHost(
         );
         if (_isFirstRun && progress.LastRound.Value > 0)
         {
-            long began = clock.GetTimestamp();
-            int parties = Math.Max(held.Rules.MinimumNodes, (int)(progress.LastCommit?.Parties ?? 0));
-            run.Loop.BeforeEnd = () => AwaitNodesAsync(run, parties, began, whileElected);
+            var returning = new ReturningParties(run, held, progress, clock);
+            run.Loop.BeforeEnd = () => returning.AwaitAsync(() => Leaving.IsCancellationRequested, whileElected);
         }
 
         _isFirstRun = false;
@@ -155,19 +152,6 @@ internal sealed class CoordinatorHost(
     {
         Close();
         _stop.Dispose();
-    }
-
-    /// <summary>
-    /// A run may end as soon as it is taken over. Its nodes are then still searching, and would get neither the outcome nor the model.
-    /// </summary>
-    private async Task AwaitNodesAsync(LiveRun run, int parties, long began, CancellationToken whileElected)
-    {
-        while (clock.GetElapsedTime(began) < (AreBack() ? ShortestSearch : LongestSearch) && !Leaving.IsCancellationRequested)
-        {
-            await Task.Delay(LookAround, clock, whileElected);
-        }
-
-        bool AreBack() => run.Sessions.All.Count(session => session.HasData) >= parties;
     }
 
     /// <summary>Replicates a report update, best effort: a failure loses only a row of the report.</summary>

@@ -1,8 +1,6 @@
-using System.Diagnostics;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Protocol;
-using DemoFl.Relay.Cluster;
 using DemoFl.Sharing;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
@@ -21,11 +19,17 @@ public sealed class Server : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private volatile bool _isStopped;
 
-    private Server(Listener listener, RunFolder folder, LiveRun run, ReportFile report, bool hasModel, int returningParties)
+    private Server(
+        Listener listener, RunFolder folder, LiveRun run, ReportFile report, bool hasModel, ReturningParties? returning, bool hadSucceeded)
     {
         (_listener, _folder, _run, _report, listener.Current.Run) = (listener, folder, run, report, run);
-        long began = Stopwatch.GetTimestamp();
-        run.Loop.BeforeEnd = () => AwaitPartiesAsync(returningParties, began);
+        if (returning is not null)
+        {
+            // A report says so only after the nodes have heard it, so nobody waits for a run that had succeeded.
+            bool IsPointless() => IsStopped || _stop.IsCancellationRequested || (hadSucceeded && returning.Count == 0);
+            run.Loop.BeforeEnd = () => returning.AwaitAsync(IsPointless);
+        }
+
         Completion = RunAsync(hasModel);
     }
 
@@ -71,9 +75,8 @@ public sealed class Server : IAsyncDisposable
             var report = new ReportFile(settings.Folder, job.Settings, time);
             var observers = settings.IsLocalRun ? report.And(observer) : report.And(observer, job);
             var live = new LiveRun(settings, run, new JournaledRun(folder, run), progress, observers, listener, time);
-            int parties = Math.Max(job.Rules.MinimumNodes, (int)(progress.LastCommit?.Parties ?? 0));
-            int returningParties = settings.Resume && !settings.IsLocalRun ? parties : 0;
-            return new Server(listener, folder, live, report, job.Definition.Task.HasModel, returningParties);
+            var returning = settings.Resume && !settings.IsLocalRun ? new ReturningParties(live, job, progress, TimeProvider.System) : null;
+            return new Server(listener, folder, live, report, job.Definition.Task.HasModel, returning, report.HasSucceeded);
         }
         catch
         {
@@ -133,25 +136,6 @@ public sealed class Server : IAsyncDisposable
             }
 
             return (succeeded, reason);
-        }
-    }
-
-    /// <summary>
-    /// A resumed run goes on with the first parties that return, and may end while others still pause between two attempts. Those would
-    /// never hear the outcome. A run that ends without any party, such as one that was already complete, does not wait.
-    /// </summary>
-    private async Task AwaitPartiesAsync(int parties, long began)
-    {
-        while (Stopwatch.GetElapsedTime(began) < CoordinatorHost.LongestSearch && !IsStopped && !_stop.IsCancellationRequested)
-        {
-            // A node whose relay link is refused may drop its session before it reads the outcome.
-            int back = _run.Sessions.All.Count(session => session.HasData && session.Mailbox is not null);
-            if (back == 0 || back >= parties)
-            {
-                return;
-            }
-
-            await Task.Delay(CoordinatorHost.LookAround, CancellationToken.None);
         }
     }
 

@@ -14,6 +14,8 @@ internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store,
     /// <summary>An operator's pause and removals, which must outlast a suspension.</summary>
     private readonly Dictionary<uint, ReplicatedFacts> _facts = [];
 
+    private bool _isFirstRun = true;
+
     public Task<Job> LoadAsync(JobEntry entry, CancellationToken stop) =>
         entry.Inputs.FirstOrDefault(file => !JobFolder.Holds(entry.Folder, file)) is { } lost
             ? throw new JobRefusedException($"the job's copy of {lost.Name} is missing or damaged; submit the job again")
@@ -65,6 +67,13 @@ internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store,
                 clock,
                 _facts[job.Submission.Number]
             );
+            if (_isFirstRun && progress.LastRound.Value > 0)
+            {
+                var returning = new ReturningParties(run, job, progress, TimeProvider.System);
+                run.Loop.BeforeEnd = () => returning.AwaitAsync(() => stop.IsCancellationRequested || run.Window.IsEnded);
+            }
+
+            _isFirstRun = false;
             listener.Current.Run = run;
             try
             {

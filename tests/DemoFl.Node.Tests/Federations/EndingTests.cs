@@ -63,4 +63,25 @@ public sealed class EndingTests
         await federation.CompleteAsync();
         Assert.Equal((true, "1 round committed"), await late.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
     }
+
+    [Fact]
+    public async Task Run_ResumedAfterACrashAtItsLastCommit_WaitsToTellItsNodes()
+    {
+        await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1));
+        federation.JoinAll(3);
+        await federation.CompleteAsync();
+        await federation.FellServerAsync();
+
+        // The crash came before the report had the outcome.
+        File.Delete(federation.RunFile("report.json"));
+        await federation.ReviveServerAsync();
+        var members = federation.JoinAll(3, (options, i) => options with { Name = $"again-{i}" });
+
+        await federation.Server.Completion;
+        await federation.FellServerAsync();
+        foreach (var member in members)
+        {
+            Assert.Equal((true, "1 round committed"), await member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        }
+    }
 }
