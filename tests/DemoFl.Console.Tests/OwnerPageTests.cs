@@ -49,6 +49,7 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         _page = steward.Page;
         _console = analyst.Page;
         steward.Expected = "status of 40";
+        analyst.Expected = "status of 502";
 
         await SignInAsync();
         steward.Expected = "status of 502";
@@ -95,6 +96,27 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         await ShowsAsync(_page, "#title", "1 request waits");
     }
 
+    private async Task PauseBehindAFailingProxyAsync()
+    {
+        string asked = "";
+        await _console.RouteAsync("**/operate/*", route =>
+        {
+            asked = route.Request.Url;
+            return route.FulfillAsync(
+                new()
+                {
+                    Status = 502,
+                    ContentType = "text/html",
+                    Body = "<html>Bad Gateway</html>",
+                }
+            );
+        });
+        await _console.EvaluateAsync("document.getElementById('token').value = 'any'; document.getElementById('hold').click()");
+        await ShowsAsync(_console, "#answer", "The server does not answer. (HTTP 502)");
+        Assert.EndsWith("/operate/hold?job=1", asked, StringComparison.Ordinal);
+        await _console.UnrouteAllAsync();
+    }
+
     private async Task ReadDenyAndRevokeAsync()
     {
         await ShowsAsync(_console, "#headline", "Job 1 waits for 1 owner");
@@ -103,6 +125,7 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         await ShowsAsync(_console, "#plans", "Purpose: Survival under the new drug");
         await ShowsAsync(_console, "#plans .about", "0 of ");
         await ShowsAsync(_console, "#end", "End job 1");
+        await PauseBehindAFailingProxyAsync();
         await CountsAsync(_console.Locator("#steps:visible, .curves:visible"), 0);
         await LookAsync(_console, "console-waits");
 

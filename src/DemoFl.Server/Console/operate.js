@@ -1,6 +1,7 @@
 // What operators can do, with the admin token. It is in the input field and nowhere else.
 
 import { set } from './draw.js'
+import { AWAY, TIMEOUT, textOf } from './session.js'
 
 const $ = id => document.getElementById(id)
 
@@ -19,10 +20,10 @@ async function post(operation, job = shownJob) {
   }
   try {
     const route = `operate/${operation}${job ? `?job=${job}` : ''}`
-    const answer = await fetch(route, { method: 'POST', headers: { Authorization: `Bearer ${token}` }, credentials: 'omit' })
-    say((await answer.text()).trim())
+    const headers = { Authorization: `Bearer ${token}` }
+    say(await textOf(await fetch(route, { method: 'POST', headers, credentials: 'omit', signal: AbortSignal.timeout(TIMEOUT) })))
   } catch {
-    say('The server does not answer.')
+    say(AWAY)
   }
 }
 

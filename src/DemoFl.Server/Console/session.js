@@ -3,8 +3,8 @@
 import { set } from './draw.js'
 
 const POLL = 2000
-const TIMEOUT = 30_000
-const AWAY = 'The server does not answer.'
+export const TIMEOUT = 30_000
+export const AWAY = 'The server does not answer.'
 const KEY = 'demofl-token'
 
 const $ = id => document.getElementById(id)
@@ -20,6 +20,12 @@ let changed = () => {}
 
 export const isSignedIn = () => Boolean(token)
 
+/** The server's line for the user. A proxy's error page is not shown. */
+export async function textOf(response) {
+  const isFromProxy = response.headers.get('Content-Type')?.includes('html')
+  return isFromProxy ? `${AWAY} (HTTP ${response.status})` : (await response.text()).trim()
+}
+
 /** Fetches a route with the token. Throws an error whose message is for the user. */
 export async function request(path, method = 'GET', signal = null) {
   const sent = token
@@ -27,8 +33,7 @@ export async function request(path, method = 'GET', signal = null) {
     throw new Error(AWAY)
   })
   if (response.ok) return response
-  const isFromProxy = response.headers.get('Content-Type')?.includes('html')
-  const reason = isFromProxy ? `${AWAY} (HTTP ${response.status})` : (await response.text()).trim()
+  const reason = await textOf(response)
   if (response.status === 401 && sent && sent === token) useToken(null, reason)
   throw new Error(reason)
 }
