@@ -1,10 +1,12 @@
+using System.Collections.Immutable;
 using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Definitions;
 
 /// <summary>
 /// Carries the training state that the journal lacks from one turn of a queued job to the next. A new L-BFGS search would stop at another
-/// point, and a new count of contributors would withhold a metric or repeat an evaluation. For one run at a time.
+/// point, a new count of contributors would withhold a metric or repeat an evaluation, and a step of several groups would begin again.
+/// For one run at a time.
 /// </summary>
 internal sealed class CarriedState
 {
@@ -14,11 +16,15 @@ internal sealed class CarriedState
 
     public ValueList<int> ShownFigures { get; private set; }
 
-    public void Keep(Round round, LbfgsSearch? search, ValueList<int> shownFigures)
+    /// <inheritdoc cref="GroupedState.Means"/>
+    public ImmutableDictionary<int, OpenUpdate?>? GroupMeans { get; private set; }
+
+    public void Keep(Round round, TrainingState state)
     {
         _round = round;
-        Search = search;
-        ShownFigures = shownFigures;
+        Search = state.Search;
+        ShownFigures = state.ShownFigures;
+        GroupMeans = (state as GroupedState)?.Means;
     }
 
     /// <summary>This state if it belongs to the journal's last commit, or else null.</summary>

@@ -77,15 +77,20 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
 
     public override Moments? InitialMoments() => Moments.Begin(Rules.Training.Server, job.Parameters);
 
-    public override SubjectState Restore(RunProgress progress) =>
-        new TrainingState(progress.Model!.Blob, progress.CommittedRounds, progress.Clip, progress.Moments, progress.JudgedFor(job))
+    public override SubjectState Restore(RunProgress progress)
+    {
+        var carried = job.Submission.Carried?.After(progress.LastCommit?.Round);
+        var judged = progress.JudgedFor(job);
+        var state = new TrainingState(progress.Model!.Blob, progress.CommittedRounds, progress.Clip, progress.Moments, judged)
         {
             Beside = progress.LastCommit?.Beside.Memory ?? default,
-            Search = job.Submission.Carried?.After(progress.LastCommit?.Round)?.Search,
-            ShownFigures = job.Submission.Carried?.After(progress.LastCommit?.Round)?.ShownFigures ?? default,
+            Search = carried?.Search,
+            ShownFigures = carried?.ShownFigures ?? default,
             History = EarlierRuns.WithDirection(TrainingRecords.FromWire(progress.LastCommit?.History), job)
                 ?? EarlierRuns.HistoryOf(progress, job),
         };
+        return carried?.GroupMeans is { IsEmpty: false } means ? GroupedState.Of(state).With(means) : state;
+    }
 
     public override RoundCommit CommitOf(Round round, int parties, SubjectStep step)
     {
@@ -97,7 +102,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
             return commit;
         }
 
-        job.Submission.Carried?.Keep(round, state.Search, state.ShownFigures);
+        job.Submission.Carried?.Keep(round, state);
         var record = commit.Record;
         record.NextClip = state.Clip.Clip;
         record.QuietRounds = (uint)state.Clip.QuietRounds;

@@ -128,7 +128,8 @@ internal static class TrainerCodes
         "local-state-missing",
         Owner,
         "A party first trains after round 1, without local tensors or a Flower `context.state`. If it has trained before, these were "
-            + "lost. With `fraction` below 1 a late first round is usual, and this is a note.",
+            + "lost, as after a restart or more than four other jobs. "
+            + "With `fraction` below 1 a late first round is usual, and this is a note.",
         "Keep local tensors in a file with `local_path=`. Ignore this code if the party has not trained in this job before."
     );
 

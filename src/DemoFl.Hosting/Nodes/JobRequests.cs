@@ -93,9 +93,14 @@ internal static class JobRequests
             return "The sums stay secret. The details say who gets the model.";
         }
 
-        return offer.Terms is { KMin: TwoSites.Count, Noise: not null }
-            ? "The other site learns your site's totals, with noise. The server's users get both sites' sum."
-            : RecipientsOf(offer, RequestWords.List([.. offer.Brief.Readers], words: 3));
+        string readers = RequestWords.List([.. offer.Brief.Readers], words: 3);
+        if (offer.Terms is not { KMin: TwoSites.Count, Noise: not null })
+        {
+            return RecipientsOf(offer, readers);
+        }
+
+        string others = offer.IsRestricted ? $"Only {TextTable.Printable(readers)} and administrators" : "The server's users";
+        return $"The other site learns your site's totals, with noise. {others} get both sites' sum.";
     }
 
     /// <summary>Rates a job by the terms that the node enforces.</summary>

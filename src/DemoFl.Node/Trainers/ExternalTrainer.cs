@@ -106,7 +106,6 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
         // Scores return in the stream.
         _onlyStreams = job.WantsScores;
-        KeptJobs = 0;
         _described = RequestOf(job);
         var request = new DescribeRequest(_described) { Tensors = { TensorsOf(job.Tensors) } };
         try

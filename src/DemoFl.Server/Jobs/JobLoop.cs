@@ -23,10 +23,10 @@ internal sealed class JobLoop(
     /// <summary>A resumed run's wait for its previous parties, before it continues with fewer. Less than the schedule's grace.</summary>
     private static readonly TimeSpan Rejoining = TimeSpan.FromSeconds(8);
 
-    /// <summary>The same after a time slice. A node joins once its trainer has taken the job back, or has been silent for 10 s.</summary>
-    private static readonly TimeSpan Switching = TimeSpan.FromSeconds(25);
+    /// <summary>The same after a time slice, if a party is offline or holds the job.</summary>
+    public static readonly TimeSpan Switching = TimeSpan.FromSeconds(25);
 
-    /// <summary>The same while a node is still reading the dataset of another job.</summary>
+    /// <summary>The same if all parties are online. One of them may still be reading a dataset.</summary>
     private static readonly TimeSpan Loading = TimeSpan.FromMinutes(10);
 
     private readonly JobSchedule _schedule = new(clock, settings.TimeSlice);
@@ -41,6 +41,8 @@ internal sealed class JobLoop(
 
     /// <summary>The start of the outage in which each job's last turn ended, and the aborts that had counted until then.</summary>
     private readonly Dictionary<(uint Number, long Resumed), (DateTimeOffset? Since, int Aborts)> _outages = [];
+
+    private bool _isFirstTurn = true;
 
     /// <summary>Runs until shutdown or failover. The job that this interrupts resumes later.</summary>
     /// <exception cref="IOException">A job's state cannot be stored.</exception>
@@ -104,6 +106,7 @@ internal sealed class JobLoop(
         }
         finally
         {
+            _isFirstTurn = false;
             store.Forecast = null;
             await store.ReleaseAsync();
         }
@@ -130,8 +133,12 @@ internal sealed class JobLoop(
         return next.StartedUnixMs > 0 ? next : new JobEntry(next) { StartedUnixMs = clock.GetUtcNow().ToUnixTimeMilliseconds() };
     }
 
-    private TimeSpan PatienceAfterSlice() =>
-        listener.Current.Presence.Online.Any(node => node.Holds.Any(hold => hold.Kind == HoldKind.Loading)) ? Loading : Switching;
+    private TimeSpan PatienceAfterSlice(JobEntry entry, int parties)
+    {
+        var holds = _sites.HoldsOf(entry.Number);
+        int willing = _sites.Names.Count(name => holds.GetValueOrDefault(name) is null or { Kind: HoldKind.Loading });
+        return willing >= parties ? Loading : Switching;
+    }
 
     private async Task<(JobState, JobOutcome)> OutcomeAsync(JobEntry entry, CancellationToken stop)
     {
@@ -157,12 +164,19 @@ internal sealed class JobLoop(
                     nodes = entry.RoundsCommitted > 0 ? job.Rules.MinimumNodes : 0;
                 }
 
+                if (settings.TimeSlice is not null && entry.RoundsCommitted > 0 && !_isFirstTurn)
+                {
+                    // The job had yielded before a restart or a failover.
+                    nodes = job.Rules.MinimumNodes;
+                    isAtCommit = true;
+                }
+
                 events.AddMissedRounds();
             }
 
             if (nodes > 0)
             {
-                var patience = isAtCommit ? PatienceAfterSlice() : Rejoining;
+                var patience = isAtCommit ? PatienceAfterSlice(entry, nodes) : Rejoining;
                 job = job with { Rules = job.Rules with { GathersOnResume = true, MinimumNodes = nodes, GatheringPatience = patience } };
             }
 

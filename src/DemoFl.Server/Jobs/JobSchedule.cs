@@ -100,7 +100,7 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
     }
 
     /// <summary>The expected starts of the waiting training jobs, by number; null unless the running job is using a time slice.</summary>
-    public Dictionary<uint, DateTimeOffset>? Forecast(JobEntry running, TurnState turn, JobEntry[] waiting, SiteCensus sites)
+    public Dictionary<uint, TurnStart>? Forecast(JobEntry running, TurnState turn, JobEntry[] waiting, SiteCensus sites)
     {
         if (slice is not { } length || running.RunsBetweenRounds || turn is not { HasAdvanced: true, IsPaused: false })
         {
@@ -108,12 +108,12 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
         }
 
         JobEntry[] jobs = [.. Ready(waiting, sites).Where(job => !job.RunsBetweenRounds), running];
-        var starts = new Dictionary<uint, DateTimeOffset>();
+        var starts = new Dictionary<uint, TurnStart>();
         var time = _turnBegan + length > Now ? _turnBegan + length : Now;
         var order = _order.After(running, time);
         for (int turns = 0; turns < ForecastTurns && order.Arrange(jobs) is [var next, ..]; turns++)
         {
-            starts.TryAdd(next.Number, time);
+            starts.TryAdd(next.Number, new TurnStart(time, Rounds: turns + 1));
             time += length;
             order = order.Training(next, turn.KeptJobs).After(next, time);
         }

@@ -199,7 +199,10 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             waiting += "; it has committed rounds, so it waits without a deadline unless you stop it";
         }
 
-        bool isRejoining = job.Rules.GathersOnResume && !_hasAdvanced && state.Stalled < job.Rules.GatheringPatience + Noticeable;
+        // A long wait holds up other jobs only while a party may still join.
+        bool isWaitUseful = state.Stalled < JobLoop.Switching + Noticeable || absent.Any(MayJoin);
+        bool isGathering = job.Rules.GathersOnResume && !_hasAdvanced && state.Stalled < job.Rules.GatheringPatience + Noticeable;
+        bool isRejoining = isGathering && isWaitUseful;
         return (state with { IsBlocked = !expectsMore || (state.Stalled >= JobSchedule.Grace && !isRejoining) }, waiting);
 
         bool MayJoin(string name) =>

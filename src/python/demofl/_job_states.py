@@ -34,6 +34,8 @@ class _Run:
     only_evaluates: bool = False
     is_continued: bool = False
     """Whether it has begun from the state that belongs to its start model."""
+    is_displaced: bool = False
+    """Whether later runs have taken the place of its state."""
 
 
 _by_trainer: Dict[int, JobStates] = {}
@@ -81,10 +83,12 @@ class JobStates:
         self._is_set_by_owner = False
         self._current = self._runs.pop(run, None) or _Run(run, start)
         self._current.state = None
+        self._current.is_displaced = False
         self._worked = [name for name in self._worked if name != run][-KEPT_RUNS:]
         for old in list(self._runs.values())[:-KEPT_RUNS]:
-            if old.name not in self._worked:
+            if old.name not in self._worked and old.state is not None:
                 old.state = None
+                old.is_displaced = True
 
     def remember_offered(self, trainer: Any) -> None:
         """Copies the state unless that is done. This follows the first ``describe``, in which a trainer may create its state."""
@@ -186,6 +190,12 @@ class JobStates:
         if name in self._runs and self._runs[name].state is not None:
             return self._runs[name].state
         if state_lifetime(trainer) is Lifetime.RUN:
+            return self._offered
+        if name in self._runs and self._runs[name].is_displaced:
+            warn(
+                "local-state-missing", name,
+                f"A job continues after more than {KEPT_RUNS} others, so the trainer's state for it, such as local tensors or a kept "
+                "optimiser, starts from its initial values. For the same result as without the break, the analyst can retry the job.")
             return self._offered
         # A run that has committed nothing has its start as its result.
         others = [run for run in self._runs.values() if run.start != start]

@@ -87,6 +87,15 @@ def test_a_suspended_job_outlasts_as_many_jobs_as_the_trainer_says(stay):
     assert node.job(START, [2], run="suspended")["w"][0] == 2
 
 
+def test_a_run_that_returns_after_too_many_others_warns_of_its_lost_state(stay):
+    node = stay(Counting())
+    node.job(START, [1], run="set aside")
+    for _ in range(KEPT_RUNS + 1):
+        node.job(START, [1])
+    with pytest.warns(demofl.RunWarning, match="after more than 4 others"):
+        assert node.job(START, [2], run="set aside")["w"][0] == 1
+
+
 @pytest.mark.parametrize("make", [lambda: FlowerTrainer(CountingClient()), counting_function])
 def test_a_trainer_with_unknown_state_takes_turns_only_if_it_says_so(stay, make):
     trainer = make()

@@ -1,10 +1,14 @@
+using System.Text.RegularExpressions;
 using DemoFl.Relay.Access;
+using DemoFl.Relay.Backups;
 using DemoFl.Relay.Jobs;
 using Google.Protobuf;
 
 namespace DemoFl.Relay.Tests.Jobs;
 
-/// <summary>ada's job is private, bob is its reader, and eve is another analyst. Alone, because metrics are those of the process.</summary>
+/// <summary>
+/// ada's job is private, bob is its reader, eve is another analyst, and vic is a viewer. Alone, because metrics are those of the process.
+/// </summary>
 [Collection(nameof(AloneCollection))]
 public sealed class PrivateJobTests : FolderTests
 {
@@ -42,7 +46,7 @@ public sealed class PrivateJobTests : FolderTests
     private static readonly JobNumber First = new() { Number = 1 };
 
     [Fact]
-    public async Task EveryMethodAndRoute_ShowsAnotherAnalystNothing_WhileItWaitsOrRunsAndAfterARestart()
+    public async Task EveryMethodAndRoute_ShowsAnotherAnalystNothing_WhileItWaitsOrRunsAndAfterARestore()
     {
         string seenByReader;
         await using (var service = await StartAsync())
@@ -66,19 +70,38 @@ public sealed class PrivateJobTests : FolderTests
             Assert.DoesNotMatch(@"(?m)north|^demofl_(model|clip|round_(selected|minimum|intersection))", seen);
             seenByReader = await ReadRoutesAsync(service, "bob");
 
+            using var watched = await SendAsync(service, "eve", HttpMethod.Get, "/console/events");
             Folder.Write("jobs/0001/result.txt", "SECRET-file");
             service.Rules = service.Rules with { Rounds = 2 };
             await service.Jobs.StopAsync(First, As("ada"));
             await service.UntilAsync(1, JobStore.IsOver);
             node.Dispose();
+            string updates = await ReadUntilSecondJobRunsAsync(service, watched);
+            Assert.All(Secrets, secret => Assert.DoesNotMatch(secret, updates));
             Assert.DoesNotMatch("SECRET|Committed|job's sites", string.Join('\n', service.Log.Lines.All.Select(line => line.Text)));
         }
 
-        await using var restarted = await TestService.StartAsync(Folder.Path);
+        using var elsewhere = new TemporaryFolder();
+        ServiceBackup.Create(Folder.Path, elsewhere["backup"]);
+        ServiceBackup.Restore(elsewhere["backup"], elsewhere["restored"]);
+        await using var restarted = await TestService.StartAsync(elsewhere["restored"]);
+        await CreateTokensAsync(restarted);
         await RequireHiddenAsync(restarted);
         seenByReader += await ReadRoutesAsync(restarted, "bob");
         Assert.All(Secrets, secret => Assert.Matches(secret, seenByReader));
         Assert.Equal("SECRET-name", (await restarted.ShowAsync(1)).Name);
+    }
+
+    /// <summary>The routes are cases of two switches, so their source is the only list.</summary>
+    [Fact]
+    public void Routes_OfThisTest_AreAllThatTheServerHas()
+    {
+        string[] files = ["Hosting/HttpPages.cs", "Pages/ResultPages.cs"];
+        string source = string.Concat(files.Select(file => File.ReadAllText(Path.Combine(Repository.Root, "src", "DemoFl.Server", file))));
+        var served = Regex.Matches(source, "\"(/[\\w./]*)\"").Select(literal => literal.Groups[1].Value).ToArray();
+
+        Assert.Contains("/console/events", served);
+        Assert.All(served, route => Assert.Contains(Routes, tried => tried.StartsWith(route, StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -135,25 +158,29 @@ public sealed class PrivateJobTests : FolderTests
     {
         var service = await TestService.StartAsync(Folder.Path, hasPrivateJobs: hasPrivateJobs);
         service.Rules = service.Rules with { Rounds = 73_519 };
-        foreach (string name in (string[])["ada", "bob", "eve"])
+        await CreateTokensAsync(service);
+        return service;
+    }
+
+    private static async Task CreateTokensAsync(TestService service)
+    {
+        foreach (string name in (string[])["ada", "bob", "eve", "vic"])
         {
             var token = new AccessToken
             {
                 Name = name,
-                Role = AccessRole.Analyst,
+                Role = name == "vic" ? AccessRole.Viewer : AccessRole.Analyst,
                 Sha256 = TokenRules.HashOf(name),
             };
             await service.Tokens.CreateAsync(token, ScriptedJobs.Call);
         }
-
-        return service;
     }
 
-    /// <summary>Returns all that eve can read, and a caller on the server's machine without a token.</summary>
+    /// <summary>Returns all that eve and vic can read, and a caller on the server's machine without a token.</summary>
     private static async Task<string> RequireHiddenAsync(TestService service)
     {
         string seen = "";
-        foreach (string? user in (string?[])["eve", null])
+        foreach (string? user in (string?[])["eve", "vic", null])
         {
             seen += await ReadRoutesAsync(service, user);
             foreach (string operation in Operations)
@@ -169,6 +196,9 @@ public sealed class PrivateJobTests : FolderTests
             }
         }
 
+        // An analyst may resume jobs, so only the job's privacy refuses this.
+        using var resumed = await SendAsync(service, "eve", HttpMethod.Post, "/operate/resume/1");
+        Assert.Equal(System.Net.HttpStatusCode.NotFound, resumed.StatusCode);
         Assert.All(Secrets, secret => Assert.DoesNotMatch(secret, seen));
         return seen;
     }
@@ -183,13 +213,18 @@ public sealed class PrivateJobTests : FolderTests
                 return $"{await service.Coordinator.GetStatusAsync(new StatusRequest(), As(user))}";
             case ["demofl.v1.Jobs", "List"] when user is not null:
                 return $"{await service.Jobs.ListAsync(new JobListRequest(), As(user))}";
-            case ["grpc.health.v1.Health", _]:
-                // The answer is one of four constants.
-                return "";
         }
 
         var bytes = Marshallers.Create(message => message, (byte[] message) => message);
         var method = new Method<byte[], byte[]>(MethodType.ServerStreaming, parts[1], parts[2], bytes, bytes);
+        if (parts[1] == "grpc.health.v1.Health")
+        {
+            using var probe = service.Invoker.AsyncServerStreamingCall(method, null, As(user), []);
+            Assert.True(await probe.ResponseStream.MoveNext());
+            Assert.True(probe.ResponseStream.Current is [0x08, _], $"{path} answers with more than a status");
+            return "";
+        }
+
         using var call = service.Invoker.AsyncServerStreamingCall(method, null, As(user), First.ToByteArray());
         var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
         {
@@ -198,12 +233,30 @@ public sealed class PrivateJobTests : FolderTests
                 Assert.True(message is [], $"{path} answers");
             }
         });
-        if (user is not null && parts[1..] is ["demofl.v1.Jobs", not ("Submit" or "Upload")])
+        if (user == "eve" && parts[1..] is ["demofl.v1.Jobs", not ("Submit" or "Upload")])
         {
             Assert.Equal("There is no job 1. `demofl job list` shows them.", refusal.Status.Detail);
         }
 
         return refusal.Status.Detail;
+    }
+
+    /// <summary>The console's stream has the end of the private job by then.</summary>
+    private static async Task<string> ReadUntilSecondJobRunsAsync(TestService service, HttpResponseMessage stream)
+    {
+        using var reader = new StreamReader(await stream.Content.ReadAsStreamAsync());
+        var reading = Task.Run(async () =>
+        {
+            string updates = "";
+            while (!updates.Contains("\"job\":2", StringComparison.Ordinal))
+            {
+                updates += await reader.ReadLineAsync() ?? throw new EndOfStreamException();
+            }
+
+            return updates;
+        });
+        await service.UntilAsync(2, _ => reading.IsCompleted, TimeSpan.FromMilliseconds(5));
+        return await reading;
     }
 
     private static async Task<string> ReadRoutesAsync(TestService service, string? user) =>

@@ -25,7 +25,7 @@ public sealed class TimeSliceTests
         var first = _schedule.Choose([.. _jobs], Sites);
         Assert.Null(_schedule.Challenger(first, Training, Others(first), Sites));
         var forecast = new TurnForecast(first, _schedule.Forecast(first, Training, Others(first), Sites)!, Obstacle: null);
-        Assert.Equal("its turn is expected within 40 min and a round", forecast.TextFor(_jobs[2], _clock.GetUtcNow()));
+        Assert.Equal("its turn is expected within 40 min and 4 rounds", forecast.TextFor(_jobs[2], _clock.GetUtcNow()));
 
         _clock.Advance(Slice);
         Assert.Same(_jobs[3], _schedule.Challenger(first, Training, Others(first), Sites));

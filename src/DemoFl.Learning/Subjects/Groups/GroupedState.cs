@@ -30,6 +30,9 @@ internal sealed class GroupedState : TrainingState
     /// <summary>The intact groups that have yet to be aggregated for the next step.</summary>
     public IEnumerable<int> Awaited => Groups!.Whole.Where(group => !Means.ContainsKey(group));
 
+    /// <summary>A restored state with the means that its step had reached.</summary>
+    public GroupedState With(ImmutableDictionary<int, OpenUpdate?> means) => new(Training, Groups, CommittedRounds, means);
+
     /// <summary>Converts an in-memory or restored state.</summary>
     /// <exception cref="InvalidDataException">The state stored with the model is not a group assignment.</exception>
     public static GroupedState Of(SubjectState state)

@@ -20,19 +20,28 @@ TABLE_JOBS = {
         {"model": "mlp:4", "rounds": 20, "on_party_lost": "wait", "momentum": 0.5},
         {"model": "mlp:6", "rounds": 20, "ring": 64}],
     "fits": [{"model": "linear"}, {"task": "trees", "rounds": 4}, {"model": "mlp:4", "rounds": 20, "layout": "rotating"}],
+    "nine sites": [
+        {"model": "mlp:4", "rounds": 6, "rule": "group-median:3"}, {"model": "mlp:6", "rounds": 12}, {"model": "mlp:8", "rounds": 12}],
 }
+"""With nine sites, a round could open without some of them, and a step of the groups takes several turns."""
+
+SHORT_JOB = "short job"
 IN_ORDER = ["script", "function", "flower"]
 """The trainers whose state DemoFl cannot keep."""
 
-_QUERY = {"task": "regression", "schema": "schema.json", "formula": "age ~ arm", "parties": 3}
+_QUERY = {"task": "regression", "schema": "schema.json", "formula": "age ~ arm"}
 _KITS_SLICE = 600
+_SHORT_SLICE = 15
+_ROUND_AND_SWITCH = 2
+"""In seconds. A round of these tables takes milliseconds."""
+
 _SECONDS = 240
 _ROUNDING = {"rtol": 2e-5, "atol": 2e-5}
 """Nodes round and dither their updates with secret random numbers, so two runs of one job differ in the last bits, too."""
 
 
 def draws(seed):
-    return [{"parties": parties, "seed": seed} for parties in [*TABLE_JOBS, *TRAINERS]]
+    return [{"parties": parties, "seed": seed} for parties in [*TABLE_JOBS, SHORT_JOB, *TRAINERS]]
 
 
 def quick():
@@ -41,12 +50,12 @@ def quick():
 
 def check(draw):
     kind = draw["parties"]
+    if kind == SHORT_JOB:
+        return _check_short_job(draw["seed"])
     with contextlib.ExitStack() as stack:
         caught = stack.enter_context(warnings.catch_warnings(record=True))
         warnings.simplefilter("always")
-        options = ["--service", "--time-slice=1ms", "--port=0", "--http-port=0", "--folder=service", "--exit-with-input"]
-        server = stack.enter_context(Process(["server", *options]))
-        listening = next(event for event in server.events() if event["event"] == "listening")
+        listening = _serve(stack, "1ms")
         jobs = (_join_tables if kind in TABLE_JOBS else _join_trainers)(stack, listening["address"], kind, draw["seed"])
         ada, bob = (_analyst(listening["address"], name) for name in ("ada", "bob"))
 
@@ -56,8 +65,8 @@ def check(draw):
         mixed = [author.submit(**job) for author, job in zip([ada, ada, bob], jobs)]
         _operate(listening["pages"], "end?job=1")
         if kind in TABLE_JOBS:
-            jobs.append(_QUERY)
-            mixed.append(bob.submit(**_QUERY))
+            jobs.append({**_QUERY, "parties": jobs[0]["parties"]})
+            mixed.append(bob.submit(**jobs[-1]))
         results = [job.wait(progress=False, timeout=_SECONDS) for job in mixed]
         warned = _warnings_in(caught)
 
@@ -76,14 +85,38 @@ def check(draw):
     return "equal"
 
 
+def _check_short_job(seed):
+    """Another author's job of one round starts within a slice and a round."""
+    with contextlib.ExitStack() as stack:
+        address = _serve(stack, f"{_SHORT_SLICE}s")["address"]
+        job = _join_tables(stack, address, "networks", seed)[2]
+        ada, bob = (_analyst(address, name) for name in ("ada", "bob"))
+        ada.submit(**{**job, "rounds": 100_000})
+        _await_event("roundStarted")
+        bob.submit(**{**job, "rounds": 1}).wait(progress=False, timeout=_SECONDS)
+
+    long, short = (json.loads(_stored(number, "job.json")) for number in (1, 2))
+    waited = (int(short["startedUnixMs"]) - int(long["startedUnixMs"])) / 1000
+    print(f"the short job started {waited:.2f} s after the long one, with a slice of {_SHORT_SLICE} s")
+    assert _SHORT_SLICE <= waited <= _SHORT_SLICE + _ROUND_AND_SWITCH
+    return "equal"
+
+
+def _serve(stack, time_slice):
+    options = ["--service", f"--time-slice={time_slice}", "--port=0", "--http-port=0", "--folder=service", "--exit-with-input"]
+    server = stack.enter_context(Process(["server", *options]))
+    return next(event for event in server.events() if event["event"] == "listening")
+
+
 def _join_tables(stack, address, kind, seed):
     ask("data", "example", "trial", "--out=trial")
     ask("data", "describe", "trial/north.csv", "--target=died", "--out=schema.json")
     pathlib.Path("policy.yaml").write_text("level: audited\nsubjects: [regression, trees]\n")
+    parts = 3 if kind == "nine sites" else 1
     for site in ("north", "east", "south"):
         options = [f"--name={site}", f"--keys={site}", f"--data=trial/{site}.csv", "--policy=policy.yaml", "--exit-with-input"]
-        stack.enter_context(Process(["node", f"--server={address}", "--stay", *options]))
-    return [{**job, "schema": "schema.json", "parties": 3, "seed": seed, "heartbeat": "30s"} for job in TABLE_JOBS[kind]]
+        stack.enter_context(Process(["node", f"--server={address}", "--stay", f"--count={parts}", f"--parts={parts}", *options]))
+    return [{**job, "schema": "schema.json", "parties": 3 * parts, "seed": seed, "heartbeat": "30s"} for job in TABLE_JOBS[kind]]
 
 
 def _join_trainers(stack, address, kind, seed):
