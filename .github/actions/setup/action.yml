@@ -1,0 +1,14 @@
+name: Set up
+description: Adds the .NET SDK and micromamba to a Debian container, in which scripts/test-deps installs the rest.
+runs:
+  using: composite
+  steps:
+    - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      shell: bash
+    - uses: actions/setup-dotnet@v4
+      with:
+        global-json-file: global.json
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        micromamba-binary-path: /usr/local/bin/micromamba
+        init-shell: none

@@ -1,0 +1,160 @@
+"""Builds the programs, wheels, NuGet packages, chart, SBOM and checksums of the last commit, and tries the installs. Publishes nothing."""
+
+import argparse
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import try_install
+from release_checks import Refusal, git, require_clean, require_fitting_tags, require_shipped_api, require_small_wheels, version_of
+
+CHECKOUT = Path(__file__).resolve().parents[2]
+RUNTIMES = ["linux-x64", "linux-arm64", "osx-arm64", "win-x64"]
+
+# The first keeps the build's folder out of the symbols, and the second refuses a package that differs from the lock files.
+BUILD_VARIABLES = {"ContinuousIntegrationBuild": "true", "RestoreLockedMode": "true"}
+
+
+@contextmanager
+def step(title: str) -> Iterator[None]:
+    print(f"release: {title} ...", flush=True)
+    began = time.monotonic()
+    yield
+    print(f"release: done in {time.monotonic() - began:.0f} s", flush=True)
+
+
+def publish(source: Path, built: Path, *options: str) -> None:
+    subprocess.run([source / "scripts" / "publish", "--out", built, *options], env={**os.environ, **BUILD_VARIABLES}, check=True)
+
+
+def pack_program(source: Path, folder: Path, release: Path, name: str) -> None:
+    """An archive keeps the program executable, which a bare download would not."""
+    named = folder.rename(folder.with_name(name))
+    shutil.copy(source / "LICENSE", named)
+    archive_format = "zip" if "-win-" in name else "gztar"
+    shutil.make_archive(str(release / "programs" / name), archive_format, named.parent, name, owner="root", group="root")
+
+
+def write_sbom(source: Path, release: Path, version: str) -> None:
+    """Adds the .NET runtimes inside the single files to the packages of the lock files."""
+    sbom = json.loads(subprocess.run([source / "scripts" / "sbom"], stdout=subprocess.PIPE, check=True).stdout)
+    program = next(entry for entry in sbom["dependencies"] if entry["ref"] == sbom["metadata"]["component"]["bom-ref"])
+    for name, runtime_version in bundled_runtimes(source):
+        reference = f"pkg:nuget/{name}@{runtime_version}"
+        sbom["components"].append(
+            {"type": "framework", "bom-ref": reference, "name": name, "version": runtime_version, "scope": "required", "purl": reference})
+        program["dependsOn"].append(reference)
+    (release / f"demofl-{version}.cdx.json").write_text(json.dumps(sbom, indent=2) + "\n", encoding="utf-8")
+
+
+def bundled_runtimes(source: Path) -> list[tuple[str, str]]:
+    """The name and version of each runtime package that the single files' builds have restored."""
+    runtimes = set()
+    for assets in source.glob("src/DemoFl.Cli/obj/*/project.assets.json"):
+        for framework in json.loads(assets.read_text(encoding="utf-8"))["project"]["frameworks"].values():
+            for package in framework.get("downloadDependencies", []):
+                if package["name"].startswith(("Microsoft.NETCore.App.Runtime.", "Microsoft.AspNetCore.App.Runtime.")):
+                    exact_version = package["version"].strip("[]").split(",")[0]
+                    runtimes.add((package["name"], exact_version))
+    return sorted(runtimes)
+
+
+def write_checksums(release: Path) -> None:
+    """In the format of `sha256sum`."""
+    files = sorted(path for path in release.rglob("*") if path.is_file())
+    lines = [f"{try_install.sha256_of(path)}  {path.relative_to(release).as_posix()}\n" for path in files]
+    (release / try_install.CHECKSUMS).write_text("".join(lines), encoding="utf-8")
+
+
+def build(source: Path, built: Path, release: Path, version: str, runtimes: list[str]) -> None:
+    with step("the portable program"):
+        publish(source, built, "--portable")
+        pack_program(source, built / "any", release, f"demofl-{version}-portable")
+    for runtime in runtimes:
+        with step(f"the program and the wheel for {runtime}"):
+            publish(source, built, "--wheel", "--runtime", runtime)
+            require_small_wheels(built / "wheels")
+            pack_program(source, built / runtime, release, f"demofl-{version}-{runtime}")
+    with step("the NuGet packages"):
+        publish(source, built, "--packages")
+    with step("the chart, the SBOM and the checksums"):
+        shutil.move(built / "wheels", release)
+        shutil.move(built / "packages", release)
+        subprocess.run(["helm", "package", source / "deploy" / "kubernetes", "--destination", release], check=True)
+        write_sbom(source, release, version)
+        write_checksums(release)
+
+
+def require_tools(runtimes: list[str]) -> None:
+    if shutil.which("helm") is None:
+        raise Refusal("Helm is not on the PATH. Run scripts/test-deps --kubernetes, or install Helm 4.")
+    try_install.require_python_packages()
+    if try_install.native_runtime() not in runtimes:
+        raise Refusal(f"The installs are tried on this machine, so --runtime needs {try_install.native_runtime()}, too.")
+
+
+def make_release(options: argparse.Namespace) -> None:
+    require_clean(CHECKOUT)
+    require_shipped_api(CHECKOUT)
+    version = version_of(CHECKOUT)
+    require_fitting_tags(CHECKOUT, version)
+    commit = git(CHECKOUT, "rev-parse", "HEAD")
+    if options.check:
+        print(f"Commit {commit[:8]} can be released as {version}.")
+        return
+
+    out = (options.out or CHECKOUT / "artifacts" / f"demofl-{version}").resolve()
+    if out.exists():
+        raise Refusal(f"{out} exists, and a release replaces nothing. Remove it, or give another --out.")
+    runtimes = list(dict.fromkeys(options.runtime or RUNTIMES))
+    require_tools(runtimes)
+
+    # A clone has no ignored file or earlier build, which could get into a package.
+    with tempfile.TemporaryDirectory(prefix="demofl-release-") as folder:
+        source, built, release = Path(folder, "source"), Path(folder, "built"), Path(folder, "release")
+        git(CHECKOUT, "clone", "--quiet", "--no-checkout", ".", str(source))
+        git(source, "checkout", "--quiet", commit)
+        build(source, built, release, version, runtimes)
+        with step("trying the installs"):
+            try_install.try_release(release)
+        out.parent.mkdir(parents=True, exist_ok=True)
+        shutil.move(release, out)
+
+    for path in sorted(out.rglob("*")):
+        if path.is_file() and path.suffix != ".nupkg":
+            print(f"{path.stat().st_size / 1e6:6.1f} MB  {path.relative_to(out)}")
+    print(f"{len(list(out.glob('packages/*.nupkg'))):9}  NuGet packages")
+    print(f"DemoFl {version} of commit {commit[:8]} is in {out}. Nothing was published.")
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="scripts/release", description=__doc__)
+    parser.add_argument("--out", type=Path, help="a new folder for the release (default: artifacts/demofl-VERSION)")
+    parser.add_argument("--runtime", action="append", choices=RUNTIMES, help="build only for this platform; can be repeated")
+    parser.add_argument("--check", action="store_true", help="only check the commit, and build nothing")
+    options = parser.parse_args()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        make_release(options)
+    except Refusal as refusal:
+        print(f"No release: {refusal}", file=sys.stderr)
+        return 1
+    except subprocess.CalledProcessError as failure:
+        print(f"No release: {Path(failure.cmd[0]).name} failed; see its output above.", file=sys.stderr)
+        return 1
+    except KeyboardInterrupt:
+        print("No release: interrupted.", file=sys.stderr)
+        return 130
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,142 @@
+"""The refusals of scripts/release, in a small repository with the real scripts. The build itself takes too long for the suite."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+pytest.importorskip("tomllib", reason="a release needs Python 3.11")
+
+ROOT = Path(__file__).resolve().parents[3]
+sys.path.insert(0, str(ROOT / "scripts" / "releasing"))
+import release  # noqa: E402
+import release_checks  # noqa: E402
+import try_install  # noqa: E402
+
+VERSION = release_checks.version_of(ROOT)
+COPIED = [
+    "scripts/release", "scripts/sdk", "scripts/set-version", "scripts/public-api", "scripts/releasing/*.py", "Directory.Build.props",
+    "src/python/pyproject.toml", "deploy/kubernetes/Chart.yaml", "deploy/kubernetes/overlays/*/kustomization.yaml",
+    "deploy/container/Containerfile", "docs/operate/deployment.md", "src/DemoFl.Cli/packages.lock.json",
+    "tests/DemoFl.Cli.Tests/packages.lock.json"]
+
+
+class Checkout:
+    def __init__(self, folder):
+        self.folder = folder
+        for pattern in COPIED:
+            for path in ROOT.glob(pattern):
+                copy = folder / path.relative_to(ROOT)
+                copy.parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(path, copy)
+        (folder / "src/DemoFl.Cli/PublicAPI.Shipped.txt").write_text("#nullable enable\nB\n")
+        (folder / "src/DemoFl.Cli/PublicAPI.Unshipped.txt").write_text("#nullable enable\n")
+        self.git("init")
+        self.commit()
+
+    def git(self, *arguments):
+        return release_checks.git(self.folder, "-c", "user.name=test", "-c", "user.email=test@localhost", *arguments)
+
+    def commit(self):
+        self.git("add", "--all")
+        self.git("commit", "--allow-empty", "--no-gpg-sign", "--message=Test")
+
+    def run(self, script, *arguments):
+        environment = {**os.environ, "PYTHON": sys.executable}
+        return subprocess.run([self.folder / "scripts" / script, *arguments], env=environment, capture_output=True, text=True)
+
+    def refusal(self, *arguments):
+        ended = self.run("release", *arguments)
+        assert ended.returncode == 1, ended.stdout + ended.stderr
+        return ended.stderr
+
+
+@pytest.fixture
+def checkout(tmp_path):
+    return Checkout(tmp_path / "checkout")
+
+
+def test_an_uncommitted_file_is_refused(checkout):
+    (checkout.folder / "forgotten.cs").touch()
+    assert "?? forgotten.cs" in checkout.refusal("--check")
+
+
+def test_unshipped_api_is_refused_until_it_is_shipped(checkout):
+    (checkout.folder / "src/DemoFl.Cli/PublicAPI.Unshipped.txt").write_text("#nullable enable\nA\nC\n")
+    checkout.commit()
+    assert "DemoFl.Cli (2)" in checkout.refusal("--check")
+
+    checkout.run("public-api", "--ship")
+    checkout.commit()
+    assert (checkout.folder / "src/DemoFl.Cli/PublicAPI.Shipped.txt").read_text() == "#nullable enable\nA\nB\nC\n"
+    assert f"can be released as {VERSION}" in checkout.run("release", "--check").stdout
+
+
+@pytest.mark.parametrize("name, prefix", [
+    ("src/python/pyproject.toml", 'version = "'), ("deploy/kubernetes/Chart.yaml", "version: "),
+    ("deploy/kubernetes/Chart.yaml", "appVersion: ")])
+def test_a_second_version_is_refused(checkout, name, prefix):
+    path = checkout.folder / name
+    path.write_text(path.read_text().replace(prefix + VERSION, prefix + "9.9.9"))
+    checkout.commit()
+    assert f"{name} has the version 9.9.9" in checkout.refusal("--check")
+
+
+def test_a_tagged_version_is_released_only_from_its_commit(checkout):
+    checkout.git("tag", f"v{VERSION}")
+    assert checkout.run("release", "--check").returncode == 0
+    checkout.commit()
+    assert "names another commit" in checkout.refusal("--check")
+
+
+def test_a_tag_that_is_not_the_version_is_refused(checkout):
+    checkout.git("tag", "v9.9.9")
+    assert "has the tag v9.9.9" in checkout.refusal("--check")
+
+
+def test_an_existing_folder_is_not_replaced(checkout, tmp_path):
+    assert "replaces nothing" in checkout.refusal("--out", tmp_path)
+
+
+def test_set_version_changes_every_mention_and_no_other_package(checkout):
+    locked = checkout.folder / "tests/DemoFl.Cli.Tests/packages.lock.json"
+    locked.write_text(locked.read_text() + f'\n"Other": "[{VERSION}, )"\n')
+    checkout.run("set-version", "9.9.9")
+    checkout.commit()
+    assert checkout.git("grep", "-h", "--fixed-strings", VERSION) == f'"Other": "[{VERSION}, )"'
+    assert "can be released as 9.9.9" in checkout.run("release", "--check").stdout
+
+
+def test_a_wheel_above_100_megabytes_is_refused(tmp_path):
+    wheel = tmp_path / "large.whl"
+    wheel.touch()
+    os.truncate(wheel, 100_000_000)
+    release_checks.require_small_wheels(tmp_path)
+    os.truncate(wheel, 100_000_001)
+    with pytest.raises(release_checks.Refusal, match="large.whl has 100,000,001 bytes"):
+        release_checks.require_small_wheels(tmp_path)
+
+
+def test_checksums_suit_sha256sum_and_find_a_changed_file(tmp_path):
+    (tmp_path / "wheels").mkdir()
+    (tmp_path / "wheels" / "a.whl").write_text("wheel")
+    release.write_checksums(tmp_path)
+    assert subprocess.check_output(["sha256sum", "--check", "SHA256SUMS"], cwd=tmp_path, text=True) == "wheels/a.whl: OK\n"
+    try_install.verify_checksums(tmp_path)
+
+    (tmp_path / "wheels" / "a.whl").write_text("other")
+    with pytest.raises(release_checks.Refusal, match="wheels/a.whl"):
+        try_install.verify_checksums(tmp_path)
+
+
+def test_only_runtimes_count_as_bundled(tmp_path):
+    names = ["Microsoft.NETCore.App.Runtime.win-x64", "Microsoft.NETCore.App.Crossgen2.linux-x64"]
+    downloads = [{"name": name, "version": "[10.0.1, 10.0.1]"} for name in names]
+    assets = tmp_path / "src/DemoFl.Cli/obj/win-x64/project.assets.json"
+    assets.parent.mkdir(parents=True)
+    assets.write_text(json.dumps({"project": {"frameworks": {"net10.0": {"downloadDependencies": downloads}}}}))
+    assert release.bundled_runtimes(tmp_path) == [(names[0], "10.0.1")]
