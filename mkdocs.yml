@@ -115,3 +115,4 @@ nav:
       - develop/extending.md
       - develop/csharp-libraries.md
       - develop/testing.md
+      - develop/releasing.md

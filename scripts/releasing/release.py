@@ -93,6 +93,16 @@ def build(source: Path, built: Path, release: Path, version: str, runtimes: list
         write_checksums(release)
 
 
+def try_installs(release: Path, out: Path) -> None:
+    """Keeps the files of a failed release for inspection, because building them takes long."""
+    try:
+        try_install.try_release(release)
+    except Refusal as refusal:
+        kept = tempfile.mkdtemp(prefix=f"{out.name}-failed-", dir=out.parent)
+        shutil.copytree(release, kept, dirs_exist_ok=True)
+        raise Refusal(f"{refusal}\nThe built files are in {kept}.") from refusal
+
+
 def require_tools(runtimes: list[str]) -> None:
     if shutil.which("helm") is None:
         raise Refusal("Helm is not on the PATH. Run scripts/test-deps --kubernetes, or install Helm 4.")
@@ -116,6 +126,7 @@ def make_release(options: argparse.Namespace) -> None:
         raise Refusal(f"{out} exists, and a release replaces nothing. Remove it, or give another --out.")
     runtimes = list(dict.fromkeys(options.runtime or RUNTIMES))
     require_tools(runtimes)
+    out.parent.mkdir(parents=True, exist_ok=True)
 
     # A clone has no ignored file or earlier build, which could get into a package.
     with tempfile.TemporaryDirectory(prefix="demofl-release-") as folder:
@@ -124,8 +135,7 @@ def make_release(options: argparse.Namespace) -> None:
         git(source, "checkout", "--quiet", commit)
         build(source, built, release, version, runtimes)
         with step("trying the installs"):
-            try_install.try_release(release)
-        out.parent.mkdir(parents=True, exist_ok=True)
+            try_installs(release, out)
         shutil.move(release, out)
 
     for path in sorted(out.rglob("*")):
