@@ -81,16 +81,6 @@ internal sealed class SharedLogs
         }
     }
 
-    /// <summary>Accepts that a log is gone, because its entries are now elsewhere.</summary>
-    public static void Forget(string path)
-    {
-        Remember(path, []);
-        if (File.Exists(SavedCopyOf(path)))
-        {
-            File.Delete(SavedCopyOf(path));
-        }
-    }
-
     private static void TrySave(string path, byte[] copy)
     {
         try

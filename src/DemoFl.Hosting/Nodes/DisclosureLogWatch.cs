@@ -2,7 +2,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Hosting.Nodes;
 
-/// <summary>Reads a node's disclosure logs at its start, every ten seconds and at its end, so that a loss between jobs is noticed.</summary>
+/// <summary>Reads a node's disclosure logs at its start, every ten seconds and at its end, to notice a loss between jobs.</summary>
 internal sealed class DisclosureLogWatch : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
@@ -83,7 +83,6 @@ internal sealed class DisclosureLogWatch : IDisposable
             _owner.Notifier?.Say($"The disclosure log {place.Beside} has gone with its data. Its entries are kept in {place.InState}.");
         }
 
-        DisclosureLogPlace.Check(place.Beside);
-        DisclosureLogPlace.Check(place.InState);
+        place.Check();
     }
 }

@@ -186,6 +186,35 @@ public sealed class DatasetLogTests : FolderTests
         Assert.True(SharedLogs.IsLoss(Assert.Throws<InvalidDataException>(() => Prepare(Folder["b.csv"]))));
     }
 
+    [Fact]
+    public void Rescue_UnderARunningJob_RefusesThatJobAndKeepsTheSpendingForTheReturningData()
+    {
+        SharedLogs.Watch();
+        var place = new DisclosureLogPlace(Spend(Prepare(Write("a.csv", Patients()))), State);
+        File.Delete(Folder["a.csv"]);
+        File.Delete(place.Beside);
+
+        Assert.True(place.Rescue());
+        place.Check();
+        Assert.Empty(_diagnostics);
+
+        Assert.True(SharedLogs.IsLoss(Assert.Throws<InvalidDataException>(() => Spend(place.Beside))));
+        Assert.Equal(2, Charges(Spend(Prepare(Write("a.csv", Patients())))));
+    }
+
+    [Fact]
+    public void Rescue_FolderIsAwayForAMoment_LeavesItsLogInUse()
+    {
+        SharedLogs.Watch();
+        Directory.CreateDirectory(Folder["share"]);
+        var place = new DisclosureLogPlace(Spend(Prepare(Write("share/a.csv", Patients()))), State);
+        Directory.Move(Folder["share"], Folder["away"]);
+        Assert.True(place.Rescue());
+        Directory.Move(Folder["away"], Folder["share"]);
+
+        Assert.Equal(place.Beside, place.InUse());
+    }
+
     private static string[] Patients(int seed = 1)
     {
         var random = new Random(seed);

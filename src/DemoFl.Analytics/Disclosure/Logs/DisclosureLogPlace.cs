@@ -57,47 +57,62 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         }
     }
 
+    /// <summary>Checks both places. The log beside the data may be gone if the state folder has its entries.</summary>
+    public void Check()
+    {
+        if (!IsOnlyInState())
+        {
+            Check(Beside);
+        }
+
+        Check(InState);
+    }
+
     /// <summary>Refuses a log that has lost entries in either place.</summary>
     /// <exception cref="InvalidDataException">It has.</exception>
     public void RequireWhole()
     {
-        OwnerBook.IsNew(Beside);
+        if (!IsOnlyInState())
+        {
+            OwnerBook.IsNew(Beside);
+        }
+
         OwnerBook.IsNew(InState);
     }
 
     /// <summary>
     /// For data that the node no longer offers: if the log has gone with it, writes the entries that the node saw last to the state folder,
-    /// where the data's next export finds them. Returns whether it has done so.
+    /// where the data's next export finds them. A job that still has the earlier path stays refused. Returns whether it has written.
     /// </summary>
     /// <exception cref="InvalidDataException">A copy is corrupt.</exception>
     public bool Rescue()
     {
-        byte[] lastSeen = File.Exists(Beside) ? [] : SharedLogs.LastSeen(Beside);
-        if (lastSeen is [] || !Directory.Exists(State))
+        if (File.Exists(Beside) || SharedLogs.LastSeen(Beside) is [] || !Directory.Exists(State) || IsOnlyInState())
+        {
+            return false;
+        }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(InState)!);
+        using var fileLock = OwnerBook.AcquireLock(InState);
+        bool hasAllQuestions = LastSeenQuestionBytes() >= QuestionBytes(InState);
+        if (File.Exists(InState) && !(hasAllQuestions && Continues(LastSeenLog(), DisclosureLogFile.Read(InState))))
         {
             return false;
         }
 
         // The log comes last, so that a failed attempt is repeated.
         Func<string, string>[] files = [.. Growing, OwnValidation.PathOf, book => book];
-        Directory.CreateDirectory(Path.GetDirectoryName(InState)!);
-        using var fileLock = OwnerBook.AcquireLock(InState);
-        long questionBytes = Growing.Sum(pathOf => SharedLogs.LastSeen(pathOf(Beside)).Length);
-        bool hasAllQuestions = questionBytes >= QuestionBytes(InState);
-        var log = DisclosureLogFile.Parse(lastSeen, Beside);
-        bool isNewest = !File.Exists(InState) || (hasAllQuestions && Continues(log, DisclosureLogFile.Read(InState)));
         foreach (var pathOf in files)
         {
-            byte[] content = SharedLogs.LastSeen(pathOf(Beside));
-            if (isNewest && content.Length > 0)
+            if (SharedLogs.LastSeen(pathOf(Beside)) is { Length: > 0 } content)
             {
                 DurableFile.Write(pathOf(InState), file => file.Write(content), UnixFileMode.UserRead | UnixFileMode.UserWrite);
             }
-
-            SharedLogs.Forget(pathOf(Beside));
         }
 
-        return isNewest;
+        // The data may return with its log, which is then still the one in use and keeps its approvals.
+        File.SetLastWriteTimeUtc(InState, DateTime.UnixEpoch);
+        return true;
     }
 
     /// <summary>The copy that has all entries; null if there is no log yet. Writes nothing.</summary>
@@ -154,6 +169,21 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         // The other copy stays: a suspended job may still write to it, and would start an empty log in its place.
         return target;
     }
+
+    /// <summary>Whether there is no log beside the data, and the one in the state folder has all that was seen there.</summary>
+    private bool IsOnlyInState()
+    {
+        if (File.Exists(Beside) || !File.Exists(InState) || SharedLogs.LastSeen(Beside) is [])
+        {
+            return false;
+        }
+
+        return QuestionBytes(InState) >= LastSeenQuestionBytes() && Continues(DisclosureLogFile.Read(InState), LastSeenLog());
+    }
+
+    private DisclosureLogFile LastSeenLog() => DisclosureLogFile.Parse(SharedLogs.LastSeen(Beside), Beside);
+
+    private long LastSeenQuestionBytes() => Growing.Sum(pathOf => SharedLogs.LastSeen(pathOf(Beside)).Length);
 
     private static void Copy(string from, string to)
     {
