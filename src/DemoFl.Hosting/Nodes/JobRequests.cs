@@ -56,7 +56,7 @@ internal static class JobRequests
             [.. DeclarationsOf(offer).Select(d => $"{d.Title}. {d.Consent(offer.Terms.Layout)}")]
         )
         {
-            Summary = offer.HasTwoSites ? TwoSites.AddTo(summary) : summary,
+            Summary = offer.HasTwoSites ? TwoSites.AddTo(summary, ReadersOfSum(offer)) : summary,
         };
     }
 
@@ -93,15 +93,15 @@ internal static class JobRequests
             return "The sums stay secret. The details say who gets the model.";
         }
 
-        string readers = RequestWords.List([.. offer.Brief.Readers], words: 3);
-        if (offer.Terms is not { KMin: TwoSites.Count, Noise: not null })
-        {
-            return RecipientsOf(offer, readers);
-        }
-
-        string others = offer.IsRestricted ? $"Only {TextTable.Printable(readers)} and administrators" : "The server's users";
-        return $"The other site learns your site's totals, with noise. {others} get both sites' sum.";
+        return offer.Terms is { KMin: TwoSites.Count, Noise: not null }
+            ? $"The other site learns your site's totals, with noise. {ReadersOfSum(offer)} get both sites' sum."
+            : RecipientsOf(offer, FirstReaders(offer));
     }
+
+    private static string ReadersOfSum(JobOffer offer) =>
+        offer.IsRestricted ? $"The job is private: {TextTable.Printable(FirstReaders(offer))} and administrators" : TwoSites.AllUsers;
+
+    private static string FirstReaders(JobOffer offer) => RequestWords.List([.. offer.Brief.Readers], words: 3);
 
     /// <summary>Rates a job by the terms that the node enforces.</summary>
     private static RequestFinding WorstOf(JobOffer offer)

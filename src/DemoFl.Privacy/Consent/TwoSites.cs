@@ -13,6 +13,9 @@ internal static class TwoSites
 
     public const string Refusal = $"of two sites, each learns the other's totals; to accept that, {Remedy}";
 
+    /// <summary>The readers of a job that is not private, and of all that an approval of several jobs covers.</summary>
+    public const string AllUsers = "The server's users";
+
     private const int UsualFloor = 3;
 
     /// <summary>An owner's lowest k-min under this consent. A floor above the usual one was chosen on purpose, and stays.</summary>
@@ -29,10 +32,10 @@ internal static class TwoSites
         );
 
     /// <summary>The first screen of a request whose exact sums may have only two sites.</summary>
-    public static RequestSummary AddTo(RequestSummary summary) =>
+    public static RequestSummary AddTo(RequestSummary summary, string readers = AllUsers) =>
         summary with
         {
             Worst = summary.Worst.Risk == Risk.Low ? Finding : summary.Worst,
-            Answers = "The other site learns your site's totals. The server's users get both sites' sum.",
+            Answers = $"The other site learns your site's totals. {readers} get both sites' sum.",
         };
 }
