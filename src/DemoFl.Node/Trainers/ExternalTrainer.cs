@@ -24,6 +24,9 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <summary>How long a trainer may take to say what it is.</summary>
     public static readonly TimeSpan DescribeDeadline = TimeSpan.FromSeconds(10);
 
+    /// <summary>The same before an evaluation, which needs the answer. A script starts again for each model.</summary>
+    private static readonly TimeSpan EvaluationDescribeDeadline = TimeSpan.FromMinutes(10);
+
     private const string ServiceName = "demofl.v1.Trainer";
     private const string MetricsKey = "metrics";
     private const string RuleKey = "rule";
@@ -108,11 +111,12 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         _onlyStreams = job.WantsScores;
         _described = RequestOf(job);
         var request = new DescribeRequest(_described) { Tensors = { TensorsOf(job.Tensors) } };
+        var deadline = job.OnlyEvaluates ? EvaluationDescribeDeadline : DescribeDeadline;
         try
         {
             var description = address.InProcess is { } own
                 ? await own.DescribeAsync(request, cancellation)
-                : await Client.DescribeAsync(request, Options(DescribeDeadline, cancellation));
+                : await Client.DescribeAsync(request, Options(deadline, cancellation));
             Report(description.Diagnostics);
             KeptJobs = description.KeptJobs;
             (_measures, HasValidationData) = (description.Statistics, description.Evaluates);
@@ -122,18 +126,18 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented)
         {
-            return TrainerWords.Of(e, address, DescribeDeadline);
+            return TrainerWords.Of(e, address, deadline);
         }
         catch (RpcException e) when (!cancellation.IsCancellationRequested)
         {
             if (job.OnlyEvaluates)
             {
                 // Its silence must not pass for a site without validation data.
-                throw new TrainerException(TrainerWords.Of(e, address, DescribeDeadline), e) { Told = TrainerWords.Told(e) };
+                throw new TrainerException(TrainerWords.Of(e, address, deadline), e) { Told = TrainerWords.Told(e) };
             }
 
             // It may be back for the next round; until then this node is worth its leader's slot.
-            Log.TrainerSilent(logger, party, TrainerWords.Of(e, address, DescribeDeadline));
+            Log.TrainerSilent(logger, party, TrainerWords.Of(e, address, deadline));
             return null;
         }
     }
