@@ -4,7 +4,7 @@ A family of draws is a module NAME_draws.py in this folder, with:
 
     draws(seed)    a list of dicts of options
     check(draw)    runs one in the working directory. Returns "equal", "refused" or "warned"; raises AssertionError otherwise.
-    quick()        the draws that continuous integration runs
+    quick()        a short subset of them, such as continuous integration runs
 """
 
 import argparse
@@ -39,7 +39,7 @@ def main():
         prog="scripts/differential", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("family", choices=FAMILIES)
     parser.add_argument("--seed", type=int, default=0, help="selects the covering array and the data")
-    parser.add_argument("--quick", action="store_true", help="only the subset that continuous integration runs")
+    parser.add_argument("--quick", action="store_true", help="only a short subset of the draws")
     parser.add_argument("--draw", type=json.loads, help="only this draw, as a failure prints it")
     parser.add_argument("--part", default="1/1", help="K/N: every Nth draw, from the Kth")
     options = parser.parse_args()
