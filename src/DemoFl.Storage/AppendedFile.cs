@@ -223,9 +223,14 @@ internal sealed class AppendedFile : IDisposable
     {
         var found = new FileInfo(Path);
         string change = $"{Path} was {(found.Exists ? "replaced or truncated" : "removed")} while it was in use";
-        if (!found.Directory!.Exists || (_copy is null && !Has(_file, _tail, Length)))
+        if (_copy is null && !Has(_file, _tail, Length))
         {
             throw new IOException($"{change}, and cannot be restored from memory. Restore its folder from a backup.");
+        }
+
+        if (!found.Directory!.Exists)
+        {
+            throw new IOException($"{change}, together with its folder. Put the folder back or create it again, and the file is restored.");
         }
 
         string text = $"{change}, and has been restored with all its records.";

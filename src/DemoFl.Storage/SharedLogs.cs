@@ -117,7 +117,7 @@ internal sealed class SharedLogs
     {
         string text =
             $"{path} was removed, replaced or truncated while a node used it, so the answers that need it are refused. "
-            + $"Put its newest copy back. {SavedCopyOf(path)} has the content that the node saw last.";
+            + $"Put its newest copy back. If no other node uses this data, rename {SavedCopyOf(path)}, which the node saw last.";
         DiagnosticSink.Report(NodeCodes.DisclosureLogLost.Of(path, text));
         return new InvalidDataException(text) { Data = { [nameof(SharedLogs)] = true } };
     }

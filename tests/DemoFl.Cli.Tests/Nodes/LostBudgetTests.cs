@@ -4,6 +4,25 @@ namespace DemoFl.Cli.Tests.Nodes;
 
 public sealed class LostBudgetTests : FolderTests
 {
+    /// <summary>A node that joined and then refused each round would make the other sites spend their budgets.</summary>
+    [Fact]
+    public async Task PrivateJob_DisclosureLogEmptiedAfterAnEarlierJob_IsRefusedBeforeTheNodeJoins()
+    {
+        const string Job = "dataset=trial model=softmax epsilon=1 rounds=1";
+        await using var sites = await StandingFederation.StartAsync(Folder);
+        sites.WriteTables("trial", 1);
+        sites.WriteTables("registry", 1);
+        Array.ForEach(StandingFederation.Names, name => _ = sites.Start(name, host => host with { KeepsBook = true }));
+        await sites.RunAsync(1, Job);
+        File.WriteAllText(Folder["alice-trial.csv.book"], "");
+
+        var job = sites.RunAsync(2, Job);
+
+        Assert.Contains("disclosure log has lost entries", await sites.HoldAsync(2, V1.HoldKind.Refused), StringComparison.Ordinal);
+        sites.Suspend();
+        await job;
+    }
+
     [Fact]
     public async Task PrivateJob_DisclosureLogRemovedUnderAnIdleNode_IsRefusedAfterItsRestart()
     {

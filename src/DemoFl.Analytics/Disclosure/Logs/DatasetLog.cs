@@ -42,6 +42,9 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
         var use = DatasetUse.Of(path) with { Node = Node, Name = Name };
         string suffix = OwnerTableSource.BookSuffix(parts, part);
         string log = new DisclosureLogPlace(use.Target + suffix, state).Prepare();
+
+        // This also refuses a log that has lost entries.
+        bool isNew = OwnerBook.IsNew(log);
         _index.Add(use.Path, use.Target + suffix);
         if (_rows is null || _rows.IsUnread || _rows.Version != TableComparison.VersionOf(use.Target))
         {
@@ -62,7 +65,7 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
         }
 
         search.Predecessors.ForEach(earlier => Inherit(earlier, log));
-        if (!File.Exists(log) && OwnerBook.IsNew(log))
+        if (isNew && !File.Exists(log))
         {
             string lost = search.Vanished is [] ? "" : $" Datasets that are gone had {string.Join(", ", search.Vanished)}.";
             TellOnce(BeginsEmpty(path, log) + lost);
