@@ -1,4 +1,7 @@
+using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using DemoFl.Node.Connections;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -86,9 +89,7 @@ internal static class ServerContact
             return new CliException(refusal, ExitCode.Refused, failure);
         }
 
-        // A TLS server takes the connection, and answers nothing that HTTP/2 knows.
-        if (server.Scheme == "http" && causes.OfType<HttpRequestException>()
-            .Any(e => e.HttpRequestError is not (HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError)))
+        if (MayBeTls(server, failure))
         {
             return new CliException($"{server} does not speak plain HTTP/2. If it has a TLS certificate, use https://.", ExitCode.Refused, failure);
         }
@@ -111,7 +112,47 @@ internal static class ServerContact
         }
         catch (CliException e)
         {
+            bool isGuess = e.InnerException is RpcException failure
+                && connection.ProxyFailureOf(failure) is null && MayBeTls(server, failure);
+            if (isGuess && connection.Proxy.AddressFor(server) is null && await HangsUpOnTlsAsync(server, cancellation))
+            {
+                return null;
+            }
+
             return e.ExitCode is ExitCode.Refused or ExitCode.NotNow ? e : null;
+        }
+    }
+
+    /// <summary>A TLS server takes the connection, and answers nothing that HTTP/2 knows.</summary>
+    private static bool MayBeTls(Uri server, RpcException failure) =>
+        server.Scheme == "http" && CallFailure.Causes(failure).OfType<HttpRequestException>()
+            .Any(e => e.HttpRequestError is not (HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError));
+
+    /// <summary>Tells a TLS server from a TCP proxy, which closes every connection until its server is up.</summary>
+    private static async Task<bool> HangsUpOnTlsAsync(Uri server, CancellationToken cancellation)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        deadline.CancelAfter(Patience);
+        try
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync(server.IdnHost, server.Port, deadline.Token);
+            await using var tls = new SslStream(client.GetStream());
+            var options = new SslClientAuthenticationOptions
+            {
+                TargetHost = server.IdnHost,
+                CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
+            };
+            await tls.AuthenticateAsClientAsync(options, deadline.Token);
+            return false;
+        }
+        catch (AuthenticationException)
+        {
+            return false;
+        }
+        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
+        {
+            return true;
         }
     }
 }
