@@ -15,7 +15,7 @@ public sealed class WaitForServerTests : FolderTests
 
         using var server = Demofl.Start($"server --service --port {port} --folder", Folder["hub"], "--admin-token-file", Folder["token"]);
 
-        Assert.StartsWith("There are no jobs yet.", (await listing.WaitAsync(Started.Patience)).Output, StringComparison.Ordinal);
+        Assert.StartsWith("There are no jobs yet", (await listing.WaitAsync(Started.Patience)).Output, StringComparison.Ordinal);
         Assert.StartsWith("phase", (await status.WaitAsync(Started.Patience)).Output, StringComparison.Ordinal);
 
         // Waiting does not cure a refusal.

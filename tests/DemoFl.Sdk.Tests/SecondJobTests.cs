@@ -55,7 +55,9 @@ public sealed class SecondJobTests : FolderTests
         };
 
         await RunAsync(service, fit, Four);
-        bool areOwnersTold = log.Lines.All.Any(line => line.Text.Contains("The job is private: admin, ", StringComparison.Ordinal));
+        bool areOwnersTold = log.Lines.All.Any(line =>
+            line.Text.Contains("The job is private: its readers (admin)", StringComparison.Ordinal)
+        );
         Assert.Equal(readers == "author", areOwnersTold);
         fit["readers"] = "all";
         fit["seed"] = 2;

@@ -65,7 +65,7 @@ internal static class JobRequests
 
     private static string RecipientsOf(JobOffer offer, string readers) =>
         offer.IsRestricted
-            ? $"The job is private: {TextTable.Printable(readers)}, administrators and the other sites get the results."
+            ? $"The job is private: its readers ({TextTable.Printable(readers)}), administrators and the other sites get the results."
             : "The analyst, the server's users and the other sites get the results.";
 
     /// <summary>Names the limits that neither the job's announcement nor the policy enforces; empty if there are none.</summary>
@@ -99,7 +99,9 @@ internal static class JobRequests
     }
 
     private static string ReadersOfSum(JobOffer offer) =>
-        offer.IsRestricted ? $"The job is private: {TextTable.Printable(FirstReaders(offer))} and administrators" : TwoSites.AllUsers;
+        offer.IsRestricted
+            ? $"The job is private: its readers ({TextTable.Printable(FirstReaders(offer))}) and administrators"
+            : TwoSites.AllUsers;
 
     private static string FirstReaders(JobOffer offer) => RequestWords.List([.. offer.Brief.Readers], words: 3);
 

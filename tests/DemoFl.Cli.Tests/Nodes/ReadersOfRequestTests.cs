@@ -18,7 +18,7 @@ public sealed class ReadersOfRequestTests
 
         string answers = JobRequests.Of(offer).Summary!.Answers;
 
-        Assert.Contains("The job is private: ada", answers, StringComparison.Ordinal);
+        Assert.Contains("The job is private: its readers (ada)", answers, StringComparison.Ordinal);
         Assert.DoesNotContain("server's users", answers, StringComparison.Ordinal);
     }
 }

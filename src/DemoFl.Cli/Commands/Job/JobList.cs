@@ -29,7 +29,7 @@ internal static class JobList
         }
         else if (list.Count == 0)
         {
-            await output.WriteLineAsync("There are no jobs yet. Submit one by `demofl job submit`.");
+            await output.WriteLineAsync("There are no jobs yet that you can see. Submit one by `demofl job submit`.");
         }
         else
         {

@@ -90,6 +90,12 @@ internal static class QueueKeys
     /// <summary>The canonical value, or null if it is invalid. The service checks that the users exist.</summary>
     private static string? ReadersIn(string text)
     {
+        // An empty list arrives as this word.
+        if (text == QueryKey.None)
+        {
+            return JobReaders.Author;
+        }
+
         string[] names = text.Split(',', StringSplitOptions.TrimEntries);
         if (text.Length > MaxReadersLength || names.Contains("") || text.Any(char.IsControl))
         {
