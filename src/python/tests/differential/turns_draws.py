@@ -21,7 +21,9 @@ TABLE_JOBS = {
         {"model": "mlp:6", "rounds": 20, "ring": 64}],
     "fits": [{"model": "linear"}, {"task": "trees", "rounds": 4}, {"model": "mlp:4", "rounds": 20, "layout": "rotating"}],
     "nine sites": [
-        {"model": "mlp:4", "rounds": 6, "rule": "group-median:3"}, {"model": "mlp:6", "rounds": 12}, {"model": "mlp:8", "rounds": 12}],
+        {"model": "mlp:4", "rounds": 6, "rule": "group-median:3", "start": "earlier/best.safetensors"},
+        {"model": "mlp:6", "rounds": 12},
+        {"model": "mlp:8", "rounds": 12}],
 }
 """With nine sites, a round could open without some of them, and a step of the groups takes several turns."""
 
@@ -112,11 +114,20 @@ def _join_tables(stack, address, kind, seed):
     ask("data", "example", "trial", "--out=trial")
     ask("data", "describe", "trial/north.csv", "--target=died", "--out=schema.json")
     pathlib.Path("policy.yaml").write_text("level: audited\nsubjects: [regression, trees]\n")
-    parts = 3 if kind == "nine sites" else 1
+    parts = 1
+    if kind == "nine sites":
+        parts = 3
+        _train_earlier_model()
     for site in ("north", "east", "south"):
         options = [f"--name={site}", f"--keys={site}", f"--data=trial/{site}.csv", "--policy=policy.yaml", "--exit-with-input"]
         stack.enter_context(Process(["node", f"--server={address}", "--stay", f"--count={parts}", f"--parts={parts}", *options]))
     return [{**job, "schema": "schema.json", "parties": 3 * parts, "seed": seed, "heartbeat": "30s"} for job in TABLE_JOBS[kind]]
+
+
+def _train_earlier_model():
+    """A robust rule takes the preprocessing from its start model."""
+    parties = [f"--party=trial/{site}.csv" for site in ("north", "east", "south")]
+    ask("run", "--folder=earlier", "--set=model=mlp:4", "--set=schema=schema.json", "--set=rounds=1", *parties)
 
 
 def _join_trainers(stack, address, kind, seed):
