@@ -10,27 +10,20 @@ namespace DemoFl.Node.Owner;
 internal sealed class PartySetStore(string? ownerFolder = null)
 {
     private readonly string? _folder = ownerFolder is null ? null : Path.Combine(ownerFolder, "fixed-parties");
-
-    /// <summary>Outlasts the removal of a file under the running node.</summary>
-    private readonly ConcurrentDictionary<RunId, Hash256> _known = new();
+    private readonly ConcurrentDictionary<RunId, Hash256> _unstored = new();
 
     /// <exception cref="RecordException">The file is damaged, or cannot be read.</exception>
     public Hash256? Find(RunId run)
     {
-        if (_known.TryGetValue(run, out var digest))
-        {
-            return digest;
-        }
-
         if (_folder is null)
         {
-            return null;
+            return _unstored.TryGetValue(run, out var digest) ? digest : null;
         }
 
         string path = Path.Combine(_folder, $"{run}");
         try
         {
-            return File.Exists(path) ? _known.GetOrAdd(run, new Hash256(File.ReadAllBytes(path))) : null;
+            return File.Exists(path) ? new Hash256(File.ReadAllBytes(path)) : null;
         }
         catch (ArgumentException e)
         {
@@ -47,7 +40,7 @@ internal sealed class PartySetStore(string? ownerFolder = null)
     {
         if (_folder is null)
         {
-            _known[run] = digest;
+            _unstored[run] = digest;
             return;
         }
 
@@ -56,7 +49,6 @@ internal sealed class PartySetStore(string? ownerFolder = null)
             Directory.CreateDirectory(_folder);
             DurableFile.SyncDirectory(Path.GetDirectoryName(_folder)!);
             DurableFile.Write(Path.Combine(_folder, $"{run}"), file => file.Write(digest.ToArray()), OwnerFolder.PrivateMode);
-            _known[run] = digest;
         }
         catch (Exception e) when (RecordException.IsDenial(e))
         {
