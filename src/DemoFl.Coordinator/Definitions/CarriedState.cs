@@ -16,15 +16,15 @@ internal sealed class CarriedState
 
     public ValueList<int> ShownFigures { get; private set; }
 
-    /// <inheritdoc cref="GroupedState.Means"/>
+    /// <summary>The mean updates of the groups that have answered in the current step.</summary>
     public ImmutableDictionary<int, OpenUpdate?>? GroupMeans { get; private set; }
 
-    public void Keep(Round round, TrainingState state)
+    public void Keep(Round round, LbfgsSearch? search, ValueList<int> shownFigures, ImmutableDictionary<int, OpenUpdate?>? groupMeans)
     {
         _round = round;
-        Search = state.Search;
-        ShownFigures = state.ShownFigures;
-        GroupMeans = (state as GroupedState)?.Means;
+        Search = search;
+        ShownFigures = shownFigures;
+        GroupMeans = groupMeans;
     }
 
     /// <summary>This state if it belongs to the journal's last commit, or else null.</summary>

@@ -102,7 +102,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
             return commit;
         }
 
-        job.Submission.Carried?.Keep(round, state);
+        job.Submission.Carried?.Keep(round, state.Search, state.ShownFigures, (state as GroupedState)?.Means);
         var record = commit.Record;
         record.NextClip = state.Clip.Clip;
         record.QuietRounds = (uint)state.Clip.QuietRounds;
