@@ -33,7 +33,7 @@ assert accuracy > 0.9, accuracy
 
 FEDERATION = """
 name: trial
-servers: {hub: {host: localhost, port: 7070}}
+servers: {hub: {host: hub.example, port: 7070}}
 sites: [north, east, south]
 """
 
