@@ -1,3 +1,5 @@
+using DemoFl.Chaos.Oracle;
+using DemoFl.Chaos.Processes;
 using DemoFl.Chaos.Scenarios;
 using Xunit.Abstractions;
 
@@ -24,5 +26,27 @@ public sealed class ProcessTests(ITestOutputHelper output)
         output.WriteLine(told.ToString());
         Assert.NotEmpty(results);
         Assert.All(results, r => Assert.True(r.Ok, r.Happened));
+    }
+
+    [UnixFact]
+    public async Task Facts_ThreeOfFourNodesLeft_CheckRoundsWithoutAClosingRecord()
+    {
+        var workshop = new Workshop(TestedProgram.Path, TextWriter.Null, Patience);
+        var plan = new FederationPlan { Nodes = 4, Clips = false };
+        await using var federation = await ProcessFederation.StartAsync(workshop, plan, CancellationToken.None);
+        await federation.WholeCommitAsync(0, CancellationToken.None);
+        string lost = federation.Followers.Single();
+        int from = federation.Events.Now;
+
+        await federation.KillAsync(lost);
+        var first = await federation.ServerSaysAsync(from, "roundStarted", CancellationToken.None, e => (int)e.Line["parties"]! == 3);
+        var later = await federation.CommitAsync(from, CancellationToken.None, first.Round!.Value + 2);
+        var facts = federation.Facts();
+
+        var journal = JournalFile.Read(Path.Combine(federation.RunFolder, "journal"));
+        Assert.DoesNotContain(journal, record => record.RoundClosing?.Round == later.Round);
+        Assert.Empty(facts.Wrong);
+        Assert.Equal(federation.Nodes.Except([lost]), facts.Committed.Single(commit => commit.Round == later.Round).Parties);
+        federation.Succeeded();
     }
 }

@@ -28,16 +28,19 @@ internal sealed record FederationFacts(IReadOnlyList<CommittedRound> Committed, 
         var events = federation.Events.All;
         var records = JournalFile.Read(Path.Combine(federation.RunFolder, "journal"));
         var wrong = new List<string>();
-        var committed = CommittedIn(records, events, federation.NameOf, wrong, federation.Nodes);
+        var committed = CommittedIn(records, events, federation.NameOf, wrong, new NodeLogs(federation).SendersOf);
         RequireRising(records, wrong);
         RequireEventsFit(events, committed, wrong);
-        wrong.AddRange(federation.Audit.Check(committed, federation.RunFolder));
+
+        // The run goes on meanwhile, so the journal may have rounds that opened after the events were read.
+        ulong lastOpened = events.LastOrDefault(e => e.IsOpening)?.Round ?? 0;
+        wrong.AddRange(federation.Audit.Check([.. committed.TakeWhile(c => c.Round <= lastOpened)], federation.RunFolder));
         return new FederationFacts(committed, wrong);
     }
 
     internal static List<CommittedRound> CommittedIn(
         IEnumerable<JournalRecord> records, IReadOnlyList<ChaosEvent> events, Func<string, string> nameOf, List<string> wrong,
-        IReadOnlyList<string>? sites = null)
+        Func<ulong, IEnumerable<string>>? sendersOf = null)
     {
         var opened = events.Where(e => e.IsOpening).GroupBy(e => e.Round!.Value);
         var selected = opened.ToDictionary(g => g.Key, g => (int)g.Last().Line["parties"]!);
@@ -51,10 +54,10 @@ internal sealed record FederationFacts(IReadOnlyList<CommittedRound> Committed, 
                 continue;
             }
 
-            // A round with one possible set has no closing record, and must have all sites.
+            // A round with one possible set has no closing record, and must have every site that sent an update.
             string[] parties = closing?.Round == commit.Round
                 ? [.. closing.Intersection.Select(c => nameOf(new NodeId(new Hash256(c.Party.Span)).ToString()))]
-                : [.. sites ?? []];
+                : [.. sendersOf?.Invoke(commit.Round) ?? []];
             if (committed.Any(c => c.Round == commit.Round))
             {
                 wrong.Add($"round {commit.Round} is committed twice");
@@ -62,7 +65,7 @@ internal sealed record FederationFacts(IReadOnlyList<CommittedRound> Committed, 
 
             if (parties.Length != commit.Parties || parties.Distinct().Count() != parties.Length)
             {
-                wrong.Add($"round {commit.Round} is committed over {commit.Parties} parties, and its closing record has {string.Join(", ", parties)}");
+                wrong.Add($"round {commit.Round} is committed over {commit.Parties} parties, and its records name {string.Join(", ", parties)}");
             }
 
             string hash = Convert.ToHexStringLower(commit.ModelHash.Span);

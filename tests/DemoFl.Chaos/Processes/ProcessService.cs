@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using DemoFl.Chaos.Oracle;
 using DemoFl.Chaos.Training;
-using DemoFl.Node.Owner;
 
 namespace DemoFl.Chaos.Processes;
 
@@ -81,14 +80,6 @@ internal sealed class ProcessService(Workshop workshop, FederationPlan plan) : P
         string[] access = ["--server", $"{Address}", "--token-file", Path.Combine(ServiceFolder, "admin.token")];
         return Begin("analyst", ["job", "submit", "--wait", .. access, .. job.SelectMany(setting => new[] { "--set", setting })]);
     }
-
-    /// <summary>The rounds in which a site's update began to leave, by its own log.</summary>
-    public IEnumerable<ulong> RoundsSentBy(string site) =>
-        RecordReader
-            .Read(OwnerFolder.PathOf(KeyFolder, site))
-            .Lines.Where(line => line.Event == "vector" && line.Fields["purpose"] is null)
-            .Select(line => (ulong)line.Fields["round"]!)
-            .Distinct();
 
     public override async ValueTask DisposeAsync()
     {

@@ -126,7 +126,7 @@ internal sealed class LongTraining : IScenario
     {
         var wrong = new List<string>();
         var records = JournalFile.Read(Path.Combine(service.JobFolder, "journal"));
-        var committed = FederationFacts.CommittedIn(records, [], service.NameOf, wrong, service.Nodes);
+        var committed = FederationFacts.CommittedIn(records, [], service.NameOf, wrong, new NodeLogs(service).SendersOf);
         float[] last = Safetensors.Read(Path.Combine(service.JobFolder, "checkpoints", committed[^1].Checkpoint)).Values;
         service.Models[ExactModel.HashOf(last)] = last;
         float[] before = GridUpdates.StartOf(last.Length);
@@ -154,11 +154,12 @@ internal sealed class LongTraining : IScenario
     private static void CheckCalls(ProcessService service, List<CommittedRound> committed, List<string> deaths, Findings findings)
     {
         var (repeated, left, unexplained) = (0, 0, 0);
+        var logs = new NodeLogs(service);
         foreach (string site in service.Nodes)
         {
             var calls = service.Calls.Where(call => call.Site == site).ToArray();
             int again = calls.Length - calls.Distinct().Count();
-            int sentInVain = service.RoundsSentBy(site).Count(round => !committed.Exists(commit => commit.Round == round));
+            int sentInVain = logs.RoundsSentBy(site).Count(round => !committed.Exists(commit => commit.Round == round));
             (repeated, left) = (repeated + again, left + sentInVain);
             unexplained += Math.Max(0, again - sentInVain - deaths.Count(dead => dead == site));
         }
