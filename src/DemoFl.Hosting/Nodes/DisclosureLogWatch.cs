@@ -78,7 +78,7 @@ internal sealed class DisclosureLogWatch : IDisposable
 
     private void Check(DisclosureLogPlace place, bool isOffered)
     {
-        if (!isOffered && place.Rescue())
+        if ((!isOffered || place.IsLostFromReadOnlyFolder) && place.Rescue())
         {
             _owner.Notifier?.Say($"The disclosure log {place.Beside} has gone with its data. Its entries are kept in {place.InState}.");
         }

@@ -48,7 +48,17 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
     {
         try
         {
-            return node with { Spending = offer.Terms.Noise is null ? null : _jobs[offer.Run].Data.Spending() };
+            var spending = offer.Terms.Noise is null ? null : _jobs[offer.Run].Data.Spending();
+            if (spending is not null)
+            {
+                // Refuses a log that has lost entries since the job's last turn.
+                OwnerBook.IsNew(spending.Book);
+            }
+
+            return node with
+            {
+                Spending = spending,
+            };
         }
         catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))
         {

@@ -215,6 +215,40 @@ public sealed class DatasetLogTests : FolderTests
         Assert.Equal(place.Beside, place.InUse());
     }
 
+    [Fact]
+    public void Prepare_ReadOnlyExportReplacesTheFolder_ContinuesTheSpending()
+    {
+        SharedLogs.Watch();
+        var place = new DisclosureLogPlace(Spend(Prepare(Write("a.csv", Patients()))), State);
+        File.Delete(place.Beside);
+
+        Assert.Equal(1, Charges(place.Prepare(isWritable: false)));
+    }
+
+    [Fact]
+    public void Prepare_ReadOnlyExportHasAnEarlierLog_IsRefused()
+    {
+        SharedLogs.Watch();
+        var place = new DisclosureLogPlace(Spend(Prepare(Write("a.csv", Patients()))), State);
+        File.Copy(place.Beside, Folder["earlier"]);
+        Spend(place.Beside);
+        File.Copy(Folder["earlier"], place.Beside, overwrite: true);
+
+        Assert.True(SharedLogs.IsLoss(Assert.Throws<InvalidDataException>(() => place.Prepare(isWritable: false))));
+    }
+
+    [Fact]
+    public void Prepare_OnlyTheStateFolderHasALog_TellsTheOwnerThatItContinues()
+    {
+        var place = new DisclosureLogPlace(Spend(Prepare(Write("a.csv", Patients()))), State);
+        place.Prepare(isWritable: false);
+        File.Delete(place.Beside);
+        _told.Clear();
+
+        Assert.Equal(1, Charges(Prepare(Folder["a.csv"])));
+        Assert.Contains($"continues {place.InState}", Assert.Single(_told));
+    }
+
     private static string[] Patients(int seed = 1)
     {
         var random = new Random(seed);

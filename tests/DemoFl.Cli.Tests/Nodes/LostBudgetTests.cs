@@ -24,6 +24,25 @@ public sealed class LostBudgetTests : FolderTests
     }
 
     [Fact]
+    public async Task PrivateJob_DisclosureLogEmptiedBetweenItsTurns_IsRefusedBeforeTheNodeRejoins()
+    {
+        const string Job = "dataset=trial model=softmax epsilon=1 rounds=50";
+        await using var sites = await StandingFederation.StartAsync(Folder);
+        sites.WriteTables("trial", 1);
+        sites.WriteTables("registry", 1);
+        Array.ForEach(StandingFederation.Names, name => _ = sites.Start(name, host => host with { KeepsBook = true }));
+        sites.SuspendAfter = 2;
+        Assert.Null(await sites.RunAsync(1, Job));
+        File.WriteAllText(Folder["alice-trial.csv.book"], "");
+
+        var job = sites.RunAsync(1, Job);
+
+        Assert.Contains("disclosure log has lost entries", await sites.HoldAsync(1, V1.HoldKind.Refused), StringComparison.Ordinal);
+        sites.Suspend();
+        await job;
+    }
+
+    [Fact]
     public async Task PrivateJob_DisclosureLogRemovedUnderAnIdleNode_IsRefusedAfterItsRestart()
     {
         string book = Folder["alice-trial.csv.book"];

@@ -41,7 +41,7 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
         using var scope = _gate.EnterScope();
         var use = DatasetUse.Of(path) with { Node = Node, Name = Name };
         string suffix = OwnerTableSource.BookSuffix(parts, part);
-        string log = new DisclosureLogPlace(use.Target + suffix, state).Prepare();
+        string log = Prepare(new DisclosureLogPlace(use.Target + suffix, state));
 
         // This also refuses a log that has lost entries.
         bool isNew = OwnerBook.IsNew(log);
@@ -86,6 +86,21 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
     public static string BeginsEmpty(string data, string log) =>
         $"The disclosure log of {data} begins empty, with a full privacy budget: {log}. Include it in your backups. "
         + "If this data has answered before, stop the node and put the earlier log's files there.";
+
+    private string Prepare(DisclosureLogPlace place)
+    {
+        bool isOnlyInState = !File.Exists(place.Beside) && File.Exists(place.InState);
+        string log = place.Prepare();
+        if (isOnlyInState && log == place.Beside)
+        {
+            TellOnce(
+                $"There was no disclosure log beside {path}, so {log} continues {place.InState}. "
+                    + "If this data has had a newer log, stop the node and put its files in place of both."
+            );
+        }
+
+        return log;
+    }
 
     private void Inherit(DisclosureLogPlace place, string log)
     {

@@ -35,6 +35,10 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
             $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Beside)), 0, 8)}-{Path.GetFileName(Beside)}"
         );
 
+    /// <summary>Whether a log that the node has seen is gone from a folder in which it cannot save its last copy.</summary>
+    public bool IsLostFromReadOnlyFolder =>
+        !File.Exists(Beside) && SharedLogs.LastSeen(Beside) is not [] && !IsWritable(Path.GetDirectoryName(Beside)!);
+
     /// <summary>Reads a log and the files beside it, so that <see cref="SharedLogs"/> notices their loss between jobs, too.</summary>
     public static void Check(string log)
     {
@@ -72,16 +76,12 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
     /// <exception cref="InvalidDataException">It has.</exception>
     public void RequireWhole()
     {
-        if (!IsOnlyInState())
-        {
-            OwnerBook.IsNew(Beside);
-        }
-
+        RequireWholeBeside();
         OwnerBook.IsNew(InState);
     }
 
     /// <summary>
-    /// For data that the node no longer offers: if the log has gone with it, writes the entries that the node saw last to the state folder,
+    /// If the log has gone with its data or its writable folder, writes the entries that the node saw last to the state folder,
     /// where the data's next export finds them. A job that still has the earlier path stays refused. Returns whether it has written.
     /// </summary>
     /// <exception cref="InvalidDataException">A copy is corrupt.</exception>
@@ -152,6 +152,13 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         string target = isWritable ? Beside : InState;
         Directory.CreateDirectory(Path.GetDirectoryName(InState)!);
         DurableFile.SyncDirectory(State);
+        if (!isWritable)
+        {
+            // A read-only export may have replaced the log's folder. Answers read only the target, and would miss that.
+            Rescue();
+            RequireWholeBeside();
+        }
+
         using var fileLock = OwnerBook.AcquireLock(target);
         if (File.Exists(target) && InUse() != target)
         {
@@ -168,6 +175,14 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
 
         // The other copy stays: a suspended job may still write to it, and would start an empty log in its place.
         return target;
+    }
+
+    private void RequireWholeBeside()
+    {
+        if (!IsOnlyInState())
+        {
+            OwnerBook.IsNew(Beside);
+        }
     }
 
     /// <summary>Whether there is no log beside the data, and the one in the state folder has all that was seen there.</summary>
