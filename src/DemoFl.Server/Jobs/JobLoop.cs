@@ -133,12 +133,8 @@ internal sealed class JobLoop(
         return next.StartedUnixMs > 0 ? next : new JobEntry(next) { StartedUnixMs = clock.GetUtcNow().ToUnixTimeMilliseconds() };
     }
 
-    private TimeSpan PatienceAfterSlice(JobEntry entry, int parties)
-    {
-        var holds = _sites.HoldsOf(entry.Number);
-        int willing = _sites.Names.Count(name => holds.GetValueOrDefault(name) is null or { Kind: HoldKind.Loading });
-        return willing >= parties ? Loading : Switching;
-    }
+    private TimeSpan PatienceAfterSlice(JobEntry entry, Job job, int parties) =>
+        _sites.CountWilling(entry.Number, job.Description.Sites) >= parties ? Loading : Switching;
 
     private async Task<(JobState, JobOutcome)> OutcomeAsync(JobEntry entry, CancellationToken stop)
     {
@@ -176,7 +172,7 @@ internal sealed class JobLoop(
 
             if (nodes > 0)
             {
-                var patience = isAtCommit ? PatienceAfterSlice(entry, nodes) : Rejoining;
+                var patience = isAtCommit ? PatienceAfterSlice(entry, job, nodes) : Rejoining;
                 job = job with { Rules = job.Rules with { GathersOnResume = true, MinimumNodes = nodes, GatheringPatience = patience } };
             }
 
