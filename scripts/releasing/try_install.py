@@ -44,8 +44,11 @@ def run(command: Command, folder: Path, environment: Mapping[str, str] | None = 
     words = [str(word) for word in command]
     # A file, because build servers outlive a build and would keep a pipe open.
     with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as log:
-        ended = subprocess.run(
-            words, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, timeout=PATIENCE_SECONDS)
+        try:
+            ended = subprocess.run(
+                words, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, timeout=PATIENCE_SECONDS)
+        except (subprocess.TimeoutExpired, OSError) as failure:
+            raise Refusal(f"`{' '.join(words)}` did not run to its end: {failure}") from failure
         log.seek(0)
         output = log.read()
     if ended.returncode != 0:

@@ -140,3 +140,16 @@ def test_only_runtimes_count_as_bundled(tmp_path):
     assets.parent.mkdir(parents=True)
     assets.write_text(json.dumps({"project": {"frameworks": {"net10.0": {"downloadDependencies": downloads}}}}))
     assert release.bundled_runtimes(tmp_path) == [(names[0], "10.0.1")]
+
+
+def test_install_that_hangs_keeps_the_built_files(tmp_path, monkeypatch):
+    built = tmp_path / "built"
+    built.mkdir()
+    (built / "a.whl").write_text("wheel")
+    hangs = [sys.executable, "-c", "import threading; threading.Event().wait()"]
+    monkeypatch.setattr(try_install, "PATIENCE_SECONDS", 0.1)
+    monkeypatch.setattr(try_install, "try_release", lambda folder: try_install.run(hangs, folder))
+
+    with pytest.raises(release_checks.Refusal, match="timed out"):
+        release.try_installs(built, tmp_path / "out")
+    assert len(list(tmp_path.glob("out-failed-*/a.whl"))) == 1
