@@ -112,7 +112,10 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
             );
         });
         await _console.EvaluateAsync("document.getElementById('token').value = 'any'; document.getElementById('hold').click()");
-        await ShowsAsync(_console, "#answer", "The server does not answer. (HTTP 502)");
+
+        // Advancing the page's clock would time the request out, and it is not repeated.
+        var answer = _console.Locator("#answer", new() { HasText = "The server does not answer. (HTTP 502)" });
+        await answer.WaitForAsync(new() { State = WaitForSelectorState.Attached, Timeout = (float)Started.Patience.TotalMilliseconds });
         Assert.EndsWith("/operate/hold?job=1", asked, StringComparison.Ordinal);
         await _console.UnrouteAllAsync();
     }
