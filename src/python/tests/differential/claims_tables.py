@@ -21,7 +21,7 @@ from demofl._program import ask
 def cox(federation):
     """The README's formula gives the README's table from three formats, once the owners allow that kind of query."""
     files = _export(_trial(), ["csv", "excel", "sqlite"])
-    formula = re.search("'formula=(.*?)'", README.read_text())[1]
+    formula = re.search("\nformula: (.*)", README.read_text())[1]
     federation.start_server()
     for name in SITES:
         federation.start_node(name, f"--data={files[name]}")
