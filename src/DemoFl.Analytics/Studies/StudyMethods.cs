@@ -91,6 +91,7 @@ internal static class StudyMethods
 
         if (study.Analysis.Propensity is { } propensity)
         {
+            yield return "Rows had to be complete in the variables of the propensity model";
             yield return $"Weighted estimates used the inverse probability of treatment, from the logistic model {propensity.Text}";
         }
     }

@@ -58,6 +58,13 @@ public sealed class StudyReferenceTests : FolderTests
     public async Task Ask_WithoutAValidEstimate_IsRefused(string question, string reason) =>
         Assert.Contains(reason, await Trial.In(Folder).RefusalAsync($"{question} | level=audited"), StringComparison.Ordinal);
 
+    [Fact]
+    public async Task Methods_TableOneWithPropensity_SayThatItsVariablesSelectTheRows()
+    {
+        var result = await Trial.In(Folder).AskAsync("table-one | by=arm | columns=age | propensity=arm ~ log(marker) | level=audited");
+        Assert.Contains("Rows had to be complete in the variables of the propensity model", result.Methods);
+    }
+
     [Theory]
     [InlineData("regression | formula=died ~ age^2", "inside I()")]
     [InlineData("regression | formula=died ~ age / 10", "inside I()")]
