@@ -77,7 +77,8 @@ internal abstract class QueryTask : JobTask
 
         if (RequiredKeys.FirstOrDefault(key => values.Texts.GetValueOrDefault(key) == QueryKey.None) is { } missing)
         {
-            return $"task is {Name}, and {missing} is not set. Set it.";
+            string remedy = missing == "schema" ? "Draft one with `demofl data describe`, and name its file." : "Set it.";
+            return $"task is {Name}, and {missing} is not set. {remedy}";
         }
 
         return null;

@@ -214,7 +214,7 @@ internal sealed class NumberDraft
             Maximum = maximum,
             Question =
                 _numbers.Distinct == 1 ? "It is the same in every row: check its type and its bounds."
-                : isScale ? ScaleQuestion()
+                : isScale ? ScaleQuestion.Of(Shown())
                 : null,
         };
     }
@@ -268,11 +268,6 @@ internal sealed class NumberDraft
         var cells = _column.Cells.ToLookup(cell => cell.Number);
         return _numbers.InRows(FieldDraft.LeastRows).Where(number => TalliedCell.AreFrequent(cells[number]));
     }
-
-    private string ScaleQuestion() =>
-        Shown() is { Length: > 1 } shown
-            ? $"Integers from {shown[0]} to {shown[^1]}: a quantity, or category codes? Codes need \"categories\": [{string.Join(", ", shown.Select(l => $"\"{l}\""))}]."
-            : "A few integers: a quantity, or category codes? Codes need 'categories'.";
 
     /// <summary>
     /// The points of a rating scale. Its ends need the minimum row count of a category; the points between reveal nothing more.

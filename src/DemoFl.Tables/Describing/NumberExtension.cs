@@ -36,7 +36,7 @@ internal static class NumberExtension
             changes.Add(Change("more", field.Maximum, wider.Maximum));
         }
 
-        return wider.Minimum == field.Minimum && wider.Maximum == field.Maximum ? wider : wider.AsDrafted();
+        return wider.Minimum == field.Minimum && wider.Maximum == field.Maximum ? wider : ScaleQuestion.WithoutCodes(wider).AsDrafted();
 
         string Change(string side, double? from, double? to) =>
             $"'{field.Name}' can also be {side} than {MissingCodes.Text(from!.Value)}"

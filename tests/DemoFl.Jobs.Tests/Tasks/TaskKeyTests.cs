@@ -27,7 +27,7 @@ public sealed class TaskKeyTests
     [InlineData("task=statistics schema=s.json max-depth=2", "max-depth is set, but does not apply to task statistics.")]
     [InlineData("task=regression schema=s.json cross=a,b", "cross is set, but does not apply to task regression.")]
     [InlineData("task=trees model=cnn", "task is trees, and model is cnn.")]
-    [InlineData("task=statistics", "task is statistics, and schema is not set.")]
+    [InlineData("task=statistics", "task is statistics, and schema is not set. Draft one with `demofl data describe`")]
     [InlineData("task=histogram column=a range=5,1", "range is 5,1.")]
     [InlineData("task=histogram column=a bins=0", "--set bins=0: bins is '0'; allowed: 1 to 500.")]
     public void Read_KeyThatDoesNotFitTheTask_IsNamed(string settings, string message) =>

@@ -97,6 +97,17 @@ public sealed class SchemaExtensionTests : FolderTests
             Folder.Write($"{site}.csv", Rows.Of("stage,y", 60, i => $"{cells[i % cells.Length]},{i}"));
     }
 
+    [Fact]
+    public void Of_FurtherCodes_NoLongerProposesTheFirstOwnersList()
+    {
+        var draft = TableDescription.Of(Folder.Write("first.csv", Rows.Of("grade,y", 90, i => $"{i % 3},{i}")), "y");
+        Assert.Contains("""["0", "1", "2"]""", draft.Fields[0].Question, StringComparison.Ordinal);
+
+        var extended = SchemaExtension.Of(Folder.Write("second.csv", Rows.Of("grade,y", 90, i => $"{i % 5},{i}")), draft).Schema;
+
+        Assert.Equal("A few integers: a quantity, or category codes? Codes need 'categories'.", extended.Fields[0].Question);
+    }
+
     private SchemaExtension Extend(string heading, int count, Func<int, FormattableString> row) =>
         SchemaExtension.Of(Folder.Write("table.csv", Rows.Of(heading, count, row)), Agreed);
 }

@@ -11,10 +11,18 @@ internal static class BinaryOutcome
         outcome.Levels.Length == 2 || outcome.Column is { Type: FieldType.Integer, Minimum: 0, Maximum: 1 };
 
     /// <exception cref="ExpressionException">The type rules out a binary outcome.</exception>
-    public static RowExpression Require(RowExpression outcome) =>
-        IsOne(outcome) || outcome.IsNumeric
-            ? outcome
-            : throw new ExpressionException(outcome.Name, "the outcome must be yes or no; compare it with the value that is the event");
+    public static RowExpression Require(RowExpression outcome)
+    {
+        if (IsOne(outcome) || outcome.IsNumeric)
+        {
+            return outcome;
+        }
+
+        string remedy = outcome is { Column: not null, Levels: [var only] }
+            ? $"the schema lists only '{only}', so add the other sites' categories with `demofl data describe --with`"
+            : "compare it with the value that is the event";
+        throw new ExpressionException(outcome.Name, $"the outcome must be yes or no; {remedy}");
+    }
 
     public static string EventOf(RowExpression outcome) => $"{outcome.Name} = {(outcome.HasLevels ? outcome.Levels[1] : "1")}";
 
