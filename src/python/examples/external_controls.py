@@ -20,13 +20,14 @@ try:
 
     import demofl
 except ModuleNotFoundError as error:
-    raise SystemExit(f"{error}. In DemoFl's clone, run: pip install . pandas")
+    raise SystemExit(f"{error}. Activate your venv, or run in DemoFl's clone: pip install . pandas")
 
 PLAN = Path(__file__).with_name("external_controls.yaml")
 HOSPITALS = ["north", "east", "south"]
 PATIENTS = 1500
 FOLLOW_UP_DAYS = 730
 TRUE_HAZARD_RATIO = 0.7
+MIN_ROWS = 10  # the job's default
 NEWTON_STEPS = 10
 TOLERANCE = 1e-6
 
@@ -80,6 +81,12 @@ def pooled_weights(rows: pd.DataFrame) -> np.ndarray:
     return np.where(treated, 1 / propensity, 1 / (1 - propensity))
 
 
+def censor_at_shortest_curve(rows: pd.DataFrame) -> pd.DataFrame:
+    """DemoFl's follow-up ends on the last day on which each arm has MIN_ROWS patients at risk."""
+    end = min(arm.days.nlargest(MIN_ROWS).min() for _, arm in rows.groupby("arm"))
+    return rows.assign(days=rows.days.clip(upper=end), died=rows.died & (rows.days <= end))
+
+
 def pooled_cox(rows: pd.DataFrame, weights: np.ndarray) -> Estimate:
     """A weighted Cox model of the treatment, with Efron's ties and Lin and Wei's variance, as R's coxph(robust = TRUE)."""
     treated = (rows.arm == "drug").to_numpy(float)
@@ -131,7 +138,7 @@ def main() -> None:
         shutil.copy(result.folder / "result.html", report)
 
     weighted = estimate_of(result, "weighted")
-    pooled = pooled_cox(rows, pooled_weights(rows))
+    pooled = pooled_cox(censor_at_shortest_curve(rows), pooled_weights(rows))
     estimates = {"unweighted": estimate_of(result, "unweighted"), "weighted": weighted, "weighted, pooled rows": pooled}
     print(f"{'':22} hazard ratio  95 % CI")
     for name, estimate in estimates.items():
@@ -140,7 +147,7 @@ def main() -> None:
     print(f"{'truth':22} {TRUE_HAZARD_RATIO:12.4f}")
 
     if not np.allclose(weighted, pooled, rtol=0, atol=TOLERANCE):
-        raise SystemExit(f"The federated {weighted} differs from the pooled {pooled} by more than {TOLERANCE}.")
+        raise SystemExit(f"The weighted log hazard ratio or its error differs from that of the pooled rows by more than {TOLERANCE}.")
     low, high = interval_of(weighted)
     if not low <= TRUE_HAZARD_RATIO <= high:
         raise SystemExit("The weighted interval misses the true hazard ratio.")

@@ -10,9 +10,10 @@ PyTorch's ranks listen on every network interface, without authentication. Run t
 """
 
 import argparse
+import sys
 import tempfile
 from pathlib import Path
-from typing import Any, Dict, List
+from typing import Any, Dict, List, Sequence
 
 try:
     import torch
@@ -22,10 +23,11 @@ try:
     import demofl
     from demofl.client import Script
 except ModuleNotFoundError as error:
-    raise SystemExit(f"{error}. In DemoFl's clone, run: pip install . torch transformers peft matplotlib")
+    raise SystemExit(f"{error}. Activate your venv, or run in DemoFl's clone: pip install . torch transformers peft matplotlib")
 
 SITES = list(STRIDES)
-TWO_RANKS = "torchrun --standalone --local-addr 127.0.0.1 --nproc-per-node 2"
+# This is torchrun. The command of that name on the PATH may belong to another Python.
+TWO_RANKS = [sys.executable, "-m", "torch.distributed.run", "--standalone", "--local-addr=127.0.0.1", "--nproc-per-node=2"]
 ROUNDS, TOLERANCE = 4, 1e-4  # Adam amplifies the rounding by which two ranks differ from one
 PROTOCOL_BYTES = 8192  # keys, encrypted seeds and counters; most of them in the first round
 
@@ -35,7 +37,7 @@ Adapters = Dict[str, torch.Tensor]
 class Party(Script):
     """Keeps each round's plan, whose seed the plain loop needs."""
 
-    def __init__(self, site: str, launcher: str = "") -> None:
+    def __init__(self, site: str, launcher: Sequence[str] = ()) -> None:
         environment = {"OMP_NUM_THREADS": "1"}  # four processes share this machine
         super().__init__(Path(__file__).with_name("lora_party.py"), site, env=environment, launcher=launcher)
         self.plans: Dict[int, demofl.Plan] = {}
@@ -110,11 +112,12 @@ def draw(federated: List[float], plain: List[float], alone: Dict[str, List[float
     figure.savefig(path, dpi=90)
 
 
-def main(folder: str) -> None:
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--out", type=Path, default="runs/examples", help="the picture's folder (default: %(default)s)")
+    parser.add_argument("--out", type=Path, default="runs/examples", help="the folder of the picture and the run (default: %(default)s)")
     out = parser.parse_args().out
     out.mkdir(parents=True, exist_ok=True)
+    folder = tempfile.mkdtemp(prefix="lora-", dir=out)
 
     parties = {"north": Party("north", launcher=TWO_RANKS), "east": Party("east"), "south": Party("south")}
     reported: Dict[int, float] = {}
@@ -133,9 +136,8 @@ def main(folder: str) -> None:
     print(f"validation loss: federated {federated[-1]:.2f}", *(f"{site} alone {alone[site][-1]:.2f}" for site in SITES), sep=", ")
     picture = out / "lora.png"
     draw(federated, validation_losses(plain, folder), alone, picture)
-    print(f"picture: {picture}")
+    print(f"picture: {picture}, run: {result.folder}")
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory() as temporary:
-        main(temporary)
+    main()

@@ -21,7 +21,7 @@ try:
     from demofl import pytorch, tracking
     from demofl.client import Script
 except ModuleNotFoundError as error:
-    raise SystemExit(f"{error}. In DemoFl's clone, run: pip install . torch pandas matplotlib")
+    raise SystemExit(f"{error}. Activate your venv, or run in DemoFl's clone: pip install . torch pandas matplotlib")
 
 from segmentation_party import SITES, UNet, scans, soft_dice_loss, train_epoch
 
@@ -108,7 +108,7 @@ def draw(scores: pd.DataFrame, model: UNet, path: Path) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--out", type=Path, default="runs/examples", help="the picture's folder (default: %(default)s)")
+    parser.add_argument("--out", type=Path, default="runs/examples", help="the folder of the picture and the runs (default: %(default)s)")
     parser.add_argument("--tensorboard", metavar="FOLDER", help="also write the metrics there")
     parser.add_argument("--mlflow", action="store_true", help="also log the metrics to MLFLOW_TRACKING_URI")
     arguments = parser.parse_args()
@@ -119,17 +119,17 @@ def main() -> None:
     if arguments.mlflow:
         callbacks.append(tracking.MLflow(run_name="segmentation"))
 
-    with tempfile.TemporaryDirectory() as folder:
-        models = {"federated": train_together(callbacks, Path(folder, "training"))}
-        for site in TRAINING_SITES:
-            models[f"{site}-alone"] = train_alone(site)
-        scores = evaluate_at_sites(models, Path(folder, "evaluation"))
+    folder = tempfile.mkdtemp(prefix="segmentation-", dir=arguments.out)
+    models = {"federated": train_together(callbacks, Path(folder, "training"))}
+    for site in TRAINING_SITES:
+        models[f"{site}-alone"] = train_alone(site)
+    scores = evaluate_at_sites(models, Path(folder, "evaluation"))
 
-    print(scores.to_string(float_format="%.3f"))
-    check(scores, models)
     picture = arguments.out / "segmentation.png"
     draw(scores, models["federated"], picture)
-    print(f"picture: {picture}")
+    print(f"picture: {picture}, runs: {folder}")
+    print(scores.to_string(float_format="%.3f"))
+    check(scores, models)
 
 
 if __name__ == "__main__":
