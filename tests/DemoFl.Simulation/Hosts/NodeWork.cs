@@ -85,7 +85,8 @@ internal sealed class NodeWork(
             ulong[] update = Ring.Draw(randomness);
             var nonce = new Nonce(randomness.Next256());
             nonce = spec.LocksSums ? host.StandingNonce!.Value : nonce;
-            bool waits = spec.LocksSums && (federation.Scenario.Outages is not null || randomness.OneIn(5));
+            bool mayWait = spec.LocksSums && federation.Scenario.Locks is { SomeWait: true };
+            bool waits = mayWait && (federation.Scenario.Outages is not null || randomness.OneIn(5));
             var length = habit == Habit.Late ? (2 * spec.UploadDeadline) + prompt : prompt;
             length += federation.Scenario.Outages is null ? TimeSpan.Zero : OutagePlan.TrainingTime(host.Resident);
             host.Resident.LastTraining = length;

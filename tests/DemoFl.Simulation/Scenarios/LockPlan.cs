@@ -2,7 +2,8 @@ namespace DemoFl.Simulation;
 
 /// <summary>Nodes that lock their sums, beside some that do not.</summary>
 /// <param name="Changing">The index of a node that lacks locked sums in half of its sessions, or null.</param>
-internal sealed record LockPlan(int? Changing = null)
+/// <param name="SomeWait">Whether a fifth of the updates wait for acknowledgements, as after a long training.</param>
+internal sealed record LockPlan(int? Changing = null, bool SomeWait = true)
 {
     /// <summary>Lower seeds keep their scenarios, because mutants and regressions name them.</summary>
     public const ulong FirstSeed = 10_000;

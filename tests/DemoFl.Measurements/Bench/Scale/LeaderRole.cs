@@ -21,7 +21,6 @@ internal sealed class LeaderRole : IWorkerRole
     private SharedVector? _vector;
     private Protocol.LeaderSet? _leaders;
     private RoundSpec? _spec;
-    private PartySet? _parties;
 
     /// <param name="Server">Which server to join.</param>
     /// <param name="Dimension">d.</param>
@@ -89,18 +88,22 @@ internal sealed class LeaderRole : IWorkerRole
                 _spec = (RoundSpec)m.Spec;
                 await _node!.SayAsync(new NodeMessage.Declined(m.Spec.Round, "it leads and has no data"));
                 break;
-            case ServerMessage.HoldingsAsked m:
-                await _node!.SayAsync(new NodeMessage.HoldingsReported(m.Round, m.Attempt, [.. m.Uploaded.Contributions.Select(c => c.Party)]));
-                break;
-            case ServerMessage.IntersectionProposed m:
-                _parties = m.Intersection;
-                var digest = new RoundDigest(_node!.Run, _leaders!.Term, m.Round, m.Attempt, _spec!.Digest, _leaders.Digest, m.Intersection.Digest);
-                await _node.SayAsync(new NodeMessage.DigestsReported(
-                    m.Round, m.Attempt, [new SignedDigest(new Slot(0), digest, _node.Sign(RoundDigest.Domain, digest.Statement()))]));
+            case ServerMessage.PartiesExpected m when m.Absent.Contains(_node!.Id):
+                await SignAndLockAsync(m.Round, [.. _spec!.Participants.Except(m.Absent)]);
                 break;
             case ServerMessage.ReleaseAsked m:
-                await _node!.SubmitAsync(_vector!.HeaderOfSum(m.Round, m.Attempt), _vector.SumOf(_parties!.Count));
+                await _node!.SubmitAsync(SharedVector.HeaderOfKey(m.Round, m.Attempt), [SharedVector.Key]);
                 break;
         }
+    }
+
+    private async Task SignAndLockAsync(Round round, NodeId[] expected)
+    {
+        var parties = new PartySet(expected.Select(party => new Protocol.Contribution(party, party.Value)));
+        var digest = new RoundDigest(_node!.Run, _leaders!.Term, round, Attempt.First, _spec!.Digest, _leaders.Digest, parties.Digest);
+        var signed = new SignedDigest(new Slot(0), digest, _node.Sign(RoundDigest.Domain, digest.Statement()));
+        await _node.SayAsync(new NodeMessage.DigestsReported(round, Attempt.First, [signed]));
+        var (header, pieces) = _vector!.LockedSumOf(round, parties.Count);
+        await _node.SubmitAsync(header, pieces);
     }
 }

@@ -45,7 +45,7 @@ internal sealed class LightNode : IDisposable
             Join = new JoinRequest
             {
                 ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(node._incarnation), CanLead = canLead, KeepAlive = keepAlive,
-                Credentials = Records.ToWire(credentials),
+                Credentials = Records.ToWire(credentials), SignsEarly = true, Checksums = true, Locks = true,
             },
         });
         var challenge = (await node.NextAsync())!.Challenge;

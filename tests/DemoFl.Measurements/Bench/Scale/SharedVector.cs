@@ -11,34 +11,61 @@ namespace DemoFl.Measurements.Bench.Scale;
 /// </summary>
 internal sealed class SharedVector(int dimension)
 {
+    private const int SentLanes = Lanes.Count + SumChecksum.Words;
+
+    private static readonly byte[] LockKey = new byte[MaskSeed.Size];
+
     private readonly byte[] _bytes = Fill(dimension);
 
     /// <summary>What a party sends.</summary>
     public IReadOnlyList<VectorFrame> Pieces => field ??= Cut(_bytes);
 
-    /// <summary>What the leader sends when so many parties are in the sum.</summary>
-    public IReadOnlyList<VectorFrame> SumOf(int parties)
+    /// <summary>The last frame of the leader's release.</summary>
+    public static VectorFrame Key => new() { LockKey = ByteString.CopyFrom(LockKey) };
+
+    /// <summary>The counters of one example, and the checksum of an update of zeros.</summary>
+    private ByteString PartyLanes => field ??= LanesOfOneExample();
+
+    /// <summary>The leader's locked sum over so many parties.</summary>
+    public (VectorHeader Header, IReadOnlyList<VectorFrame> Pieces) LockedSumOf(Protocol.Round round, int parties)
     {
-        byte[] sum = new byte[_bytes.Length];
+        var sum = new RingVector(RingWidth.Bits32, dimension);
         var from = MemoryMarshal.Cast<byte, uint>(_bytes);
-        var to = MemoryMarshal.Cast<byte, uint>(sum.AsSpan());
+        var to = MemoryMarshal.Cast<byte, uint>(sum.Bytes);
         for (int i = 0; i < from.Length; i++) to[i] = unchecked((uint)-parties * from[i]);
-        return Cut(sum);
+
+        var lanes = new RingVector(RingWidth.Bits64, SentLanes);
+        using var key = new MaskSeed(LockKey);
+        Mask.Add(key, sum, lanes);
+        var header = new VectorHeader
+        {
+            Key = new VectorKey { Round = round.Value, Kind = VectorKind.Locked }, ByteLength = (ulong)_bytes.Length,
+            Lanes = ByteString.CopyFrom(lanes.Bytes),
+        };
+        return (header, Cut(sum.Bytes.ToArray()));
     }
 
     /// <summary>The header of a party's vector: it has one example.</summary>
     public VectorHeader HeaderOf(Protocol.NodeId party, Protocol.Round round) => new()
     {
         Key = new VectorKey { Round = round.Value, Kind = VectorKind.Masked }, ByteLength = (ulong)_bytes.Length,
-        Lanes = ByteString.CopyFrom(new Lanes(1, 0, 0, 0, 0).ToVector().Bytes), NonceHash = Field.Of(party),
+        Lanes = PartyLanes, NonceHash = Field.Of(party),
     };
 
-    /// <summary>The header of the leader's sum.</summary>
-    public VectorHeader HeaderOfSum(Protocol.Round round, Protocol.Attempt attempt) => new()
+    /// <summary>The header of the leader's release, which is only its key.</summary>
+    public static VectorHeader HeaderOfKey(Protocol.Round round, Protocol.Attempt attempt) => new()
     {
-        Key = new VectorKey { Round = round.Value, Kind = VectorKind.Sum, Attempt = (uint)attempt.Number }, ByteLength = (ulong)_bytes.Length,
-        Lanes = ByteString.CopyFrom(new byte[Lanes.Count * sizeof(ulong)]),
+        Key = new VectorKey { Round = round.Value, Kind = VectorKind.Sum, Attempt = (uint)attempt.Number },
+        HasKey = true, CompletesLocked = true,
     };
+
+    private ByteString LanesOfOneExample()
+    {
+        var lanes = new RingVector(RingWidth.Bits64, SentLanes);
+        lanes.AddAt(0, new Lanes(1, 0, 0, 0, 0).ToVector().Bytes);
+        SumChecksum.Write(new RingVector(RingWidth.Bits32, dimension), lanes);
+        return ByteString.CopyFrom(lanes.Bytes);
+    }
 
     private static byte[] Fill(int dimension)
     {

@@ -39,7 +39,6 @@ internal sealed record CrashCount(double Rate, int Nodes, int Leaders, ulong See
             {
                 Leadership = new LeaderPlan(leaders),
                 Rules = scenario.Rules with { Candidates = names },
-                OlderNodes = [.. Enumerable.Range(0, nodes + leaders)],
             };
         }
 

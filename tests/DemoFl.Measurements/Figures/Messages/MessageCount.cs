@@ -48,11 +48,10 @@ internal sealed record MessageCount(Layout Layout, int Nodes, int Leaders, int R
             Care = LeaderCare.Default with { Tenure = 0 },
         };
 
-        // Without the early attempt, which the papers lack: every round exchanges B_j and B.
         return new Scenario(
             seed, nodes, NodesPerProcess: 1, LateJoiners: 0, rules, [.. Enumerable.Repeat(Habit.Diligent, nodes)], Swarm.None)
         {
-            OlderNodes = [.. Enumerable.Range(0, nodes)],
+            Locks = new LockPlan(SomeWait: false),
         };
     }
 

@@ -90,7 +90,7 @@ internal sealed class MessageExperiment(Workshop workshop)
             "shares",
             "B_j",
             "B",
-            "A_j",
+            "A_j or key",
             "**these**",
             "formula",
             "acks",
@@ -123,7 +123,7 @@ internal sealed class MessageExperiment(Workshop workshop)
         return
         [
             Of("masked", 0, Stroke.Solid, Layout.Masked, c => c.Core),
-            Of("rotating", 1, Stroke.Points, Layout.Rotating, c => c.Core),
+            Of("rotating", 1, Stroke.Solid, Layout.Rotating, c => c.Core),
             Of("masked, all", 0, Stroke.Dashed, Layout.Masked, c => c.InRounds),
             Of("rotating, all", 1, Stroke.Dashed, Layout.Rotating, c => c.InRounds),
             Of("papers’ formula", Palette.Grey, Stroke.Dotted, Layout.Masked, c => c.Formula),

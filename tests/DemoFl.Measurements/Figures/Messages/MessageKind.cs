@@ -36,10 +36,10 @@ internal enum MessageKind
     /// <summary>A leader's B_j.</summary>
     Holdings,
 
-    /// <summary>B, to each leader.</summary>
+    /// <summary>B or the expected parties, to each leader.</summary>
     Intersection,
 
-    /// <summary>A leader's A_j.</summary>
+    /// <summary>A leader's A_j, its locked sum if that travels alone, or its key.</summary>
     Sum,
 
     /// <summary>A leader's word that it holds a share; a party's word that a leader has its vector.</summary>

@@ -48,7 +48,7 @@ internal sealed class MessageTrace : IWitness
             case NodeEffect.SubmitVector:
                 Count(MessageKind.Vector, 1);
                 break;
-            case NodeEffect.ReleaseSum:
+            case NodeEffect.ReleaseSum or NodeEffect.UploadLocked:
                 Count(MessageKind.Sum, 1);
                 break;
         }
@@ -61,7 +61,7 @@ internal sealed class MessageTrace : IWitness
         ServerMessage.OffersPublished => MessageKind.KeyOffer,
         ServerMessage.RoundOpened => MessageKind.Model,
         ServerMessage.HoldingsAsked or ServerMessage.ReleaseAsked => MessageKind.Question,
-        ServerMessage.IntersectionProposed => MessageKind.Intersection,
+        ServerMessage.IntersectionProposed or ServerMessage.PartiesExpected => MessageKind.Intersection,
         ServerMessage.RoundCommitted => MessageKind.Commit,
         ServerMessage.Beat => MessageKind.Heartbeat,
         ServerMessage.RoundAborted => MessageKind.Abort,
@@ -76,7 +76,7 @@ internal sealed class MessageTrace : IWitness
         NodeMessage.KeysEstablished => MessageKind.KeyConfirmation,
         NodeMessage.VectorDelivered => MessageKind.Acknowledgement,
         NodeMessage.HoldingsReported => MessageKind.Holdings,
-        NodeMessage.DigestsReported => MessageKind.Digest,
+        NodeMessage.DigestsReported or NodeMessage.DigestSigned => MessageKind.Digest,
         NodeMessage.BeatAnswered => MessageKind.Heartbeat,
         NodeMessage.ReplacementAgreed or NodeMessage.Resealed => MessageKind.Reorganisation,
         NodeMessage.Declined or NodeMessage.LeaderRefused or NodeMessage.HolderSilent => MessageKind.Refusal,
