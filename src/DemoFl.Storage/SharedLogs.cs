@@ -51,7 +51,7 @@ internal sealed class SharedLogs
 
             if (saved.Length > 0)
             {
-                File.Delete(SavedCopyOf(path));
+                TryDeleteSaved(path);
             }
 
             logs._copies[path] = content;
@@ -96,6 +96,18 @@ internal sealed class SharedLogs
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // This process still refuses the log, and each later read tries again.
+        }
+    }
+
+    private static void TryDeleteSaved(string path)
+    {
+        try
+        {
+            File.Delete(SavedCopyOf(path));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The folder has become read-only. The log continues the copy, so that may stay.
         }
     }
 

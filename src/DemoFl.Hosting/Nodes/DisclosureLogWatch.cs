@@ -80,7 +80,7 @@ internal sealed class DisclosureLogWatch : IDisposable
     {
         if ((!isOffered || place.IsLostFromReadOnlyFolder) && place.Rescue())
         {
-            _owner.Notifier?.Say($"The disclosure log {place.Beside} has gone with its data. Its entries are kept in {place.InState}.");
+            _owner.Notifier?.Say(place.RescueNotice);
         }
 
         place.Check();

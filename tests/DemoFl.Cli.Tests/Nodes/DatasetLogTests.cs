@@ -238,6 +238,33 @@ public sealed class DatasetLogTests : FolderTests
     }
 
     [Fact]
+    public void Prepare_ReadOnlyExportLacksTheQuestions_IsRefused()
+    {
+        SharedLogs.Watch();
+        var place = new DisclosureLogPlace(Spend(Prepare(Write("a.csv", Patients()))), State);
+        new AskedQuestion("run", "ana", "first", "{}").AppendTo(place.Beside);
+        place.Check();
+        File.Delete(AskedQuestion.PathOf(place.Beside));
+
+        Assert.True(SharedLogs.IsLoss(Assert.Throws<InvalidDataException>(() => place.Prepare(isWritable: false))));
+    }
+
+    [Fact]
+    public void Rescue_OverAnEarlierCopy_RevivesNoApproval()
+    {
+        SharedLogs.Watch();
+        var place = new DisclosureLogPlace(Spend(Prepare(Write("a.csv", Patients()))), State);
+        var approvals = Approvals.OfDataset(place.Prepare(isWritable: false));
+        var request = OwnerRequest.OfCohort("where: age > 50");
+        approvals.Submit(request);
+        approvals.Decide(request, RequestState.Approved);
+        File.Delete(Spend(place.Prepare(isWritable: true)));
+
+        Assert.True(place.Rescue());
+        Assert.Equal(RequestState.Pending, approvals.Submit(request));
+    }
+
+    [Fact]
     public void Prepare_OnlyTheStateFolderHasALog_TellsTheOwnerThatItContinues()
     {
         var place = new DisclosureLogPlace(Spend(Prepare(Write("a.csv", Patients()))), State);

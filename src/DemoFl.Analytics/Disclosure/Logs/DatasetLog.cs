@@ -89,6 +89,11 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
 
     private string Prepare(DisclosureLogPlace place)
     {
+        if (place.IsLostFromReadOnlyFolder && place.Rescue())
+        {
+            TellOnce(place.RescueNotice);
+        }
+
         bool isOnlyInState = !File.Exists(place.Beside) && File.Exists(place.InState);
         string log = place.Prepare();
         if (isOnlyInState && log == place.Beside)

@@ -39,6 +39,9 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
     public bool IsLostFromReadOnlyFolder =>
         !File.Exists(Beside) && SharedLogs.LastSeen(Beside) is not [] && !IsWritable(Path.GetDirectoryName(Beside)!);
 
+    /// <summary>The line for the owner after <see cref="Rescue"/>.</summary>
+    public string RescueNotice => $"The disclosure log {Beside} has gone with its data. Its entries are kept in {InState}.";
+
     /// <summary>Reads a log and the files beside it, so that <see cref="SharedLogs"/> notices their loss between jobs, too.</summary>
     public static void Check(string log)
     {
@@ -98,6 +101,12 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         if (File.Exists(InState) && !(hasAllQuestions && Continues(LastSeenLog(), DisclosureLogFile.Read(InState))))
         {
             return false;
+        }
+
+        if (File.Exists(InState))
+        {
+            // An approval left here may since have been revoked beside the data.
+            Approvals.OfDataset(InState).RevokeAll();
         }
 
         // The log comes last, so that a failed attempt is repeated.
@@ -182,6 +191,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         if (!IsOnlyInState())
         {
             OwnerBook.IsNew(Beside);
+            Array.ForEach(Growing, pathOf => SharedLogs.ReadLines(pathOf(Beside)));
         }
     }
 
