@@ -26,6 +26,7 @@ internal static class NumberExtension
         }
 
         var wider = DoubtfulValues.WithCodes(Widened(field, all.Without(codes)), codes);
+        wider = ScaleQuestion.Revised(wider, all.Without(codes));
         if (wider.Minimum != field.Minimum || wider.ExcludesMinimum != field.ExcludesMinimum)
         {
             changes.Add(Change("less", field.Minimum, wider.Minimum));
@@ -36,7 +37,7 @@ internal static class NumberExtension
             changes.Add(Change("more", field.Maximum, wider.Maximum));
         }
 
-        return wider.Minimum == field.Minimum && wider.Maximum == field.Maximum ? wider : ScaleQuestion.WithoutCodes(wider).AsDrafted();
+        return wider.Minimum == field.Minimum && wider.Maximum == field.Maximum ? wider : wider.AsDrafted();
 
         string Change(string side, double? from, double? to) =>
             $"'{field.Name}' can also be {side} than {MissingCodes.Text(from!.Value)}"

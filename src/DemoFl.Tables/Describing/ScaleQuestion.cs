@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace DemoFl.Tables;
@@ -18,10 +19,20 @@ internal static partial class ScaleQuestion
         return $"Integers from {codes[0]} to {codes[^1]}: a quantity, or category codes? Codes need \"categories\": [{list}].";
     }
 
-    /// <summary>Removes the first owner's list of codes, which would lack those of a later owner.</summary>
-    public static SchemaField WithoutCodes(SchemaField field) =>
-        field.Question is { } question ? field with { Question = Listed().Replace(question, Unlisted) } : field;
+    /// <summary>Removes the first owner's list of codes if it lacks some of a later owner's numbers.</summary>
+    public static SchemaField Revised(SchemaField field, NumberSpread numbers)
+    {
+        if (field.Question is not { } question || Listed().Match(question) is not { Success: true } listed)
+        {
+            return field;
+        }
 
-    [GeneratedRegex("""Integers from \S+ to \S+: a quantity, or category codes\? Codes need "categories": \[[^\]]*\]\.""")]
+        double first = double.Parse(listed.Groups["first"].Value, CultureInfo.InvariantCulture);
+        double last = double.Parse(listed.Groups["last"].Value, CultureInfo.InvariantCulture);
+        bool hasAll = numbers.Values.All(value => value >= first && value <= last);
+        return hasAll ? field : field with { Question = Listed().Replace(question, Unlisted) };
+    }
+
+    [GeneratedRegex("""Integers from (?<first>-?[0-9]+) to (?<last>-?[0-9]+): a quantity, or category codes\? [^\]]*\]\.""")]
     private static partial Regex Listed();
 }

@@ -100,8 +100,9 @@ public sealed class SchemaExtensionTests : FolderTests
     [Fact]
     public void Of_FurtherCodes_NoLongerProposesTheFirstOwnersList()
     {
-        var draft = TableDescription.Of(Folder.Write("first.csv", Rows.Of("grade,y", 90, i => $"{i % 3},{i}")), "y");
-        Assert.Contains("""["0", "1", "2"]""", draft.Fields[0].Question, StringComparison.Ordinal);
+        var draft = TableDescription.Of(Folder.Write("first.csv", Rows.Of("grade,y", 90, i => $"{1 + (i % 3)},{i}")), "y");
+        Assert.Contains("""["1", "2", "3"]""", draft.Fields[0].Question, StringComparison.Ordinal);
+        Assert.Equal(draft.Fields[0].Question, SchemaExtension.Of(Folder["first.csv"], draft).Schema.Fields[0].Question);
 
         var extended = SchemaExtension.Of(Folder.Write("second.csv", Rows.Of("grade,y", 90, i => $"{i % 5},{i}")), draft).Schema;
 
