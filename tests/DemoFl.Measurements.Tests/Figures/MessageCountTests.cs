@@ -24,5 +24,6 @@ public class MessageCountTests
         Assert.Equal(n * leaders, count.Of(MessageKind.KeyAnswer));
         Assert.InRange(count.Of(MessageKind.Heartbeat), leaders, 20L * leaders * (rounds + 1));
         Assert.Equal(((2 * n) + shares + holdings + (2 * leaders)) * rounds, count.Core);
+        Assert.Equal((n + (n * leaders) + (3 * leaders)) * rounds, count.Formula);
     }
 }

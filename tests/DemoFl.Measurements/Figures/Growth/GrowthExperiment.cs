@@ -2,7 +2,7 @@ using DemoFl.Measurements.Figures.Charts;
 
 namespace DemoFl.Measurements.Figures.Growth;
 
-/// <summary>Cost of masked and plain rounds, from 10 to 10,000 parties and from 10,000 to 100 million parameters.</summary>
+/// <summary>Cost of masked and plain rounds, from 10 to 3,000 parties and from 10,000 to 100 million parameters.</summary>
 internal sealed class GrowthExperiment(Workshop workshop)
     : Experiment<GrowthPoint[]>(workshop, "growth", "time, memory and bytes of a round against parties and parameters, masked and plain")
 {
@@ -15,7 +15,6 @@ internal sealed class GrowthExperiment(Workshop workshop)
         (100, Small, 12),
         (1_000, Small, 8),
         (3_000, Small, 4),
-        (10_000, Small, 2),
         (Few, 10_000, 12),
         (Few, 100_000, 12),
         (Few, 1_000_000, 12),
