@@ -36,12 +36,8 @@ def finish(job):
 
 def approve(site, request=1):
     """Waits for the request, and approves it as the site's owner."""
-    await_request(site, request)
-    ask("approve", str(request), f"--keys={site}")
-
-
-def await_request(site, request=1):
     ask("approve", str(request), "--show", f"--wait={SECONDS}s", f"--keys={site}")
+    ask("approve", str(request), f"--keys={site}")
 
 
 class Link(contextlib.ExitStack):
@@ -102,7 +98,7 @@ class Federation(contextlib.ExitStack):
         self.analyst = demofl.connect(self._address, token_file="server/admin.token")
 
     def start_cluster(self, names):
-        """As in docs/operate/high-availability.md."""
+        """As in docs/reference/admission.md."""
         ports = self.enter_context(Ports())
         self.require_certificates()
         peers, addresses = [], []
@@ -148,6 +144,14 @@ class Federation(contextlib.ExitStack):
 
     def await_event(self, job, kind):
         return wait_for(lambda: self.events(job, kind), f"the event {kind} of job {job.number}")[0]
+
+    def await_approval_of(self, job, site):
+        """Until the server says that the job lacks only this site's approval. A node that did not ask would let the job run instead."""
+        def lacks_only_it():
+            jobs = ask("job", "list", f"--server={self._address}", "--token-file=server/admin.token")
+            waiting = next(listed for listed in jobs if listed["number"] == job.number).get("waiting") or ""
+            return "approv" in waiting and [name for name in SITES if name in waiting] == [site]
+        wait_for(lacks_only_it, f"job {job.number} to wait for {site} alone")
 
     def _certify_server(self, name):
         ask("keys", "server", f"--name={name}", "--host=127.0.0.1", "--ca=ca", "--out=keys")

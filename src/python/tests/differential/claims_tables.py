@@ -6,7 +6,7 @@ import threading
 
 import numpy as np
 import pandas as pd
-from claims_service import FOUR_SITES, SITES, approve, await_request, finish, wait_for
+from claims_service import FOUR_SITES, SITES, approve, finish, wait_for
 from claims_sites import README, readme_block
 from scipy.special import expit
 from sklearn.linear_model import LogisticRegression
@@ -56,7 +56,7 @@ def study(federation):
     job = federation.analyst.submit(task="study", schema="schema.json", sites=SITES, questions=questions)
     for name in SITES[:-1]:
         approve(name)
-    await_request(SITES[-1])
+    federation.await_approval_of(job, SITES[-1])
     assert not federation.events(job, "round"), "a question is answered before the plan is approved"
     approve(SITES[-1])
     answers = finish(job).questions

@@ -4,7 +4,7 @@ import math
 import time
 
 import numpy as np
-from claims_service import FOUR_SITES, SITES, approve, await_request, finish, of_kind, wait_for
+from claims_service import FOUR_SITES, SITES, approve, finish, of_kind, wait_for
 from claims_sites import README_JOB, Sites, large_example, readme_example, steps_between, weighted_mean
 from scipy.optimize import brentq
 from scipy.stats import norm
@@ -163,7 +163,7 @@ def approval(federation):
         job = sites.submit(**README_JOB)
         for name in SITES[:-1]:
             approve(name, request)
-        await_request(SITES[-1], request)
+        federation.await_approval_of(job, SITES[-1])
         assert not any(site.calls for site in sites), "a site trains before the job is approved"
         approve(SITES[-1], request)
         sites.require_averaging(finish(job), _ALL_ROUNDS)
