@@ -7,6 +7,24 @@ public sealed class CohortApprovalTests : FolderTests
     private const string Terms = "where: age > 50";
 
     [Fact]
+    public void Prepare_ReadOnlyExportRemovesTheLogOfAStoppedNode_RevivesNoApproval()
+    {
+        var place = new DisclosureLogPlace(Folder["table.csv.book"], Folder["state"]);
+        var request = OwnerRequest.OfCohort(Terms);
+        var approvals = Approvals.OfDataset(place.InState);
+        OwnerBook.Open(place.Prepare(isWritable: false));
+        approvals.Submit(request);
+        approvals.Decide(request, RequestState.Approved);
+        place.Prepare(isWritable: false);
+        Assert.Equal(RequestState.Approved, approvals.Submit(request));
+
+        File.Delete(place.Prepare(isWritable: true));
+
+        Assert.Equal(place.InState, place.Prepare(isWritable: false));
+        Assert.Equal(RequestState.Pending, approvals.Submit(request));
+    }
+
+    [Fact]
     public void Prepare_TheLogMovesBack_RevivesNoApproval()
     {
         var place = new DisclosureLogPlace(Folder["table.csv.book"], Folder["state"]);

@@ -258,7 +258,7 @@ public sealed class DatasetLogTests : FolderTests
         var request = OwnerRequest.OfCohort("where: age > 50");
         approvals.Submit(request);
         approvals.Decide(request, RequestState.Approved);
-        File.Delete(Spend(place.Prepare(isWritable: true)));
+        File.Delete(Spend(place.Beside));
 
         Assert.True(place.Rescue());
         Assert.Equal(RequestState.Pending, approvals.Submit(request));

@@ -161,7 +161,12 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         string target = isWritable ? Beside : InState;
         Directory.CreateDirectory(Path.GetDirectoryName(InState)!);
         DurableFile.SyncDirectory(State);
-        if (!isWritable)
+        if (isWritable)
+        {
+            // If a read-only export later removes the log beside the data, nothing shows which approvals were revoked there.
+            Approvals.OfDataset(InState).RevokeAll();
+        }
+        else
         {
             // A read-only export may have replaced the log's folder. Answers read only the target, and would miss that.
             Rescue();
