@@ -55,7 +55,7 @@ public class AccuracyTests
 
         var kept = Workshops.In(folder).Load<AccuracyRecord>(experiment.Name)!.Find("plain", 2)!;
         Assert.Equal([0.1, 0.3], kept.Accuracy);
-        Assert.Equal((1, 10.0), (kept.Aborted, kept.BytesPerPartyAndRound));
+        Assert.Equal(1, kept.Aborted);
     }
 
     [Fact]
@@ -100,10 +100,10 @@ public class AccuracyTests
     }
 
     private static string Row(int round, double accuracy) => JsonSerializer.Serialize(
-        new { @event = "round", round, parties = 10, intersection = 10, seconds = 1.5, loss = 1.0, accuracy, partyBytesUp = 100 });
+        new { @event = "round", round, parties = 10, intersection = 10, seconds = 1.5, loss = 1.0, accuracy });
 
     private static AccuracyRecord Record(params AccuracyRun[] runs) => new("mnist", new() { ["model"] = "cnn" }, runs);
 
     private static AccuracyRun Run(string layout, ulong seed, int rounds, double last) =>
-        new(layout, seed, 100, 0, [.. Enumerable.Range(0, rounds).Select(i => i < 2 ? 0.1 : last)], [.. Enumerable.Repeat(1.0, rounds)]);
+        new(layout, seed, 0, [.. Enumerable.Range(0, rounds).Select(i => i < 2 ? 0.1 : last)], [.. Enumerable.Repeat(1.0, rounds)]);
 }

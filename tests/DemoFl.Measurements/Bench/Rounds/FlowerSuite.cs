@@ -52,7 +52,7 @@ internal sealed class FlowerSuite : ISuite
             return rows;
         }
 
-        var ours = await new IdleFederation(parties, parameters, Layout.Masked).MeasureAsync(warmUps, rounds);
+        var ours = await new IdleFederation(parties, parameters, Layout.Masked) { IsExact = true }.MeasureAsync(warmUps, rounds);
         foreach (int shares in (int[])[Few, parties])
         {
             double[][] each = await PeerPython.RunAsync(SecAgg, folder, $"{parameters}", $"{shares}", $"{rounds}");
@@ -75,14 +75,9 @@ internal sealed class FlowerSuite : ISuite
 
     private static async Task<Row> LikeNvflareAsync(int parameters, int warmUps, int rounds)
     {
-        await using var masked = await PacedFederation.StartAsync(
-            new IdleFederation(NvflareParties, parameters, Layout.Masked),
-            warmUps + rounds
-        );
-        await using var plain = await PacedFederation.StartAsync(
-            new IdleFederation(NvflareParties, parameters, Layout.Plain),
-            warmUps + rounds
-        );
+        var federation = new IdleFederation(NvflareParties, parameters, Layout.Masked) { IsExact = true };
+        await using var masked = await PacedFederation.StartAsync(federation, warmUps + rounds);
+        await using var plain = await PacedFederation.StartAsync(federation with { Layout = Layout.Plain }, warmUps + rounds);
         var taken = await InTurn.RunAsync(warmUps, rounds, masked.RoundAsync, plain.RoundAsync);
         return Row.Compare("nvflare-size", "s", [.. taken[0].Select(r => r.Seconds)], [.. taken[1].Select(r => r.Seconds)]);
     }

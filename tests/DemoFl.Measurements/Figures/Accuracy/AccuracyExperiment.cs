@@ -100,25 +100,11 @@ internal sealed class AccuracyExperiment(Workshop workshop, AccuracyStudy study)
 
     protected override string Numbers(AccuracyRecord measured)
     {
-        var table = new MarkdownTable(
-            "layout",
-            "seed",
-            "rounds",
-            "best accuracy",
-            "mean of the last 10 rounds",
-            "bytes a party sends a round"
-        );
+        var table = new MarkdownTable("layout", "seed", "rounds", "best accuracy", "mean of the last 10 rounds");
         foreach (var run in measured.Runs)
         {
             string last = run.Accuracy.Count < study.Rounds ? "-" : $"{run.MeanOfLast:0.00 %}";
-            table.Add(
-                $"`{run.Layout}`",
-                $"{run.Seed}",
-                $"{run.Accuracy.Count} of {study.Rounds}",
-                $"{run.Accuracy.Max():0.00 %}",
-                last,
-                $"{run.BytesPerPartyAndRound:N0}"
-            );
+            table.Add($"`{run.Layout}`", $"{run.Seed}", $"{run.Accuracy.Count} of {study.Rounds}", $"{run.Accuracy.Max():0.00 %}", last);
         }
 
         return $"{table}\n{Verdict(AccuracySummary.Of(measured, study.Rounds))}";
@@ -154,7 +140,6 @@ internal sealed class AccuracyExperiment(Workshop workshop, AccuracyStudy study)
         var run = new AccuracyRun(
             layout,
             seed,
-            Math.Round(kept.Average(r => (double)r.PartyBytesUp / r.Parties), 1),
             (int)(kept[^1].Round - (ulong)kept.Length),
             [.. kept.Select(r => Math.Round(r.Accuracy!.Value, 6))],
             [.. kept.Select(r => Math.Round(r.Loss!.Value, 5))]

@@ -14,12 +14,10 @@ internal sealed record AccuracyRecord(string DataSet, SortedDictionary<string, s
 /// <summary>One run, round by round. A run that was interrupted has fewer rounds than its study.</summary>
 /// <param name="Layout">masked or plain.</param>
 /// <param name="Seed">From which first model, draws and shuffles follow.</param>
-/// <param name="BytesPerPartyAndRound">What a selected party sent in a round, on average over all rounds.</param>
 /// <param name="Aborted">Rounds that changed nothing; their numbers are used up.</param>
 /// <param name="Accuracy">Share of the test examples classified correctly after each round.</param>
 /// <param name="Loss">Mean cross-entropy on the test examples, in nats.</param>
-internal sealed record AccuracyRun(
-    string Layout, ulong Seed, double BytesPerPartyAndRound, int Aborted, IReadOnlyList<double> Accuracy, IReadOnlyList<double> Loss)
+internal sealed record AccuracyRun(string Layout, ulong Seed, int Aborted, IReadOnlyList<double> Accuracy, IReadOnlyList<double> Loss)
 {
     /// <summary>Rounds at the end of a run that the layouts are compared over.</summary>
     public const int RoundsCompared = 10;

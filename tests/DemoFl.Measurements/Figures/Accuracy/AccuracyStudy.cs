@@ -35,6 +35,9 @@ internal sealed record AccuracyStudy(string Name, string DataSet, string Partiti
         ["model"] = "cnn", ["partition"] = Partition, ["parties"] = $"{Parties}", ["processes"] = "5", ["fraction"] = "0.1", ["rounds"] = $"{rounds}",
         ["epochs"] = "5", ["batch"] = "10", ["lr"] = "0.05", ["leaders"] = "3", ["layout"] = layout, ["seed"] = $"{seed}",
 
+        // The bound after one round is that of one range for all parameters.
+        ["averaging"] = "clipped",
+
         // A machine that has other things to do must not drop parties.
         ["key-deadline"] = "10m", ["upload-deadline"] = "1h", ["close-deadline"] = "30m",
     };

@@ -20,7 +20,7 @@ internal sealed record OneRoundDistance(string Study, int Parties, long SampleCo
 internal sealed class OneRoundExperiment(Workshop workshop)
     : Experiment<OneRoundDistance[]>(workshop, "one-round", "parameters after one round, masked against plain, and the bound of DESIGN C4")
 {
-    /// <summary>The defaults of the jobs that are compared: c, C_max and k.</summary>
+    /// <summary>The defaults of clipped averaging: c and C_max.</summary>
     private const double Clip = 0.5;
 
     private const uint MaxSampleCount = 1000;

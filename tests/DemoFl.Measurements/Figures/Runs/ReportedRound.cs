@@ -4,15 +4,7 @@ using System.Text.Json.Nodes;
 namespace DemoFl.Measurements.Figures.Runs;
 
 /// <summary>One committed round as <c>demofl run</c> reports it.</summary>
-internal sealed record ReportedRound(
-    ulong Round,
-    int Parties,
-    int Intersection,
-    double Seconds,
-    double? Loss,
-    double? Accuracy,
-    long PartyBytesUp
-)
+internal sealed record ReportedRound(ulong Round, int Parties, int Intersection, double Seconds, double? Loss, double? Accuracy)
 {
     /// <summary>Parses a round event; null for other events or a truncated line.</summary>
     public static ReportedRound? Of(string line)

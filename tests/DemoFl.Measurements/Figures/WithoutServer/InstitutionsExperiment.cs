@@ -163,6 +163,7 @@ internal sealed class InstitutionsExperiment(Workshop workshop)
             ["lr"] = "0.05",
             ["leaders"] = "3",
             ["layout"] = "rotating",
+            ["averaging"] = "clipped",
             ["seed"] = $"{seed}",
 
             // Parties and leaders must not time out on a busy machine.
