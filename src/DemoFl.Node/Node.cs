@@ -157,7 +157,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
                 var delay = Delay;
                 if (CallFailure.HasNoRun(e))
                 {
-                    Log.NoRun(logger, _server.Address.ToString());
+                    Log.NoRun(logger, $"{_server.Address} ({reason})");
                 }
                 else if (options.Servers is null)
                 {

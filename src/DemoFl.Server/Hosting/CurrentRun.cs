@@ -129,20 +129,22 @@ internal sealed class CurrentRun
     }
 
     /// <summary>The error for calls while there is no run. Release 1 nodes retry; newer nodes also try the other servers.</summary>
-    public RpcException Absence()
+    public RpcException Absence() => Absence("No run is coordinated here now", _coordinator);
+
+    /// <summary>The same error with another cause. Neither side warns of it, because a node that stays asks again after each run.</summary>
+    public static RpcException Absence(string cause, string? coordinator = null)
     {
         var info = new ErrorInfo { Domain = "demofl", Reason = NotCoordinator };
-        string text = "No run is coordinated here now";
-        if (_coordinator is { } name)
+        if (coordinator is not null)
         {
-            info.Metadata["coordinator"] = name;
-            text += $"; {name} coordinates";
+            info.Metadata["coordinator"] = coordinator;
+            cause += $"; {coordinator} coordinates";
         }
 
         return new Google.Rpc.Status
         {
             Code = (int)StatusCode.Unavailable,
-            Message = $"{text}.",
+            Message = $"{cause}.",
             Details = { Any.Pack(info) },
         }.ToRpcException();
     }

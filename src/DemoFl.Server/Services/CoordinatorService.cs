@@ -3,6 +3,7 @@ using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
 using DemoFl.Coordinator;
+using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Peers;
 using DemoFl.Relay.Presence;
 using DemoFl.Coordinator.Sessions;
@@ -155,7 +156,7 @@ internal sealed class CoordinatorService(
         {
             if (sessions.IsOver)
             {
-                throw new RpcException(new Grpc.Core.Status(StatusCode.Unavailable, "The run is over."));
+                throw CurrentRun.Absence("The run is over");
             }
 
             var session = await Answer.ReadingAsync(context, () => handshake.AdmitAsync(requests, responses, origin.Connection.Binding, origin.Prove, context.CancellationToken));

@@ -50,6 +50,24 @@ public sealed class CurrentRunTests : FolderTests
         Assert.Empty(log.Errors);
     }
 
+    [Fact]
+    public async Task Attend_TheOnlyRunIsOver_IsRefusedWithoutAWarning()
+    {
+        await using var server = await TestServer.StartAsync(Folder.Path, Some.Job(Some.Rules(nodes: 1, rounds: 1)));
+        var alice = await server.JoinAsync("alice");
+        var opened = await alice.ExpectAsync(frame => frame.RoundOpened);
+        await alice.UploadAsync(opened.Round, new float[8], 10);
+        await server.FinishAsync(succeeded: true);
+        using var control = new V1.Coordinator.CoordinatorClient(server.Connect()).Attend();
+
+        var refused = await Assert.ThrowsAsync<RpcException>(() => control.ResponseStream.MoveNext(CancellationToken.None));
+        await server.FellServerAsync();
+
+        Assert.DoesNotContain(server.Log.All, line => line.Text.Contains("refused", StringComparison.Ordinal));
+        Assert.Equal("The run is over.", refused.Status.Detail);
+        Assert.True(CallFailure.HasNoRun(refused));
+    }
+
     /// <summary>A connection timer may fire once more during shutdown.</summary>
     [Fact]
     public async Task Disconnect_AListenerThatHasEnded_DoesNothing()
