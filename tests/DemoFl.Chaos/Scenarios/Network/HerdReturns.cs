@@ -19,9 +19,10 @@ internal sealed class HerdReturns : IScenario
 
     public async Task<IReadOnlyList<ChaosResult>> RunAsync(Workshop workshop, CancellationToken cancellation)
     {
+        // The fraction draws at most two groups of three or four, because the oracle is exact only for up to eight parties.
         var plan = new FederationPlan
         {
-            Nodes = Nodes, Job = new Dictionary<string, string> { ["fraction"] = "0.016", ["key-deadline"] = "60s" },
+            Nodes = Nodes, Job = new Dictionary<string, string> { ["fraction"] = "0.012", ["key-deadline"] = "60s" },
             LaunchOf = _ => new Launch { Arguments = ["--log", "Error"] },
         };
         await using var federation = await ProcessFederation.PrepareAsync(workshop, plan);
