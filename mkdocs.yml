@@ -10,7 +10,7 @@ theme:
   features: [navigation.tabs, navigation.top, search.highlight]
 
 plugins: [search]
-hooks: [scripts/site_hooks.py]
+hooks: [scripts/lib/site_hooks.py]
 
 markdown_extensions:
   - pymdownx.highlight

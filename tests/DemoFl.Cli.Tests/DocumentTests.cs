@@ -18,7 +18,7 @@ public sealed partial class DocumentTests
             .. Directory
                 .EnumerateFiles(Repository.Root, "*.md")
                 .Concat(
-                    new[] { "deploy", "docs", "src", "tests" }.SelectMany(f =>
+                    new[] { "deploy", "docs", "src", "tests", "tools" }.SelectMany(f =>
                         Directory.EnumerateFiles(Path.Combine(Repository.Root, f), "*.md", SearchOption.AllDirectories)
                     )
                 )

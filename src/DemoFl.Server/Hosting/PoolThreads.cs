@@ -2,7 +2,7 @@ namespace DemoFl.Relay.Hosting;
 
 /// <summary>
 /// The pool's threads. By default it has one a processor before it hesitates, and a leader's answer would wait for whatever these are stuck in. With a hundred it would wait for a processor
-/// (tests/DemoFl.Measurements/README.md, <c>heartbeat-p99</c>). They are made when they are wanted.
+/// (tools/DemoFl.Measurements/README.md, <c>heartbeat-p99</c>). They are made when they are wanted.
 /// </summary>
 internal static class PoolThreads
 {

@@ -19,7 +19,7 @@ import try_install  # noqa: E402
 
 VERSION = release_checks.version_of(ROOT)
 COPIED = [
-    "scripts/release", "scripts/sdk", "scripts/set-version", "scripts/public-api", "scripts/releasing/*.py", "Directory.Build.props",
+    "scripts/release", "scripts/lib/sdk", "scripts/set-version", "scripts/public-api", "scripts/releasing/*.py", "Directory.Build.props",
     "src/python/pyproject.toml", "deploy/kubernetes/Chart.yaml", "deploy/kubernetes/overlays/*/kustomization.yaml",
     "deploy/container/Containerfile", "docs/operate/deployment.md", "src/DemoFl.Cli/packages.lock.json",
     "tests/DemoFl.Cli.Tests/packages.lock.json"]

@@ -5,7 +5,7 @@ namespace DemoFl.Mutation;
 /// <summary>The mutants that are kept in the repository.</summary>
 internal static class Collection
 {
-    private const string Folder = "tests/DemoFl.Mutation/Mutants";
+    private const string Folder = "tools/DemoFl.Mutation/Mutants";
 
     /// <summary>By name.</summary>
     public static IReadOnlyList<string> Names => [.. Directory.EnumerateFiles(Path.Combine(Repository.Root, Folder), "*.mutant").Select(f => Path.GetFileNameWithoutExtension(f)!).Order(StringComparer.Ordinal)];

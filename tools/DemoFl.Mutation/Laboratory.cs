@@ -9,7 +9,7 @@ internal sealed class Laboratory
 {
     private const string ProtocolFolder = "src/DemoFl.Protocol";
     private const string SharingFolder = "src/DemoFl.Sharing";
-    private const string SimulationFolder = "tests/DemoFl.Simulation";
+    private const string SimulationFolder = "tools/DemoFl.Simulation";
 
     private readonly SourceProject _protocol;
     private readonly SourceProject _sharing;
