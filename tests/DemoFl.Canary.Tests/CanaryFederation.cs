@@ -29,7 +29,7 @@ internal sealed class CanaryFederation : IAsyncDisposable
         string[] settings =
         [
             $"layout={layout}", "data=generated:train=1,test=1", "model=mlp:16", "parties=3", "leaders=3", "rounds=3",
-            "election-window=50ms", "evaluate=false", .. clipping,
+            "election-window=50ms", $"heartbeat={Timeouts.Heartbeat}", "evaluate=false", .. clipping,
         ];
         Server = Start(TestedProgram.Path,
             [

@@ -4,7 +4,7 @@ namespace DemoFl.Chaos.Tests;
 
 public sealed class EventLogTests
 {
-    private readonly EventLog _log = new(TimeSpan.FromSeconds(30));
+    private readonly EventLog _log = new(Timeouts.Hang);
 
     [Fact]
     public async Task WaitAsync_EventBeforeTheIndex_IsNotWhatIsWaitedFor()

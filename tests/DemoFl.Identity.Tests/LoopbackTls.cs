@@ -7,7 +7,7 @@ namespace DemoFl.Identity.Tests;
 /// <summary>A TLS handshake between two ends of a loopback connection.</summary>
 internal static class LoopbackTls
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Deadline = Timeouts.Hang;
 
     /// <summary>Ends when both ends have taken each other, or as the first refusal does.</summary>
     public static async Task ShakeHandsAsync(SslServerAuthenticationOptions server, SslClientAuthenticationOptions client)

@@ -94,7 +94,7 @@ public sealed class RosterFileTests : IDisposable
 
     private static async Task UntilAsync(Func<bool> isSo)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         while (!isSo())
         {
             await Task.Delay(50, late.Token);

@@ -62,7 +62,7 @@ public sealed class PeerDepartureTests : IAsyncLifetime, IDisposable
         var leaving = _last.FinishAsync(TimeSpan.Zero, notify: Assert.Fail, CancellationToken.None);
 
         Assert.False(leaving.IsCompleted);
-        await leaving.WaitAsync(TimeSpan.FromSeconds(60));
+        await leaving.WaitAsync(Timeouts.Hang);
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class PeerDepartureTests : IAsyncLifetime, IDisposable
         Assert.Contains("300 s for p1", await notices.WhenAsync<string>(), StringComparison.Ordinal);
         Assert.False(staying.IsCompleted);
         _last.Finish();
-        await staying.WaitAsync(TimeSpan.FromSeconds(60));
+        await staying.WaitAsync(Timeouts.Hang);
     }
 
     public async Task InitializeAsync()

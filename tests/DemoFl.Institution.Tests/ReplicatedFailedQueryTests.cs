@@ -13,7 +13,7 @@ public sealed class ReplicatedFailedQueryTests
     private const int Rounds = 2;
     private const string Start = "0";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     private readonly RunningTotal _query = new(Rounds) { Succeeds = false };
 

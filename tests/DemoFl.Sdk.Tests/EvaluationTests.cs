@@ -95,6 +95,7 @@ public sealed class EvaluationTests : FolderTests
             ["models"] = new[] { Folder["good.safetensors"], $"reversed={Folder["other.safetensors"]}" },
             ["curves"] = curves,
             ["election-window"] = TimeSpan.Zero,
+            ["heartbeat"] = Timeouts.Heartbeat,
         };
     }
 

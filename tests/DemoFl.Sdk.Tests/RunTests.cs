@@ -141,6 +141,7 @@ public sealed class RunTests : FolderTests
             ["task"] = "regression",
             ["schema"] = schema,
             ["formula"] = "age ~ y",
+            ["heartbeat"] = Timeouts.Heartbeat,
         };
 
         var result = await Federation.RunAsync(sites, job, null, null, InTime);
@@ -173,11 +174,11 @@ public sealed class RunTests : FolderTests
             );
         }
 
-        SpinWait.SpinUntil(() => !Held().Except(before).Any(), TimeSpan.FromSeconds(10));
+        SpinWait.SpinUntil(() => !Held().Except(before).Any(), Timeouts.Hang);
         Assert.Equal("", string.Join('\n', Held().Except(before)));
 
         // The pool may have been starting a thread during the first count. Each kind of run occurs at least twice.
-        Assert.True(SpinWait.SpinUntil(() => UnnamedThreads() <= unnamed + 1, TimeSpan.FromSeconds(10)), "Unnamed threads remain.");
+        Assert.True(SpinWait.SpinUntil(() => UnnamedThreads() <= unnamed + 1, Timeouts.Hang), "Unnamed threads remain.");
     }
 
     /// <summary>A thread without a name inherits that of the pool thread that started it.</summary>

@@ -22,6 +22,7 @@ internal static class Sample
             LearningRate = 0.5,
             Parties = 3,
             ["election-window"] = TimeSpan.Zero,
+            ["heartbeat"] = Timeouts.Heartbeat,
         };
 
     public static Party[] Parties() =>

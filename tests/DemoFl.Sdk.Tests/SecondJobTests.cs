@@ -52,6 +52,7 @@ public sealed class SecondJobTests : FolderTests
             ["readers"] = readers,
             ["solver"] = "lbfgs",
             ["election-window"] = TimeSpan.Zero,
+            ["heartbeat"] = Timeouts.Heartbeat,
         };
 
         await RunAsync(service, fit, Four);

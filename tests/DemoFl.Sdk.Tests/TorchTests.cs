@@ -135,6 +135,7 @@ public sealed partial class TorchTests : FolderTests
             LearningRate = 0.01,
             ["momentum"] = 0.5,
             ["weight-decay"] = 0.1,
+            ["heartbeat"] = Timeouts.Heartbeat,
             ["proximal"] = 0.5,
         };
 

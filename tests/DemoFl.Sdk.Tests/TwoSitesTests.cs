@@ -17,6 +17,7 @@ public sealed class TwoSitesTests : FolderTests
             ["sites"] = "ada,bob",
             ["by-site"] = true,
             ["election-window"] = TimeSpan.Zero,
+            ["heartbeat"] = Timeouts.Heartbeat,
         };
         await FailureAsync(service.Client.SubmitAsync(job), "in the job and in each owner's policy");
         job["two-sites"] = true;

@@ -12,7 +12,7 @@ public sealed class BrokenWriteTests
     /// <summary>The initial HTTP/2 flow-control window (RFC 9113, 6.9.2).</summary>
     private const int Window = 65_535;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     private static readonly byte[] Settings = [0, 0, 0, 4, 0, 0, 0, 0, 0];
 

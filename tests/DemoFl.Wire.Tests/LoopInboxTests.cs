@@ -64,7 +64,7 @@ public sealed class LoopInboxTests
     public async Task Next_DeadlinePassesWhileItsTimerIsSet_StillTicks()
     {
         var inbox = new LoopInbox<string>(Tick, 100, new JumpingClock());
-        Assert.Equal(Tick, await inbox.NextAsync(Deadline, default).AsTask().WaitAsync(TimeSpan.FromSeconds(30)));
+        Assert.Equal(Tick, await inbox.NextAsync(Deadline, default).AsTask().WaitAsync(Timeouts.Hang));
     }
 
     /// <summary>A flood of urgent items does not block writers, grow memory, or starve ticks and normal items.</summary>

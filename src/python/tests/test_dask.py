@@ -41,7 +41,7 @@ def test_control_variates_return_from_the_workers_and_survive_a_resume(executor,
         parties = {"parties": 10, "trainer": make} if is_made else {"parties": [make(party) for party in range(10)]}
         result = demofl.run(
             **parties, executor=executor, strategy=scaffold.Scaffold(), evaluate=scaffold.evaluate, rounds=rounds, resume=rounds == 4,
-            folder=tmp_path / "run", fraction=0.5, lr=scaffold.RATE, batch=60, seed=1, progress=False)
+            folder=tmp_path / "run", fraction=0.5, lr=scaffold.RATE, batch=60, seed=1, progress=False, heartbeat="9s")
 
     rows = [[*map(int, line.split())] for line in calls.read_text().splitlines()]
     for name, expected in plain_scaffold([{party for index, party, _ in rows if index == wanted} for wanted in range(1, 5)]).items():

@@ -8,7 +8,7 @@ namespace DemoFl.Chaos.Tests.Network;
 public sealed class TcpFaultProxyTests
 {
     /// <summary>For what comes: long enough for a machine with other work.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     /// <summary>For what must not come.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(300);
@@ -72,15 +72,15 @@ public sealed class TcpFaultProxyTests
         pair.Proxy.Down.Delay = TimeSpan.FromMilliseconds(250);
         long began = Stopwatch.GetTimestamp();
 
-        for (byte i = 0; i < 20; i++)
+        // A delay holds back, it does not thin out: so many of them in a row would outlast the patience.
+        byte[] sent = [.. Enumerable.Range(0, 2_000).Select(i => (byte)i)];
+        foreach (byte one in sent)
         {
-            await pair.Server.SendAsync(new[] { i });
+            await pair.Server.SendAsync(new[] { one });
         }
 
-        Assert.Equal(Enumerable.Range(0, 20).Select(i => (byte)i), await ReadAsync(pair.Client, 20).WaitAsync(Patience));
-
-        // A delay holds back, it does not thin out: twenty of them in a row would be five seconds.
-        Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, 0.25, 4);
+        Assert.Equal(sent, await ReadAsync(pair.Client, sent.Length).WaitAsync(Patience));
+        Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, 0.25, Patience.TotalSeconds);
     }
 
     [Fact]

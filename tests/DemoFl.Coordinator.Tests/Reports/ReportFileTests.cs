@@ -142,7 +142,7 @@ public sealed class ReportFileTests : FolderTests
     {
         var file = New();
         Commit(file, 1);
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         while (!File.Exists(Path))
         {
             await Task.Delay(10, late.Token);
@@ -171,7 +171,7 @@ public sealed class ReportFileTests : FolderTests
         var clock = new LateClock();
         var file = new ReportFile(Folder.Path, Job, clock);
         Commit(file, 1);
-        Assert.True(SpinWait.SpinUntil(() => File.Exists(Path), TimeSpan.FromSeconds(30)));
+        Assert.True(SpinWait.SpinUntil(() => File.Exists(Path), Timeouts.Hang));
         Commit(file, 2);
         file.End(succeeded: true, "done", folder);
         File.Delete(Path);
@@ -186,7 +186,7 @@ public sealed class ReportFileTests : FolderTests
         using var folder = RunFolder.Create(Folder.Path, Some.Job(), Entries.Start, 0.5);
         var file = new ReportFile(Folder.Path, Job, new FakeTimeProvider());
         Commit(file, 1);
-        Assert.True(SpinWait.SpinUntil(() => File.Exists(Path), TimeSpan.FromSeconds(30)));
+        Assert.True(SpinWait.SpinUntil(() => File.Exists(Path), Timeouts.Hang));
         Commit(file, 2);
         await Assert.ThrowsAsync<InvalidOperationException>(() =>
             file.UntilEndAsync(Task.FromException<(bool, string)>(new InvalidOperationException()), folder)

@@ -41,5 +41,5 @@ public sealed class PartySelectionTests
         Assert.Null(await NextAsync());
     }
 
-    private Task<Round?> NextAsync() => _selection.NextAsync(new Round(3), _clock, default).WaitAsync(TimeSpan.FromSeconds(30));
+    private Task<Round?> NextAsync() => _selection.NextAsync(new Round(3), _clock, default).WaitAsync(Timeouts.Hang);
 }

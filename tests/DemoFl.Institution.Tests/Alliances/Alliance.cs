@@ -66,7 +66,7 @@ internal sealed class Alliance : IAsyncDisposable
     {
         foreach (int member in members.Length == 0 ? [.. Enumerable.Range(0, Members.Count)] : members)
         {
-            var (succeeded, reason) = await Members[member].Institution.Completion.WaitAsync(TimeSpan.FromSeconds(60));
+            var (succeeded, reason) = await Members[member].Institution.Completion.WaitAsync(Timeouts.Hang);
             Assert.True(succeeded, reason);
         }
     }

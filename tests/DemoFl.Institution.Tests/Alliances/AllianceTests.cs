@@ -134,7 +134,8 @@ public sealed class AllianceTests
         var leaders = (await alliance.Members[0].Events.WhenAsync<InstitutionEvent.LeadersAgreed>()).Leaders;
         alliance.Streets.Stall(Enumerable.Range(0, 5).First(m => m != coordinator && !leaders.Contains($"m{m}")));
 
-        await alliance.Members[coordinator].Events.WhenAsync<InstitutionEvent.RoundAgreed>(e => e.Result.Parties == 4).WaitAsync(TimeSpan.FromSeconds(15));
+        var without = alliance.Members[coordinator].Events.WhenAsync<InstitutionEvent.RoundAgreed>(e => e.Result.Parties == 4);
+        await without.WaitAsync(TimeSpan.FromSeconds(15), PatientClock.Shared);
     }
 
     [Fact]

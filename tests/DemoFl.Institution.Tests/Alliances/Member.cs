@@ -27,7 +27,7 @@ internal sealed class Member(Func<InstitutionSettings> settings, Job job, LogBoo
 
     public async Task<int> StartAsync()
     {
-        _institution = await Institution.StartAsync(settings(), job, this, log.Configure);
+        _institution = await Institution.StartAsync(settings(), job, this, log.Configure, PatientClock.Shared);
         return _institution.Address.Port;
     }
 

@@ -14,7 +14,7 @@ namespace DemoFl.Institution.Tests.Journals;
 public sealed class AgreedJournalTests : IAsyncDisposable
 {
     private const int Members = 3;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     private readonly TemporaryFolder _folder = new();
     private readonly LogBook _log = new(LogLevel.Warning);

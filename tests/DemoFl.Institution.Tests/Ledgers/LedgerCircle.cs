@@ -70,7 +70,7 @@ internal sealed class LedgerCircle : IAsyncDisposable
         {
             var wanted = settings.Terms with { RateSchedule = LearningRateSchedule.EpsilonSquared };
             settings = settings with { Terms = wanted, EarlierTerms = settings.Terms };
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+            using var patience = new CancellationTokenSource(Timeouts.Hang);
             var chosen = await StepAgreement.ChooseAsync(
                 settings,
                 (at, _) => Streets.Lead(member, at.Port),

@@ -6,7 +6,7 @@ namespace DemoFl.Institution.Tests.Ledgers;
 /// <summary>Ledger institutions on real connections keep one chain despite crashes and partitions.</summary>
 public sealed class LedgerMemberTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     [Fact]
     public async Task Member_ThatDiesAndComesBack_HasTheSameLedgerAndSentNothingTwice()

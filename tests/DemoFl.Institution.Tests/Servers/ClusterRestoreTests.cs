@@ -49,7 +49,7 @@ public sealed class ClusterRestoreTests
         Restore(restored.Folder);
         await cluster.StartAsync(index);
 
-        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => restored.Server.Completion.WaitAsync(TimeSpan.FromSeconds(60)));
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => restored.Server.Completion.WaitAsync(Timeouts.Hang));
 
         Assert.Contains("is a job that the cluster never had", refusal.Message, StringComparison.Ordinal);
         foreach (var server in cluster.Servers)

@@ -28,6 +28,6 @@ public sealed class ClusterRosterTests
     {
         var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         store.Changed += _ => arrived.SetResult();
-        return arrived.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        return arrived.Task.WaitAsync(Timeouts.Hang);
     }
 }

@@ -87,7 +87,7 @@ public sealed class ClusterTokenTests
 
     private static async Task UntilAsync(StatusCode expected, Func<Task<StatusCode>> call)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         while (await call() != expected)
         {
             await Task.Delay(100, late.Token);

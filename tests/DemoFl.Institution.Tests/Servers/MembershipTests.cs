@@ -109,7 +109,7 @@ public sealed class MembershipTests
 
     private static async Task SubmitToAnyAsync(ServerCluster cluster, params int[] servers)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         for (int i = 0; ; i++)
         {
             try
@@ -138,7 +138,7 @@ public sealed class MembershipTests
 
     private static async Task WarnsAsync(ServerCluster cluster, int server, string pattern)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         while (!System.Text.RegularExpressions.Regex.IsMatch(await WarningsAsync(cluster, server), pattern))
         {
             await Task.Delay(50, late.Token);
@@ -147,7 +147,7 @@ public sealed class MembershipTests
 
     private static async Task AdvisesAsync(ServerCluster cluster, int server, string advice)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         using var pages = new HttpClient();
         var frame = new Uri(cluster.Servers[server].Server.Pages!, "console.json");
         while (!$"{JsonNode.Parse(await pages.GetStringAsync(frame, late.Token))!["advice"]}".Contains(advice, StringComparison.Ordinal))

@@ -39,8 +39,8 @@ internal sealed class ServerCluster : IAsyncDisposable
                     self => Settings(self, i),
                     (settings, observer) =>
                         desk is null
-                            ? ClusterServer.StartAsync(settings, job, observer, _log.Configure)
-                            : ClusterServer.ServeAsync(settings, desk, observer, _log.Configure)
+                            ? ClusterServer.StartAsync(settings, job, observer, _log.Configure, PatientClock.Shared)
+                            : ClusterServer.ServeAsync(settings, desk, observer, _log.Configure, PatientClock.Shared)
                 )),
         ];
     }
@@ -157,7 +157,7 @@ internal sealed class ServerCluster : IAsyncDisposable
             var options = new NodeOptions
             {
                 Server = ways[0].Address,
-                Servers = new ServerGroup(ways, _log.CreateLogger<ServerGroup>()),
+                Servers = new ServerGroup(ways, _log.CreateLogger<ServerGroup>(), PatientClock.Shared),
                 Name = $"n-{_nodes.Count}",
                 Key = IdentityKey.Create(),
                 Trust = new FirstUseTrust(),
@@ -165,6 +165,7 @@ internal sealed class ServerCluster : IAsyncDisposable
                 Incarnation = Member.NewIncarnation(),
                 Policy = new NodePolicy(),
                 Subjects = Subjects,
+                Patience = 2 * Timeouts.Hang,
             };
             _nodes.Add(new Member(options, _log, clock: null));
         }
@@ -173,7 +174,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>Waits until a server's page shows its run in this phase.</summary>
     public async Task ShowsAsync(int server, string phase)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         using var pages = new HttpClient();
         while (
             JsonNode
@@ -188,7 +189,7 @@ internal sealed class ServerCluster : IAsyncDisposable
         foreach (int server in servers)
         {
             var completion = Servers[server].Server.Completion;
-            var (succeeded, reason) = await completion.WaitAsync(TimeSpan.FromSeconds(60));
+            var (succeeded, reason) = await completion.WaitAsync(Timeouts.Hang);
             Assert.True(succeeded, reason);
         }
     }

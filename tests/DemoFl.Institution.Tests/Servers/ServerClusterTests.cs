@@ -46,7 +46,7 @@ public sealed class ServerClusterTests
         await cluster.StartAllAsync();
         cluster.Join(3);
 
-        var outcomes = await Task.WhenAll(cluster.Nodes.Select(node => node.Completion)).WaitAsync(TimeSpan.FromSeconds(20));
+        var outcomes = await Task.WhenAll(cluster.Nodes.Select(node => node.Completion)).WaitAsync(Timeouts.Hang);
         Assert.All(outcomes, outcome => Assert.True(outcome.Succeeded));
     }
 
@@ -199,7 +199,7 @@ public sealed class ServerClusterTests
                 })
         );
 
-        var refused = await Assert.ThrowsAsync<NodeRefusedException>(() => cluster.Nodes[3].Completion.WaitAsync(TimeSpan.FromSeconds(60)));
+        var refused = await Assert.ThrowsAsync<NodeRefusedException>(() => cluster.Nodes[3].Completion.WaitAsync(Timeouts.Hang));
         Assert.Contains("an operator has removed it", refused.Message, StringComparison.Ordinal);
         await cluster.ShowsAsync(next, "Held");
         Assert.Empty(cluster.Servers[next].Coordinated.All.OfType<CoordinatorEvent.RoundStarted>());
@@ -286,7 +286,7 @@ public sealed class ServerClusterTests
             };
         }
 
-        int dead = await struck.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        int dead = await struck.Task.WaitAsync(Timeouts.Hang);
         await Assert.ThrowsAsync<IOException>(() => cluster.Servers[dead].Server.Completion);
         return dead;
     }

@@ -255,7 +255,7 @@ public sealed class ServiceClusterTests
                     return StubTrainer.Result(100);
                 }
             ));
-        await third.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        await third.Task.WaitAsync(Timeouts.Hang);
         await cluster.AskAsync(cluster.Servers[first].Address!, (c, o) => c.StopAsync(new JobNumber { Number = 1 }, o));
         await UntilAsync(() => cluster.Servers.All(server => StateOf(server.Folder, 1) == JobState.Stopped));
         await Task.WhenAll(cluster.Nodes.Select(node => node.StopAsync()));
@@ -302,7 +302,7 @@ public sealed class ServiceClusterTests
     /// <summary>Waits for a coordinator and returns its index.</summary>
     internal static async Task<int> CoordinatorAsync(ServerCluster cluster)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         while (true)
         {
             foreach (int server in Enumerable.Range(0, cluster.Servers.Count).Where(s => cluster.Servers[s].IsUp))
@@ -342,7 +342,7 @@ public sealed class ServiceClusterTests
     /// <summary>Waits until a server's page has these jobs.</summary>
     private static async Task ListsAsync(Uri pages, string jobs)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         using var browser = new HttpClient();
         string? listed = null;
         while (listed != jobs)
@@ -359,7 +359,7 @@ public sealed class ServiceClusterTests
 
     internal static async Task UntilAsync(Func<bool> isSo)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         while (!isSo())
         {
             await Task.Delay(20, late.Token);

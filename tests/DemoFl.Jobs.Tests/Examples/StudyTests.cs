@@ -17,7 +17,7 @@ public sealed class StudyTests : FolderTests
     [Fact]
     public async Task Run_JobFileOfTheDocument_TrainsWithTheHospitalsOfTheDocument()
     {
-        string job = Folder.Write("study.yaml", Job);
+        string job = Folder.Write("study.yaml", $"{Job}heartbeat: {Timeouts.Heartbeat}\n");
         using var written = new StringWriter();
         Task<string[]>? hospitals = null;
         string model = await new Study(written).RunAsync(job, Folder.Path, server =>
@@ -43,7 +43,7 @@ public sealed class StudyTests : FolderTests
     [Fact]
     public async Task Run_StrategyOfTheDocument_GoesHalfAsFar()
     {
-        string job = Folder.Write("study.yaml", Job);
+        string job = Folder.Write("study.yaml", $"{Job}heartbeat: {Timeouts.Heartbeat}\n");
         var values = JobFile.Read(job, ["rounds=1"]);
         float[] first = await TrainedAsync("usual", JobFactory.Make(values)),
             half = await TrainedAsync("half", JobFactory.Make(values) with { Strategy = new Halfway() });

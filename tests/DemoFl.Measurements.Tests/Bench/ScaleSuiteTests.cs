@@ -30,7 +30,7 @@ public sealed class ScaleSuiteTests : FolderTests
             ["heartbeat-p99", "heartbeat-p99-bare", "heartbeat-p99-nice"],
             rows.Select(row => row.GetProperty("name").GetString())
         );
-        Assert.All(rows, row => Assert.InRange(row.GetProperty("ours").GetDouble(), double.Epsilon, 10_000));
+        Assert.All(rows, row => Assert.InRange(row.GetProperty("ours").GetDouble(), double.Epsilon, Timeouts.Hang.TotalMilliseconds));
     }
 
     [LinuxFact]

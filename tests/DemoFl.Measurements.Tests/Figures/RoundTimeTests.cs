@@ -25,7 +25,7 @@ public class RoundTimeTests
 
         Assert.Equal(Parties * 2, phases.Count);
         Assert.All(phases, p => Assert.Equal(PhasesOfARound, p.Length));
-        Assert.All(phases, p => Assert.All(p, seconds => Assert.InRange(seconds, 0, 60)));
+        Assert.All(phases, p => Assert.All(p, seconds => Assert.InRange(seconds, 0, Timeouts.Hang.TotalSeconds)));
         Assert.All(phases, p => Assert.True(p[TrainPhase] > 0 && p[UploadPhase] > 0));
     }
 

@@ -6,7 +6,7 @@ namespace DemoFl.Mesh.Tests.Consensus;
 
 public sealed class ConsensusLoopTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     /// <summary>An institution that leaves while it coordinates waits for its coordinator, and that one for this: it would never have left.</summary>
     [Fact]

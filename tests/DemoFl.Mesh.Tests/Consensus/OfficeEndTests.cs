@@ -12,7 +12,7 @@ namespace DemoFl.Mesh.Tests.Consensus;
 public sealed class OfficeEndTests : IDisposable, IAgreementListener
 {
     private static readonly TimeSpan ElectionTimeout = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     private readonly StoredConsensus _stored = new();
     private readonly TaskCompletionSource _inOffice = new(TaskCreationOptions.RunContinuationsAsynchronously);

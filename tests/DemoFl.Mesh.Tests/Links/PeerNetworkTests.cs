@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using DemoFl.Mesh.Links;
 using DemoFl.Mesh.Models;
 using DemoFl.Node.Connections;
@@ -61,9 +60,11 @@ public sealed class PeerNetworkTests
             await Task.Yield();
         }
 
-        var began = Stopwatch.StartNew();
-        await Assert.ThrowsAnyAsync<Exception>(() => PeerFetch.FetchAsync(others, one.Peer.Id, Hash256.Of([]), 1, CancellationToken.None));
-        Assert.True(began.Elapsed < TimedStreams.Patience / 2, $"{began.Elapsed}");
+        var fetching = PeerFetch.FetchAsync(others, one.Peer.Id, Hash256.Of([]), 1, CancellationToken.None);
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => fetching);
+
+        bool hasTimedOut = failure is Grpc.Core.RpcException { StatusCode: Grpc.Core.StatusCode.DeadlineExceeded };
+        Assert.False(hasTimedOut, $"The fetch waited for its own timeout of {TimedStreams.Patience}.");
     }
 
     private static Func<Peer, Func<Standing>, Action<PeerLink>, PeerLink> LinkTo(TimeSpan beat) =>

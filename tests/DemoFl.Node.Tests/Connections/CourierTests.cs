@@ -10,7 +10,7 @@ namespace DemoFl.Node.Tests.Connections;
 /// <summary>The short envelopes that a node sends, and their order.</summary>
 public sealed class CourierTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     [Fact]
     public async Task SendAsync_MoreThanTheQueueHolds_ArriveInOrderAndNeverWaitForAnEndedLink()

@@ -8,7 +8,7 @@ namespace DemoFl.Node.Tests.Connections;
 /// <summary>The heartbeat call: it outlives its connection, and ends with its session.</summary>
 public sealed class HeartbeatCallTests : IDisposable
 {
-    private readonly CancellationTokenSource _stop = new(TimeSpan.FromSeconds(30));
+    private readonly CancellationTokenSource _stop = new(Timeouts.Hang);
     private readonly Channel<ServerMessage.Beat> _taken = Channel.CreateUnbounded<ServerMessage.Beat>();
     private readonly List<Line> _lines = [];
 

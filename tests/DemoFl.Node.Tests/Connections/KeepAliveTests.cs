@@ -122,7 +122,7 @@ public sealed class KeepAliveTests : IDisposable
                 RunFinished = new RunFinished { Succeeded = true, Reason = "done" },
             }
         );
-        Assert.Equal((true, "done"), await node.Completion.WaitAsync(TimeSpan.FromSeconds(30)));
+        Assert.Equal((true, "done"), await node.Completion.WaitAsync(Timeouts.Hang));
     }
 
     private void Pass(TimeSpan time)

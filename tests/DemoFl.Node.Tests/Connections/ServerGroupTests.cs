@@ -217,7 +217,8 @@ public sealed class ServerGroupTests : IDisposable
         await using var bystander = await ScriptedServer.StartAsync(takesKeepAlives: true);
         bystander.Asked = _ => throw Refusal("server-9");
         var nobody = new Uri($"http://127.0.0.1:{TakenPort.Free()}");
-        await using var alice = Join(bystander.Address, nobody);
+        var options = Options(IdentityKey.Create(), bystander.Address, nobody) with { Patience = TimeSpan.FromSeconds(5) };
+        await using var alice = new Member(options, _log, clock: null);
 
         var failure = await Assert.ThrowsAsync<RpcException>(() => alice.Completion.WaitAsync(RunningServer.Patience));
         Assert.Equal(
@@ -275,13 +276,13 @@ public sealed class ServerGroupTests : IDisposable
     private Member Join(params ScriptedServer[] servers) => Join([.. servers.Select(s => s.Address)]);
 
     private Member Join(params Uri[] servers) =>
-        new(Options(IdentityKey.Create(), servers) with { Patience = TimeSpan.FromSeconds(5) }, _log, clock: null);
+        new(Options(IdentityKey.Create(), servers) with { Patience = 2 * Timeouts.Hang }, _log, clock: null);
 
     private NodeOptions Options(IdentityKey key, params Uri[] servers) =>
         new()
         {
             Server = servers[0],
-            Servers = new ServerGroup(servers.Select(Connect).ToArray(), _log.CreateLogger<ServerGroup>()),
+            Servers = new ServerGroup(servers.Select(Connect).ToArray(), _log.CreateLogger<ServerGroup>(), PatientClock.Shared),
             Name = "alice",
             Key = key,
             Trust = new FirstUseTrust(),

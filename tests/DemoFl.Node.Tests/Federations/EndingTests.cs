@@ -17,7 +17,7 @@ public sealed class EndingTests
 
         foreach (var member in members)
         {
-            Assert.Equal((true, "1 round committed"), await member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+            Assert.Equal((true, "1 round committed"), await member.Completion.WaitAsync(Timeouts.Hang));
         }
     }
 
@@ -42,7 +42,7 @@ public sealed class EndingTests
         await federation.CompleteAsync();
         foreach (var member in members)
         {
-            Assert.Equal((true, "2 rounds committed"), await member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+            Assert.Equal((true, "2 rounds committed"), await member.Completion.WaitAsync(Timeouts.Hang));
         }
     }
 
@@ -61,7 +61,7 @@ public sealed class EndingTests
         var late = federation.Join("again-3", StubTrainer.Steady());
 
         await federation.CompleteAsync();
-        Assert.Equal((true, "1 round committed"), await late.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        Assert.Equal((true, "1 round committed"), await late.Completion.WaitAsync(Timeouts.Hang));
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class EndingTests
         await federation.FellServerAsync();
         foreach (var member in members)
         {
-            Assert.Equal((true, "1 round committed"), await member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+            Assert.Equal((true, "1 round committed"), await member.Completion.WaitAsync(Timeouts.Hang));
         }
     }
 }

@@ -23,7 +23,7 @@ public sealed class OutdatedRunTests
         int before = federation.Events.All.Count;
         await federation.ReviveServerAsync();
         var old = federation.Server.Run;
-        var outdated = await Assert.ThrowsAsync<OutdatedRunException>(() => federation.Server.Completion.WaitAsync(TimeSpan.FromSeconds(40)));
+        var outdated = await Assert.ThrowsAsync<OutdatedRunException>(() => federation.Server.Completion.WaitAsync(Timeouts.Hang));
         Assert.Equal((old, new Round(4)), (outdated.Head.Run, outdated.Head.Round));
         Assert.Empty(federation.Events.All.Skip(before).OfType<CoordinatorEvent.RoundStarted>());
 

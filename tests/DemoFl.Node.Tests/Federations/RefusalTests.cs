@@ -39,7 +39,9 @@ public sealed class RefusalTests
 
         var member = federation.Join("lost", StubTrainer.Moving((_, _) => 0, 1), o => o with { Server = address, Patience = TimeSpan.FromMilliseconds(300) });
 
-        var failure = await Assert.ThrowsAsync<RpcException>(() => member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        // A node that kept its default patience would end later, with the same exception.
+        var ending = member.Completion.WaitAsync(NodeOptions.DefaultPatience / 2, PatientClock.Shared);
+        var failure = await Assert.ThrowsAsync<RpcException>(() => ending);
         Assert.Equal(StatusCode.Unavailable, failure.StatusCode);
         await federation.Log.WhenAsync<LogLine>(l => l.Id == 102);
     }
@@ -60,6 +62,6 @@ public sealed class RefusalTests
     {
         await using var federation = await Federation.StartAsync(rules);
         var member = federation.Join("picky", StubTrainer.Moving((_, _) => 0, 1), with);
-        return (await Assert.ThrowsAsync<NodeRefusedException>(() => member.Completion.WaitAsync(TimeSpan.FromSeconds(20)))).Message;
+        return (await Assert.ThrowsAsync<NodeRefusedException>(() => member.Completion.WaitAsync(Timeouts.Hang))).Message;
     }
 }

@@ -76,7 +76,7 @@ public sealed class TlsTests : IDisposable
 
         var member = federation.Join("n", StubTrainer.Steady(), o => o with { TlsAuthority = _authority, Server = middle.Address });
 
-        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => member.Completion.WaitAsync(Timeouts.Hang));
         Assert.Contains("another server's certificate in between; if a proxy ends TLS there, have it pass TLS through", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(federation.Events.All, e => e is Protocol.CoordinatorEvent.WaitingForNodes { Present: > 0 });
     }
@@ -92,7 +92,7 @@ public sealed class TlsTests : IDisposable
         // No patience makes a certificate trusted: the node does not use the hour it is given.
         var member = federation.Join("n", StubTrainer.Steady(), o => with(o) with { Patience = TimeSpan.FromHours(1) });
 
-        var failure = await Assert.ThrowsAsync<NodeRefusedException>(() => member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        var failure = await Assert.ThrowsAsync<NodeRefusedException>(() => member.Completion.WaitAsync(Timeouts.Hang));
         Assert.Contains("No trusted TLS connection", failure.Message, StringComparison.Ordinal);
         Assert.Contains(words, failure.Message, StringComparison.Ordinal);
     }

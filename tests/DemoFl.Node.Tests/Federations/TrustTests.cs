@@ -20,7 +20,7 @@ public sealed class TrustTests : IDisposable
         await using var federation = await Federation.StartAsync(Rules.Of(3, 1), with: s => s with { Trust = new RosterTrust(roster) });
         var stranger = federation.Join("n-3", StubTrainer.Steady(), o => o with { Key = _keys[3] });
 
-        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => stranger.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => stranger.Completion.WaitAsync(Timeouts.Hang));
 
         Assert.Contains("is not in the roster. Add its line to the roster if it belongs", refusal.Message, StringComparison.Ordinal);
         for (int i = 0; i < 3; i++)
@@ -67,7 +67,7 @@ public sealed class TrustTests : IDisposable
 
         var member = Join(federation, 0, roster);
 
-        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => member.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => member.Completion.WaitAsync(Timeouts.Hang));
         Assert.Equal("The server 'server' signs with a key that the roster does not list. Wrong server, or an old roster.", refusal.Message);
     }
 
@@ -93,7 +93,7 @@ public sealed class TrustTests : IDisposable
         await using var federation = await Federation.StartAsync(Rules.Of(3, 1), with: s => s with { Trust = trust });
         var bare = federation.Join("n-3", StubTrainer.Steady(), o => o with { Key = _keys[3], Trust = trust });
 
-        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => bare.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => bare.Completion.WaitAsync(Timeouts.Hang));
         Assert.Contains("shows no certificate", refusal.Message, StringComparison.Ordinal);
         for (int i = 0; i < 3; i++)
         {
@@ -145,7 +145,7 @@ public sealed class TrustTests : IDisposable
         await federation.Log.WhenAsync<LogLine>(l => l.Id == 101);
         var second = federation.Join("n-1", StubTrainer.Steady(), o => o with { Token = token });
 
-        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => second.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => second.Completion.WaitAsync(Timeouts.Hang));
         Assert.Contains("by Token", refusal.Message, StringComparison.Ordinal);
         Assert.False(first.Completion.IsCompleted);
         Assert.DoesNotContain(federation.Log.All, l => l.Text.Contains(token, StringComparison.Ordinal));
@@ -177,7 +177,7 @@ public sealed class TrustTests : IDisposable
         await using var federation = await Federation.StartAsync(Rules.Of(3, 1));
         var node = federation.Join("n-0", StubTrainer.Steady(), o => o with { Owner = new OwnerRules(new() { Leaders = ["n-1"] }) });
 
-        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => node.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => node.Completion.WaitAsync(Timeouts.Hang));
 
         Assert.Contains("'n-1' is a name, and this node has no roster; give a RosterTrust", refusal.Message, StringComparison.Ordinal);
     }

@@ -37,7 +37,7 @@ public sealed class PolicyFederationTests : IDisposable
         using (var record = OwnerRecord.Open(folder, Alice))
         {
             var alice = federation.Join(Alice, StubTrainer.Steady(), o => o with { Owner = new OwnerRules(policy), Record = record });
-            var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => alice.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+            var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => alice.Completion.WaitAsync(Timeouts.Hang));
             Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
         }
 
@@ -69,7 +69,7 @@ public sealed class PolicyFederationTests : IDisposable
             var declined = await alice.Events.WhenAsync<NodeEvent.Declined>();
             Assert.StartsWith($"the policy refuses {setting}: ", declined.Reason, StringComparison.Ordinal);
             Assert.Empty(trainer.Received);
-            await alice.Completion.WaitAsync(TimeSpan.FromSeconds(10));
+            await alice.Completion.WaitAsync(Timeouts.Hang);
         }
 
         Assert.Equal($"its owner's policy ({setting})", federation.Events.All.OfType<CoordinatorEvent.Refused>().First().Reason);

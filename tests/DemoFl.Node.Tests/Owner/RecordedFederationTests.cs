@@ -26,7 +26,7 @@ public sealed class RecordedFederationTests : IDisposable
             var alice = federation.Join(Alice, StubTrainer.Steady(), o => o with { Server = wire.Address, Record = record });
             federation.JoinAll(3);
             await federation.CompleteAsync();
-            await alice.Completion.WaitAsync(TimeSpan.FromSeconds(10));
+            await alice.Completion.WaitAsync(Timeouts.Hang);
         }
 
         var (lines, messages) = (_place.LinesOf(Alice), wire.Messages());
@@ -63,7 +63,7 @@ public sealed class RecordedFederationTests : IDisposable
             };
             _held.SetResult();
             await federation.CompleteAsync();
-            await alice.Completion.WaitAsync(TimeSpan.FromSeconds(10));
+            await alice.Completion.WaitAsync(Timeouts.Hang);
         }
 
         var (lines, messages) = (_place.LinesOf(Alice), wire.Messages());
@@ -85,7 +85,7 @@ public sealed class RecordedFederationTests : IDisposable
             var alice = federation.Join(Alice, StubTrainer.Steady(), o => o with { Server = wire.Address, Record = record });
             federation.JoinAll(2);
             await federation.CompleteAsync();
-            await alice.Completion.WaitAsync(TimeSpan.FromSeconds(10));
+            await alice.Completion.WaitAsync(Timeouts.Hang);
         }
 
         var frames = wire.Messages().Select(TryFrame).OfType<V1.VectorFrame>().ToArray();
@@ -136,7 +136,7 @@ public sealed class RecordedFederationTests : IDisposable
             Directory.Delete(block!);
             writable.SetResult();
             await federation.CompleteAsync();
-            await alice.Completion.WaitAsync(TimeSpan.FromSeconds(10));
+            await alice.Completion.WaitAsync(Timeouts.Hang);
         }
 
         await federation.Log.WhenAsync<LogLine>(l => l.Id == 107 && l.Text.Contains("--no-log", StringComparison.Ordinal));
@@ -155,7 +155,7 @@ public sealed class RecordedFederationTests : IDisposable
         using var record = OwnerRecord.Open(_place.Chain(Alice, maxBytes: 1), Alice);
         _place.BlockNextFile(Alice);
         var alice = federation.Join(Alice, StubTrainer.Steady(), o => o with { Server = wire.Address, Record = record });
-        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => alice.Completion.WaitAsync(TimeSpan.FromSeconds(10)));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => alice.Completion.WaitAsync(Timeouts.Hang));
         Assert.Contains("Nothing can be written in", refusal.Message, StringComparison.Ordinal);
         Assert.Empty(wire.Messages());
     }

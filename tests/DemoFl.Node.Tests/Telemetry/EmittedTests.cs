@@ -86,7 +86,7 @@ public sealed partial class EmittedTests
             Rules.Of(3, 1) with { Care = new LeaderCare(TimeSpan.FromMilliseconds(50), MissedBeats: 100) }, with: s => s with { Certificate = certificate });
         federation.JoinAll(Enumerable.Range(0, 3).Select(_ => gate.Trainer()), (o, _) => o with { TlsAuthority = authority });
 
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(40));
+        using var patience = new CancellationTokenSource(Timeouts.Hang);
         while (!signals.Measured.Any(m => m.Instrument == "demofl.heartbeat.duration"))
         {
             Assert.False(patience.IsCancellationRequested, "No leader answered a beat.");

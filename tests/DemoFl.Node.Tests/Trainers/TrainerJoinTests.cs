@@ -102,7 +102,7 @@ public sealed class TrainerJoinTests : FolderTests
     {
         string path = Folder["late.sock"];
         using var trainer = new ExternalTrainer("ada", TrainerAddress.Parse($"unix:{path}"), NullLogger<ExternalTrainer>.Instance);
-        var ready = trainer.RequireReadyAsync(TimeSpan.FromSeconds(20), CancellationToken.None);
+        var ready = trainer.RequireReadyAsync(Timeouts.Hang, CancellationToken.None);
 
         await using var fake = await new FakeTrainer(FakeTrainer.AddOne).StartAsync(path);
 

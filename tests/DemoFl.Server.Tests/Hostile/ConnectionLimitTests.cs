@@ -125,7 +125,10 @@ public sealed class ConnectionLimitTests : FolderTests
     public async Task TlsHandshake_ThatStops_IsClosedAtTheDeadlineWithALine()
     {
         var limits = new HostLimits { TlsHandshakeDeadline = TimeSpan.FromSeconds(5), JoinDeadline = TimeSpan.FromMinutes(5) };
-        await using var server = await TestServer.StartAsync(Folder.Path, change: s => s with { Certificate = TestTls.Certificate, Limits = limits });
+
+        // Kestrel ends the handshake by the system's clock.
+        await using var server = await TestServer.StartAsync(
+            Folder.Path, change: s => s with { Certificate = TestTls.Certificate, Limits = limits }, clock: TimeProvider.System);
         await using var alice = await Bystander.JoinAsync(server);
         await using var connection = await RawConnection.ConnectAsync(Plain(server), reads: false);
 

@@ -7,7 +7,7 @@ namespace DemoFl.Relay.Tests.Hosting;
 
 public sealed class UploadThrottleTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     private readonly BusyPool _pool = new();
     private readonly FakeTimeProvider _clock = new();

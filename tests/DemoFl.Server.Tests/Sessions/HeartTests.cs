@@ -100,14 +100,15 @@ public sealed class HeartTests
     public async Task Heartbeat_OfALeader_IsBeatenAndItsSilenceNoticed()
     {
         using var folder = new TemporaryFolder();
-        var rules = Some.Rules(Layout.Masked, nodes: 1, leaders: 1) with { Care = new LeaderCare(TimeSpan.FromMilliseconds(50), MissedBeats: 3) };
+        var care = new LeaderCare(TimeSpan.FromMilliseconds(50), MissedBeats: 20);
+        var rules = Some.Rules(Layout.Masked, nodes: 1, leaders: 1) with { Care = care };
         await using var server = await TestServer.StartAsync(folder.Path, Some.Job(rules));
         var alice = await server.JoinAsync("alice");
         using var heartbeat = new V1.Coordinator.CoordinatorClient(server.Connect()).Heartbeat(alice.Call);
         await heartbeat.ResponseHeadersAsync;
         await new ScriptedLeader(alice).LeadAsync();
         ulong last = 0;
-        for (int i = 0; i < 20; i++)
+        for (int i = 0; i < care.MissedBeats + 5; i++)
         {
             Assert.True(await heartbeat.ResponseStream.MoveNext(CancellationToken.None));
             Assert.True(heartbeat.ResponseStream.Current.Number > last);
@@ -119,7 +120,7 @@ public sealed class HeartTests
         await alice.SayAsync(new NodeMessage.Declined(new Round(1), "still here"));
         var lost = await server.Events.NextAsync<CoordinatorEvent.LeaderLost>();
 
-        Assert.Equal((alice.Id, "it left 3 heartbeats unanswered"), (lost.Node, lost.Reason));
+        Assert.Equal((alice.Id, "it left 20 heartbeats unanswered"), (lost.Node, lost.Reason));
     }
 
     /// <summary>An agreement to a replacement counts with its sender's own signature only.</summary>

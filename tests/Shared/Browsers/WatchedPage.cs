@@ -7,7 +7,7 @@ namespace DemoFl.Tests;
 /// <summary>The console in a browser. Closing it fails the test when a script failed, the page's policy forbade something, or it asked any other server.</summary>
 public sealed class WatchedPage : IAsyncDisposable
 {
-    private const float Patience = 30_000;
+    private static readonly float Patience = (float)Timeouts.Hang.TotalMilliseconds;
 
     private readonly ConcurrentQueue<string> _wrong = new();
     private readonly IBrowserContext _context;

@@ -68,7 +68,7 @@ internal sealed class ThreeServers : IAsyncDisposable
         await EndAsync(name);
         var resuming = _settings[name].Server with { Resume = true };
         var settings = _settings[name] with { Server = resuming, Heartbeat = heartbeat };
-        _running[name] = await ClusterServer.StartAsync(settings, job, _log, _book.Configure);
+        _running[name] = await ClusterServer.StartAsync(settings, job, _log, _book.Configure, PatientClock.Shared);
     }
 
     public async ValueTask DisposeAsync()
@@ -124,7 +124,7 @@ internal sealed class ThreeServers : IAsyncDisposable
                 Servers = list,
                 Heartbeat = Heartbeat,
             };
-            _running[name] = await ClusterServer.StartAsync(_settings[name], job, _log, _book.Configure);
+            _running[name] = await ClusterServer.StartAsync(_settings[name], job, _log, _book.Configure, PatientClock.Shared);
         }
     }
 }

@@ -99,6 +99,9 @@ internal sealed class Federation : RunningServer
             Trainer = trainer,
             Incarnation = Member.NewIncarnation(),
             Policy = new NodePolicy(AllowPlain: _isPlain),
+
+            // A node that retries instead of ending then fails its test.
+            Patience = 2 * Timeouts.Hang,
         };
         var member = new Member(with?.Invoke(options) ?? options, Book, clock, proxy);
         _members.Add(member);

@@ -29,7 +29,7 @@ internal sealed class Member : INodeObserver, IAsyncDisposable
             },
         };
         _connection = new ServerConnection(options.Server, options.TlsAuthority) { Proxy = proxy ?? ServerProxy.FromEnvironment };
-        _node = new Node.Node(Options, _connection, this, log.CreateLogger<Node.Node>(), clock);
+        _node = new Node.Node(Options, _connection, this, log.CreateLogger<Node.Node>(), clock ?? PatientClock.Shared);
         Completion = _node.RunAsync(_stop.Token);
     }
 

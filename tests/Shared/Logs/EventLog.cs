@@ -4,7 +4,7 @@ namespace DemoFl.Tests;
 internal sealed class EventLog<T>
 {
     /// <summary>Only a broken test waits this long.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Patience = Timeouts.Hang;
 
     private readonly Lock _gate = new();
     private readonly List<T> _events = [];

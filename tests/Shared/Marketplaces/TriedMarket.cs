@@ -25,7 +25,7 @@ internal sealed class TriedMarket : IAsyncDisposable
     private TimeProvider _clock = TimeProvider.System;
     private Func<MarketSettings, MarketSettings> _configure = settings => settings;
 
-    private TriedMarket() => _web = new(new ConfirmationGate(this)) { Timeout = TimeSpan.FromSeconds(60) };
+    private TriedMarket() => _web = new(new ConfirmationGate(this)) { Timeout = Timeouts.Hang };
 
     /// <summary>Sales stay in training until this task completes.</summary>
     public Task MaySettle { get; set; } = Task.CompletedTask;

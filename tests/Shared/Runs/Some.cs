@@ -41,7 +41,11 @@ internal static class Some
 
     public static CoordinatorRules Rules(Layout layout = Layout.Plain, int nodes = 2, int rounds = 1, int leaders = 2) => new(
         default, leaders, ElectionMode.First, TimeSpan.Zero, TimeSpan.FromSeconds(30), nodes, 1, 1, layout, Encoding(), Training(Model.Layout.Length),
-        TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(30), rounds);
+        TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(30), rounds)
+    {
+        // Scripted leaders answer no heartbeat.
+        Care = new LeaderCare(TimeSpan.FromMinutes(1)),
+    };
 
     public static Job Job(CoordinatorRules? rules = null, string text = "job", Dataset? heldOut = null) => Relay.Job.Of(text, Model, 5, rules ?? Rules(), heldOut);
 

@@ -14,7 +14,7 @@ namespace DemoFl.Tests;
 internal abstract class RunningServer(string folder, Job job, LogLevel level) : RunLog, IAsyncDisposable
 {
     /// <summary>The timeout for every wait.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Patience = Timeouts.Hang;
 
     private readonly IdentityKey _key = IdentityKey.Create();
     private Server? _server;
@@ -45,7 +45,7 @@ internal abstract class RunningServer(string folder, Job job, LogLevel level) : 
     {
         var settings = Settings(folder, _key);
         Used = with?.Invoke(settings) ?? settings;
-        _server = await Server.StartAsync(Used, job, this, Book.Configure, clock);
+        _server = await Server.StartAsync(Used, job, this, Book.Configure, clock ?? PatientClock.Shared);
         Address = _server.Address;
     }
 

@@ -134,7 +134,8 @@ def check(draw):
             for party, part in enumerate(parts)]
         for trainer, own in zip(trainers, calls):
             trainer.calls = own
-        return trainers, demofl.run(trainers, **{**job, **more}, folder="run", progress=False, options={"allow_plain": "layout" in job})
+        keys = {**job, "heartbeat": "9s", **more}
+        return trainers, demofl.run(trainers, **keys, folder="run", progress=False, options={"allow_plain": "layout" in job})
 
     is_pooled = is_convex and draw["option"] not in INEXACT
     job = {} if is_pooled else {"rounds": 3, "epochs": 2, "lr": LR, "batch": 16 if draw["estimator"] == "mlp" else 1}

@@ -77,7 +77,7 @@ def _settings(setup, kind):
         keys = {**keys_of(setup), "rounds": 9}
     if kind == "stopped":
         keys["rounds"] = 100_000
-    return {**keys, "start": start_of(setup._replace(**_STARTS.get(kind, {})))}
+    return {**keys, "heartbeat": "9s", "start": start_of(setup._replace(**_STARTS.get(kind, {})))}
 
 
 @functools.lru_cache(maxsize=None)

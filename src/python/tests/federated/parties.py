@@ -1,6 +1,7 @@
-"""Trainers whose federated result is known exactly, and a check for leftover processes."""
+"""Trainers whose federated result is known exactly, a patient heartbeat, and a check for leftover processes."""
 
 import contextlib
+import functools
 import os
 import tempfile
 from pathlib import Path
@@ -46,6 +47,13 @@ def processes_in(folder):
             if os.readlink(process / "cwd") == str(folder) and int(process.name) != os.getpid():
                 found.append(int(process.name))
     return found
+
+
+@pytest.fixture(autouse=True)
+def patient_jobs(monkeypatch):
+    """A busy machine loses no leader. Three missed beats stay below the close deadline, so there is no warning."""
+    monkeypatch.setattr(demofl, "run", functools.partial(demofl.run, heartbeat="9s"))
+    monkeypatch.setattr(demofl.Service, "submit", functools.partialmethod(demofl.Service.submit, heartbeat="9s"))
 
 
 @pytest.fixture(autouse=True)

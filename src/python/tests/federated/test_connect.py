@@ -9,7 +9,7 @@ import pytest
 
 import demofl
 from demofl._program import Process, ask
-from parties import STEP, Stepper, leaves_nothing  # noqa: F401
+from parties import STEP, Stepper, leaves_nothing, patient_jobs  # noqa: F401
 
 
 @pytest.fixture

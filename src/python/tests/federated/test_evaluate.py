@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 import demofl
+from parties import patient_jobs  # noqa: F401
 
 torch = pytest.importorskip("torch")
 metrics = pytest.importorskip("sklearn.metrics")

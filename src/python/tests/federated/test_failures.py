@@ -13,7 +13,7 @@ import pytest
 import demofl
 import parties
 from demofl import _program
-from parties import STEP, Stepper, leaves_nothing  # noqa: F401
+from parties import STEP, Stepper, leaves_nothing, patient_jobs  # noqa: F401
 
 
 class Answering(Stepper):

@@ -5,6 +5,7 @@ import pytest
 
 import demofl
 from demofl.arrays import FunctionTrainer
+from parties import patient_jobs  # noqa: F401
 
 
 def party(examples, percent, fraction):

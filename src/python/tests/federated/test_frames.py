@@ -14,6 +14,7 @@ import pytest
 import demofl
 from demofl import _frames, _program, trees
 from demofl._hosting import Host
+from parties import patient_jobs  # noqa: F401
 
 FLOATS = [0.1 + 0.2, 5e-324, 1.304]
 MOMENT = datetime.datetime(2026, 1, 31, 8, 30)

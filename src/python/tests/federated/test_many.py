@@ -5,7 +5,7 @@ import os
 import pytest
 
 import demofl
-from parties import Stepper, leaves_nothing, processes_in  # noqa: F401
+from parties import Stepper, leaves_nothing, patient_jobs, processes_in  # noqa: F401
 
 
 class Halfway:
@@ -24,7 +24,7 @@ def test_sampled_trainers_are_made_and_a_strategy_gives_the_curve(tmp_path):
 
     result = demofl.run(
         12, trainer=make, fraction=0.25, processes=3, rounds=4, evaluate_every=2, seed=1, strategy=Halfway(), callbacks=[callback],
-        evaluate=lambda model: {"first": model["w"][0]}, folder="run", progress=False, heartbeat="30s")
+        evaluate=lambda model: {"first": model["w"][0]}, folder="run", progress=False)
 
     curve = [0]
     for index in range(1, 5):

@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 import demofl
-from parties import Stepper, leaves_nothing  # noqa: F401
+from parties import Stepper, leaves_nothing, patient_jobs  # noqa: F401
 
 
 class Drawing(Stepper):
@@ -26,7 +26,7 @@ class Drawing(Stepper):
 
 def drawn(fails=None, **settings):
     log = {}
-    demofl.run([Drawing(log, fails) for _ in range(5)], fraction=0.6, progress=False, heartbeat="30s", **settings)
+    demofl.run([Drawing(log, fails) for _ in range(5)], fraction=0.6, progress=False, **settings)
     return log
 
 

@@ -18,7 +18,7 @@ import demofl
 import parties
 from demofl import _program
 from demofl._warnings import sent_to
-from parties import STEP, Stepper, leaves_nothing, processes_in  # noqa: F401
+from parties import STEP, Stepper, leaves_nothing, patient_jobs, processes_in  # noqa: F401
 
 TEXT = """a "b": 'c' # ~ \\ é 😀 @d"""
 

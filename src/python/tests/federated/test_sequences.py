@@ -4,7 +4,7 @@ import contextlib
 
 import numpy as np
 import pytest
-from parties import leaves_nothing  # noqa: F401
+from parties import leaves_nothing, patient_jobs  # noqa: F401
 from test_connect import server  # noqa: F401
 
 import demofl

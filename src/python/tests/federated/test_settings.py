@@ -8,7 +8,7 @@ import pytest
 import demofl
 from demofl import safetensors
 from demofl._program import Process, ask
-from parties import Stepper, leaves_nothing  # noqa: F401
+from parties import Stepper, leaves_nothing, patient_jobs  # noqa: F401
 from test_connect import server  # noqa: F401
 
 PARTY = """
@@ -32,7 +32,7 @@ def test_an_estimators_settings_are_the_defaults_of_every_job(service):
     exec(PARTY, party)
     Path("party.py").write_text(PARTY)
     Path("job.yaml").write_text("batch: 9\nrounds: 1\n")
-    ask("run", "job.yaml", "--trainer=party.py:trainer", "--folder=run")
+    ask("run", "job.yaml", "--trainer=party.py:trainer", "--folder=run", "--set=heartbeat=9s")
     first = demofl.Result("run").report["job"]
     resumed = demofl.run([party["trainer"]() for _ in range(3)], "job.yaml", folder="run", resume=True, rounds=2)
     jobs = [

@@ -6,7 +6,7 @@ import threading
 import pytest
 
 import demofl
-from parties import Stepper, leaves_nothing  # noqa: F401
+from parties import Stepper, leaves_nothing, patient_jobs  # noqa: F401
 from test_connect import server  # noqa: F401
 
 
