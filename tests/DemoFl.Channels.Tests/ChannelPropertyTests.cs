@@ -4,6 +4,7 @@ using FsCheck.Fluent;
 namespace DemoFl.Channels.Tests;
 
 /// <summary>Any traffic over any network against a plain model of what must be accepted.</summary>
+[Trait("Seeds", "Shifted")]
 public sealed class ChannelPropertyTests
 {
     private const int Rounds = 6;
@@ -26,7 +27,7 @@ public sealed class ChannelPropertyTests
             .SelectMany(act => Gen.Choose(0, Rounds - 1).SelectMany(round => Gen.Choose(0, 999).Select(pick => (act, round, pick))))
             .ArrayOf()
             .ToArbitrary();
-        Prop.ForAll(script, Holds).QuickCheckThrowOnFailure();
+        Prop.ForAll(script, Holds).CheckSeeded();
     }
 
     private static bool Holds((Act Act, int Round, int Pick)[] script)

@@ -9,15 +9,19 @@ public class TargetTests
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Seeds", "Shifted")]
     public void Run_FixedNumberOfInputs_FindsNothing(string name)
     {
         using var target = TargetList.Create(name).Single();
-        var run = new TargetRun(target, Seed, LastInput.None);
+        var run = new TargetRun(target, Seed + (ulong)TestSeeds.First, LastInput.None);
 
         run.Begin(KeptCorpus.Built.Of(name));
         run.Step(target.ExecutionsInABuild);
 
-        Assert.True(run.Finds.Count == 0, string.Join('\n', run.Finds.Select(f => $"{f.Failure.Key}\n{Convert.ToBase64String(f.Input)}\n{f.Failure.Message}")));
+        // An input's time depends on the machine, so only scripts/fuzz reports it. The bound on allocation holds here, too.
+        var finds = run.Finds.Where(f => f.Failure.Key != "time");
+        string[] texts = [.. finds.Select(f => $"{f.Failure.Key}\n{Convert.ToBase64String(f.Input)}\n{f.Failure.Message}")];
+        Assert.True(texts.Length == 0, string.Join('\n', texts.Append(TestSeeds.HowToRepeat)));
         Assert.True(run.Executions >= target.ExecutionsInABuild);
     }
 

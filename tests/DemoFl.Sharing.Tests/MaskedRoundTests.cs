@@ -1,11 +1,11 @@
 using System.Numerics;
 using DemoFl.Sharing.Tests.Oracles;
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace DemoFl.Sharing.Tests;
 
 /// <summary>DESIGN C4, first half: the total equals an exact-integer oracle, and masks cancel to the bit.</summary>
+[Trait("Seeds", "Shifted")]
 public sealed class MaskedRoundTests
 {
     public static TheoryData<RingWidth> Rings => [RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64];
@@ -36,7 +36,7 @@ public sealed class MaskedRoundTests
             from slots in Gen.Choose(1, 5)
             from seed in Gen.Choose(0, int.MaxValue - 1)
             select (ring, parties, length, slots, seed);
-        Prop.ForAll(rounds.ToArbitrary(), r => TotalEqualsOracle(r.ring, r.parties, r.length, r.slots, r.seed)).QuickCheckThrowOnFailure();
+        Prop.ForAll(rounds.ToArbitrary(), r => TotalEqualsOracle(r.ring, r.parties, r.length, r.slots, r.seed)).CheckSeeded();
     }
 
     [Theory]

@@ -6,10 +6,11 @@ public class ConsensusTests
     private const int Seeds = 100;
 
     [Fact]
-    public void Run_ManySeeds_BreaksNoPromise() => Parallel.For(0, Seeds, seed =>
+    [Trait("Seeds", "Shifted")]
+    public void Run_ManySeeds_BreaksNoPromise() => Parallel.For(TestSeeds.First, TestSeeds.First + Seeds, seed =>
     {
         var run = ConsensusSimulations.Run(ConsensusScenario.From((ulong)seed));
-        Assert.True(run.Violation is null, $"{run}");
+        Assert.True(run.Violation is null, $"{run}\nTo repeat: scripts/simulate --consensus --seed {seed}");
     });
 
     /// <summary>A fault that never happens is never survived.</summary>

@@ -6,10 +6,11 @@ public class LedgerTests
     private const int Seeds = 100;
 
     [Fact]
-    public void Run_ManySeeds_BreaksNoPromise() => Parallel.For(0, Seeds, seed =>
+    [Trait("Seeds", "Shifted")]
+    public void Run_ManySeeds_BreaksNoPromise() => Parallel.For(TestSeeds.First, TestSeeds.First + Seeds, seed =>
         {
             var run = LedgerSimulations.Run(LedgerScenario.From((ulong)seed));
-            Assert.True(run.Violation is null, $"{run}");
+            Assert.True(run.Violation is null, $"{run}\nTo repeat: scripts/simulate --ledger --seed {seed}");
         });
 
     /// <summary>With half the parties Byzantine and repeated partitions, some ledgers fork, and every fork is detected.</summary>

@@ -1,16 +1,15 @@
-using System.Buffers.Binary;
-using System.Diagnostics;
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 
 namespace DemoFl.Simulation.Tests;
 
-/// <summary>Seeds run without a broken promise: those that once broke one, and fresh ones for every commit.</summary>
+/// <summary>Seeds run without a broken promise: those that once broke one, and a fixed range.</summary>
 public class SeedTests
 {
     private const int Blocks = 4;
-    private const int SeedsOfCommit = 400;
+    private const int SeedsOfBlock = 100;
+
+    /// <summary>Above the seeds of other tests. Low seeds lack the scenarios that were added later.</summary>
+    private const ulong LowestSeed = 20_000;
 
     public static TheoryData<int> BlocksOfSeeds => [.. Enumerable.Range(0, Blocks)];
 
@@ -29,10 +28,11 @@ public class SeedTests
 
     [Theory]
     [MemberData(nameof(BlocksOfSeeds))]
-    public void Run_SeedsOfThisCommit_BreakNoPromise(int block)
+    [Trait("Seeds", "Shifted")]
+    public void Run_FixedSeeds_BreakNoPromise(int block)
     {
-        ulong first = FirstSeedOf(Commit());
-        Parallel.For(0, SeedsOfCommit / Blocks, i => Keeps(unchecked(first + (ulong)((block * SeedsOfCommit / Blocks) + i))));
+        ulong first = LowestSeed + (ulong)TestSeeds.First + (ulong)(block * SeedsOfBlock);
+        Parallel.For(0, SeedsOfBlock, i => Keeps(first + (ulong)i));
     }
 
     [Fact]
@@ -41,32 +41,6 @@ public class SeedTests
     private static void Keeps(ulong seed)
     {
         var run = Simulations.Run(ScenarioDraw.From(seed));
-        Assert.True(run.Violation is null, $"{run}");
-    }
-
-    private static ulong FirstSeedOf(string commit) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(commit))) >> 1;
-
-    /// <summary>What is being built, as far as anybody says; a constant where nobody does.</summary>
-    private static string Commit() =>
-        new[] { "GITHUB_SHA", "CI_COMMIT" }.Select(Environment.GetEnvironmentVariable).FirstOrDefault(v => !string.IsNullOrWhiteSpace(v))
-        ?? Head() ?? "no commit";
-
-    private static string? Head()
-    {
-        try
-        {
-            var start = new ProcessStartInfo("git", "rev-parse HEAD")
-            {
-                RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = AppContext.BaseDirectory,
-            };
-            using var git = Process.Start(start)!;
-            string head = git.StandardOutput.ReadToEnd().Trim();
-            git.WaitForExit();
-            return git.ExitCode == 0 && head.Length > 0 ? head : null;
-        }
-        catch (Exception e) when (e is System.ComponentModel.Win32Exception or InvalidOperationException)
-        {
-            return null;
-        }
+        Assert.True(run.Violation is null, $"{run}\nTo repeat: scripts/simulate --seed {seed}");
     }
 }

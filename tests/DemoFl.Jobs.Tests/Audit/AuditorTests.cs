@@ -209,10 +209,9 @@ public sealed class AuditorTests(ITestOutputHelper output)
     private async Task<int> DrawAsync(Func<int, (Auditor, Probe[])> draw)
     {
         int sequences = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_SEQUENCES"), out int asked) ? asked : 4;
-        int first = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_FIRST_SEED"), out int given) ? given : 0;
         var (findings, questions, answered) = (new List<(int Seed, Finding Finding)>(), 0, 0);
         int released = 0;
-        foreach (int seed in Enumerable.Range(first, sequences))
+        foreach (int seed in Enumerable.Range(TestSeeds.First, sequences))
         {
             var (auditor, probes) = draw(seed);
             findings.Add((seed, await auditor.RunAsync(probes)));
@@ -223,6 +222,7 @@ public sealed class AuditorTests(ITestOutputHelper output)
                 var texts = probes.Select(probe => $"{probe} ({probe.Reading}{(probe.Without is null ? "" : ", without a site")})");
                 output.WriteLine($"Seed {seed}, {findings[^1].Finding}: {string.Join("; ", texts)}");
                 output.WriteLine($"Refusals: {string.Join("; ", auditor.Refusals)}");
+                output.WriteLine($"To repeat: scripts/differential disclosure 1 {seed}");
             }
         }
 

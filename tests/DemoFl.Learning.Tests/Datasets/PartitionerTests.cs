@@ -1,8 +1,8 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace DemoFl.Learning.Tests.Datasets;
 
+[Trait("Seeds", "Shifted")]
 public sealed class PartitionerTests
 {
     [Theory]
@@ -31,7 +31,7 @@ public sealed class PartitionerTests
                 && parts.All(part => part.Length > 0)
                 && parts.SelectMany(part => part).Order().SequenceEqual(Enumerable.Range(0, c.count))
                 && parts.Zip(Partitioner.Split(data, scheme, c.parties, (ulong)c.seed)).All(pair => pair.First.SequenceEqual(pair.Second));
-        }).QuickCheckThrowOnFailure();
+        }).CheckSeeded();
     }
 
     [Fact]

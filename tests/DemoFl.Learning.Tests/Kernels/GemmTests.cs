@@ -1,8 +1,8 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace DemoFl.Learning.Tests.Kernels;
 
+[Trait("Seeds", "Shifted")]
 public sealed unsafe class GemmTests
 {
     private static readonly int[] OddSizes = [1, 2, 3, 7, 8, 9, 15, 16, 17, 31, 32, 33, 65, 100];
@@ -22,7 +22,7 @@ public sealed unsafe class GemmTests
         {
             var (m, n, k, flags, width) = shape;
             Check(m, n, k, (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0, (SimdWidth)width);
-        }).QuickCheckThrowOnFailure();
+        }).CheckSeeded();
     }
 
     // Beyond the depth block of 256 and the column block of 512, where blocks must add up; the tallest tile; and strides for which A is copied.

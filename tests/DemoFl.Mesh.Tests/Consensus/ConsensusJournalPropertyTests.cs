@@ -5,6 +5,7 @@ using static DemoFl.Mesh.Tests.Consensus.StoredConsensus;
 namespace DemoFl.Mesh.Tests.Consensus;
 
 /// <summary>Whatever was saved, in whatever order, the next process finds what a plain model in memory has.</summary>
+[Trait("Seeds", "Shifted")]
 public sealed class ConsensusJournalPropertyTests
 {
     /// <summary>So short that it is written anew again and again.</summary>
@@ -27,7 +28,7 @@ public sealed class ConsensusJournalPropertyTests
             .SelectMany(act => Gen.Choose(0, 999).SelectMany(first => Gen.Choose(0, 999).Select(second => (act, first, second))))
             .ArrayOf()
             .ToArbitrary();
-        Prop.ForAll(script, Holds).QuickCheckThrowOnFailure();
+        Prop.ForAll(script, Holds).CheckSeeded();
     }
 
     private static bool Holds((Act Act, int First, int Second)[] script)

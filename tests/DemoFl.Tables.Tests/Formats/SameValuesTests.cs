@@ -1,7 +1,6 @@
 using System.Security;
 using Apache.Arrow;
 using Apache.Arrow.Types;
-using FsCheck;
 using FsCheck.Fluent;
 using Microsoft.Data.Sqlite;
 using static System.FormattableString;
@@ -9,6 +8,7 @@ using static System.FormattableString;
 namespace DemoFl.Tables.Tests.Formats;
 
 /// <summary>Property: a typed table reads as exactly the same values from every format, each written with its own types.</summary>
+[Trait("Seeds", "Shifted")]
 public sealed class SameValuesTests(PostgresServer server) : FolderTests, IClassFixture<PostgresServer>
 {
     private const string Variable = "DEMOFL_TESTS_POSTGRES";
@@ -129,7 +129,7 @@ public sealed class SameValuesTests(PostgresServer server) : FolderTests, IClass
 
                 Assert.False(rows.Read());
             })
-            .Check(Config.QuickThrowOnFailure.WithMaxTest(30).WithQuietOnSuccess(true));
+            .CheckSeeded(cases: 30);
     }
 
     private static string Quoted(Visit visit, string quote, string missing) =>

@@ -63,7 +63,7 @@ def run(cases, level, **keys):
         warnings.simplefilter("ignore", demofl.RunWarning)
         return demofl.run(
             sites, task="evaluate", models=models, curves=True, level=level, folder=f"{folder}/run", progress=False, election_window="0ms",
-            **keys).tables
+            heartbeat="9s", **keys).tables
 
 
 def delong_error(truth, scores):
@@ -97,10 +97,10 @@ def compared(case, tables):
         yield error, abs(own["std. error"]["AUC"] - delong_error(truth, ranked)), bounds.high - bounds.low, failed
 
 
-def check(draws, level):
+def check(seeds, level):
     figures, failures = collections.defaultdict(list), 0
-    for first in range(0, draws, MODELS_PER_JOB):
-        cases = [drawn(seed, sites=3 + first % 3) for seed in range(first, min(draws, first + MODELS_PER_JOB))]
+    for first in seeds[::MODELS_PER_JOB]:
+        cases = [drawn(seed, sites=3 + first % 3) for seed in range(first, min(seeds.stop, first + MODELS_PER_JOB))]
         tables = run(cases, level)
         for case in cases:
             for *numbers, failed in compared(case, tables):
@@ -124,13 +124,15 @@ def print_growth(examples):
 
 def main():
     parser = argparse.ArgumentParser(prog="scripts/differential evaluation", description=__doc__)
+    parser.add_argument("--first", type=int, default=0, help="the first seed")
     parser.add_argument("--draws", type=int, default=100)
     parser.add_argument("--level", choices=("audited", "strict"), help="by default both")
     parser.add_argument("--growth", type=int, metavar="EXAMPLES", help="instead print the memory with so many per site, and with a tenth")
     arguments = parser.parse_args()
     if arguments.growth:
         return print_growth(arguments.growth)
-    return sum(check(arguments.draws, level) for level in ([arguments.level] if arguments.level else ["audited", "strict"])) > 0
+    seeds = range(arguments.first, arguments.first + arguments.draws)
+    return sum(check(seeds, level) for level in ([arguments.level] if arguments.level else ["audited", "strict"])) > 0
 
 
 if __name__ == "__main__":

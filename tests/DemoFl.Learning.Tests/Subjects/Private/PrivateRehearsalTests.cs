@@ -12,9 +12,9 @@ public sealed class PrivateRehearsalTests
         var set = Learning.Datasets.Load("generated:train=2000,test=1000,size=4,classes=2,modes=1,shift=0");
         var model = Learning.Models.Parse("softmax", set.Train.Input, 2);
 
-        // A model of pure noise can be accurate by chance, so take the median of eleven runs.
-        double lucky = Enumerable.Range(0, 11).Select(_ => AccuracyOf((0.01, 3))).Order().ElementAt(5);
-        double[] accuracies = [AccuracyOf((3, 0)), AccuracyOf((3, 3)), lucky];
+        // A model of pure noise can be accurate by chance, so take the worst of eleven runs. Without noise, all eleven are accurate.
+        double worst = Enumerable.Range(0, 11).Min(_ => AccuracyOf((0.01, 3)));
+        double[] accuracies = [AccuracyOf((3, 0)), AccuracyOf((3, 3)), worst];
         Assert.InRange(accuracies[0], 0.95, 1);
         Assert.InRange(accuracies[1], accuracies[0] - 0.1, 1);
         Assert.InRange(accuracies[2], 0, accuracies[1] - 0.05);
