@@ -4,12 +4,8 @@ using System.CommandLine.Parsing;
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Market;
-using DemoFl.Cli.Configuration;
-using DemoFl.Cli.Help;
-using DemoFl.Hosting.Processes;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
-using DemoFl.Tables;
 using Grpc.Core;
 
 namespace DemoFl.Cli;
@@ -17,32 +13,61 @@ namespace DemoFl.Cli;
 /// <summary>The command line: its commands, and the one place where failures become a line on standard error and an exit code.</summary>
 internal static class CommandLine
 {
-    /// <summary>The nodes of a small run parse at the same time, and their commands share option objects.</summary>
-    private static readonly Lock Parsing = new();
-
-    /// <summary>Made once, because a shared option keeps every command that it was added to.</summary>
-    private static RootCommand FullRoot => field ??= RootOf(AllCommands());
+    /// <summary>The commands by their names. Making one loads much of what it works with, so an invocation makes only its own.</summary>
+    private static readonly (string Name, Func<Command> Create)[] Commands =
+    [
+        ("demo", DemoCommand.Create),
+        ("run", RunCommand.Create),
+        ("server", ServerCommand.Create),
+        ("node", () => NodeCommand.Create()),
+        ("approve", ApproveCommand.Create),
+        ("institution", InstitutionCommand.Create),
+        ("status", StatusCommand.Create),
+        ("profile", ProfileCommand.Create),
+        ("config", ConfigCommand.Create),
+        ("kit", KitCommand.Create),
+        ("health", HealthCommand.Create),
+        ("job", JobCommand.Create),
+        ("plot", PlotCommand.Create),
+        ("plan", PlanCommand.Create),
+        ("data", DataCommand.Create),
+        ("stats", StatsCommand.Create),
+        ("privacy", PrivacyCommand.Create),
+        ("model", ModelCommand.Create),
+        ("backup", BackupCommand.Create),
+        ("keys", KeysCommand.Create),
+        ("roster", RosterCommand.Create),
+        ("token", TokenCommand.Create),
+        ("audit", AuditCommand.Create),
+        ("ledger", LedgerCommand.Create),
+        ("market", MarketCommand.Create),
+        ("doctor", DoctorCommand.Create),
+        ("attack", AttackCommand.Create),
+    ];
 
     /// <summary>Signals are left to <see cref="Termination"/>.</summary>
     internal static InvocationConfiguration Configuration => new()
     {
         EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null,
+        Output = CommandContext.Current.Output, Error = CommandContext.Current.Error,
     };
 
+    /// <summary>Runs a command in the caller's <see cref="CommandContext"/>. Any number may run at once.</summary>
     public static async Task<int> InvokeAsync(string[] args)
     {
         try
         {
-            var parsed = ConfigFile.Apply(args, Parse);
+            var root = RootFor(args);
+            var parsed = root.Read(args);
             if (parsed.Errors.Count > 0)
             {
                 return Fail($"{string.Join(Environment.NewLine, parsed.Errors.Select(e => e.Message))}{Environment.NewLine}See {Path(parsed.CommandResult)} --help.", ExitCode.Usage);
             }
 
-            return await DiagnosticOptions.RunAsync(parsed, StandardStreams.Error, () =>
+            return await root.Diagnostics.RunAsync(parsed, CommandContext.Current.Error, () =>
             {
                 DiagnosticSink.Report(HostWarnings.OfProxyLogin(args));
-                return parsed.Action is AsynchronousCommandLineAction && StandardStreams.OwnsProcess
+                return parsed.Action is AsynchronousCommandLineAction
                     ? Termination.RunAsync(cancellation => parsed.InvokeAsync(Configuration, cancellation))
                     : parsed.InvokeAsync(Configuration);
             });
@@ -73,54 +98,21 @@ internal static class CommandLine
         }
     }
 
-    public static ParseResult Parse(string[] args)
+    public static ParseResult Parse(string[] args) => RootFor(args).ParseFlags(args);
+
+    /// <summary>The command that the first word names, or else all.</summary>
+    public static ProgramCommand RootFor(string[] args)
     {
-        using var turn = Parsing.EnterScope();
-        return RootFor(args).Parse([.. args.Select(ExpandHome)]);
+        var named = Array.FindAll(Commands, command => command.Name == args.FirstOrDefault());
+        return new ProgramCommand(Array.ConvertAll(named.Length > 0 ? named : Commands, command => command.Create()));
     }
-
-    private static RootCommand RootOf(params Command[] commands)
-    {
-        var root = new RootCommand("Federated learning and analytics with secure aggregation: the server sees sums, not individual updates.");
-        foreach (var command in commands)
-        {
-            root.Add(command);
-        }
-
-        Array.ForEach(DiagnosticOptions.All, root.Add);
-        CommandHelp.ApplyTo(root);
-        return root;
-    }
-
-    /// <summary>Shells leave a tilde unexpanded in quotes and in <c>--out=~/file</c>; service managers never expand it.</summary>
-    private static string ExpandHome(string arg) =>
-        arg.Split('=', 2) is [['-', '-', ..] option, var value] ? $"{option}={HomePath.Expand(value)}" : HomePath.Expand(arg);
 
     private static string Path(CommandResult result) =>
         result.Parent is CommandResult parent ? $"{Path(parent)} {result.Command.Name}" : "demofl";
 
-    /// <summary>Making a command loads much of what it works with. Those that run a federation make their own alone.</summary>
-    private static RootCommand RootFor(string[] args) => args switch
-    {
-        ["server", ..] => RootOf(ServerCommand.Create()),
-        ["run", ..] => RootOf(RunCommand.Create()),
-        ["node", ..] => RootOf(NodeCommand.Create()),
-        ["institution", ..] => RootOf(InstitutionCommand.Create()),
-        _ => FullRoot,
-    };
-
-    private static Command[] AllCommands() =>
-    [
-        DemoCommand.Create(), RunCommand.Create(), ServerCommand.Create(), NodeCommand.Create(), ApproveCommand.Create(), InstitutionCommand.Create(),
-        StatusCommand.Create(), ProfileCommand.Create(), ConfigCommand.Create(), KitCommand.Create(),
-        HealthCommand.Create(), JobCommand.Create(), PlotCommand.Create(), PlanCommand.Create(), DataCommand.Create(), StatsCommand.Create(), PrivacyCommand.Create(), ModelCommand.Create(), BackupCommand.Create(), KeysCommand.Create(),
-        RosterCommand.Create(),
-        TokenCommand.Create(), AuditCommand.Create(), LedgerCommand.Create(), MarketCommand.Create(), DoctorCommand.Create(), AttackCommand.Create(),
-    ];
-
     private static int Fail(string message, int exitCode)
     {
-        Console.Error.WriteLine(message);
+        CommandContext.Current.Error.WriteLine(message);
         return exitCode;
     }
 }

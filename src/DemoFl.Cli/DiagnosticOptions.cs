@@ -3,22 +3,22 @@ using System.CommandLine;
 namespace DemoFl.Cli;
 
 /// <summary>The options about warnings that every command has, and the sink that they set up.</summary>
-internal static class DiagnosticOptions
+internal sealed class DiagnosticOptions
 {
-    private static readonly Option<bool> Fail = new(WarningPolicy.FailFlag)
+    private readonly Option<bool> _fail = new(WarningPolicy.FailFlag)
     {
         Description = "Finish the work and keep its result, but exit with code 6 if there was a warning.",
         Recursive = true,
     };
 
-    private static readonly Option<string[]> Ignore = new(WarningPolicy.IgnoreFlag)
+    private readonly Option<string[]> _ignore = new(WarningPolicy.IgnoreFlag)
     {
         HelpName = "CODE",
         Description = "Neither print nor fail on this code (repeatable, or with commas). Files and JSON still have them.",
         Recursive = true,
     };
 
-    private static readonly Option<DiagnosticFormat> Format = new("--diagnostics")
+    private readonly Option<DiagnosticFormat> _format = new("--diagnostics")
     {
         HelpName = "FORMAT",
         Description = "With json, standard error has one object for each warning or note, ignored ones included.",
@@ -26,7 +26,7 @@ internal static class DiagnosticOptions
         Recursive = true,
     };
 
-    private static readonly Option<bool> Forward = new(Flags.ForwardDiagnostics)
+    private readonly Option<bool> _forward = new(Flags.ForwardDiagnostics)
     {
         Description = "Write the diagnostics that are not among the events as JSON. For use by a parent process.",
         Hidden = true,
@@ -39,19 +39,30 @@ internal static class DiagnosticOptions
         Json,
     }
 
-    public static Option[] All => [Fail, Ignore, Format, Forward];
+    public Option[] All => [_fail, _ignore, _format, _forward];
 
     /// <summary>Whether the running command writes each diagnostic to standard error as JSON, in place of its text.</summary>
     public static bool WritesJson => DiagnosticSink.Current?.Recorded is not null;
 
+    /// <summary>The options of the program that a command belongs to; new ones for a command that stands alone.</summary>
+    public static DiagnosticOptions Of(Symbol command)
+    {
+        if (command is ProgramCommand program)
+        {
+            return program.Diagnostics;
+        }
+
+        return command.Parents.FirstOrDefault() is { } parent ? Of(parent) : new DiagnosticOptions();
+    }
+
     /// <summary>Runs a command with a sink of its own, and returns its exit code.</summary>
     /// <exception cref="CliException">A code is unknown, or the command has succeeded and is to fail on its warnings.</exception>
-    public static async Task<int> RunAsync(ParseResult parsed, TextWriter error, Func<Task<int>> command)
+    public async Task<int> RunAsync(ParseResult parsed, TextWriter error, Func<Task<int>> command)
     {
         var sink = SinkOf(parsed, error);
         DiagnosticSink.Current = sink;
         int exitCode = await command();
-        if (exitCode == ExitCode.Success && parsed.GetValue(Fail) && WarningPolicy.FailureOf(sink) is { } failure)
+        if (exitCode == ExitCode.Success && parsed.GetValue(_fail) && WarningPolicy.FailureOf(sink) is { } failure)
         {
             throw new CliException(failure, ExitCode.Warned);
         }
@@ -59,7 +70,7 @@ internal static class DiagnosticOptions
         return exitCode;
     }
 
-    private static DiagnosticSink SinkOf(ParseResult parsed, TextWriter error)
+    private DiagnosticSink SinkOf(ParseResult parsed, TextWriter error)
     {
         // With --help, the options may lack their values.
         if (parsed.Action is { ClearsParseErrors: true })
@@ -67,13 +78,13 @@ internal static class DiagnosticOptions
             return new DiagnosticSink(WriteText);
         }
 
-        string[] ignored = WarningPolicy.IgnoredCodes(parsed.GetValue(Ignore) ?? []);
-        if (parsed.GetValue(Format) == DiagnosticFormat.Json)
+        string[] ignored = WarningPolicy.IgnoredCodes(parsed.GetValue(_ignore) ?? []);
+        if (parsed.GetValue(_format) == DiagnosticFormat.Json)
         {
             return new DiagnosticSink(_ => { }) { Ignored = ignored, Recorded = WriteJson };
         }
 
-        return new DiagnosticSink(parsed.GetValue(Forward) ? WriteJson : WriteText) { Ignored = ignored };
+        return new DiagnosticSink(parsed.GetValue(_forward) ? WriteJson : WriteText) { Ignored = ignored };
 
         void WriteText(Diagnostic diagnostic) => Write(error, TextTable.Printable(diagnostic.ToString()));
 

@@ -1,9 +1,8 @@
 using DemoFl.Cli;
 using DemoFl.Cli.Output;
-using DemoFl.Hosting.Processes;
 
 RedirectedOutput.UseUtf8();
 EmbeddedLibrary.Offer();
-ManagedHeap.Claim();
+CommandContext.Current = new CommandContext { OwnsProcess = true };
 using var reading = new ReadingMonitor();
 return await CommandLine.InvokeAsync(args);

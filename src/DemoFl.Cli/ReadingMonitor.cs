@@ -51,7 +51,7 @@ internal sealed class ReadingMonitor : IDisposable
             if (isDue && (read.Rows == 0 || read.Rows > reported))
             {
                 reported = read.Rows;
-                Console.Error.WriteLine(
+                CommandContext.Current.Error.WriteLine(
                     string.Create(CultureInfo.InvariantCulture, $"Reading {read.Path}: {reported:N0} rows in {seconds} s")
                 );
             }

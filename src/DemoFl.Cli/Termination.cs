@@ -16,6 +16,11 @@ internal static class Termination
     /// <summary>Returns the command's exit code, or the signal's if the command does not stop in time.</summary>
     public static async Task<int> RunAsync(Func<CancellationToken, Task<int>> command)
     {
+        if (!CommandContext.Current.OwnsProcess)
+        {
+            return await command(CommandContext.Current.Interrupt);
+        }
+
         // Not disposed: a handler may still run after its registration has ended.
         var cancellation = new CancellationTokenSource();
         var signalled = new TaskCompletionSource<Signal>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -60,7 +60,7 @@ public static class JobFile
         SettingEntry Located(SettingEntry entry)
         {
             bool namesFile = entry.Key == TableKeys.Schema.Key || entry.Key == ValidateTask.Fitted.Key;
-            if (!namesFile || entry.Texts is not [var file] || Path.Exists(file))
+            if (!namesFile || entry.Texts is not [var file] || Path.Exists(CommandContext.Current.PathOf(file)))
             {
                 return entry;
             }

@@ -113,7 +113,7 @@ public sealed class FederationClient
             IgnoredCodes = [.. _options.IgnoreWarnings],
             FailsOnWarning = _options.FailOnWarning,
         };
-        return call.RunAsync(() => work(call, Connect().Jobs(ErrorOutput.Current, call.Token)), progress, cancellation);
+        return call.RunAsync(() => work(call, Connect().Jobs(CommandContext.Current.Error, call.Token)), progress, cancellation);
     }
 
     private OperatorConnection Connect()

@@ -57,6 +57,16 @@ public sealed class ArchitecturePageTests
         Assert.Equal(["DemoFl.Server/Hosting/BareHost.cs"], FilesWith(@"WebApplication\.CreateEmptyBuilder"));
     }
 
+    [Fact]
+    public void Commands_StreamsEnvironmentAndFolder_ComeFromTheContext()
+    {
+        const string OfProcess =
+            @"(?<![\w.])Console\.(In|Out|Error|Write\w*|Read\w*|Is\w+)\b|Environment\.(GetEnvironmentVariable|CurrentDirectory)"
+            + @"|new ProcessStartInfo";
+        string[] processWide = ["CommandContext.cs", "MappedMemory.cs", "OtlpExport.cs", "RedirectedOutput.cs", "StartInfo.cs"];
+        Assert.Equal(processWide, FilesWith(OfProcess).Select(Path.GetFileName).Order());
+    }
+
     private static IEnumerable<string> FilesWith(string pattern, string among = "") =>
         Sources.Keys.Where(name => Regex.IsMatch(name, among) && Regex.IsMatch(Sources[name], pattern));
 

@@ -3,7 +3,6 @@ using DemoFl.Cli.Tests.Errors;
 namespace DemoFl.Cli.Tests;
 
 /// <summary>What an operator is told about the audit that a server has written.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class AuditCommandTests : FolderTests
 {
     [Fact]

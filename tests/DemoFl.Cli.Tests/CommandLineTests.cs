@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 namespace DemoFl.Cli.Tests;
 
 /// <summary>Whole command lines in this process: what goes wrong is one message on standard error and an exit code.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed partial class CommandLineTests : FolderTests
 {
     /// <summary>The library's own two seconds cost a run on a busy machine its report.</summary>

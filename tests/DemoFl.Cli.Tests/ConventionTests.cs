@@ -2,12 +2,10 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using DemoFl.Cli.Help;
-using DemoFl.Diagnostics;
 
 namespace DemoFl.Cli.Tests;
 
 /// <summary>Conventions that hold for every command of the parser.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class ConventionTests : FolderTests
 {
     private static Command Root => CommandLine.Parse([]).RootCommandResult.Command;

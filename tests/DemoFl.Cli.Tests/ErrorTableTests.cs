@@ -83,7 +83,7 @@ public sealed class ErrorTableTests
     private static bool IsListed(string message)
     {
         string[] words = [.. message.Split('\0').Select(w => w.Trim(' ')).Where(w => w.Any(char.IsLetter))];
-        var pattern = new Regex(string.Join(".*", words.Select(Regex.Escape)), RegexOptions.None, TimeSpan.FromSeconds(5));
+        var pattern = new Regex(string.Join(".*", words.Select(Regex.Escape)), RegexOptions.None, Timeouts.Hang);
         return words.Length == 0 || ErrorTable.Rows.Any(r => pattern.IsMatch(r.Message));
     }
 }

@@ -11,8 +11,8 @@ internal static class Invocation
         var parsed = command.Parse(args);
         Assert.Empty(parsed.Errors);
         var (output, error) = (new StringWriter { NewLine = "\n" }, new StringWriter { NewLine = "\n" });
-        var exitCode = await DiagnosticOptions.RunAsync(parsed, error, () => parsed.InvokeAsync(
-            new InvocationConfiguration { Output = output, Error = error, EnableDefaultExceptionHandler = false }));
+        CommandContext.Current = CommandContext.Current with { Output = output, Error = error };
+        var exitCode = await new DiagnosticOptions().RunAsync(parsed, error, () => parsed.InvokeAsync(CommandLine.Configuration));
         Assert.Equal(ExitCode.Success, exitCode);
         return (output.ToString(), error.ToString());
     }

@@ -3,7 +3,6 @@ using DemoFl.Ledger;
 namespace DemoFl.Cli.Tests;
 
 /// <summary>A ledger's defaults give a good model, or a warning.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class LedgerDefaultsTests : FolderTests
 {
     private string _errors = "";

@@ -8,7 +8,6 @@ using DemoFl.Protocol;
 namespace DemoFl.Cli.Tests;
 
 /// <summary>A ledger's model file, end, tally and privacy cost can be trusted.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class LedgerResultTests : FolderTests
 {
     private string Model => Folder["run", "model.safetensors"];

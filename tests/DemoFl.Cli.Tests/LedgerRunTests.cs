@@ -5,7 +5,6 @@ using DemoFl.Protocol;
 namespace DemoFl.Cli.Tests;
 
 /// <summary>End-to-end ledger tests, from <c>run</c> to <c>ledger verify</c>.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class LedgerRunTests : FolderTests
 {
     private const string Data = "generated:train=600,test=200,size=4,classes=3";

@@ -49,7 +49,7 @@ public sealed class LiteralLookupTests
     public void Flags_All_AreOptionsOfTheParser()
     {
         var commands = CommandLine.Parse([]).RootCommandResult.Command.Subcommands;
-        var declared = commands.SelectMany(command => command.Options).Concat(DiagnosticOptions.All).Select(option => option.Name);
+        var declared = commands.SelectMany(command => command.Options).Concat(new DiagnosticOptions().All).Select(option => option.Name);
         Assert.Empty(typeof(Flags).GetFields().Select(flag => (string)flag.GetRawConstantValue()!).Except(declared));
     }
 

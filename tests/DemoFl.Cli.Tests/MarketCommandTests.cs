@@ -7,7 +7,6 @@ using DemoFl.Institution;
 
 namespace DemoFl.Cli.Tests;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class MarketCommandTests
 {
     [Fact]

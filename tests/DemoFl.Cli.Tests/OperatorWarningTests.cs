@@ -1,6 +1,5 @@
 using System.Net;
 using DemoFl.Cli.Tests.Errors;
-using DemoFl.Diagnostics;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Relay;
@@ -9,7 +8,6 @@ using DemoFl.Relay.Jobs;
 namespace DemoFl.Cli.Tests;
 
 /// <summary>What the commands tell an operator, who would otherwise have to remember it.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class OperatorWarningTests : Kits.ConfiguredTests
 {
     private static readonly IdentityKey Key = IdentityKey.Create();

@@ -4,7 +4,6 @@ using DemoFl.Coordinator.Reports;
 namespace DemoFl.Cli.Tests;
 
 /// <summary>A run's curves as a picture.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class PlotCommandTests : FolderTests
 {
     [Fact]

@@ -3,17 +3,20 @@ using DemoFl.Cli.Tests.Processes;
 
 namespace DemoFl.Cli.Tests;
 
-/// <summary>A slow test that is renamed must not slip into the quick run unnoticed.</summary>
+/// <summary>A slow test that is renamed must not slip into an earlier tier unnoticed.</summary>
 public sealed class SlowListTests
 {
-    [Fact]
-    public void SlowList_EveryPrefix_MatchesATest()
+    [Theory]
+    [InlineData("slow.txt")]
+    [InlineData("packaging.txt")]
+    public void List_EveryPrefix_MatchesATest(string list)
     {
         string folder = Path.Combine(Repository.Root, "tests");
         string[] tests = [.. Directory.EnumerateFiles(folder, "*Tests*.cs", SearchOption.AllDirectories).SelectMany(NamesIn)];
-        var prefixes = File.ReadLines(Path.Combine(folder, "slow.txt")).Where(line => line.Length > 0 && line[0] != '#');
+        var prefixes = File.ReadLines(Path.Combine(folder, list))
+            .Where(line => line.Length > 0 && line[0] != '#' && !File.Exists(Path.Combine(Repository.Root, line)));
         string[] stale = [.. prefixes.Where(prefix => !tests.Any(test => test.StartsWith(prefix, StringComparison.Ordinal)))];
-        Assert.True(stale.Length == 0, $"No test matches these lines of tests/slow.txt:\n{string.Join('\n', stale)}");
+        Assert.True(stale.Length == 0, $"No test matches these lines of tests/{list}:\n{string.Join('\n', stale)}");
     }
 
     [Fact]

@@ -2,7 +2,6 @@ using DemoFl.Cli.Tests.Errors;
 
 namespace DemoFl.Cli.Tests;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class TokenCommandTests : FolderTests
 {
     [Fact]

@@ -2,7 +2,6 @@ using DemoFl.Cli.Commands.Job;
 
 namespace DemoFl.Cli.Tests;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class WaitForServerTests : FolderTests
 {
     [Fact]

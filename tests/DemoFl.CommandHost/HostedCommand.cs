@@ -1,94 +1,102 @@
-using System.Net.Sockets;
 using System.Text;
-using System.Text.Json;
 using DemoFl.Cli;
+using DemoFl.Diagnostics;
 
 namespace DemoFl.CommandHost;
 
-/// <summary>
-/// One command on one connection. The client sends its arguments as a line of JSON, and ends its input by closing its side. Each line of
-/// the reply is a JSON pair: 1 or 2 with a line of standard output or error, and at last 0 with the exit code.
-/// </summary>
-internal sealed class HostedCommand(Stream connection, Task input)
+/// <summary>A command line that runs in this process, in the working folder and environment of the caller's context.</summary>
+internal sealed class HostedCommand : IDisposable
 {
-    private static readonly AsyncLocal<HostedCommand?> Current = new();
+    /// <summary>The exit code of a process after an unhandled exception.</summary>
+    private const int Crashed = 134;
 
-    /// <summary>Commands share their option objects, so one is parsed at a time.</summary>
-    private static readonly Lock Parsing = new();
+    private readonly CancellationTokenSource _interrupt = new();
+    private readonly TaskCompletionSource _endOfInput = new();
 
-    private readonly Task _input = input;
-    private readonly StringBuilder[] _lines = [new(), new(), new()];
-
-    public static void RedirectConsole()
+    /// <summary>Starts the command. Each callback gets whole lines, one at a time.</summary>
+    public HostedCommand(string[] arguments, Action<string> onOutput, Action<string> onError)
     {
-        Console.SetIn(new Input());
-        Console.SetOut(new Output(1));
-        Console.SetError(new Output(2));
+        // A command blocks while it starts, which must not hold up the thread pool.
+        Exit = Task
+            .Factory.StartNew(
+                () => RunAsync(arguments, onOutput, onError),
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            )
+            .Unwrap();
     }
 
-    public static async Task RunAsync(Socket socket)
-    {
-        await using var connection = new NetworkStream(socket, ownsSocket: true);
-        using var reader = new StreamReader(connection);
-        string[] arguments = JsonSerializer.Deserialize<string[]>(await reader.ReadLineAsync() ?? "[]")!;
-        var command = Current.Value = new HostedCommand(connection, reader.ReadToEndAsync());
-        Task<int> running;
-        lock (Parsing)
-        {
-            running = CommandLine.InvokeAsync(arguments);
-        }
+    public Task<int> Exit { get; }
 
+    /// <summary>Interrupts the command as Ctrl-C would, and ends its standard input. Does not wait for its end.</summary>
+    public void Dispose()
+    {
+        _endOfInput.TrySetResult();
+        _ = _interrupt.CancelAsync();
+    }
+
+    private async Task<int> RunAsync(string[] arguments, Action<string> onOutput, Action<string> onError)
+    {
+        using var output = new LineWriter(onOutput);
+        using var error = new LineWriter(onError);
+        CommandContext.Current = CommandContext.Current with
+        {
+            Interrupt = _interrupt.Token,
+            Input = new SilentInput(_endOfInput.Task),
+            Output = output,
+            Error = error,
+        };
         try
         {
-            command.Send(0, $"{await running}");
+            return await CommandLine.InvokeAsync(arguments);
         }
         catch (Exception e)
         {
-            command.Send(2, $"Unhandled exception. {e}");
-            command.Send(0, "134");
+            await CommandContext.Current.Error.WriteLineAsync($"Unhandled exception. {e}");
+            return Crashed;
+        }
+        finally
+        {
+            _endOfInput.TrySetResult();
         }
     }
 
-    private void Write(int stream, char value)
-    {
-        if (value != '\n')
-        {
-            _lines[stream].Append(value);
-            return;
-        }
-
-        Send(stream, _lines[stream].ToString());
-        _lines[stream].Clear();
-    }
-
-    private void Send(int stream, string line)
-    {
-        try
-        {
-            lock (_lines)
-            {
-                connection.Write([.. JsonSerializer.SerializeToUtf8Bytes<object[]>([stream, line]), (byte)'\n']);
-            }
-        }
-        catch (Exception e) when (e is IOException or ObjectDisposedException)
-        {
-            // The client has left.
-        }
-    }
-
-    private sealed class Input : TextReader
+    private sealed class SilentInput(Task end) : TextReader
     {
         public override int Read()
         {
-            Current.Value?._input.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+            end.Wait();
             return -1;
         }
     }
 
-    private sealed class Output(int stream) : TextWriter
+    private sealed class LineWriter(Action<string> onLine) : TextWriter
     {
+        private readonly StringBuilder _line = new();
+
         public override Encoding Encoding => Encoding.UTF8;
 
-        public override void Write(char value) => Current.Value?.Write(stream, value);
+        public override void Write(char value)
+        {
+            if (value != '\n')
+            {
+                _line.Append(value);
+                return;
+            }
+
+            onLine(_line.ToString().TrimEnd('\r'));
+            _line.Clear();
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            if (_line.Length > 0)
+            {
+                Write('\n');
+            }
+
+            base.Dispose(disposing);
+        }
     }
 }

@@ -9,46 +9,48 @@ using DemoFl.Lab.Attack.Differencing;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl attack</c>: what adversaries make of a round, scheme by scheme.</summary>
-internal static class AttackCommand
+internal sealed class AttackCommand
 {
-    private static readonly Option<string> Data = new("--data")
+    private readonly Option<string> _data = new("--data")
     {
         Description = "Training data: a table's path, generated[:...], mnist:DIR or cifar10:DIR.", DefaultValueFactory = _ => "generated",
     };
 
-    private static readonly Option<string> Model = new("--model")
+    private readonly Option<string> _model = new("--model")
     {
         Description = "Model: softmax, mlp:UNITS[,UNITS] or cnn.", DefaultValueFactory = _ => "mlp:128",
     };
 
-    private static readonly Option<int> Leaders = new("--leaders")
+    private readonly Option<int> _leaders = new("--leaders")
     {
         Description = $"Number of leaders, {AttackScene.MinLeaders} to {AttackScene.MaxLeaders}.", DefaultValueFactory = _ => 3,
     };
 
-    private static readonly Option<int?> Corrupt = new("--corrupt")
+    private readonly Option<int?> _corrupt = new("--corrupt")
     {
         Description = "Number of leaders that collude with the coordinator, from 0 to all. Default: try every number.",
     };
 
-    private static readonly Option<bool> Rules = new("--rules")
+    private readonly Option<bool> _rules = new("--rules")
     {
         Description = "Run poisoning attacks against each aggregation rule instead of the privacy attack.",
     };
 
-    private static readonly Option<bool> Differencing = new("--differencing")
+    private readonly Option<bool> _differencing = new("--differencing")
     {
         Description = "Attack the sums of several rounds instead, with and without fixed parties and sampling in groups.",
     };
 
-    private static readonly Option<int> Liars = new("--liars")
+    private readonly Option<int> _liars = new("--liars")
     {
         Description = $"With --rules: how many of the {RuleAttacks.Parties} parties are Byzantine, 1 to {RuleAttacks.MaxByzantine}.", DefaultValueFactory = _ => 3,
     };
 
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new AttackCommand().Build();
+
+    private Command Build()
     {
         var command = new Command("attack", """
             Run an update reconstruction attack against the papers' Algorithm 1 and against DemoFl's aggregation modes.
@@ -64,80 +66,80 @@ internal static class AttackCommand
               demofl attack --data mnist:data/mnist --model softmax
               demofl attack --differencing
               demofl attack --rules --liars 8
-            """) { Data, Model, Leaders, Corrupt, Differencing, Rules, Liars, Json };
+            """) { _data, _model, _leaders, _corrupt, _differencing, _rules, _liars, _json };
         command.SetAction(Run);
         return command;
     }
 
-    private static int Run(ParseResult parsed)
+    private int Run(ParseResult parsed)
     {
-        if (parsed.GetValue(Differencing))
+        if (parsed.GetValue(_differencing))
         {
             return RunDifferencing(parsed);
         }
 
-        if (parsed.GetValue(Rules))
+        if (parsed.GetValue(_rules))
         {
             return RunRules(parsed);
         }
 
-        if (IsGiven(parsed, Liars))
+        if (IsGiven(parsed, _liars))
         {
             throw new CliException("--liars requires --rules. Add --rules, or remove --liars.");
         }
 
-        int leaders = parsed.GetValue(Leaders);
+        int leaders = parsed.GetValue(_leaders);
         if (leaders is < AttackScene.MinLeaders or > AttackScene.MaxLeaders)
         {
             throw new CliException($"--leaders is {leaders}; it must be {AttackScene.MinLeaders} to {AttackScene.MaxLeaders}.");
         }
 
-        if (parsed.GetValue(Corrupt) is { } corrupt && (corrupt < 0 || corrupt > leaders))
+        if (parsed.GetValue(_corrupt) is { } corrupt && (corrupt < 0 || corrupt > leaders))
         {
             throw new CliException($"--corrupt is {corrupt}; it must be 0 to the number of leaders, {leaders}.");
         }
 
         using var stop = new StopSignal(watchInput: false);
         var clock = Stopwatch.StartNew();
-        var report = Attacks.Run(AttackScene.Make(parsed.GetValue(Data)!, parsed.GetValue(Model)!, leaders), parsed.GetValue(Corrupt), stop.Token);
-        Facts.Write(parsed, Json, ToJson(report), output => Write(report, clock.Elapsed, output));
+        var report = Attacks.Run(AttackScene.Make(parsed.GetValue(_data)!, parsed.GetValue(_model)!, leaders), parsed.GetValue(_corrupt), stop.Token);
+        Facts.Write(parsed, _json, ToJson(report), output => Write(report, clock.Elapsed, output));
         return report.IsAsPromised ? ExitCode.Success : ExitCode.Failed;
     }
 
     private static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
 
-    private static int RunDifferencing(ParseResult parsed)
+    private int RunDifferencing(ParseResult parsed)
     {
-        if (IsGiven(parsed, Leaders) || IsGiven(parsed, Corrupt) || IsGiven(parsed, Rules) || IsGiven(parsed, Liars))
+        if (IsGiven(parsed, _leaders) || IsGiven(parsed, _corrupt) || IsGiven(parsed, _rules) || IsGiven(parsed, _liars))
         {
             throw new CliException("--differencing takes only --data, --model and --json. Remove the other options.");
         }
 
         using var stop = new StopSignal(watchInput: false);
-        string data = IsGiven(parsed, Data) ? parsed.GetValue(Data)! : DifferencingAttack.UsualData;
-        var attack = new DifferencingAttack(data, IsGiven(parsed, Model) ? parsed.GetValue(Model)! : "softmax", stop.Token);
-        Facts.Write(parsed, Json, attack.ToJson(), attack.Write);
+        string data = IsGiven(parsed, _data) ? parsed.GetValue(_data)! : DifferencingAttack.UsualData;
+        var attack = new DifferencingAttack(data, IsGiven(parsed, _model) ? parsed.GetValue(_model)! : "softmax", stop.Token);
+        Facts.Write(parsed, _json, attack.ToJson(), attack.Write);
         return attack.IsAsPromised ? ExitCode.Success : ExitCode.Failed;
     }
 
-    private static int RunRules(ParseResult parsed)
+    private int RunRules(ParseResult parsed)
     {
-        int liars = parsed.GetValue(Liars);
+        int liars = parsed.GetValue(_liars);
         if (liars is < 1 or > RuleAttacks.MaxByzantine)
         {
             throw new CliException($"--liars is {liars}; it must be 1 to {RuleAttacks.MaxByzantine}.");
         }
 
-        if (IsGiven(parsed, Leaders) || IsGiven(parsed, Corrupt))
+        if (IsGiven(parsed, _leaders) || IsGiven(parsed, _corrupt))
         {
             throw new CliException("--leaders and --corrupt configure the privacy attack and cannot be combined with --rules. Remove them or --rules.");
         }
 
         using var stop = new StopSignal(watchInput: false);
         var attacks = new RuleAttacks(
-            IsGiven(parsed, Data) ? parsed.GetValue(Data)! : RuleAttacks.UsualData, IsGiven(parsed, Model) ? parsed.GetValue(Model)! : "softmax", liars);
+            IsGiven(parsed, _data) ? parsed.GetValue(_data)! : RuleAttacks.UsualData, IsGiven(parsed, _model) ? parsed.GetValue(_model)! : "softmax", liars);
         var (rows, replays) = attacks.Run(stop.Token);
-        Facts.Write(parsed, Json, RuleAttackText.ToJson(attacks, rows, replays), output => RuleAttackText.Write(attacks, rows, replays, output));
+        Facts.Write(parsed, _json, RuleAttackText.ToJson(attacks, rows, replays), output => RuleAttackText.Write(attacks, rows, replays, output));
         return replays.All(r => r.Refusal is not null) ? ExitCode.Success : ExitCode.Failed;
     }
 

@@ -7,18 +7,20 @@ using DemoFl.Relay.Audit;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl audit</c>: what a server wrote down about those it let in and those it did not.</summary>
-internal static class AuditCommand
+internal sealed class AuditCommand
 {
-    private static readonly Argument<DirectoryInfo> Folder = new("DIR") { Description = "Run folder." };
-    private static readonly Option<bool> Json = Facts.JsonOption();
-    private static readonly Option<Hash256?> Holds = new("--holds")
+    private readonly Argument<DirectoryInfo> _folder = new("DIR") { Description = "Run folder." };
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly Option<Hash256?> _holds = new("--holds")
     {
         Description = "Require a line with this SHA-256, as printed by an earlier verification.", HelpName = "HASH", CustomParser = HashOf,
     };
 
-    public static Command Create() => new("audit", "Verify a run's audit log (audit.jsonl in the run folder).") { CreateVerify() };
+    public static Command Create() => new AuditCommand().Build();
 
-    private static Command CreateVerify()
+    private Command Build() => new("audit", "Verify a run's audit log (audit.jsonl in the run folder).") { CreateVerify() };
+
+    private Command CreateVerify()
     {
         var command = new Command("verify", """
             Verify the hash chain of a run's audit log, and report the first line that was changed, removed or inserted.
@@ -27,17 +29,17 @@ internal static class AuditCommand
             Examples:
               demofl audit verify runs/server
               demofl audit verify runs/server --holds 5f2c...
-            """) { Folder, Holds, Json };
+            """) { _folder, _holds, _json };
         command.SetAction(parsed =>
         {
-            string folder = parsed.GetValue(Folder)!.ToString();
-            var verdict = AuditTrail.Verify(folder, parsed.GetValue(Holds));
+            string folder = parsed.GetValue(_folder)!.ToString();
+            var verdict = AuditTrail.Verify(folder, parsed.GetValue(_holds));
             string? complaint = verdict.Problem is { } problem ? $"Verification failed: {problem}."
                 : verdict.Holds ? null
-                : $"No line in {folder} has the SHA-256 {parsed.GetValue(Holds)}: the log was truncated, or that line is older than line {verdict.First}.";
+                : $"No line in {folder} has the SHA-256 {parsed.GetValue(_holds)}: the log was truncated, or that line is older than line {verdict.First}.";
             if (complaint is not null)
             {
-                Console.Error.WriteLine(TextTable.Printable(complaint));
+                CommandContext.Current.Error.WriteLine(TextTable.Printable(complaint));
             }
 
             Write(parsed, folder, verdict);
@@ -46,14 +48,14 @@ internal static class AuditCommand
         return command;
     }
 
-    private static void Write(ParseResult parsed, string folder, AuditVerdict verdict)
+    private void Write(ParseResult parsed, string folder, AuditVerdict verdict)
     {
         var facts = new JsonObject
         {
             ["folder"] = folder, ["whole"] = verdict.Problem is null, ["holds"] = verdict.Holds, ["lines"] = verdict.Lines, ["first"] = verdict.First,
             ["last"] = verdict.Last.Number, ["sha256"] = verdict.Last.Hash.ToString(), ["loose"] = verdict.Loose, ["problem"] = verdict.Problem,
         };
-        Facts.Write(parsed, Json, facts, output =>
+        Facts.Write(parsed, _json, facts, output =>
         {
             if (verdict.Problem is null && verdict.Holds)
             {

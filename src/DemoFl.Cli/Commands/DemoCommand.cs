@@ -12,16 +12,18 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl demo</c>: the same job twice over real processes, secure and plain, side by side.</summary>
-internal static class DemoCommand
+internal sealed class DemoCommand
 {
-    private static readonly Option<DirectoryInfo?> Folder = new("--folder") { Description = "Output folder. Default: runs/demo-TIME." };
-    private static readonly Option<FileInfo?> Json = new("--json") { Description = "Write the results (rounds[] and final) to this JSON file. For the default demo only." };
-    private static readonly Option<bool> AmongInstitutions = new("--among-institutions") { Description = "Show five institutions training without a server; one is partitioned for a while and one is killed." };
-    private static readonly Option<int?> Servers = new("--servers") { Description = "Show failover in a cluster of 3 or 5 servers: the coordinator and a leader are killed together." };
-    private static readonly Option<string[]> Set = SharedOptions.Set();
-    private static readonly Option<LogLevel> Level = SharedOptions.Log();
+    private readonly Option<DirectoryInfo?> _folder = new("--folder") { Description = "Output folder. Default: runs/demo-TIME." };
+    private readonly Option<FileInfo?> _json = new("--json") { Description = "Write the results (rounds[] and final) to this JSON file. For the default demo only." };
+    private readonly Option<bool> _amongInstitutions = new("--among-institutions") { Description = "Show five institutions training without a server; one is partitioned for a while and one is killed." };
+    private readonly Option<int?> _servers = new("--servers") { Description = "Show failover in a cluster of 3 or 5 servers: the coordinator and a leader are killed together." };
+    private readonly Option<string[]> _set = SharedOptions.Set();
+    private readonly Option<LogLevel> _level = SharedOptions.Log();
 
-    public static Command Create()
+    public static Command Create() => new DemoCommand().Build();
+
+    private Command Build()
     {
         var command = new Command("demo", """
             Run a local demo of federated learning with secure aggregation on ten nodes, then the same training without privacy for
@@ -32,29 +34,29 @@ internal static class DemoCommand
               demofl demo --json demo.json --set rounds=20
               demofl demo --among-institutions
               demofl demo --servers 3
-            """) { AmongInstitutions, Servers, Folder, Json, Set, Level };
+            """) { _amongInstitutions, _servers, _folder, _json, _set, _level };
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed)
+    private async Task<int> RunAsync(ParseResult parsed)
     {
-        string folder = parsed.GetValue(Folder)?.FullName
-            ?? Path.GetFullPath(Path.Combine("runs", string.Create(CultureInfo.InvariantCulture, $"demo-{DateTime.Now:yyyyMMdd-HHmmss}")));
-        string[] overrides = [.. parsed.GetValue(Set)!];
+        string folder = parsed.GetValue(_folder)?.FullName
+            ?? Path.Combine(CommandContext.Current.Folder, "runs", string.Create(CultureInfo.InvariantCulture, $"demo-{DateTime.Now:yyyyMMdd-HHmmss}"));
+        string[] overrides = [.. parsed.GetValue(_set)!];
         using var stop = new StopSignal(watchInput: false);
-        if (parsed.GetValue(Json) is not null && parsed.GetValue(AmongInstitutions))
+        if (parsed.GetValue(_json) is not null && parsed.GetValue(_amongInstitutions))
         {
             DiagnosticSink.Report(SetupCodes.DemoJsonUnused.Of("only the default demo writes the --json file."));
         }
 
-        if (parsed.GetValue(AmongInstitutions))
+        if (parsed.GetValue(_amongInstitutions))
         {
-            await using var alliance = new AllianceDemo(folder, ["rounds=14", .. overrides], parsed.GetValue(Level));
+            await using var alliance = new AllianceDemo(folder, ["rounds=14", .. overrides], parsed.GetValue(_level));
             return await alliance.RunAsync(stop.Token);
         }
 
-        if (parsed.GetValue(Servers) is { } servers)
+        if (parsed.GetValue(_servers) is { } servers)
         {
             await using var cluster = ClusterOf(servers, folder, overrides, parsed);
             return await cluster.RunAsync(stop.Token);
@@ -64,12 +66,12 @@ internal static class DemoCommand
 
         var job = JobFile.Read(null, overrides);
         var kill = Recovery.IsPossible(job) ? new LeaderKill(afterRounds: job.Rounds + (job.Standardize ? 2 : 0)) : null;
-        parsed.GetValue(Json)?.Directory?.Create();
-        Console.WriteLine($"{job.Processes} node processes and a server on this machine; {job.Model} on {job.Data} data; {job.Rounds} rounds; {job.Leaders} leaders.");
-        Console.WriteLine("Secure: each update is masked before it leaves its node. The server adds masked vectors; the leaders add masks; nobody can do both.");
+        parsed.GetValue(_json)?.Directory?.Create();
+        CommandContext.Current.Output.WriteLine($"{job.Processes} node processes and a server on this machine; {job.Model} on {job.Data} data; {job.Rounds} rounds; {job.Leaders} leaders.");
+        CommandContext.Current.Output.WriteLine("Secure: each update is masked before it leaves its node. The server adds masked vectors; the leaders add masks; nobody can do both.");
         if (kill is not null)
         {
-            Console.WriteLine($"In one round more than {job.Rounds}, a leader's process is killed while the others train.");
+            CommandContext.Current.Output.WriteLine($"In one round more than {job.Rounds}, a leader's process is killed while the others train.");
         }
 
         var secureJob = kill is null ? job : JobFile.Read(null, [.. overrides, $"rounds={job.Rounds + 1}"]);
@@ -77,17 +79,17 @@ internal static class DemoCommand
         var secure = await RunCommand.ExecuteAsync(secureJob, secureOptions, json: false, null, stop.Token);
         if (secure.ExitCode != ExitCode.Success)
         {
-            Console.WriteLine(secure.Report.Reason);
+            CommandContext.Current.Output.WriteLine(secure.Report.Reason);
             return secure.ExitCode;
         }
 
         // Without leaders, nothing may be asked of them.
         var plainJob = JobFile.Read(null, [.. overrides, "layout=plain", "mode=demofl", "intersect=coordinator"]);
-        Console.WriteLine("Plain: the same training with unmasked updates, as the reference.");
+        CommandContext.Current.Output.WriteLine("Plain: the same training with unmasked updates, as the reference.");
         var plain = await RunCommand.ExecuteAsync(plainJob, Options(parsed, Path.Combine(folder, "plain"), true), json: false, null, stop.Token);
         if (plain.ExitCode != ExitCode.Success)
         {
-            Console.WriteLine(plain.Report.Reason);
+            CommandContext.Current.Output.WriteLine(plain.Report.Reason);
             return plain.ExitCode;
         }
 
@@ -95,7 +97,7 @@ internal static class DemoCommand
         secure = UpTo(plain.Rounds.Count, secure);
         double difference = LargestDifference(secure.Report.Checkpoint!, plain.Report.Checkpoint!);
         Summarise(secure, plain, difference, recovery, folder, clock.Elapsed);
-        if (parsed.GetValue(Json) is { } file)
+        if (parsed.GetValue(_json) is { } file)
         {
             await File.WriteAllTextAsync(file.FullName, ToJson(secure, plain, difference, recovery).ToJsonString(JsonOutput.Indented) + "\n");
         }
@@ -103,14 +105,14 @@ internal static class DemoCommand
         return ExitCode.Success;
     }
 
-    private static ClusterDemo ClusterOf(int servers, string folder, string[] overrides, ParseResult parsed)
+    private ClusterDemo ClusterOf(int servers, string folder, string[] overrides, ParseResult parsed)
     {
         if (servers is not (3 or 5))
         {
             throw new CliException($"--servers is {servers}; it must be 3 (tolerates one failure) or 5 (tolerates two).");
         }
 
-        if (parsed.GetValue(AmongInstitutions) || parsed.GetValue(Json) is not null)
+        if (parsed.GetValue(_amongInstitutions) || parsed.GetValue(_json) is not null)
         {
             throw new CliException("--servers cannot be combined with --among-institutions or --json. Remove those options.");
         }
@@ -126,11 +128,11 @@ internal static class DemoCommand
             throw new CliException(problem);
         }
 
-        return new ClusterDemo(folder, servers, job, parsed.GetValue(Level));
+        return new ClusterDemo(folder, servers, job, parsed.GetValue(_level));
     }
 
-    private static RunOptions Options(ParseResult parsed, string folder, bool plain) =>
-        new(folder, Resume: false, AllowPlain: plain, MinLeaders: 2, MinKMin: 3, HttpPort: null, parsed.GetValue(Level));
+    private RunOptions Options(ParseResult parsed, string folder, bool plain) =>
+        new(folder, Resume: false, AllowPlain: plain, MinLeaders: 2, MinKMin: 3, HttpPort: null, parsed.GetValue(_level));
 
     /// <summary>As it was after so many rounds: the one that lost a leader lost a party with it, so that nothing without that can be compared.</summary>
     private static RunResult UpTo(int rounds, RunResult run) => run.Rounds.Count <= rounds ? run : run with
@@ -171,7 +173,7 @@ internal static class DemoCommand
         string lost = recovery is null ? "" : $"  {recovery}\n\n";
         double sent = secure.TotalBytesPerParty;
         double plainSent = plain.TotalBytesPerParty;
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"""
+        CommandContext.Current.Output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"""
 
                                   secure      plain
               rounds           {secure.Rounds.Count,9}  {plain.Rounds.Count,9}
@@ -185,7 +187,7 @@ internal static class DemoCommand
               report  {Path.Combine(folder, "secure", "report.json")}
 
             Try next:
-              {ProgramName.Current} model info {Path.GetRelativePath(Environment.CurrentDirectory, secure.Report.Checkpoint!)}
+              {ProgramName.Current} model info {Path.GetRelativePath(CommandContext.Current.Folder, secure.Report.Checkpoint!)}
               {ProgramName.Current} run --set layout=rotating --set leaders=5
               {ProgramName.Current} data get mnist --out data/mnist
               {ProgramName.Current} run --set data=mnist:data/mnist --set model=cnn --set partition=shards:2 --set parties=100 --set fraction=0.1 --set rounds=20

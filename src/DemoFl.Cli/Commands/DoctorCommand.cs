@@ -8,27 +8,29 @@ using DemoFl.Lab.Doctor;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl doctor</c>: what this machine has, and what would fail on it.</summary>
-internal static class DoctorCommand
+internal sealed class DoctorCommand
 {
-    private static readonly Option<DirectoryInfo> Folder = new("--folder")
+    private readonly Option<DirectoryInfo> _folder = new FolderOption("--folder", ".")
     {
-        Description = "Folder whose disk is checked for storing runs. Default: the working directory.", DefaultValueFactory = _ => new DirectoryInfo("."),
+        Description = "Folder whose disk is checked for storing runs. Default: the working directory.",
     };
 
-    private static readonly Option<string?> Config = new("--config")
+    private readonly Option<string?> _config = new PathOption<string?>("--config")
     {
         HelpName = "FILE",
         Description = "Check this configuration of a server, node or institution instead: roster, policy, data, proxy, TLS and clock.",
     };
 
-    private static readonly Option<string?> Profile = new("--profile")
+    private readonly Option<string?> _profile = new("--profile")
     {
         HelpName = "NAME", Description = "Check this client profile instead: proxy, TLS, clock and token.",
     };
 
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new DoctorCommand().Build();
+
+    private Command Build()
     {
         var command = new Command("doctor", """
             Check that this machine can run DemoFl, and explain how to fix any problem.
@@ -39,21 +41,21 @@ internal static class DoctorCommand
               demofl doctor --config node.yaml
 
             Exit codes: 0 no check failed, 1 a check failed.
-            """) { Folder, Config, Profile, Json };
+            """) { _folder, _config, _profile, _json };
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        IReadOnlyList<Finding> findings = (parsed.GetValue(Config), parsed.GetValue(Profile)) is (null, null)
-            ? await CheckMachineAsync(parsed.GetValue(Folder)!.FullName, cancellation)
+        IReadOnlyList<Finding> findings = (parsed.GetValue(_config), parsed.GetValue(_profile)) is (null, null)
+            ? await CheckMachineAsync(parsed.GetValue(_folder)!.FullName, cancellation)
             : [
-                .. parsed.GetValue(Config) is { } file ? await new ConfigDoctor(cancellation).CheckFileAsync(file) : [],
-                .. parsed.GetValue(Profile) is { } name ? await new ConfigDoctor(cancellation).CheckProfileAsync(name) : [],
+                .. parsed.GetValue(_config) is { } file ? await new ConfigDoctor(cancellation).CheckFileAsync(file) : [],
+                .. parsed.GetValue(_profile) is { } name ? await new ConfigDoctor(cancellation).CheckProfileAsync(name) : [],
             ];
         string[] warnedChecks = [.. WarningsOf(findings).Where(DiagnosticSink.Admit).Select(warning => warning.Subject)];
-        Facts.Write(parsed, Json, new JsonObject { ["findings"] = new JsonArray([.. findings.Select(f => f.ToJson())]) }, output =>
+        Facts.Write(parsed, _json, new JsonObject { ["findings"] = new JsonArray([.. findings.Select(f => f.ToJson())]) }, output =>
         {
             foreach (var finding in findings)
             {
@@ -86,7 +88,7 @@ internal static class DoctorCommand
             throw new CliException($"There is no folder {folder}. Make it, or name another by --folder.");
         }
 
-        string path = Environment.GetEnvironmentVariable("PATH") ?? "";
+        string path = CommandContext.Current.Variable("PATH") ?? "";
         return
         [
             MachineChecks.Runtime(), MachineChecks.ByteOrder(BitConverter.IsLittleEndian), MachineChecks.Cores(Environment.ProcessorCount),

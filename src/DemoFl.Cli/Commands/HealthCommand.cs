@@ -7,23 +7,25 @@ using DemoFl.Node.Connections;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl health</c>: a server's health in one exit code, for probes that run a program.</summary>
-internal static class HealthCommand
+internal sealed class HealthCommand
 {
-    private static readonly Option<Uri[]> Servers = SharedOptions.Servers(required: false);
-    private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
-    private static readonly Option<string> Service = new("--service")
+    private readonly Option<Uri[]> _servers = SharedOptions.Servers(required: false);
+    private readonly Option<ServerProxy> _proxy = SharedOptions.Proxy();
+    private readonly Option<string> _service = new("--service")
     {
         Description = "Health service to query: ready checks that nodes can join. Default: check liveness.", DefaultValueFactory = _ => "",
     };
 
-    private static readonly Option<FileInfo?> TlsAuthority = new("--tls-ca") { Description = "CA certificate (PEM) for verifying the server's TLS certificate." };
+    private readonly Option<FileInfo?> _tlsAuthority = new("--tls-ca") { Description = "CA certificate (PEM) for verifying the server's TLS certificate." };
 
-    private static readonly TlsOptions Tls = new("Client certificate (PEM), for a server that requires mutual TLS.");
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly TlsOptions _tls = new("Client certificate (PEM), for a server that requires mutual TLS.");
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    static HealthCommand() => Service.AcceptOnlyFromAmong("ready");
+    private HealthCommand() => _service.AcceptOnlyFromAmong("ready");
 
-    public static Command Create()
+    public static Command Create() => new HealthCommand().Build();
+
+    private Command Build()
     {
         var command = new Command("health", """
             Probe a server's liveness or readiness. Exit code 0: healthy; 1: unhealthy, or no answer within 5 s.
@@ -32,30 +34,30 @@ internal static class HealthCommand
             Examples:
               demofl health --server http://127.0.0.1:7070
               demofl health --server https://fl.example:7070 --tls-ca ca.crt --service ready
-            """) { new ProfileOption(), Servers, Proxy, Service, TlsAuthority, Json };
-        Tls.AddTo(command);
+            """) { new ProfileOption(), _servers, _proxy, _service, _tlsAuthority, _json };
+        _tls.AddTo(command);
         command.SetAction((parsed, cancellation) => RunAsync(parsed, cancellation));
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var authority = parsed.GetValue(TlsAuthority) is { } file ? PemFiles.LoadCertificates(file.FullName) : null;
-        using var own = Tls.Files(parsed)?.LoadChain();
-        var probes = Array.ConvertAll(parsed.GetValue(Servers)!, async server =>
+        var authority = parsed.GetValue(_tlsAuthority) is { } file ? PemFiles.LoadCertificates(file.FullName) : null;
+        using var own = _tls.Files(parsed)?.LoadChain();
+        var probes = Array.ConvertAll(parsed.GetValue(_servers)!, async server =>
         {
             using var connection = new ServerConnection(server, null)
             {
-                Authorities = authority, Own = own, Proxy = parsed.GetValue(Proxy)!,
+                Authorities = authority, Own = own, Proxy = parsed.GetValue(_proxy)!,
             };
-            return await ServerContact.IsServingAsync(connection, server, parsed.GetValue(Service)!, cancellation);
+            return await ServerContact.IsServingAsync(connection, server, parsed.GetValue(_service)!, cancellation);
         });
         try
         {
             await ((Task)Task.WhenAll(probes)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             bool serving = probes.Any(probe => probe is { IsCompletedSuccessfully: true, Result: true }) || await probes[0];
-            Facts.Write(parsed, Json, new JsonObject { ["healthy"] = serving }, output => output.WriteLine(serving ? "yes" : "no"));
-            var failed = parsed.GetValue(Servers)!.Where((_, i) => probes[i] is not { IsCompletedSuccessfully: true, Result: true });
+            Facts.Write(parsed, _json, new JsonObject { ["healthy"] = serving }, output => output.WriteLine(serving ? "yes" : "no"));
+            var failed = parsed.GetValue(_servers)!.Where((_, i) => probes[i] is not { IsCompletedSuccessfully: true, Result: true });
             foreach (string name in serving ? failed.Select(server => server.Authority) : [])
             {
                 DiagnosticSink.Report(ServerCodes.Unhealthy.Of(name, $"{name} is not healthy; another server is."));
@@ -65,7 +67,7 @@ internal static class HealthCommand
         }
         catch (CliException e)
         {
-            Facts.Write(parsed, Json, new JsonObject { ["healthy"] = false, ["problem"] = e.Message }, _ => { });
+            Facts.Write(parsed, _json, new JsonObject { ["healthy"] = false, ["problem"] = e.Message }, _ => { });
 
             // One code for every failure: what probes do with others differs.
             throw new CliException(e.Message, ExitCode.Failed, e);

@@ -21,44 +21,48 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl institution</c>: one member of a federation that has no server.</summary>
-internal static class InstitutionCommand
+internal sealed class InstitutionCommand
 {
-    private static readonly Argument<FileInfo?> JobPath = SharedOptions.JobFile();
-    private static readonly Option<string[]> Set = SharedOptions.Set();
-    private static readonly Option<FileInfo> Peers = new(Flags.Peers) { Description = "Peers file listing all institutions, the same for each of them (see `demofl keys peers`).", Required = true };
-    private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
-    private static readonly Option<string> Name = new(Flags.Name) { Description = "This institution's name in the peers file.", Required = true };
-    private static readonly Option<DirectoryInfo> Keys = new(Flags.Keys) { Description = "Folder containing this institution's NAME.key.", DefaultValueFactory = _ => new DirectoryInfo("keys") };
-    private static readonly Option<string> Listen = new(Flags.Listen) { HelpName = "ADDRESS", Description = "Address to listen on.", DefaultValueFactory = _ => "0.0.0.0" };
-    private static readonly Option<int?> Port = new(Flags.Port) { Description = "Port to listen on; 0 picks a free one. Default: the port in the peers file." };
-    private static readonly Option<int?> HttpPort = new(Flags.HttpPort) { Description = "Port of the HTTP pages (/, /status.json, /healthz, /readyz, /metrics). Default: disabled." };
-    private static readonly Option<DirectoryInfo?> Folder = new(Flags.Folder) { Description = "Folder for the consensus log and models. An existing run is resumed. Default: runs/NAME." };
-    private static readonly Option<int> MinLeaders = new(Flags.MinLeaders) { Description = "Minimum number of leaders this institution accepts.", DefaultValueFactory = _ => 2 };
-    private static readonly Option<int> MinKMin = new(Flags.MinK) { Description = "Lowest k-min (minimum parties per sum) this institution accepts.", DefaultValueFactory = _ => 3 };
-    private static readonly Option<bool> BeginWithMajority = SharedOptions.BeginWithMajority();
-    private static readonly Option<string> Stay = new("--stay") { HelpName = "TIME", Description = "How long to stay online after the run for peers that have not finished.", DefaultValueFactory = _ => "30s" };
-    private static readonly Option<KeptCheckpoints> KeepCheckpoints = SharedOptions.KeepCheckpoints();
-    private static readonly Option<bool> Json = SharedOptions.Json();
-    private static readonly Option<LogLevel> Level = SharedOptions.Log();
-    private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
-    private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
-    private static readonly Option<bool> AllowLedger = new("--allow-ledger")
+    private readonly Argument<FileInfo?> _jobPath = SharedOptions.JobFile();
+    private readonly Option<string[]> _set = SharedOptions.Set();
+    private readonly Option<FileInfo> _peers = new(Flags.Peers) { Description = "Peers file listing all institutions, the same for each of them (see `demofl keys peers`).", Required = true };
+    private readonly Option<ServerProxy> _proxy = SharedOptions.Proxy();
+    private readonly Option<string> _name = new(Flags.Name) { Description = "This institution's name in the peers file.", Required = true };
+    private readonly Option<DirectoryInfo> _keys = new FolderOption(Flags.Keys, "keys") { Description = "Folder containing this institution's NAME.key." };
+    private readonly Option<string> _listen = new(Flags.Listen) { HelpName = "ADDRESS", Description = "Address to listen on.", DefaultValueFactory = _ => "0.0.0.0" };
+    private readonly Option<int?> _port = new(Flags.Port) { Description = "Port to listen on; 0 picks a free one. Default: the port in the peers file." };
+    private readonly Option<int?> _httpPort = new(Flags.HttpPort) { Description = "Port of the HTTP pages (/, /status.json, /healthz, /readyz, /metrics). Default: disabled." };
+    private readonly Option<DirectoryInfo?> _folder = new(Flags.Folder) { Description = "Folder for the consensus log and models. An existing run is resumed. Default: runs/NAME." };
+    private readonly Option<int> _minLeaders = new(Flags.MinLeaders) { Description = "Minimum number of leaders this institution accepts.", DefaultValueFactory = _ => 2 };
+    private readonly Option<int> _minKMin = new(Flags.MinK) { Description = "Lowest k-min (minimum parties per sum) this institution accepts.", DefaultValueFactory = _ => 3 };
+    private readonly Option<bool> _beginWithMajority = SharedOptions.BeginWithMajority();
+    private readonly Option<string> _stay = new("--stay") { HelpName = "TIME", Description = "How long to stay online after the run for peers that have not finished.", DefaultValueFactory = _ => "30s" };
+    private readonly Option<KeptCheckpoints> _keepCheckpoints = SharedOptions.KeepCheckpoints();
+    private readonly Option<bool> _json = SharedOptions.Json();
+    private readonly Option<LogLevel> _level = SharedOptions.Log();
+    private readonly Option<bool> _exitWithInput = SharedOptions.ExitWithInput();
+    private readonly Option<IPEndPoint?> _metrics = MetricsOption.Create();
+    private readonly Option<bool> _allowLedger = new("--allow-ledger")
     {
         Description = "Allow ledger jobs, in which all institutions see each other's gradients, which are exact without an epsilon.",
     };
 
-    private static readonly Option<string[]> Allow = AllowedTasks.Option();
-    private static readonly Option<int> MinRows = new(Flags.MinRows)
+    private readonly Option<string[]> _allow = AllowedTasks.Option();
+    private readonly Option<int> _minRows = new(Flags.MinRows)
     {
         Description = "Minimum number of rows, over all parties, behind any exact statistic.",
         DefaultValueFactory = _ => SmallestCount.Usual,
     };
 
-    private static readonly Option<bool> HttpTrusted = HostWarnings.HttpTrusted();
-    private static readonly ConfigOption Config = new();
-    private static readonly OwnData Data = new();
+    private readonly Option<bool> _httpTrusted = HostWarnings.HttpTrusted();
+    private readonly ConfigOption _config = new();
+    private readonly OwnData _data = new();
 
-    public static Command Create()
+    public NodeOwner Owner { get; } = new();
+
+    public static Command Create() => new InstitutionCommand().Build();
+
+    public Command Build()
     {
         var command = new Command("institution", """
             Run a job with peers without a server. They elect a coordinator and leaders, and commit each round by consensus.
@@ -70,27 +74,27 @@ internal static class InstitutionCommand
               demofl institution --peers peers.yaml --name clinic-b --trainer unix:/run/user/1000/b.sock
             """)
         {
-            JobPath, Set, Peers, Proxy, Name, Keys, Listen, Port, HttpPort, Folder, MinLeaders, MinKMin, BeginWithMajority, Stay, KeepCheckpoints, Metrics, Json, Level, ExitWithInput, AllowLedger,
-            Allow, MinRows, HttpTrusted,
+            _jobPath, _set, _peers, _proxy, _name, _keys, _listen, _port, _httpPort, _folder, _minLeaders, _minKMin, _beginWithMajority, _stay, _keepCheckpoints, _metrics, _json, _level, _exitWithInput, _allowLedger,
+            _allow, _minRows, _httpTrusted,
         };
-        command.Options.Insert(0, Config);
-        Data.AddTo(command);
-        NodeOwner.AddTo(command);
+        command.Options.Insert(0, _config);
+        _data.AddTo(command);
+        Owner.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
 
-    public static DataSettings DataOf(ParseResult parsed) => Data.Read(parsed);
+    public DataSettings DataOf(ParseResult parsed) => _data.Read(parsed);
 
-    private static async Task<int> RunAsync(ParseResult parsed)
+    private async Task<int> RunAsync(ParseResult parsed)
     {
-        var peers = PeersFile.Read(parsed.GetValue(Peers)!.FullName);
-        string name = parsed.GetValue(Name)!;
+        var peers = PeersFile.Read(parsed.GetValue(_peers)!.FullName);
+        string name = parsed.GetValue(_name)!;
         var (address, port) = PlaceOf(parsed, peers, name);
-        var stay = DurationText.TryParse(parsed.GetValue(Stay)!, out var time) ? time : throw new CliException($"--stay {parsed.GetValue(Stay)} is not a time, such as 30s or 10m.");
-        if (!parsed.GetValue(HttpTrusted))
+        var stay = DurationText.TryParse(parsed.GetValue(_stay)!, out var time) ? time : throw new CliException($"--stay {parsed.GetValue(_stay)} is not a time, such as 30s or 10m.");
+        if (!parsed.GetValue(_httpTrusted))
         {
-            DiagnosticSink.Report(HostWarnings.OfInstitutionConsole(address, parsed.GetValue(HttpPort)));
+            DiagnosticSink.Report(HostWarnings.OfInstitutionConsole(address, parsed.GetValue(_httpPort)));
         }
 
         SharedLogs.Watch();
@@ -100,7 +104,7 @@ internal static class InstitutionCommand
             return await RunAsync(ledger, peers, name, (address, port), stay, parsed);
         }
 
-        string folder = parsed.GetValue(Folder)?.FullName ?? Config.Resolve(parsed, Path.Combine("runs", name));
+        string folder = parsed.GetValue(_folder)?.FullName ?? _config.Resolve(parsed, Path.Combine("runs", name));
         var values = JobAmong(peers, parsed);
         if (CodeKey.IsSetIn(values.Texts))
         {
@@ -108,26 +112,26 @@ internal static class InstitutionCommand
         }
 
         ServerCommand.RequireNoReaders(values);
-        using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
+        using var owner = Owner.Read(parsed, parsed.GetValue(_keys)!, _data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
         var job = StoredJob.Make(folder, values, JobFactory.Make);
         Hosting.Processes.ManagedHeap.Compact();
-        string keys = parsed.GetValue(Keys)!.FullName;
+        string keys = parsed.GetValue(_keys)!.FullName;
         using var key = IdentityKey.Load(Path.Combine(keys, $"{name}.key"));
-        using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
-        using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        using var datasets = new DatasetCatalog(Data.Read(parsed), owner, [name]);
+        using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(_level))(builder));
+        using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
+        using var datasets = new DatasetCatalog(_data.Read(parsed), owner, [name]);
         await datasets.OpenAsync(isForOneJob: true, logging, stop.Token);
         var (rules, record, books) = owner.Open(name);
         var settings = new InstitutionSettings
         {
-            Peers = peers, Proxy = parsed.GetValue(Proxy)!, Key = key, Address = address, Port = port, HttpPort = parsed.GetValue(HttpPort), Trainer = datasets.OnlyTrainer(parsed.GetValue(MinRows)), Owner = rules, Record = record,
-            Folder = folder, OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older,
-            Subjects = handlers, AllowedByName = parsed.GetValue(Allow)!, Books = books,
-            Stays = parsed.GetValue(Json) ? null : Console.WriteLine,
-            SealedModels = (owner.ModelsOf(name), path => Console.Error.WriteLine($"Saved the model as {path}")),
-            Policy = owner.Applied(new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin))),
-            Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
+            Peers = peers, Proxy = parsed.GetValue(_proxy)!, Key = key, Address = address, Port = port, HttpPort = parsed.GetValue(_httpPort), Trainer = datasets.OnlyTrainer(parsed.GetValue(_minRows)), Owner = rules, Record = record,
+            Folder = folder, OlderCheckpoints = parsed.GetValue(_keepCheckpoints).Older,
+            Subjects = handlers, AllowedByName = parsed.GetValue(_allow)!, Books = books,
+            Stays = parsed.GetValue(_json) ? null : CommandContext.Current.Output.WriteLine,
+            SealedModels = (owner.ModelsOf(name), path => CommandContext.Current.Error.WriteLine($"Saved the model as {path}")),
+            Policy = owner.Applied(new NodePolicy(parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin))),
+            Farewell = stay, BeginsWithMajority = parsed.GetValue(_beginWithMajority),
         };
         if (settings.Errors() is { Count: > 0 } errors)
         {
@@ -135,27 +139,27 @@ internal static class InstitutionCommand
         }
 
         RunPlace.MakePrivate(settings.Folder);
-        JobPaths.Warn(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
+        JobPaths.Warn(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!);
         DiagnosticSink.Report(ServerExposure.OfFolder(folder));
         DiagnosticSink.Report(settings.BeginsWithMajority ? InstitutionNotes.OfMajorityStart(folder) : null);
-        new ConsentNotices(owner, name, parsed.GetValue(Allow)!).AtOwnJob(values, job.Table is not null);
+        new ConsentNotices(owner, name, parsed.GetValue(_allow)!).AtOwnJob(values, job.Table is not null);
         if (!StoredJob.HasRun(folder))
         {
             JobRecord.Write(folder, values);
         }
 
-        var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
+        var events = parsed.GetValue(_json) ? new EventLines(CommandContext.Current.Output) : null;
         IInstitutionObserver observer = events is not null
             ? new InstitutionEventLines(events)
-            : new InstitutionLines(Console.Out, peers.Members.Length - 1, NodeNames.Of(peers.Roster), trains: job.Definition.HasWeights);
+            : new InstitutionLines(CommandContext.Current.Output, peers.Members.Length - 1, NodeNames.Of(peers.Roster), trains: job.Definition.HasWeights);
         using var export = new OtlpExport("demofl-institution", name);
-        await using var metrics = await MetricsPort.OpenAsync(parsed.GetValue(Metrics), events);
-        await using var institution = await Institution.Institution.StartAsync(settings, job, observer, ConsoleLog.At(parsed.GetValue(Level)));
-        Data.WarnIfSynthetic(parsed);
+        await using var metrics = await MetricsPort.OpenAsync(parsed.GetValue(_metrics), events);
+        await using var institution = await Institution.Institution.StartAsync(settings, job, observer, ConsoleLog.At(parsed.GetValue(_level)));
+        _data.WarnIfSynthetic(parsed);
         Announce(institution, events);
         foreach (string note in events is null ? InstitutionNotes.Of(values, job) : [])
         {
-            Console.WriteLine(note);
+            CommandContext.Current.Output.WriteLine(note);
         }
 
         var interrupted = new TaskCompletionSource();
@@ -171,29 +175,29 @@ internal static class InstitutionCommand
     }
 
     /// <summary>The party's handlers, which must include the job's task.</summary>
-    private static IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, DataOwner owner, ParseResult parsed)
+    private IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, DataOwner owner, ParseResult parsed)
     {
-        var view = Data.Read(parsed).ViewFor(owner, OwnData.InRange(parsed, MinRows, 1, int.MaxValue));
+        var view = _data.Read(parsed).ViewFor(owner, OwnData.InRange(parsed, _minRows, 1, int.MaxValue));
         view = view with { Owner = view.Owner with { Consents = owner.Policy?.BySite } };
         if (view.HasTrainer)
         {
-            string book = owner.TrainerBookOf(parsed.GetValue(Name)!, DataSettings.Unnamed);
+            string book = owner.TrainerBookOf(parsed.GetValue(_name)!, DataSettings.Unnamed);
             var ofTrainer = view.Owner with { Book = () => book, Tell = line => owner.Notifier?.Say(line) };
             view = view with { Owner = ofTrainer, IsAudited = owner.LevelOf(dataset: null) == DemoFl.Privacy.ProtectionLevel.Audited };
         }
 
-        var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view.ForOwnJob(job, parsed.GetValue(Name)!));
-        return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(Allow)!).Contains(task)
+        var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(_allow)!, view.ForOwnJob(job, parsed.GetValue(_name)!));
+        return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(_allow)!).Contains(task)
             ? throw new CliException($"The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy.")
             : handlers;
     }
 
     /// <summary>The job, where it is a ledger; else null, whatever is wrong with it.</summary>
-    private static JobValues? LedgerAmong(PeerList peers, ParseResult parsed)
+    private JobValues? LedgerAmong(PeerList peers, ParseResult parsed)
     {
         try
         {
-            var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!, new Dictionary<string, string> { ["parties"] = $"{peers.Members.Length}" });
+            var values = JobFile.Read(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!, new Dictionary<string, string> { ["parties"] = $"{peers.Members.Length}" });
             return values.Task.HasServer ? null : values;
         }
         catch (SettingsException)
@@ -202,14 +206,14 @@ internal static class InstitutionCommand
         }
     }
 
-    private static async Task<int> RunAsync(JobValues job, PeerList peers, string name, (IPAddress Address, int Port) place, TimeSpan stay, ParseResult parsed)
+    private async Task<int> RunAsync(JobValues job, PeerList peers, string name, (IPAddress Address, int Port) place, TimeSpan stay, ParseResult parsed)
     {
-        using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
+        using var owner = Owner.Read(parsed, parsed.GetValue(_keys)!, _data.Read(parsed));
         bool hasData = !new LedgerKeys(job).ComputingNodes.Contains(name);
         string? objection = job.Parties != peers.Members.Length ? $"parties is {job.Parties}, and the peers file has {peers.Members.Length} institutions. Leave it out."
             : job.Garbage + job.Liars > 0 ? "garbage and liars simulate Byzantine parties and work only with demofl run. Remove them."
-            : !hasData && Data.IsGiven(parsed) ? $"{name} is in computing-nodes, which have no data. Leave --data and --trainer out."
-            : hasData && !parsed.GetValue(AllowLedger) && !owner.AllowsPlain
+            : !hasData && _data.IsGiven(parsed) ? $"{name} is in computing-nodes, which have no data. Leave --data and --trainer out."
+            : hasData && !parsed.GetValue(_allowLedger) && !owner.AllowsPlain
                 ? "layout is ledger, where all institutions see this one's gradients, which are exact without an epsilon; "
                     + "give --allow-ledger to accept that."
             : null;
@@ -218,22 +222,22 @@ internal static class InstitutionCommand
             throw new CliException(objection);
         }
 
-        string folder = parsed.GetValue(Folder)?.FullName ?? Config.Resolve(parsed, Path.Combine("runs", name));
+        string folder = parsed.GetValue(_folder)?.FullName ?? _config.Resolve(parsed, Path.Combine("runs", name));
         job = StoredJob.ForLedger(folder, job);
-        var source = Data.Read(parsed).SourceFor(owner)
+        var source = _data.Read(parsed).SourceFor(owner)
             ?? throw new CliException("A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out.");
         var data = hasData ? source.LoadForLedger(job) : LedgerJob.WithoutExamples(job);
         var holders = Institution.Ledgers.LedgerMemberSettings.HoldersOf(peers);
         var terms = LedgerJob.TermsOf(Release4Step.Resolve(job, folder), data.Train, holders);
         var criterion = LedgerJob.StopOf(job, () => job.IsGiven(CommonKeys.Data.Key) ? LedgerJob.Load(job).Test : null);
-        using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(Keys)!.FullName, $"{name}.key"));
+        using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(_keys)!.FullName, $"{name}.key"));
         RunPlace.MakePrivate(folder);
-        using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
+        using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
         DiagnosticSink.Report(job.Task.Diagnostics(job));
         DisclosureGate? gate = null;
         if (hasData)
         {
-            Data.WarnIfSynthetic(parsed);
+            _data.WarnIfSynthetic(parsed);
             var (rules, record, _) = owner.Open(name);
 
             // Without noise nothing is charged, so the disclosure log is not opened.
@@ -243,16 +247,16 @@ internal static class InstitutionCommand
 
         return await new LedgerInstitution
         {
-            Job = job, Peers = peers, Name = name, Key = key, Data = data, Gate = gate, Place = (place.Address, place.Port, parsed.GetValue(HttpPort)),
-            Proxy = parsed.GetValue(Proxy)!, Folder = folder, Farewell = stay, Terms = terms, Stop = criterion,
-        }.RunAsync(Console.Out, parsed.GetValue(Json), parsed.GetValue(Level), stop.Token);
+            Job = job, Peers = peers, Name = name, Key = key, Data = data, Gate = gate, Place = (place.Address, place.Port, parsed.GetValue(_httpPort)),
+            Proxy = parsed.GetValue(_proxy)!, Folder = folder, Farewell = stay, Terms = terms, Stop = criterion,
+        }.RunAsync(CommandContext.Current.Output, parsed.GetValue(_json), parsed.GetValue(_level), stop.Token);
     }
 
     /// <summary>The job with what a federation without a server has by itself.</summary>
-    private static JobValues JobAmong(PeerList peers, ParseResult parsed)
+    private JobValues JobAmong(PeerList peers, ParseResult parsed)
     {
         int members = peers.Members.Length;
-        var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!, new Dictionary<string, string>
+        var values = JobFile.Read(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!, new Dictionary<string, string>
         {
             ["layout"] = "rotating", ["parties"] = $"{members}", ["processes"] = $"{members}",
         });
@@ -290,13 +294,13 @@ internal static class InstitutionCommand
     }
 
     /// <summary>Where to listen.</summary>
-    private static (IPAddress Address, int Port) PlaceOf(ParseResult parsed, PeerList peers, string name)
+    private (IPAddress Address, int Port) PlaceOf(ParseResult parsed, PeerList peers, string name)
     {
         var self = peers.Members.FirstOrDefault(m => m.Name == name)
-            ?? throw new CliException($"There is no {name} in {parsed.GetValue(Peers)}. Name this institution by --name as it is there.");
-        return IPAddress.TryParse(parsed.GetValue(Listen), out var address)
-            ? (address, parsed.GetValue(Port) ?? self.Address.Port)
-            : throw new CliException($"--listen {parsed.GetValue(Listen)} is not an IP address, such as 127.0.0.1 or 0.0.0.0.");
+            ?? throw new CliException($"There is no {name} in {parsed.GetValue(_peers)}. Name this institution by --name as it is there.");
+        return IPAddress.TryParse(parsed.GetValue(_listen), out var address)
+            ? (address, parsed.GetValue(_port) ?? self.Address.Port)
+            : throw new CliException($"--listen {parsed.GetValue(_listen)} is not an IP address, such as 127.0.0.1 or 0.0.0.0.");
     }
 
     private static void Announce(Institution.Institution institution, EventLines? events)
@@ -310,6 +314,6 @@ internal static class InstitutionCommand
             return;
         }
 
-        Console.WriteLine($"Listening on {institution.Address}{(institution.Pages is { } pages ? $", pages on {pages}" : "")}, run {institution.Run}.");
+        CommandContext.Current.Output.WriteLine($"Listening on {institution.Address}{(institution.Pages is { } pages ? $", pages on {pages}" : "")}, run {institution.Run}.");
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Ledgers;
 using DemoFl.Learning;
@@ -9,15 +10,17 @@ using DemoFl.Ledger;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl ledger</c>: verifies and visualises the blocks of a run with <c>layout: ledger</c>.</summary>
-internal static class LedgerCommand
+internal sealed class LedgerCommand
 {
-    private static readonly Argument<DirectoryInfo> Folder = new("DIR") { Description = "Run folder." };
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Argument<DirectoryInfo> _folder = new("DIR") { Description = "Run folder." };
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create() =>
+    public static Command Create() => new LedgerCommand().Build();
+
+    private Command Build() =>
         new("ledger", "Verify and visualise the blockchain of a run with layout ledger.") { CreateVerify(), CreateShow() };
 
-    private static Command CreateVerify()
+    private Command CreateVerify()
     {
         var expect = new Option<string?>("--expect")
         {
@@ -34,9 +37,9 @@ internal static class LedgerCommand
             """
         )
         {
-            Folder,
+            _folder,
             expect,
-            Json,
+            _json,
         };
         command.SetAction(
             (parsed, cancellation) =>
@@ -51,10 +54,10 @@ internal static class LedgerCommand
                 string? problem = audit.Verify(hash, _ => cancellation.ThrowIfCancellationRequested());
                 if (problem is not null)
                 {
-                    Console.Error.WriteLine(TextTable.Printable(problem));
+                    CommandContext.Current.Error.WriteLine(TextTable.Printable(problem));
                 }
 
-                Facts.Write(parsed, Json, LedgerSummary.ToJson(audit, problem), output =>
+                Facts.Write(parsed, _json, LedgerSummary.ToJson(audit, problem), output =>
                 {
                     if (problem is null)
                     {
@@ -67,9 +70,9 @@ internal static class LedgerCommand
         return command;
     }
 
-    private static Command CreateShow()
+    private Command CreateShow()
     {
-        var target = new Option<string>("--out")
+        var target = new PathOption<string>("--out")
         {
             Description = "HTML file to write; replaced if it exists.",
             HelpName = "FILE",
@@ -89,10 +92,10 @@ internal static class LedgerCommand
             """
         )
         {
-            Folder,
+            _folder,
             target,
             data,
-            Json,
+            _json,
         };
         command.SetRefusingAction(
             (parsed, cancellation) =>
@@ -109,17 +112,17 @@ internal static class LedgerCommand
                     ["forks"] = history.Forks.Count,
                     ["refusedBlocks"] = history.Rejected.Count,
                 };
-                Facts.Write(parsed, Json, facts, output => output.WriteLine($"{path}: {history.Blocks.Count} blocks."));
+                Facts.Write(parsed, _json, facts, output => output.WriteLine($"{path}: {history.Blocks.Count} blocks."));
             }
         );
         return command;
     }
 
     /// <exception cref="CliException">The folder contains no ledger.</exception>
-    private static LedgerAudit At(ParseResult parsed) =>
-        new LedgerAudit(parsed.GetRequiredValue(Folder).ToString()) is var audit && new LedgerFolder(audit.BlocksFolder).Exists
+    private LedgerAudit At(ParseResult parsed) =>
+        new LedgerAudit(parsed.GetRequiredValue(_folder).ToString()) is var audit && new LedgerFolder(audit.BlocksFolder).Exists
             ? audit
-            : throw new CliException($"{parsed.GetValue(Folder)} holds no ledger. Name the folder of a run with layout ledger.");
+            : throw new CliException($"{parsed.GetValue(_folder)} holds no ledger. Name the folder of a run with layout ledger.");
 
     /// <summary>Loads examples with the preprocessing that the ledger was trained with.</summary>
     private static Dataset Load(string spec, LedgerAudit audit)

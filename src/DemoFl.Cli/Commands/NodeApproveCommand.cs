@@ -5,19 +5,21 @@ using DemoFl.Privacy;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl node approve</c>: the part of <see cref="ApproveCommand"/> for jobs, under its released name.</summary>
-internal static class NodeApproveCommand
+internal sealed class NodeApproveCommand
 {
-    private static readonly Argument<string?> Id = new("ID")
+    private readonly Argument<string?> _id = new("ID")
     {
         Description = "The request to approve. Without it, all requests are shown.",
         Arity = ArgumentArity.ZeroOrOne,
     };
-    private static readonly Option<bool> Deny = new("--deny") { Description = "Deny the job instead." };
-    private static readonly Option<string?> Name = new("--name") { Description = "The node's name. Default: every node of the folder." };
-    private static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<bool> _deny = new("--deny") { Description = "Deny the job instead." };
+    private readonly Option<string?> _name = new("--name") { Description = "The node's name. Default: every node of the folder." };
+    private readonly Option<DirectoryInfo> _state = NodeOwner.StateOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new NodeApproveCommand().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "approve",
@@ -32,25 +34,25 @@ internal static class NodeApproveCommand
             """
         )
         {
-            Id,
-            Deny,
-            Name,
-            State,
-            Json,
+            _id,
+            _deny,
+            _name,
+            _state,
+            _json,
         };
         command.SetAction((parsed, _) => Task.FromResult(Run(parsed)));
         return command;
     }
 
-    private static int Run(ParseResult parsed)
+    private int Run(ParseResult parsed)
     {
-        var (id, denies) = (parsed.GetValue(Id), parsed.GetValue(Deny));
+        var (id, denies) = (parsed.GetValue(_id), parsed.GetValue(_deny));
         if (denies && id is null)
         {
             throw new CliException("--deny needs the ID of a request. Run the command without --deny to list them.");
         }
 
-        var (places, node) = (new ApprovalPlaces(parsed.GetValue(State)!.FullName), parsed.GetValue(Name));
+        var (places, node) = (new ApprovalPlaces(parsed.GetValue(_state)!.FullName), parsed.GetValue(_name));
         var nodes = places.Nodes(node);
         if (nodes is [])
         {
@@ -60,7 +62,7 @@ internal static class NodeApproveCommand
             );
         }
 
-        var found = Array.FindAll(ShownRequest.In(parsed.GetValue(State)!.FullName, nodes), shown => ApproveCommand.IsNamed(shown, id));
+        var found = Array.FindAll(ShownRequest.In(parsed.GetValue(_state)!.FullName, nodes), shown => ApproveCommand.IsNamed(shown, id));
         if (id is not null && found is [])
         {
             throw new CliException(
@@ -72,7 +74,7 @@ internal static class NodeApproveCommand
             ? found
             : Array.ConvertAll(found, shown => ApproveCommand.Decide(shown, id, denies ? RequestState.Denied : RequestState.Approved));
         string hint = found is [] ? "No job waits for approval." : "Add an ID to this command to approve, and --deny to deny.";
-        RequestOutput.Write(parsed, Json, found, _ => id is null, id is null ? hint : null);
+        RequestOutput.Write(parsed, _json, found, _ => id is null, id is null ? hint : null);
         return ExitCode.Success;
     }
 }

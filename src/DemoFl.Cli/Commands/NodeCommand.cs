@@ -17,65 +17,66 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl node</c>: one or several parties in this process, one of which may lead.</summary>
-internal static class NodeCommand
+internal sealed class NodeCommand
 {
-    private static readonly Option<Uri[]> Servers = ServersOption();
-    private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
-    private static readonly Option<string> Name = new(Flags.Name) { Description = "The node's name.", DefaultValueFactory = _ => "node" };
-    private static readonly Option<int> Count = new(Flags.Count)
+    private readonly Option<Uri[]> _servers = ServersOption();
+    private readonly Option<ServerProxy> _proxy = SharedOptions.Proxy();
+    private readonly Option<string> _name = new(Flags.Name) { Description = "The node's name.", DefaultValueFactory = _ => "node" };
+    private readonly Option<int> _count = new(Flags.Count)
     {
         Description = "Number of parties in this process, named NAME-1, NAME-2 and so on. Only the first stands for leader.", DefaultValueFactory = _ => 1,
     };
 
-    private static readonly Option<DirectoryInfo> Keys = new(Flags.Keys) { Description = "Folder of NAME.key files, which are created at first start.", DefaultValueFactory = _ => new DirectoryInfo("keys") };
-    private static readonly Option<FileInfo?> TlsAuthority = new(Flags.TlsCa) { Description = "CA certificate (PEM) for verifying the server's TLS certificate. Default: the system trust store." };
-    private static readonly Option<string> Token = new("--token") { Description = "Join token (see `demofl keys token`).", DefaultValueFactory = _ => "" };
-    private static readonly Option<bool> AllowPlain = new(Flags.AllowPlain) { Description = "Allow runs without secure aggregation, in which the server sees this node's updates." };
-    private static readonly Option<string[]> Allow = AllowedTasks.Option();
-    private static readonly Option<int> MinLeaders = new(Flags.MinLeaders) { Description = "Minimum number of leaders this node accepts.", DefaultValueFactory = _ => 2 };
-    private static readonly Option<int> MinKMin = new(Flags.MinK) { Description = "Lowest k-min (minimum parties per sum) this node accepts.", DefaultValueFactory = _ => 3 };
-    private static readonly Option<int> MinRows = new(Flags.MinRows)
+    private readonly Option<DirectoryInfo> _keys = new FolderOption(Flags.Keys, "keys") { Description = "Folder of NAME.key files, which are created at first start." };
+    private readonly Option<FileInfo?> _tlsAuthority = new(Flags.TlsCa) { Description = "CA certificate (PEM) for verifying the server's TLS certificate. Default: the system trust store." };
+    private readonly Option<string> _token = new("--token") { Description = "Join token (see `demofl keys token`).", DefaultValueFactory = _ => "" };
+    private readonly Option<bool> _allowPlain = new(Flags.AllowPlain) { Description = "Allow runs without secure aggregation, in which the server sees this node's updates." };
+    private readonly Option<string[]> _allow = AllowedTasks.Option();
+    private readonly Option<int> _minLeaders = new(Flags.MinLeaders) { Description = "Minimum number of leaders this node accepts.", DefaultValueFactory = _ => 2 };
+    private readonly Option<int> _minKMin = new(Flags.MinK) { Description = "Lowest k-min (minimum parties per sum) this node accepts.", DefaultValueFactory = _ => 3 };
+    private readonly Option<int> _minRows = new(Flags.MinRows)
     {
         Description = "Minimum number of rows, over all parties, behind any exact statistic.", DefaultValueFactory = _ => SmallestCount.Usual,
     };
 
-    private static readonly Option<bool> NoBook = new(Flags.NoBook)
+    private readonly Option<bool> _noBook = new(Flags.NoBook)
     {
         Description = "Keep no disclosure log of answers and participants next to the dataset. Use only if one person owns all parties' data.",
     };
 
-    private static readonly Option<bool> Stay = new("--stay") { Description = "Keep running after a run ends and join the server's next run, until stopped." };
-    private static readonly Option<bool> KeepTrying = new("--keep-trying")
+    private readonly Option<bool> _stay = new("--stay") { Description = "Keep running after a run ends and join the server's next run, until stopped." };
+    private readonly Option<bool> _keepTrying = new("--keep-trying")
     {
         Description = "Wait for an unreachable server without a time limit, as --stay does. Otherwise the node exits after 60 s, or 15 min "
             + "after the server has stopped in order.",
     };
 
-    private static readonly Option<bool> Insecure = SharedOptions.Insecure();
-    private static readonly Option<bool> Json = SharedOptions.Json();
-    private static readonly Option<LogLevel> Level = SharedOptions.Log();
-    private static readonly Option<bool> WithText = SharedOptions.WithText();
-    private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
-    private static readonly Option<bool> Repeatable = SharedOptions.Repeatable();
-    private static readonly Option<Learning.DitherSource> Dither = new(Flags.Dither)
+    private readonly Option<bool> _insecure = SharedOptions.Insecure();
+    private readonly Option<bool> _json = SharedOptions.Json();
+    private readonly Option<LogLevel> _level = SharedOptions.Log();
+    private readonly Option<bool> _withText = SharedOptions.WithText();
+    private readonly Option<bool> _exitWithInput = SharedOptions.ExitWithInput();
+    private readonly Option<bool> _repeatable = SharedOptions.Repeatable();
+    private readonly Option<Learning.DitherSource> _dither = new(Flags.Dither)
     {
         Description = "Source of the dither in exact averaging. For use by a parent process.", Hidden = true,
     };
-    private static readonly Option<string[]> Beside = new(Flags.Beside)
+    private readonly Option<string[]> _beside = new(Flags.Beside)
     {
         Description = "A further party, as NAME=trainer:ADDRESS. For use by a parent process.", Hidden = true,
         DefaultValueFactory = _ => [],
     };
-    private static readonly Option<bool> ServerFromInput = new(Flags.ServerFromInput)
+    private readonly Option<bool> _serverFromInput = new(Flags.ServerFromInput)
     {
         Description = "Read the server's URL from standard input. For use by a parent process.", Hidden = true,
     };
-    private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
-    private static readonly TrustOptions Trust = new();
-    private static readonly OwnData Data = new();
-    private static readonly CodeOptions Code = new();
+    private readonly Option<IPEndPoint?> _metrics = MetricsOption.Create();
+    private readonly TrustOptions _trust = new();
+    private readonly OwnData _data = new();
+    private readonly CodeOptions _code = new();
+    private readonly PageOptions _page = new();
 
-    private static readonly Option<string[]> Dataset = new PathOption<string[]>("--dataset", ValuePaths.NamedData)
+    private readonly Option<string[]> _dataset = new PathOption<string[]>("--dataset", ValuePaths.NamedData)
     {
         HelpName = "NAME=DATA",
         Description = "Offer a dataset to jobs that set `dataset: NAME` (repeatable). DATA is as for --data, or trainer:ADDRESS. "
@@ -83,34 +84,38 @@ internal static class NodeCommand
         DefaultValueFactory = _ => [],
     };
 
-    private static readonly Option<string[]> ListDataset = new("--list-dataset")
+    private readonly Option<string[]> _listDataset = new("--list-dataset")
     {
         HelpName = "NAME",
         Description = "Show this dataset's name in the server's status and console (repeatable).",
         DefaultValueFactory = _ => [],
     };
 
-    private static readonly Option<bool> RequireApproval = new(Flags.RequireApproval)
+    private readonly Option<bool> _requireApproval = new(Flags.RequireApproval)
     {
         Description = "Join a job only after its approval with `demofl approve`.",
     };
 
-    private static readonly Option<bool> ApproveRoster = new(Flags.ApproveRoster)
+    private readonly Option<bool> _approveRoster = new(Flags.ApproveRoster)
     {
         Description = "Trust the new members of a signed roster only after `demofl approve`. Removals apply at once.",
     };
 
-    private static readonly Option<bool> KeepModel = new("--keep-model")
+    private readonly Option<bool> _keepModel = new("--keep-model")
     {
         Description = "Save each job's final model in the state folder, under models/NAME.",
     };
 
-    private static readonly Option<bool> NoData = new(Flags.NoData)
+    private readonly Option<bool> _noData = new(Flags.NoData)
     {
         Description = "Join as a spare: a node without data, which only leads. It needs a place in the roster, or a certificate.",
     };
 
-    public static Command Create(TimeProvider? clock = null)
+    public NodeOwner Owner { get; } = new();
+
+    public static Command Create(TimeProvider? clock = null) => new NodeCommand().Build(clock);
+
+    public Command Build(TimeProvider? clock = null)
     {
         var command = new Command("node", """
             Join a federation as a party and train on local data. The node may also be elected as a leader.
@@ -126,16 +131,16 @@ internal static class NodeCommand
               demofl node log --name carol
             """)
         {
-            Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, KeepTrying,
-            Insecure, Metrics, Json, Level, ExitWithInput, ServerFromInput,
-            NoData, Dataset, ListDataset, RequireApproval, ApproveRoster, KeepModel, WithText, Repeatable, Dither, Beside,
+            _servers, _proxy, _name, _count, _keys, _tlsAuthority, _token, _allowPlain, _allow, _minLeaders, _minKMin, _minRows, _noBook, _stay, _keepTrying,
+            _insecure, _metrics, _json, _level, _exitWithInput, _serverFromInput,
+            _noData, _dataset, _listDataset, _requireApproval, _approveRoster, _keepModel, _withText, _repeatable, _dither, _beside,
         };
         command.Options.Insert(0, new ConfigOption());
-        Data.AddTo(command);
-        Code.AddTo(command);
-        Trust.AddTo(command);
-        NodeOwner.AddTo(command);
-        PageOptions.AddTo(command);
+        _data.AddTo(command);
+        _code.AddTo(command);
+        _trust.AddTo(command);
+        Owner.AddTo(command);
+        _page.AddTo(command);
         command.Add(NodePolicyCommand.Create());
         command.Add(NodeApproveCommand.Create());
         command.Add(NodeLogCommand.Create());
@@ -144,69 +149,69 @@ internal static class NodeCommand
         return command;
     }
 
-    public static DataSettings DataOf(ParseResult parsed)
+    public DataSettings DataOf(ParseResult parsed)
     {
-        if (!parsed.GetValue(NoData))
+        if (!parsed.GetValue(_noData))
         {
-            string[] named = parsed.GetValue(Dataset)!;
-            var data = Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
-            var code = Code.Read(parsed, data.TakesCode, "data given as code:PATH");
-            return data with { Code = code with { Hidden = [.. NodeOwner.FilesOf(parsed)] } };
+            string[] named = parsed.GetValue(_dataset)!;
+            var data = _data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(_listDataset)!);
+            var code = _code.Read(parsed, data.TakesCode, "data given as code:PATH");
+            return data with { Code = code with { Hidden = [.. Owner.FilesOf(parsed)] } };
         }
 
-        Option[] ofParties = [.. Data.Options, Dataset, ListDataset, Count, Beside, Allow, AllowPlain, MinRows, RequireApproval, KeepModel];
-        return Array.Find([.. ofParties, .. Code.Options], option => parsed.GetResult(option) is { Implicit: false }) is { } given
+        Option[] ofParties = [.. _data.Options, _dataset, _listDataset, _count, _beside, _allow, _allowPlain, _minRows, _requireApproval, _keepModel];
+        return Array.Find([.. ofParties, .. _code.Options], option => parsed.GetResult(option) is { Implicit: false }) is { } given
             ? throw new CliException($"{given.Name} is for a node with data, and this one has --no-data. Leave one of them out.")
             : DataSettings.Empty;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, TimeProvider? clock)
+    private async Task<int> RunAsync(ParseResult parsed, TimeProvider? clock)
     {
-        LocalParty[] beside = [.. parsed.GetValue(Beside)!.Select(LocalParty.Parse)];
-        int count = beside.Length > 0 ? 1 + beside.Length : OwnData.InRange(parsed, Count, 1, 10_000);
-        var authority = parsed.GetValue(TlsAuthority) is { } file
+        LocalParty[] beside = [.. parsed.GetValue(_beside)!.Select(LocalParty.Parse)];
+        int count = beside.Length > 0 ? 1 + beside.Length : OwnData.InRange(parsed, _count, 1, 10_000);
+        var authority = parsed.GetValue(_tlsAuthority) is { } file
             ? ServerTrust.Follow(file.FullName, FileWarnings.For(file.FullName))
             : null;
-        using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
-        Uri[] servers = parsed.GetValue(ServerFromInput) ? [AwaitServer()] : parsed.GetValue(Servers) ?? [];
-        using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        var named = parsed.GetValue(Dataset)!;
-        var events = parsed.GetValue(Json) ? new EventLines(StandardStreams.Output) : null;
-        INodeObserver observer = events is not null ? new NodeEventLines(events, parsed.GetValue(WithText)) : new NodeLines(Console.Out);
+        using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(_level))(builder));
+        Uri[] servers = parsed.GetValue(_serverFromInput) ? [AwaitServer()] : parsed.GetValue(_servers) ?? [];
+        using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
+        var named = parsed.GetValue(_dataset)!;
+        var events = parsed.GetValue(_json) ? new EventLines(CommandContext.Current.Output) : null;
+        INodeObserver observer = events is not null ? new NodeEventLines(events, parsed.GetValue(_withText)) : new NodeLines(CommandContext.Current.Output);
         var data = DataOf(parsed);
-        using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data, keepsBook: !parsed.GetValue(NoBook));
-        var trust = Trust.Read(parsed, () => owner.Rosters, parsed.GetValue(ApproveRoster));
-        var outcomes = await new NodeHost(servers, parsed.GetValue(Name)!, owner, data, trust, observer)
+        using var owner = Owner.Read(parsed, parsed.GetValue(_keys)!, data, keepsBook: !parsed.GetValue(_noBook));
+        var trust = _trust.Read(parsed, () => owner.Rosters, parsed.GetValue(_approveRoster));
+        var outcomes = await new NodeHost(servers, parsed.GetValue(_name)!, owner, data, trust, observer)
         {
-            Count = count, Beside = beside, Proxy = parsed.GetValue(Proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(Insecure),
-            Token = parsed.GetValue(Token)!, Allowed = OwnerSettings.KnownTasks(parsed.GetValue(Allow)!),
-            KeepsBook = !parsed.GetValue(NoBook),
-            Floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(AllowPlain)),
-            MinRows = OwnData.InRange(parsed, MinRows, 1, int.MaxValue), Metrics = parsed.GetValue(Metrics), Events = events,
-            Stays = parsed.GetValue(Stay), RequiresApproval = parsed.GetValue(RequireApproval), KeepsModels = parsed.GetValue(KeepModel),
-            KeepsTrying = parsed.GetValue(KeepTrying), Clock = clock, Dither = parsed.GetValue(Dither),
-            ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(Repeatable),
-            OpenPage = PageOptions.Read(parsed),
+            Count = count, Beside = beside, Proxy = parsed.GetValue(_proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(_insecure),
+            Token = parsed.GetValue(_token)!, Allowed = OwnerSettings.KnownTasks(parsed.GetValue(_allow)!),
+            KeepsBook = !parsed.GetValue(_noBook),
+            Floors = new NodePolicy(parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin), parsed.GetValue(_allowPlain)),
+            MinRows = OwnData.InRange(parsed, _minRows, 1, int.MaxValue), Metrics = parsed.GetValue(_metrics), Events = events,
+            Stays = parsed.GetValue(_stay), RequiresApproval = parsed.GetValue(_requireApproval), KeepsModels = parsed.GetValue(_keepModel),
+            KeepsTrying = parsed.GetValue(_keepTrying), Clock = clock, Dither = parsed.GetValue(_dither),
+            ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(_repeatable),
+            OpenPage = _page.Read(parsed),
             Started = () =>
             {
                 TrustWarning.Write(trust);
                 DiagnosticSink.Report(UnusedKit(parsed));
-                if (parsed.GetValue(WithText))
+                if (parsed.GetValue(_withText))
                 {
                     events?.Write(new NodeLine.Started());
                 }
 
                 if (named.Length == 0 && !data.IsEmpty)
                 {
-                    Data.WarnIfSynthetic(parsed);
+                    _data.WarnIfSynthetic(parsed);
                 }
             },
         }.RunAsync(logging, stop.Token);
         if (events is null)
         {
-            Console.WriteLine($"The run is over: {outcomes[0].Reason}.");
+            CommandContext.Current.Output.WriteLine($"The run is over: {outcomes[0].Reason}.");
         }
-        else if (parsed.GetValue(WithText))
+        else if (parsed.GetValue(_withText))
         {
             events.Write(new NodeLine.Finished(outcomes[0].Reason) { Text = $"The run is over: {outcomes[0].Reason}." });
         }
@@ -215,19 +220,19 @@ internal static class NodeCommand
     }
 
     /// <summary>A configuration file states the owner's choice, and the nodes of a local run have no kit.</summary>
-    private static Diagnostic? UnusedKit(ParseResult parsed)
+    private Diagnostic? UnusedKit(ParseResult parsed)
     {
-        if (parsed.GetValue<string?>(Flags.Config) is not null || parsed.GetValue(NoBook))
+        if (parsed.GetValue<string?>(Flags.Config) is not null || parsed.GetValue(_noBook))
         {
             return null;
         }
 
-        var floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin));
-        var unused = new UnusedKitSettings(parsed.GetValue(Name)!, floors, parsed.GetValue(MinRows))
+        var floors = new NodePolicy(parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin));
+        var unused = new UnusedKitSettings(parsed.GetValue(_name)!, floors, parsed.GetValue(_minRows))
         {
             HasPolicy = parsed.GetValue<FileInfo?>(Flags.Policy) is not null,
-            RequiresApproval = parsed.GetValue(RequireApproval),
-            ApprovesRoster = parsed.GetValue(ApproveRoster),
+            RequiresApproval = parsed.GetValue(_requireApproval),
+            ApprovesRoster = parsed.GetValue(_approveRoster),
         };
         return unused.WarningFor(parsed.GetValue<FileInfo?>(Flags.Roster)?.FullName);
     }
@@ -236,7 +241,7 @@ internal static class NodeCommand
     private static Uri AwaitServer()
     {
         NodeWarmUp.Run();
-        return new Uri(StandardStreams.Input.ReadLine() ?? throw new OperationCanceledException());
+        return new Uri(CommandContext.Current.Input.ReadLine() ?? throw new OperationCanceledException());
     }
 
     private static Option<Uri[]> ServersOption()
@@ -251,7 +256,7 @@ internal static class NodeCommand
         events?.Write(new NodeLine.Model(name, path));
         if (events is null)
         {
-            Console.WriteLine($"{name}: saved the model as {path}");
+            CommandContext.Current.Output.WriteLine($"{name}: saved the model as {path}");
         }
     }
 }

@@ -7,20 +7,22 @@ using DemoFl.Node.Owner;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl node log</c>: the owner's record of what left a node, for a person or a program.</summary>
-internal static class NodeLogCommand
+internal sealed class NodeLogCommand
 {
-    private static readonly Option<string?> Name = new("--name") { Description = "The node's name; required if the folder has several nodes." };
-    private static readonly Option<DirectoryInfo> Keys = NodeOwner.StateOption();
-    private static readonly Option<bool> Json = new("--json") { Description = "Print the raw JSON lines of the log, including message counts." };
-    private static readonly Option<bool> Verify = new("--verify") { Description = "Only verify the log's hash chain." };
-    private static readonly Option<(long First, long Last)?> Rounds = new("--rounds")
+    private readonly Option<string?> _name = new("--name") { Description = "The node's name; required if the folder has several nodes." };
+    private readonly Option<DirectoryInfo> _keys = NodeOwner.StateOption();
+    private readonly Option<bool> _json = new("--json") { Description = "Print the raw JSON lines of the log, including message counts." };
+    private readonly Option<bool> _verify = new("--verify") { Description = "Only verify the log's hash chain." };
+    private readonly Option<(long First, long Last)?> _rounds = new("--rounds")
     {
         HelpName = "RANGE",
         Description = "Show only rounds A..B; either end may be omitted.",
         CustomParser = result => Range(result.Tokens[0].Value) is { } range ? range : Wrong(result),
     };
 
-    public static Command Create()
+    public static Command Create() => new NodeLogCommand().Build();
+
+    private Command Build()
     {
         var command = new Command("log", """
             Show a node's log of outgoing data: joins, keys, announcements, vectors, mask sums and declined rounds. The log is stored
@@ -31,17 +33,17 @@ internal static class NodeLogCommand
               demofl node log --name alice --rounds 10..20
               demofl node log --name alice --verify
               demofl node log --name alice --json
-            """) { Name, Keys, Rounds, Json, Verify };
+            """) { _name, _keys, _rounds, _json, _verify };
         command.SetAction(parsed =>
         {
             string folder = FolderOf(parsed);
             var content = RecordReader.Read(folder);
             foreach (string problem in content.Problems)
             {
-                Console.Error.WriteLine(TextTable.Printable($"Verification failed: {problem}."));
+                CommandContext.Current.Error.WriteLine(TextTable.Printable($"Verification failed: {problem}."));
             }
 
-            if (parsed.GetValue(Verify))
+            if (parsed.GetValue(_verify))
             {
                 WriteVerdict(parsed, folder, content);
             }
@@ -55,7 +57,7 @@ internal static class NodeLogCommand
         return command;
     }
 
-    private static void WriteVerdict(ParseResult parsed, string folder, RecordContent content)
+    private void WriteVerdict(ParseResult parsed, string folder, RecordContent content)
     {
         var last = content.Lines.Count == 0 ? null : content.Lines[^1];
         var facts = new JsonObject
@@ -63,7 +65,7 @@ internal static class NodeLogCommand
             ["folder"] = folder, ["whole"] = content.Problems.Count == 0, ["lines"] = content.Lines.Count, ["tornBytes"] = content.TornBytes,
             ["last"] = last?.Number, ["sha256"] = last?.Hash.ToString(), ["problems"] = JsonOutput.ArrayOf(content.Problems),
         };
-        Facts.Write(parsed, Json, facts, output =>
+        Facts.Write(parsed, _json, facts, output =>
         {
             if (content.Problems.Count == 0 && last is not null)
             {
@@ -73,14 +75,14 @@ internal static class NodeLogCommand
         });
     }
 
-    private static void WriteLines(ParseResult parsed, RecordContent content)
+    private void WriteLines(ParseResult parsed, RecordContent content)
     {
         var output = parsed.InvocationConfiguration.Output;
-        var lines = parsed.GetValue(Rounds) is { } range
+        var lines = parsed.GetValue(_rounds) is { } range
             ? [.. content.Lines.Where(l => l.Fields.ContainsKey(LogField.Round)
                 && l.Count(LogField.Round) >= range.First && l.Count(LogField.Round) <= range.Last)]
             : content.Lines;
-        if (parsed.GetValue(Json))
+        if (parsed.GetValue(_json))
         {
             foreach (var line in lines)
             {
@@ -105,12 +107,12 @@ internal static class NodeLogCommand
 
     /// <summary>The folder of the node that is meant.</summary>
     /// <exception cref="CliException">There is none, or more than one.</exception>
-    private static string FolderOf(ParseResult parsed)
+    private string FolderOf(ParseResult parsed)
     {
-        string keys = parsed.GetValue(Keys)!.ToString();
+        string keys = parsed.GetValue(_keys)!.ToString();
         string root = Path.Combine(keys, OwnerFolder.Root);
         string[] names = Directory.Exists(root) ? [.. Directory.GetDirectories(root).Select(d => Path.GetFileName(d)).Order(StringComparer.Ordinal)] : [];
-        if (parsed.GetValue(Name) is { } name)
+        if (parsed.GetValue(_name) is { } name)
         {
             return names.Contains(name)
                 ? OwnerFolder.PathOf(keys, name)

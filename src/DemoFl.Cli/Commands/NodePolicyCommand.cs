@@ -10,22 +10,24 @@ using DemoFl.Protocol;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl node policy</c>: looks at a policy file without starting a node.</summary>
-internal static class NodePolicyCommand
+internal sealed class NodePolicyCommand
 {
     /// <summary>Settings that are about more than a job says.</summary>
     private static readonly string[] BeyondJobs = ["servers", "runs", "leaders", "lead", "columns", "data-share", "max-epsilon", "max-delta", "max-rounds", "max-rounds-a-day"];
 
-    private static readonly Option<int> MinK = new(Flags.MinK)
+    private readonly Option<int> _minK = new(Flags.MinK)
     {
         Description = "The node's option of this name.", DefaultValueFactory = _ => new NodePolicy().MinKMin,
     };
 
-    private static readonly Option<int> MinLeaders = new(Flags.MinLeaders)
+    private readonly Option<int> _minLeaders = new(Flags.MinLeaders)
     {
         Description = "The node's option of this name.", DefaultValueFactory = _ => new NodePolicy().MinLeaders,
     };
 
-    public static Command Create() => new("policy", "Check policy files, which restrict the jobs a node accepts.") { CreateCheck(), CreateExplain() };
+    public static Command Create() => new NodePolicyCommand().Build();
+
+    private Command Build() => new("policy", "Check policy files, which restrict the jobs a node accepts.") { CreateCheck(), CreateExplain() };
 
     private static Command CreateExplain()
     {
@@ -48,7 +50,7 @@ internal static class NodePolicyCommand
         return command;
     }
 
-    private static Command CreateCheck()
+    private Command CreateCheck()
     {
         var file = new Argument<FileInfo>("FILE") { Description = "The policy file." };
         var job = new Option<FileInfo?>("--job") { Description = "Job file to test against the policy; reports each violation." };
@@ -64,18 +66,18 @@ internal static class NodePolicyCommand
             Examples:
               demofl node policy check policy.yaml
               demofl node policy check policy.yaml --job job.yaml
-            """) { file, job, set, dataset, MinK, MinLeaders, json };
+            """) { file, job, set, dataset, _minK, _minLeaders, json };
         command.SetAction(parsed => Check(
             parsed, parsed.GetRequiredValue(file).ToString(), parsed.GetValue(job)?.ToString(), parsed.GetValue(set)!, parsed.GetValue(dataset), json));
         return command;
     }
 
-    private static int Check(ParseResult parsed, string path, string? job, string[] overrides, string? dataset, Option<bool> json)
+    private int Check(ParseResult parsed, string path, string? job, string[] overrides, string? dataset, Option<bool> json)
     {
         var (policy, settings) = PolicyReader.ReadAll(path);
         var facts = new JsonObject { ["policy"] = new JsonObject(settings.Select(s => KeyValuePair.Create(s.Setting.Key, (JsonNode?)s.Value))) };
         var values = job is null && overrides.Length == 0 ? null : JobFile.Read(job, overrides);
-        var floors = policy.Applied(new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinK)));
+        var floors = policy.Applied(new NodePolicy(parsed.GetValue(_minLeaders), parsed.GetValue(_minK)));
         var asked = values is null ? null : JobFileFacts.Of(values) with { Dataset = dataset ?? values.TextOf(QueueKeys.Dataset) };
         var refusals = asked is null ? null : RefusalsOf(asked, policy, floors);
         string[] options = values is null || refusals is not [] ? [] : [.. OptionsFor(values, policy)];

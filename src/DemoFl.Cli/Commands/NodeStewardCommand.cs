@@ -5,17 +5,20 @@ using DemoFl.Cli.OwnerPage;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl node steward</c>: manages the people who can sign in to the owner's page.</summary>
-internal static class NodeStewardCommand
+internal sealed class NodeStewardCommand
 {
-    private static readonly Argument<string?> Name = new("NAME")
+    private readonly Argument<string?> _name = new("NAME")
     {
         Description = "The person, as the node log names them. Without it, the stewards are listed.",
         Arity = ArgumentArity.ZeroOrOne,
     };
-    private static readonly Option<bool> Remove = new("--remove") { Description = "Remove the person, and end their sessions." };
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<bool> _remove = new("--remove") { Description = "Remove the person, and end their sessions." };
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly StateFolderOptions _state = new();
 
-    public static Command Create()
+    public static Command Create() => new NodeStewardCommand().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "steward",
@@ -29,23 +32,23 @@ internal static class NodeStewardCommand
             """
         )
         {
-            Name,
-            Remove,
-            ApproveCommand.State,
-            ApproveCommand.Config,
-            Json,
+            _name,
+            _remove,
+            _state.Folder,
+            _state.Config,
+            _json,
         };
         command.SetRefusingAction((parsed, _) => Run(parsed));
         return command;
     }
 
-    private static void Run(ParseResult parsed)
+    private void Run(ParseResult parsed)
     {
-        string state = ApproveCommand.StateOf(parsed);
+        string state = _state.Read(parsed);
         var stewards = new Stewards(state);
-        string? name = parsed.GetValue(Name);
+        string? name = parsed.GetValue(_name);
         string? key = null;
-        if (parsed.GetValue(Remove))
+        if (parsed.GetValue(_remove))
         {
             stewards.Remove(name ?? "");
         }
@@ -54,7 +57,7 @@ internal static class NodeStewardCommand
             key = stewards.Add(name);
         }
 
-        Facts.Write(parsed, Json, new JsonObject { ["stewards"] = JsonOutput.ArrayOf(stewards.Names), ["key"] = key }, output =>
+        Facts.Write(parsed, _json, new JsonObject { ["stewards"] = JsonOutput.ArrayOf(stewards.Names), ["key"] = key }, output =>
         {
             output.WriteLine($"Stewards in {state}: {string.Join(", ", stewards.Names.DefaultIfEmpty("none"))}.");
             if (key is not null)

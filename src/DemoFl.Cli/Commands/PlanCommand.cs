@@ -8,24 +8,26 @@ using DemoFl.Sharing;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl plan</c>: recommends an update compression for the parties' bandwidth.</summary>
-internal static class PlanCommand
+internal sealed class PlanCommand
 {
     private static readonly string[] Values = ["none", "16", "8"];
-    private static readonly Argument<FileInfo?> JobPath = SharedOptions.JobFile();
-    private static readonly Option<string[]> Set = SharedOptions.Set();
-    private static readonly Option<LinkSpeed?> Up = LinkSpeed.Option(
+    private readonly Argument<FileInfo?> _jobPath = SharedOptions.JobFile();
+    private readonly Option<string[]> _set = SharedOptions.Set();
+    private readonly Option<LinkSpeed?> _up = LinkSpeed.Option(
         "--up",
         "Upload bandwidth of the slowest party, such as 10Mbit/s.",
         required: true
     );
-    private static readonly Option<LinkSpeed?> Down = LinkSpeed.Option(
+    private readonly Option<LinkSpeed?> _down = LinkSpeed.Option(
         "--down",
         "Download bandwidth of the slowest party. Default: the same as --up.",
         required: false
     );
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new PlanCommand().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "plan",
@@ -38,20 +40,20 @@ internal static class PlanCommand
             """
         )
         {
-            JobPath,
-            Set,
-            Up,
-            Down,
-            Json,
+            _jobPath,
+            _set,
+            _up,
+            _down,
+            _json,
         };
         command.SetAction(Run);
         return command;
     }
 
-    private static int Run(ParseResult parsed)
+    private int Run(ParseResult parsed)
     {
-        var (path, set, up) = (parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!, parsed.GetValue(Up)!.Value);
-        var down = parsed.GetValue(Down) ?? up;
+        var (path, set, up) = (parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!, parsed.GetValue(_up)!.Value);
+        var down = parsed.GetValue(_down) ?? up;
         var values = JobFile.Read(path, set);
         if (values.Task.HasFixedWidth(values))
         {
@@ -76,7 +78,7 @@ internal static class PlanCommand
             ["fitsDeadline"] = !isLate,
         };
         bool showsWarning = isLate && DiagnosticSink.Admit(SlowLink());
-        Facts.Write(parsed, Json, facts, output =>
+        Facts.Write(parsed, _json, facts, output =>
         {
             output.WriteLine(IRunPlan.Line("model", $"{TextTable.Printable(values.Model)}, {parameters:N0} parameters"));
             output.WriteLine(IRunPlan.Line("link", $"{up} up, {down} down"));

@@ -1,26 +1,29 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output.Curves;
 using DemoFl.Coordinator.Reports;
 
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl plot</c>: draws a run's learning curves as SVG.</summary>
-internal static class PlotCommand
+internal sealed class PlotCommand
 {
-    private static readonly Argument<string> Folder = new("DIR")
+    private readonly Argument<string> _folder = new PathArgument<string>("DIR")
     {
         Description = "Run folder, job folder (SERVER/jobs/0001) or report file.",
     };
-    private static readonly Option<string?> Out = new("--out")
+    private readonly Option<string?> _out = new PathOption<string?>("--out")
     {
         Description = "SVG file to write; replaced if it exists. Default: standard output.",
         HelpName = "FILE",
     };
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new PlotCommand().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "plot",
@@ -33,22 +36,22 @@ internal static class PlotCommand
             """
         )
         {
-            Folder,
-            Out,
-            Json,
+            _folder,
+            _out,
+            _json,
         };
         command.SetRefusingAction(
             (parsed, _) =>
             {
-                string picture = ReportDrawing.Of(Read(parsed.GetRequiredValue(Folder)));
-                if (parsed.GetValue(Out) is not { } path)
+                string picture = ReportDrawing.Of(Read(parsed.GetRequiredValue(_folder)));
+                if (parsed.GetValue(_out) is not { } path)
                 {
-                    Facts.Write(parsed, Json, new JsonObject { ["svg"] = picture }, output => output.Write(picture));
+                    Facts.Write(parsed, _json, new JsonObject { ["svg"] = picture }, output => output.Write(picture));
                     return;
                 }
 
                 WholeFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(picture)));
-                Facts.Write(parsed, Json, new JsonObject { ["file"] = path }, output => output.WriteLine(path));
+                Facts.Write(parsed, _json, new JsonObject { ["file"] = path }, output => output.WriteLine(path));
             }
         );
         return command;

@@ -5,14 +5,16 @@ using DemoFl.Cli.Configuration;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl profile</c>: creates, selects and lists the user's client profiles.</summary>
-internal static class ProfileCommand
+internal sealed class ProfileCommand
 {
-    private static readonly Argument<string> Name = new("NAME") { Description = "The profile's name." };
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Argument<string> _name = new("NAME") { Description = "The profile's name." };
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new ProfileCommand().Build();
+
+    private Command Build()
     {
-        var set = With(new("set", "Create or replace a profile. The first one becomes the default.") { Name }, Set);
+        var set = With(new("set", "Create or replace a profile. The first one becomes the default.") { _name }, Set);
         foreach (var option in new OperatorOptions().Connection)
         {
             set.Add(option);
@@ -31,14 +33,14 @@ internal static class ProfileCommand
         )
         {
             set,
-            With(new("use", "Make a profile the default, or with the name none have no default.") { Name }, Use),
+            With(new("use", "Make a profile the default, or with the name none have no default.") { _name }, Use),
             With(new("list", "List the profiles and their files. To remove a profile, delete its file."), _ => { }),
         };
     }
 
-    private static Command With(Command command, Action<ParseResult> change)
+    private Command With(Command command, Action<ParseResult> change)
     {
-        command.Add(Json);
+        command.Add(_json);
         command.SetRefusingAction(
             (parsed, _) =>
             {
@@ -49,13 +51,13 @@ internal static class ProfileCommand
         return command;
     }
 
-    private static void Set(ParseResult parsed)
+    private void Set(ParseResult parsed)
     {
-        string name = parsed.GetRequiredValue(Name);
+        string name = parsed.GetRequiredValue(_name);
         string servers = OptionLine.Of("server", parsed.GetValue<Uri[]>(Flags.Server)!.Select(server => server.OriginalString));
         var others =
             from option in parsed.CommandResult.Command.Options
-            where option.Name != Flags.Server && option != Json
+            where option.Name != Flags.Server && option != _json
             from token in parsed.GetResult(option)?.Tokens ?? []
             let value = option.ValueType == typeof(FileInfo) ? Path.GetFullPath(token.Value) : token.Value
             select OptionLine.Of(option.Name[2..], value);
@@ -66,9 +68,9 @@ internal static class ProfileCommand
         }
     }
 
-    private static void Use(ParseResult parsed)
+    private void Use(ParseResult parsed)
     {
-        string name = parsed.GetRequiredValue(Name);
+        string name = parsed.GetRequiredValue(_name);
         if (name != Profiles.None)
         {
             Profiles.Read(name);
@@ -77,7 +79,7 @@ internal static class ProfileCommand
         Profiles.MakeDefault(name);
     }
 
-    private static void List(ParseResult parsed)
+    private void List(ParseResult parsed)
     {
         (string Name, string File, bool IsDefault)[] all = [.. Profiles.Names.Select(n => (n, Profiles.PathOf(n), n == Profiles.Default))];
         var facts = all.Select(p => new JsonObject
@@ -86,7 +88,7 @@ internal static class ProfileCommand
             ["file"] = p.File,
             ["default"] = p.IsDefault,
         });
-        Facts.Write(parsed, Json, new JsonObject { ["profiles"] = new JsonArray([.. facts]) }, output =>
+        Facts.Write(parsed, _json, new JsonObject { ["profiles"] = new JsonArray([.. facts]) }, output =>
         {
             var table = new TextTable("profile", "default", "file");
             Array.ForEach(all, p => table.Add(p.Name, p.IsDefault ? "yes" : "", p.File));

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 using DemoFl.Node.Connections;
 using DemoFl.V1;
@@ -9,25 +10,27 @@ using Grpc.Core;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl roster</c>: signs a version of a federation's roster, and gives it to the servers.</summary>
-internal static class RosterCommand
+internal sealed class RosterCommand
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
-    private static readonly Argument<string> RosterPath = new("FILE") { Description = "The signed roster." };
-    private static readonly Option<Uri[]> Servers = SharedOptions.Servers(required: false);
-    private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
-    private static readonly Option<FileInfo?> Authority = new("--tls-ca")
+    private readonly Argument<string> _rosterPath = new PathArgument<string>("FILE") { Description = "The signed roster." };
+    private readonly Option<Uri[]> _servers = SharedOptions.Servers(required: false);
+    private readonly Option<ServerProxy> _proxy = SharedOptions.Proxy();
+    private readonly Option<FileInfo?> _authority = new("--tls-ca")
     {
         Description = "CA certificate (PEM) for verifying the server's TLS certificate.",
     };
-    private static readonly TlsOptions Tls = new("Client certificate (PEM), for a server that requires mutual TLS.");
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly TlsOptions _tls = new("Client certificate (PEM), for a server that requires mutual TLS.");
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new RosterCommand().Build();
+
+    private Command Build()
     {
         const string About = "Give a signed roster to the servers: those of --server, or else those that it lists. It needs no token.";
-        var publish = new Command("publish", About) { RosterPath, Servers, Proxy, Authority, Json };
-        Tls.AddTo(publish);
+        var publish = new Command("publish", About) { _rosterPath, _servers, _proxy, _authority, _json };
+        _tls.AddTo(publish);
         publish.SetAction(RunAsync);
         return new Command(
             "roster",
@@ -60,17 +63,17 @@ internal static class RosterCommand
             : Array.ConvertAll(failures, failure => failure?.Message);
     }
 
-    private static async Task RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var roster = SignedRoster.Load(parsed.GetRequiredValue(RosterPath));
-        bool usesListed = roster.Content.Servers.Count > 0 && parsed.GetResult(Servers) is null or { Implicit: true };
-        var urls = usesListed ? [.. roster.Content.Servers.Select(server => server.Url)] : parsed.GetValue(Servers)!;
-        var authority = parsed.GetValue(Authority) is { } file ? PemFiles.LoadCertificates(file.FullName) : null;
-        using var own = Tls.Files(parsed)?.LoadChain();
+        var roster = SignedRoster.Load(parsed.GetRequiredValue(_rosterPath));
+        bool usesListed = roster.Content.Servers.Count > 0 && parsed.GetResult(_servers) is null or { Implicit: true };
+        var urls = usesListed ? [.. roster.Content.Servers.Select(server => server.Url)] : parsed.GetValue(_servers)!;
+        var authority = parsed.GetValue(_authority) is { } file ? PemFiles.LoadCertificates(file.FullName) : null;
+        using var own = _tls.Files(parsed)?.LoadChain();
         string?[] failures = await PublishAsync(roster, urls, Connect, cancellation);
         var rows = urls.Zip(failures, (url, failure) => (JsonNode)new JsonObject { ["url"] = url.OriginalString, ["failure"] = failure });
         var facts = new JsonObject { ["version"] = roster.Version, ["servers"] = new JsonArray([.. rows]) };
-        Facts.Write(parsed, Json, facts, output =>
+        Facts.Write(parsed, _json, facts, output =>
         {
             foreach (var (url, failure) in urls.Zip(failures))
             {
@@ -88,7 +91,7 @@ internal static class RosterCommand
             {
                 Authorities = authority,
                 Own = own,
-                Proxy = parsed.GetValue(Proxy)!,
+                Proxy = parsed.GetValue(_proxy)!,
             };
     }
 

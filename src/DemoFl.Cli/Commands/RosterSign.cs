@@ -1,53 +1,56 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl roster sign</c>: turns a plain roster into the next signed version.</summary>
-internal static class RosterSign
+internal sealed class RosterSign
 {
     public const string WithheldRevocation = "A server can withhold a revocation. If it is urgent, also send the owners the new roster.";
 
-    private static readonly Argument<string> Members = new("MEMBERS") { Description = "A plain roster (see `demofl keys roster`)." };
-    private static readonly Option<string> Federation = new("--federation") { Description = "The federation's name.", Required = true };
-    private static readonly Option<string> Key = new("--key")
+    private readonly Argument<string> _members = new PathArgument<string>("MEMBERS") { Description = "A plain roster (see `demofl keys roster`)." };
+    private readonly Option<string> _federation = new("--federation") { Description = "The federation's name.", Required = true };
+    private readonly Option<string> _key = new PathOption<string>("--key")
     {
         Description = "The organiser's private key; created for version 1. Keep it off the servers.",
         HelpName = "FILE",
         Required = true,
     };
-    private static readonly Option<string> Out = new("--out")
+    private readonly Option<string> _out = new PathOption<string>("--out")
     {
         Description = "The signed roster. If it exists, it is replaced by the next version.",
         HelpName = "FILE",
         Required = true,
     };
-    private static readonly Option<string[]> Address = new("--address")
+    private readonly Option<string[]> _address = new("--address")
     {
         Description = "A server's URL for nodes and, in a cluster, for the other servers (repeatable).",
         HelpName = "NAME=URL[,URL]",
         DefaultValueFactory = _ => [],
     };
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new RosterSign().Build();
+
+    private Command Build()
     {
         const string About =
             "Sign a plain roster as the next version. Keys that it no longer lists are revoked; addresses, people and candidates stay.";
-        var command = new Command("sign", About) { Members, Federation, Key, Out, Address, Json };
+        var command = new Command("sign", About) { _members, _federation, _key, _out, _address, _json };
         command.SetRefusingAction((parsed, _) => Run(parsed));
         return command;
     }
 
-    private static void Run(ParseResult parsed)
+    private void Run(ParseResult parsed)
     {
-        var (path, keyPath) = (parsed.GetRequiredValue(Out), parsed.GetRequiredValue(Key));
-        var (members, previous) = (Roster.Load(parsed.GetRequiredValue(Members)), File.Exists(path) ? SignedRoster.Load(path) : null);
+        var (path, keyPath) = (parsed.GetRequiredValue(_out), parsed.GetRequiredValue(_key));
+        var (members, previous) = (Roster.Load(parsed.GetRequiredValue(_members)), File.Exists(path) ? SignedRoster.Load(path) : null);
         var kept = previous?.Content.Servers.Where(server => members.Find(server.Name) is { IsServer: true }) ?? [];
-        var content = new RosterContent(parsed.GetRequiredValue(Federation), members)
+        var content = new RosterContent(parsed.GetRequiredValue(_federation), members)
         {
-            Servers = [.. parsed.GetRequiredValue(Address).Select(ServerOf).UnionBy(kept, server => server.Name)],
+            Servers = [.. parsed.GetRequiredValue(_address).Select(ServerOf).UnionBy(kept, server => server.Name)],
             Candidates = [.. previous?.Content.Candidates.Where(name => members.Find(name) is { IsServer: false }) ?? []],
             People = previous?.Content.People ?? [],
         };
@@ -77,7 +80,7 @@ internal static class RosterSign
             ["entries"] = RosterFacts.Json(members),
             ["revoked"] = revoked,
         };
-        Facts.Write(parsed, Json, facts, output =>
+        Facts.Write(parsed, _json, facts, output =>
         {
             output.WriteLine($"{path}: {signed}; keys: {members.Entries.Count} listed, {revoked} revoked.");
             if (previous?.Content.Members.Entries.Any(entry => signed.Revokes(entry.PublicKey.Span)) == true)

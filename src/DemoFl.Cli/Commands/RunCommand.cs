@@ -11,28 +11,28 @@ using Spectre.Console;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl run</c>: a job's server and all its nodes as processes on this machine.</summary>
-internal static class RunCommand
+internal sealed class RunCommand
 {
-    private static readonly Argument<FileInfo?> JobPath = SharedOptions.JobFile();
-    private static readonly Option<string[]> Set = SharedOptions.Set();
-    private static readonly Option<DirectoryInfo?> Folder = new("--folder") { Description = "Run folder. Default: runs/JOB, then runs/JOB~2 and so on." };
-    private static readonly Option<bool> Resume = new("--resume") { Description = "Resume the run in --folder, or else the job's newest run." };
-    private static readonly Option<bool> AllowPlain = new("--allow-plain") { Description = "Allow layout plain (no secure aggregation), in which the server sees every update." };
-    private static readonly Option<int> MinLeaders = new("--min-leaders") { Description = "Minimum number of leaders the nodes accept.", DefaultValueFactory = _ => 2 };
-    private static readonly Option<int> MinKMin = new("--min-k") { Description = "Lowest k-min (minimum parties per sum) the nodes accept.", DefaultValueFactory = _ => 3 };
-    private static readonly Option<int?> HttpPort = new("--http-port") { Description = "Port of the server's web console." };
-    private static readonly Option<KeptCheckpoints> KeepCheckpoints = SharedOptions.KeepCheckpoints();
-    private static readonly Option<FileInfo?> Report = new("--report") { Description = "Report file. Default: report.json in the run folder." };
-    private static readonly Option<bool> ListSettings = new("--list-settings") { Description = "List all job keys and exit; with --json, as a JSON Schema." };
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Validate the job, data, folder and ports, print the plan, and exit." };
-    private static readonly Option<ListFormat> Format = new("--format") { Description = "With --list-settings: text, schema (JSON schema for editors) or markdown.", Hidden = true };
-    private static readonly Option<bool> Verbose = new("--verbose") { Description = "Also print the election, the key agreement and a query's rounds." };
-    private static readonly Option<bool> Json = SharedOptions.Json();
-    private static readonly Option<LogLevel> Level = SharedOptions.Log();
-    private static readonly Option<bool> WithText = SharedOptions.WithText();
-    private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
+    private readonly Argument<FileInfo?> _jobPath = SharedOptions.JobFile();
+    private readonly Option<string[]> _set = SharedOptions.Set();
+    private readonly Option<DirectoryInfo?> _folder = new("--folder") { Description = "Run folder. Default: runs/JOB, then runs/JOB~2 and so on." };
+    private readonly Option<bool> _resume = new("--resume") { Description = "Resume the run in --folder, or else the job's newest run." };
+    private readonly Option<bool> _allowPlain = new("--allow-plain") { Description = "Allow layout plain (no secure aggregation), in which the server sees every update." };
+    private readonly Option<int> _minLeaders = new("--min-leaders") { Description = "Minimum number of leaders the nodes accept.", DefaultValueFactory = _ => 2 };
+    private readonly Option<int> _minKMin = new("--min-k") { Description = "Lowest k-min (minimum parties per sum) the nodes accept.", DefaultValueFactory = _ => 3 };
+    private readonly Option<int?> _httpPort = new("--http-port") { Description = "Port of the server's web console." };
+    private readonly Option<KeptCheckpoints> _keepCheckpoints = SharedOptions.KeepCheckpoints();
+    private readonly Option<FileInfo?> _report = new("--report") { Description = "Report file. Default: report.json in the run folder." };
+    private readonly Option<bool> _listSettings = new("--list-settings") { Description = "List all job keys and exit; with --json, as a JSON Schema." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Validate the job, data, folder and ports, print the plan, and exit." };
+    private readonly Option<ListFormat> _format = new("--format") { Description = "With --list-settings: text, schema (JSON schema for editors) or markdown.", Hidden = true };
+    private readonly Option<bool> _verbose = new("--verbose") { Description = "Also print the election, the key agreement and a query's rounds." };
+    private readonly Option<bool> _json = SharedOptions.Json();
+    private readonly Option<LogLevel> _level = SharedOptions.Log();
+    private readonly Option<bool> _withText = SharedOptions.WithText();
+    private readonly Option<bool> _exitWithInput = SharedOptions.ExitWithInput();
 
-    private static readonly Option<string[]> Party = new("--party")
+    private readonly Option<string[]> _party = new("--party")
     {
         HelpName = "[NAME=]DATA",
         Description = "A party with its own table, or with trainer:TRAINER (repeatable). Default: the job's data is split. "
@@ -40,7 +40,7 @@ internal static class RunCommand
         DefaultValueFactory = _ => [],
     };
 
-    private static readonly Option<string[]> Trainer = new("--trainer")
+    private readonly Option<string[]> _trainer = new("--trainer")
     {
         HelpName = "TRAINER",
         Description = "A Python trainer to start, as FILE.py:NAME or MODULE:NAME, or a running trainer's address. Give one per party, "
@@ -48,15 +48,17 @@ internal static class RunCommand
         DefaultValueFactory = _ => [],
     };
 
-    private static readonly Option<int> Spares = new("--spares")
+    private readonly Option<int> _spares = new("--spares")
     {
         Description = "Also start this many nodes without data, which only lead. They take the names of the job's candidates that are "
             + "not parties; without candidates they stand by as spare-1, spare-2 and so on.",
     };
 
-    private static readonly CodeOptions Code = new();
+    private readonly CodeOptions _code = new();
 
-    public static Command Create()
+    public static Command Create() => new RunCommand().Build();
+
+    private Command Build()
     {
         var command = new Command("run", """
             Run a whole federation on this machine: a server and the job's nodes.
@@ -82,10 +84,10 @@ internal static class RunCommand
             6 done with warnings under --fail-on-warning, 130 interrupted.
             """)
         {
-            JobPath, Set, Party, Trainer, Spares, WithText, ExitWithInput,
-            Folder, Resume, AllowPlain, MinLeaders, MinKMin, HttpPort, KeepCheckpoints, Report, DryRun, ListSettings, Format, Json, Verbose, Level,
+            _jobPath, _set, _party, _trainer, _spares, _withText, _exitWithInput,
+            _folder, _resume, _allowPlain, _minLeaders, _minKMin, _httpPort, _keepCheckpoints, _report, _dryRun, _listSettings, _format, _json, _verbose, _level,
         };
-        Code.AddTo(command);
+        _code.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
@@ -103,18 +105,19 @@ internal static class RunCommand
     {
         string reportFile = report ?? Path.Combine(options.Folder, RunReport.FileName);
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(reportFile))!);
-        bool live = !json && !Console.IsOutputRedirected && AnsiConsole.Profile.Capabilities.Interactive && AnsiConsole.Profile.Out.IsTerminal;
+        var context = CommandContext.Current;
+        bool live = !json && context.OutputIsTerminal && AnsiConsole.Profile.Capabilities.Interactive && AnsiConsole.Profile.Out.IsTerminal;
         RunResult result;
         bool isQuiet = !json && !isVerbose;
         if (isQuiet && !job.Task.HasModel)
         {
-            bool overwrites = !Console.IsErrorRedirected && !DiagnosticOptions.WritesJson;
-            using var progress = new QueryProgress(Console.Error, overwrites, TimeProvider.System);
+            bool overwrites = context.ErrorIsTerminal && !DiagnosticOptions.WritesJson;
+            using var progress = new QueryProgress(context.Error, overwrites, TimeProvider.System);
             result = await RunWithAsync(new StandardErrorDisplay(progress));
         }
         else if (!json && !job.Task.HasModel)
         {
-            result = await RunWithAsync(new StandardErrorDisplay(new LineDisplay(Console.Error, json: false)));
+            result = await RunWithAsync(new StandardErrorDisplay(new LineDisplay(context.Error, json: false)));
         }
         else if (live)
         {
@@ -123,7 +126,7 @@ internal static class RunCommand
         }
         else
         {
-            result = await RunWithAsync(new LineDisplay(Console.Out, json, withText));
+            result = await RunWithAsync(new LineDisplay(context.Output, json, withText));
         }
 
         // Some were no events, such as those from before a resumption. They follow the display, which would overwrite them.
@@ -135,47 +138,48 @@ internal static class RunCommand
             new LocalRun(job, options, isQuiet ? new QuietDisplay(display) : display).ExecuteAsync(cancellation);
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed)
+    private async Task<int> RunAsync(ParseResult parsed)
     {
-        if (parsed.GetValue(ListSettings))
+        if (parsed.GetValue(_listSettings))
         {
-            bool asJson = parsed.GetValue(Json) && parsed.GetResult(Format) is not { Implicit: false };
-            return List(parsed.InvocationConfiguration.Output, asJson ? ListFormat.Schema : parsed.GetValue(Format));
+            bool asJson = parsed.GetValue(_json) && parsed.GetResult(_format) is not { Implicit: false };
+            return List(parsed.InvocationConfiguration.Output, asJson ? ListFormat.Schema : parsed.GetValue(_format));
         }
 
-        if (parsed.GetResult(Format) is { Implicit: false })
+        if (parsed.GetResult(_format) is { Implicit: false })
         {
             throw new CliException("--format goes with --list-settings.");
         }
 
-        var file = parsed.GetValue(JobPath);
-        string? given = parsed.GetValue(Folder)?.FullName;
-        string first = given ?? Path.GetFullPath(Path.Combine("runs", Path.GetFileNameWithoutExtension(file?.Name ?? "job")));
+        var file = parsed.GetValue(_jobPath);
+        string? given = parsed.GetValue(_folder)?.FullName;
+        string first = given ?? Path.Combine(CommandContext.Current.Folder, "runs", Path.GetFileNameWithoutExtension(file?.Name ?? "job"));
         using var numbered = new DefaultFolder(first);
-        string folder = given ?? (parsed.GetValue(Resume) ? numbered.Newest() : numbered.Next(claims: !parsed.GetValue(DryRun)));
+        string folder = given ?? (parsed.GetValue(_resume) ? numbered.Newest() : numbered.Next(claims: !parsed.GetValue(_dryRun)));
         var (job, parties) = LocalParties.Read(
-            file?.FullName, parsed.GetValue(Set)!, parsed.GetValue(Party)!, parsed.GetValue(Trainer)!, folder);
+            file?.FullName, parsed.GetValue(_set)!, parsed.GetValue(_party)!, parsed.GetValue(_trainer)!, folder);
         var options = new RunOptions(
-            folder, parsed.GetValue(Resume), parsed.GetValue(AllowPlain), parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(HttpPort),
-            parsed.GetValue(Level)) { OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older, Parties = parties };
-        options = options with { Code = Code.Read(parsed, CodeKey.IsSetIn(job.Texts), "the job key code") };
-        options = options with { Spares = OwnData.InRange(parsed, Spares, 0, LocalLeaders.MaxSpares) };
-        if (parties.Length > 0 && !JobFile.Peek(file?.FullName, parsed.GetValue(Set)!).ContainsKey(CommonKeys.Processes.Key))
+            folder, parsed.GetValue(_resume), parsed.GetValue(_allowPlain), parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin), parsed.GetValue(_httpPort),
+            parsed.GetValue(_level)) { OlderCheckpoints = parsed.GetValue(_keepCheckpoints).Older, Parties = parties };
+        options = options with { Code = _code.Read(parsed, CodeKey.IsSetIn(job.Texts), "the job key code") };
+        options = options with { Spares = OwnData.InRange(parsed, _spares, 0, LocalLeaders.MaxSpares) };
+        bool mayShareProcess = parties.Length > 0 && !JobFile.Peek(file?.FullName, parsed.GetValue(_set)!).ContainsKey(CommonKeys.Processes.Key);
+        if (mayShareProcess || !CommandContext.Current.OwnsProcess)
         {
             options = options with { InProcess = CommandLine.InvokeAsync };
         }
 
         job = job.Task.HasServer ? LocalPlan.WithDefaults(job, options) : Release4Step.Resolve(job, folder);
-        bool json = parsed.GetValue(Json);
-        string? report = parsed.GetValue(Report)?.FullName;
-        if (parsed.GetValue(DryRun))
+        bool json = parsed.GetValue(_json);
+        string? report = parsed.GetValue(_report)?.FullName;
+        if (parsed.GetValue(_dryRun))
         {
             int exitCode = Show(RunCheck.Of(job, options, report), parsed.InvocationConfiguration.Output, json);
             NameFolder();
             return exitCode;
         }
 
-        using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
+        using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
         if (job.Task.HasServer && !job.Delivery.HasLeaders)
         {
             Highlight(GeneralCodes.PlainAggregation.Of("PLAIN: no privacy. The server sees every update."), json);
@@ -195,7 +199,7 @@ internal static class RunCommand
             return await new LedgerRun(StoredJob.ForLedger(options.Folder, job), options, parsed.InvocationConfiguration.Output, json).ExecuteAsync(report, stop.Token);
         }
 
-        var result = await ExecuteAsync(job, options, json, parsed.GetValue(WithText), parsed.GetValue(Verbose), report, stop.Token);
+        var result = await ExecuteAsync(job, options, json, parsed.GetValue(_withText), parsed.GetValue(_verbose), report, stop.Token);
         if (!json)
         {
             Summarise(job.Task, result, new PartyLabels(parties));
@@ -236,13 +240,13 @@ internal static class RunCommand
         }
 
         string line = diagnostic.ToString();
-        if (AnsiConsole.Profile.Out.IsTerminal)
+        if (CommandContext.Current.OutputIsTerminal)
         {
             AnsiConsole.MarkupLineInterpolated($"[red]{line}[/]");
         }
         else
         {
-            Console.WriteLine(line);
+            CommandContext.Current.Output.WriteLine(line);
         }
     }
 
@@ -252,18 +256,18 @@ internal static class RunCommand
         if (result.ExitCode == ExitCode.Failed)
         {
             string detail = result.LastFailure.Length > 0 ? $" A node reported: {TextTable.Printable(labels.In(result.LastFailure))}" : "";
-            Console.Error.WriteLine($"The run failed: {reason}. What it committed is kept in {result.Folder}.{detail}");
+            CommandContext.Current.Error.WriteLine($"The run failed: {reason}. What it committed is kept in {result.Folder}.{detail}");
             return;
         }
 
         bool succeeded = result.ExitCode == ExitCode.Success;
         if (!task.HasModel && succeeded)
         {
-            Console.Write(AnswerIn(result.Folder, labels));
+            CommandContext.Current.Output.Write(AnswerIn(result.Folder, labels));
         }
 
         // A query's standard output is its result alone, and so does not depend on the run's folder.
-        var output = task.HasModel ? Console.Out : Console.Error;
+        var output = task.HasModel ? CommandContext.Current.Output : CommandContext.Current.Error;
         output.WriteLine($"{reason}. {task.Location(succeeded, result.Report.Checkpoint)}");
         if (result.Report.Best is { } best)
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Relay;
@@ -37,10 +38,9 @@ internal sealed class ServerOptions
     {
         Description = "Show results in the console only with a token, also on this machine. Use it behind a local reverse proxy.",
     };
-    private readonly Option<DirectoryInfo> _folder = new(Flags.Folder)
+    private readonly Option<DirectoryInfo> _folder = new FolderOption(Flags.Folder, "runs/server")
     {
         Description = "Run folder: journal and checkpoints.",
-        DefaultValueFactory = _ => new DirectoryInfo("runs/server"),
     };
 
     private readonly Option<bool> _resume = new(Flags.Resume) { Description = "Resume the run in the folder." };
@@ -151,7 +151,7 @@ internal sealed class ServerOptions
         }
 
         using var key = ReadyServer.OpenFolder(folder, parsed.GetValue(_key)?.FullName);
-        var events = parsed.GetValue(_json) ? new EventLines(Hosting.Processes.StandardStreams.Output) : null;
+        var events = parsed.GetValue(_json) ? new EventLines(CommandContext.Current.Output) : null;
         bool needsToken = hasOperators || parsed.GetValue(_httpRequireToken);
         string? token = parsed.GetValue(_adminTokenFile)?.FullName ?? (needsToken ? Path.Combine(folder, ReadyServer.TokenFileName) : null);
         var settings = Settings(parsed, key, folder, token) with { OnCertificate = events is null ? null : events.On };

@@ -9,14 +9,16 @@ using Google.Protobuf;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl status</c>: what a federation is doing.</summary>
-internal static class StatusCommand
+internal sealed class StatusCommand
 {
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
-    private static readonly Option<bool> Json = SharedOptions.Json();
+    private readonly Option<bool> _json = SharedOptions.Json();
 
-    public static OperatorOptions Server { get; } = new();
+    public OperatorOptions Server { get; } = new();
 
-    public static Command Create()
+    public static Command Create() => new StatusCommand().Build();
+
+    public Command Build()
     {
         var command = new Command("status", """
             Show a server's federation status. Remote access requires the admin token.
@@ -25,17 +27,17 @@ internal static class StatusCommand
               demofl status --server http://127.0.0.1:7070
               demofl status --server https://fl.example:7070 --tls-ca ca.crt --token-file admin.token
               demofl status --server https://a.example:7070,https://b.example:7070,https://c.example:7070 --tls-ca ca.crt --token-file admin.token
-            """) { Json };
+            """) { _json };
         Server.AddTo(command);
         command.SetAction((parsed, cancellation) => RunAsync(parsed, cancellation));
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var (_, status) = await Server.StatusAsync(parsed, cancellation);
         var output = parsed.InvocationConfiguration.Output;
-        if (parsed.GetValue(Json))
+        if (parsed.GetValue(_json))
         {
             foreach (var warning in StatusDiagnostics.Of(status))
             {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands.Job;
+using DemoFl.Cli.Configuration;
 using DemoFl.Relay.Access;
 using DemoFl.V1;
 using Grpc.Core;
@@ -8,29 +9,31 @@ using Grpc.Core;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl token</c>: manages a running server's named access tokens.</summary>
-internal static class TokenCommand
+internal sealed class TokenCommand
 {
-    private static readonly OperatorOptions Server = new();
-    private static readonly Option<bool> Json = new("--json") { Description = "Print one JSON object per token." };
-    private static readonly Argument<string> Name = new("NAME") { Description = "The user's name, as jobs and the audit log show it." };
-    private static readonly Option<string> Role = new Option<string>("--role")
+    private readonly OperatorOptions _server = new();
+    private readonly Option<bool> _json = new("--json") { Description = "Print one JSON object per token." };
+    private readonly Argument<string> _name = new("NAME") { Description = "The user's name, as jobs and the audit log show it." };
+    private readonly Option<string> _role = new Option<string>("--role")
     {
         Description = "A viewer reads; an analyst also submits and downloads; an administrator may do everything.",
         Required = true,
     }.AcceptOnlyFromAmong("viewer", "analyst", "administrator");
-    private static readonly Option<string?> Out = new("--out")
+    private readonly Option<string?> _out = new PathOption<string?>("--out")
     {
         Description = "File for the new token. Default: NAME.token.",
         HelpName = "FILE",
     };
-    private static readonly Option<TimeSpan?> Valid = new("--valid")
+    private readonly Option<TimeSpan?> _valid = new("--valid")
     {
         Description = "Time until the token expires, such as 12h or 90d. Default: until it is revoked.",
         HelpName = "TIME",
         CustomParser = result => KeysToken.Validity(result),
     };
 
-    public static Command Create() =>
+    public static Command Create() => new TokenCommand().Build();
+
+    private Command Build() =>
         new(
             "token",
             """
@@ -43,23 +46,25 @@ internal static class TokenCommand
             """
         )
         {
-            With(new("create", "Create a named token in a file. The server stores its hash.") { Name, Role, Out, Valid }, CreateAsync),
+            With(new("create", "Create a named token in a file. The server stores its hash.") { _name, _role, _out, _valid }, CreateAsync),
             With(new("list", "List the named tokens and the signed roster's people, with their roles."), ListAsync),
-            With(new("revoke", "Revoke a token on every server and abort its open calls. Its jobs continue.") { Name }, RevokeAsync),
+            With(new("revoke", "Revoke a token on every server and abort its open calls. Its jobs continue.") { _name }, RevokeAsync),
         };
 
-    private static Command With(Command command, Func<ParseResult, CancellationToken, Task> action)
+    private Command With(Command command, Func<ParseResult, CancellationToken, Task> action)
     {
-        command.Add(Json);
-        Server.AddTo(command);
+        command.Add(_json);
+        _server.AddTo(command);
         command.SetAction(action);
         return command;
     }
 
-    private static async Task CreateAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task CreateAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        string name = parsed.GetRequiredValue(Name);
-        string path = TokenRules.NameError(name) is { } error ? throw new CliException(error) : parsed.GetValue(Out) ?? $"{name}.token";
+        string name = parsed.GetRequiredValue(_name);
+        string path = TokenRules.NameError(name) is { } error
+            ? throw new CliException(error)
+            : parsed.GetValue(_out) ?? CommandContext.Current.PathOf($"{name}.token");
         if (Path.Exists(path) || path.Length == 0 || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))))
         {
             throw new CliException($"Cannot write the token to '{path}'. Give --out a new file in an existing folder.");
@@ -68,9 +73,9 @@ internal static class TokenCommand
         var request = new AccessToken
         {
             Name = name,
-            Role = Enum.Parse<AccessRole>(parsed.GetRequiredValue(Role), ignoreCase: true),
+            Role = Enum.Parse<AccessRole>(parsed.GetRequiredValue(_role), ignoreCase: true),
             Sha256 = TokenRules.Generate(path),
-            ExpiresUnixMs = (DateTimeOffset.UtcNow + parsed.GetValue(Valid))?.ToUnixTimeMilliseconds() ?? 0,
+            ExpiresUnixMs = (DateTimeOffset.UtcNow + parsed.GetValue(_valid))?.ToUnixTimeMilliseconds() ?? 0,
         };
         AccessToken token;
         try
@@ -86,9 +91,9 @@ internal static class TokenCommand
         Print(parsed, token, $"Created the {token.Role.Name()} token '{name}' in {path}. Its user passes that file with --token-file.");
     }
 
-    private static async Task RevokeAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task RevokeAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var request = new AccessTokenName { Name = parsed.GetRequiredValue(Name) };
+        var request = new AccessTokenName { Name = parsed.GetRequiredValue(_name) };
 
         // Asked first, because the caller may revoke its own token.
         var list = await AskAsync(parsed, (tokens, call) => tokens.ListAsync(new AccessTokenListRequest(), call), cancellation);
@@ -101,7 +106,7 @@ internal static class TokenCommand
             DiagnosticSink.Report(SetupCodes.StillInRoster.Of(request.Name, text));
         }
 
-        if (open is not [] && !parsed.GetValue(Json))
+        if (open is not [] && !parsed.GetValue(_json))
         {
             await parsed.InvocationConfiguration.Output.WriteLineAsync(
                 $"Its unfinished jobs continue: {string.Join(", ", open)}. `demofl job stop` ends one."
@@ -109,11 +114,11 @@ internal static class TokenCommand
         }
     }
 
-    private static async Task<uint[]> OpenJobsAsync(ParseResult parsed, string author, CancellationToken cancellation)
+    private async Task<uint[]> OpenJobsAsync(ParseResult parsed, string author, CancellationToken cancellation)
     {
         try
         {
-            var jobs = await Server.Connect(parsed, cancellation).ListAsync();
+            var jobs = await _server.Connect(parsed, cancellation).ListAsync();
             return [.. jobs.Where(job => job.Author == author && !Relay.Jobs.JobStore.IsOver(job)).Select(job => job.Number)];
         }
         catch (CliException)
@@ -123,11 +128,11 @@ internal static class TokenCommand
         }
     }
 
-    private static async Task ListAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task ListAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var list = await AskAsync(parsed, (tokens, call) => tokens.ListAsync(new AccessTokenListRequest(), call), cancellation);
         var output = parsed.InvocationConfiguration.Output;
-        if (parsed.GetValue(Json))
+        if (parsed.GetValue(_json))
         {
             await output.WriteAsync(string.Concat(list.Tokens.Select(token => JsonOf(token) + Environment.NewLine)));
             if (list.People.Count > 0)
@@ -158,14 +163,14 @@ internal static class TokenCommand
         }
     }
 
-    private static Task<T> AskAsync<T>(
+    private Task<T> AskAsync<T>(
         ParseResult parsed,
         Func<AccessTokens.AccessTokensClient, CallOptions, AsyncUnaryCall<T>> question,
         CancellationToken cancellation
-    ) => Server.AskServiceAsync(parsed, (server, call) => question(new(server), call).ResponseAsync, cancellation);
+    ) => _server.AskServiceAsync(parsed, (server, call) => question(new(server), call).ResponseAsync, cancellation);
 
-    private static void Print(ParseResult parsed, AccessToken token, string text) =>
-        parsed.InvocationConfiguration.Output.WriteLine(parsed.GetValue(Json) ? JsonOf(token) : text);
+    private void Print(ParseResult parsed, AccessToken token, string text) =>
+        parsed.InvocationConfiguration.Output.WriteLine(parsed.GetValue(_json) ? JsonOf(token) : text);
 
     private static string JsonOf(AccessToken token) =>
         new JsonObject

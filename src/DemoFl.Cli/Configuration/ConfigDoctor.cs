@@ -17,6 +17,9 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     private const string NewKit = "install the newest kit from the organiser.";
 
     private readonly List<Finding> _findings = [];
+    private readonly NodeCommand _node = new();
+    private readonly InstitutionCommand _institution = new();
+    private readonly StatusCommand _status = new();
     private ParseResult _parsed = null!;
 
     /// <summary>Checks the file of a server, node or institution. Its keys tell which.</summary>
@@ -59,7 +62,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         {
             await CheckAsync("token", "ask the organiser whether the federation file lists you, with your newest request.", async () =>
             {
-                await StatusCommand.Server.StatusAsync(_parsed, cancellation);
+                await _status.Server.StatusAsync(_parsed, cancellation);
                 return Finding.Ok("token", "the server admits this user");
             });
         }
@@ -77,7 +80,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 
     private void Parse(params string[] args)
     {
-        _parsed = ConfigFile.Apply(args, CommandLine.Parse);
+        _parsed = new ProgramCommand(_node.Build(), ServerCommand.Create(), _institution.Build(), _status.Build()).Read(args);
         if (_parsed.Errors is [var error, ..])
         {
             throw new CliException(error.Message);
@@ -99,8 +102,8 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         DataOwner? owner = null;
         Check("policy", "correct the policy; `demofl node policy check FILE` explains it.", () =>
         {
-            data = isNode ? NodeCommand.DataOf(_parsed) : InstitutionCommand.DataOf(_parsed);
-            owner = NodeOwner.Read(_parsed, keys, data);
+            data = isNode ? _node.DataOf(_parsed) : _institution.DataOf(_parsed);
+            owner = (isNode ? _node.Owner : _institution.Owner).Read(_parsed, keys, data);
             return PathOf(Flags.Policy) ?? "none, so only the options restrict jobs";
         });
         using var opened = owner;

@@ -47,10 +47,7 @@ internal sealed class ConfigKey(Symbol symbol)
     }
 
     /// <summary>The default, resolved against a folder, if it is a path.</summary>
-    public string[] DefaultPath(string folder) =>
-        ItemType == typeof(DirectoryInfo) && symbol is Option { HasDefaultValue: true } option
-            ? [Resolve($"{option.GetDefaultValue()}", folder)]
-            : [];
+    public string[] DefaultPath(string folder) => symbol is FolderOption option ? [Resolve(option.RelativeDefault, folder)] : [];
 
     /// <summary>One value as a word of a command line.</summary>
     public string Word(string value) => symbol is Option ? $"{symbol.Name}={value}" : value;
@@ -99,7 +96,8 @@ internal sealed class ConfigKey(Symbol symbol)
             _ => "one value",
         };
 
-    private string Resolve(string value, string folder) =>
+    /// <summary>One value, with the paths in it resolved against a folder.</summary>
+    public string Resolve(string value, string folder) =>
         ItemType.IsAssignableTo(typeof(FileSystemInfo)) ? ValuePaths.File(value, folder)
         : symbol is IPathOption paths ? paths.Resolve(value, folder)
         : value;

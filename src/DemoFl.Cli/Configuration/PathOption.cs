@@ -5,7 +5,7 @@ using DemoFl.Tables;
 
 namespace DemoFl.Cli.Configuration;
 
-/// <summary>An option whose text contains paths. Options of files and folders need no such mark.</summary>
+/// <summary>An option or argument whose text contains paths. Options of files and folders need no such mark.</summary>
 internal interface IPathOption
 {
     /// <summary>The value with its relative paths resolved against a folder.</summary>
@@ -13,9 +13,29 @@ internal interface IPathOption
 }
 
 /// <inheritdoc cref="IPathOption"/>
-internal sealed class PathOption<T>(string name, Func<string, string, string> resolve) : Option<T>(name), IPathOption
+/// <remarks>Without a function, the whole value is a path.</remarks>
+internal sealed class PathOption<T>(string name, Func<string, string, string>? resolve = null) : Option<T>(name), IPathOption
 {
-    public string Resolve(string value, string folder) => resolve(value, folder);
+    public string Resolve(string value, string folder) => (resolve ?? ValuePaths.File)(value, folder);
+}
+
+/// <inheritdoc cref="PathOption{T}"/>
+internal sealed class PathArgument<T>(string name, Func<string, string, string>? resolve = null) : Argument<T>(name), IPathOption
+{
+    public string Resolve(string value, string folder) => (resolve ?? ValuePaths.File)(value, folder);
+}
+
+/// <summary>A folder whose default is relative to the configuration file, or else to the working folder.</summary>
+internal sealed class FolderOption : Option<DirectoryInfo>
+{
+    public FolderOption(string name, string relativeDefault, params string[] aliases)
+        : base(name, aliases)
+    {
+        RelativeDefault = relativeDefault;
+        DefaultValueFactory = _ => new DirectoryInfo(CommandContext.Current.PathOf(relativeDefault));
+    }
+
+    public string RelativeDefault { get; }
 }
 
 /// <summary>Resolves the paths in each kind of value against a folder.</summary>

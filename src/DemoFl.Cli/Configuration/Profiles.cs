@@ -13,7 +13,7 @@ internal static class Profiles
     private const int MaxNameLength = 128;
 
     /// <summary>The profile of a command line that names neither a profile nor a server; null for none.</summary>
-    public static string? Selected => Environment.GetEnvironmentVariable(ProfileOption.Variable) is { Length: > 0 } name ? name : Default;
+    public static string? Selected => CommandContext.Current.Variable(ProfileOption.Variable) is { Length: > 0 } name ? name : Default;
 
     public static string? Default =>
         Folder is { } folder && File.Exists(DefaultFile(folder)) && File.ReadAllText(DefaultFile(folder)).Trim() is not "" and var name
@@ -29,7 +29,8 @@ internal static class Profiles
     private static string? Folder =>
         new[]
         {
-            Environment.GetEnvironmentVariable("XDG_CONFIG_HOME"),
+            CommandContext.Current.Variable("XDG_CONFIG_HOME"),
+            CommandContext.Current.OwnVariables?.GetValueOrDefault("HOME") is { } home ? Path.Combine(home, ".config") : null,
             Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify),
         }
             .Where(path => path is not null && Path.IsPathFullyQualified(path))

@@ -76,7 +76,7 @@ internal sealed class CommandHelp(bool isFull) : SynchronousCommandLineAction
 
     /// <summary>Breaks lines at the terminal's width. Redirected output keeps one line per option, for grep.</summary>
     private static IEnumerable<string> Wrap(string text, int indent) =>
-        !Console.IsOutputRedirected && Console.WindowWidth - indent - 2 is >= MinTextWidth and var width
+        CommandContext.Current.OutputIsTerminal && Console.WindowWidth - indent - 2 is >= MinTextWidth and var width
             ? Regex.Matches(text, $@"\S.{{0,{width}}}(?!\S)|\S+").Select(match => match.Value)
             : [text];
 }

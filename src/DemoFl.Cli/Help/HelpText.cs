@@ -32,7 +32,7 @@ internal static class HelpText
     public static IEnumerable<(string Label, string Text)> Options(Command command) => Rows(command.Options);
 
     /// <summary>The options that every command has.</summary>
-    public static IEnumerable<(string Label, string Text)> CommonOptions() => Rows(DiagnosticOptions.All);
+    public static IEnumerable<(string Label, string Text)> CommonOptions() => Rows(new DiagnosticOptions().All);
 
     public static IEnumerable<(string Label, string Text)> Rows(IEnumerable<Option> options) =>
         options.Where(option => !option.Hidden).Select(option => (Label(option), Explain(option)));

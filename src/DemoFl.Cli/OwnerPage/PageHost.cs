@@ -34,7 +34,7 @@ internal static class PageHost
         Uri? origin = null
     )
     {
-        PortCheck.Require(PageOptions.Place.Name, place);
+        PortCheck.Require(PageOptions.Flag, place);
         var stewards = new Stewards(node.Host.Owner.State);
         var routes = new PageRoutes(node, new PageSessions(stewards, TimeProvider.System));
         var web = WebHost
@@ -112,7 +112,7 @@ internal static class PageHost
         }
         else
         {
-            Console.WriteLine($"The owner's page is at {address}");
+            CommandContext.Current.Output.WriteLine($"The owner's page is at {address}");
         }
     }
 }

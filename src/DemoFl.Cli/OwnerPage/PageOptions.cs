@@ -7,45 +7,47 @@ using DemoFl.Identity;
 namespace DemoFl.Cli.OwnerPage;
 
 /// <summary><c>--page</c>, <c>--page-origin</c>, <c>--page-tls-cert</c> and <c>--page-tls-key</c>.</summary>
-internal static class PageOptions
+internal sealed class PageOptions
 {
-    public static readonly Option<IPEndPoint?> Place = MetricsOption.Port(
-        "--page",
+    public const string Flag = "--page";
+
+    private readonly Option<IPEndPoint?> _place = MetricsOption.Port(
+        Flag,
         "Port of the owner's page, where stewards (see `demofl node steward`) decide requests.",
         example: 7080
     );
 
-    private static readonly Option<string?> Origin = new("--page-origin")
+    private readonly Option<string?> _origin = new("--page-origin")
     {
         Description = "Public origin of a reverse proxy in front of the owner's page, such as https://demofl.hospital.example.",
         HelpName = "URL",
     };
 
-    private static readonly Option<FileInfo?> Certificate = new("--page-tls-cert")
+    private readonly Option<FileInfo?> _certificate = new("--page-tls-cert")
     {
         Description = "TLS certificate (PEM) of the owner's page, required beyond loopback. The page answers only to its host names.",
     };
 
-    private static readonly Option<FileInfo?> Key = new("--page-tls-key")
+    private readonly Option<FileInfo?> _key = new("--page-tls-key")
     {
         Description = "Private key (PEM) for --page-tls-cert. Default: read from the certificate file.",
     };
 
-    public static void AddTo(Command command) => Array.ForEach<Option>([Place, Origin, Certificate, Key], command.Options.Add);
+    public void AddTo(Command command) => Array.ForEach<Option>([_place, _origin, _certificate, _key], command.Options.Add);
 
     /// <summary>The function that starts the page; null if the owner has not enabled it.</summary>
     /// <exception cref="CliException">The options do not fit together.</exception>
-    public static Func<RunningNode, Task<IAsyncDisposable>>? Read(ParseResult parsed)
+    public Func<RunningNode, Task<IAsyncDisposable>>? Read(ParseResult parsed)
     {
-        var place = parsed.GetValue(Place);
-        string? path = parsed.GetValue(Certificate)?.FullName;
-        string? key = parsed.GetValue(Key)?.FullName ?? path;
+        var place = parsed.GetValue(_place);
+        string? path = parsed.GetValue(_certificate)?.FullName;
+        string? key = parsed.GetValue(_key)?.FullName ?? path;
         if (key is not null && (place is null || path is null))
         {
             throw new CliException("TLS for the owner's page needs both --page and --page-tls-cert. Add the missing option.");
         }
 
-        var origin = parsed.GetValue(Origin) is { } text ? OriginOf(text) : null;
+        var origin = parsed.GetValue(_origin) is { } text ? OriginOf(text) : null;
         if (place is null)
         {
             return origin is null ? null : throw new CliException("--page-origin needs the owner's page. Add --page with a port.");

@@ -59,7 +59,7 @@ internal sealed class CodeProcess : IAsyncDisposable
             return Path.GetFullPath(program);
         }
 
-        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Where(Path.IsPathRooted);
+        var folders = (CommandContext.Current.Variable("PATH") ?? "").Split(Path.PathSeparator).Where(Path.IsPathRooted);
         return folders.Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists, $"/usr/bin/{program}");
     }
 

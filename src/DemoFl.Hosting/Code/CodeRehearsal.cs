@@ -37,7 +37,7 @@ internal sealed class CodeRehearsal(CodeArchive code, CodeSite site) : IAsyncDis
         var site = new CodeSite(await CompleteAsync(settings, cancellation), data, Path.GetDirectoryName(start)!)
         {
             StartFile = start,
-            Rehearsal = line => LocalTrainers.Show(line, "code", ErrorOutput.Current, found => DiagnosticSink.Report(found)),
+            Rehearsal = line => LocalTrainers.Show(line, "code", CommandContext.Current.Error, found => DiagnosticSink.Report(found)),
         };
         var failure = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var rehearsal = new CodeRehearsal(code, site);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using DemoFl.Hosting.Processes;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Code;
@@ -83,7 +84,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
         words.AddRange(Rehearsal is null ? [] : ["--rehearse"]);
         words.AddRange(StartFile is null ? [] : ["--save-start"]);
 
-        var start = sandbox?.Command(python.Executable) ?? new ProcessStartInfo(python.Executable, ["-m", "demofl._supervisor"]);
+        var start = sandbox?.Command(python.Executable) ?? StartInfo.Of(python.Executable, ["-m", "demofl._supervisor"]);
         start.WorkingDirectory = "/";
         words.ForEach(start.ArgumentList.Add);
         foreach (var (name, value) in variables.Where(variable => variable.Value is not null))

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Hosting.Processes;
 
 namespace DemoFl.Hosting.Code;
 
@@ -14,7 +15,8 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
     /// <exception cref="CodeException">The interpreter does not start, or lacks a package.</exception>
     public static async Task<PythonInstallation> RequireAsync(string python, IReadOnlyList<string> packages, CancellationToken cancellation)
     {
-        var start = new ProcessStartInfo(CodeProcess.Find(python), ["-m", "demofl._installation", .. packages]) { WorkingDirectory = "/" };
+        var start = StartInfo.Of(CodeProcess.Find(python), ["-m", "demofl._installation", .. packages]);
+        start.WorkingDirectory = "/";
         await using var process = new CodeProcess(start);
         if (
             await process.Exit.WaitAsync(cancellation) != 0

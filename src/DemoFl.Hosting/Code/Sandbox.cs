@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using DemoFl.Hosting.Processes;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Code;
@@ -135,7 +136,7 @@ internal sealed class Sandbox
     {
         // Bubblewrap's own first process could outlive it. With this one, it exits only once the whole namespace has ended.
         string[] first = ["--as-pid-1", "--", "/bin/sh", "-c", "\"$@\"; exit $?", "sh"];
-        var start = new ProcessStartInfo(CodeProcess.Find("bwrap"), [.. _arguments, "--remount-ro", "/", .. first, program]);
+        var start = StartInfo.Of(CodeProcess.Find("bwrap"), [.. _arguments, "--remount-ro", "/", .. first, program]);
         start.Environment.Clear();
         start.Environment["PATH"] = $"{Path.GetDirectoryName(program)}:/usr/local/bin:/usr/bin:/bin";
         start.Environment["HOME"] = Home;

@@ -32,7 +32,7 @@ internal static class ClusterHost
         Require(cluster);
         IClusterObserver observer = ready.Events is { } events
             ? new ClusterEventLines(events)
-            : new ClusterLines(Console.Out, ready.Names, cluster.Servers.Members.Length - 1);
+            : new ClusterLines(CommandContext.Current.Output, ready.Names, cluster.Servers.Members.Length - 1);
         if (values is null)
         {
             return await ClusterServer.ServeAsync(cluster, new JobDesk(), observer, ConsoleLog.At(ready.Level));

@@ -43,7 +43,7 @@ internal static class HostLoop
     {
         if (events is null)
         {
-            Console.WriteLine(hosted.Greeting($"{hosted.Address}{(hosted.Pages is { } pages ? $", pages on {pages}" : "")}"));
+            CommandContext.Current.Output.WriteLine(hosted.Greeting($"{hosted.Address}{(hosted.Pages is { } pages ? $", pages on {pages}" : "")}"));
             return;
         }
 
@@ -55,7 +55,7 @@ internal static class HostLoop
         var run = RunBackup.Renew(folder);
         if (events is null)
         {
-            Console.Error.WriteLine($"{outdated.Message}. It resumes from its committed rounds, as run {run}.");
+            CommandContext.Current.Error.WriteLine($"{outdated.Message}. It resumes from its committed rounds, as run {run}.");
         }
         else
         {

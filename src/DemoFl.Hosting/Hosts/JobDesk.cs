@@ -28,7 +28,7 @@ internal sealed class JobDesk : IJobDesk
         };
     }
 
-    string IJobDesk.PathOf(string setting) => Tables.HomePath.Expand(setting);
+    string IJobDesk.PathOf(string setting) => Tables.HomePath.Locate(setting);
 
     private static JobValues ValuesOf(IReadOnlyDictionary<string, string> settings) =>
         JobFile.Read(path: null, [.. settings.Select(s => $"{s.Key}={s.Value}")]);

@@ -22,11 +22,11 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
         var (file, answer) = RunResults.Write(Task, Checkpoint, Succeeded, LastCommit);
         if (events is null)
         {
-            Console.Write(answer is null ? "" : ResultText.Of(answer.ToText(), answer.Diagnostics));
-            (Succeeded || IsInterrupted ? Console.Out : Console.Error).WriteLine($"{Reason}. {Task.Location(Succeeded, file)}");
+            CommandContext.Current.Output.Write(answer is null ? "" : ResultText.Of(answer.ToText(), answer.Diagnostics));
+            (Succeeded || IsInterrupted ? CommandContext.Current.Output : CommandContext.Current.Error).WriteLine($"{Reason}. {Task.Location(Succeeded, file)}");
             if (Best is { } model)
             {
-                Console.WriteLine($"Best model, of round number {model.Round}: {model.Path}");
+                CommandContext.Current.Output.WriteLine($"Best model, of round number {model.Round}: {model.Path}");
             }
         }
         else

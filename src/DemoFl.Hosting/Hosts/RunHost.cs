@@ -20,7 +20,7 @@ internal static class RunHost
     )
     {
         RequireSameJob(ready.Settings, values);
-        IRunObserver observer = ready.Events is { } events ? events : new RunLines(Console.Out, ready.Names);
+        IRunObserver observer = ready.Events is { } events ? events : new RunLines(CommandContext.Current.Output, ready.Names);
         string testRows = "";
         return HostLoop.RunAsync(ready, async settings =>
         {

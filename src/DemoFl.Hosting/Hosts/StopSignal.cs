@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using DemoFl.Hosting.Processes;
 
 namespace DemoFl.Hosting;
 
@@ -20,9 +19,10 @@ internal sealed class StopSignal : IDisposable
     public StopSignal(bool watchInput)
     {
         _watchInput = watchInput;
-        _registrations = StandardStreams.OwnsProcess
+        var context = CommandContext.Current;
+        _registrations = context.OwnsProcess
             ? [PosixSignalRegistration.Create(PosixSignal.SIGINT, On), PosixSignalRegistration.Create(PosixSignal.SIGTERM, On)]
-            : [];
+            : [context.Interrupt.Register(StopAtOnce)];
         _hasListened = true;
         if (watchInput)
         {
@@ -68,7 +68,7 @@ internal sealed class StopSignal : IDisposable
 
     private void WatchInput()
     {
-        while (StandardStreams.Input.Read() >= 0)
+        while (CommandContext.Current.Input.Read() >= 0)
         {
         }
 

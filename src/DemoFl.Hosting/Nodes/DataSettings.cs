@@ -48,7 +48,7 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     /// <summary>The full path of a dataset for jobs' code; null for any other.</summary>
     public static string? CodePathOf(string spec) =>
         spec.StartsWith(CodePrefix, StringComparison.Ordinal) && spec.Length > CodePrefix.Length
-            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Tables.HomePath.Expand(spec[CodePrefix.Length..])))
+            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Tables.HomePath.Locate(spec[CodePrefix.Length..])))
             : null;
 
     /// <exception cref="CliException">There is no such path.</exception>
@@ -73,7 +73,7 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         var sockets = Specs.Values.Where(IsTrainer).Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
         var others = Specs.Values.Select(PathOf).Where(path => path is not null && !Encloses(path, data));
         string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others];
-        return Code with { Hidden = [.. Code.Hidden, .. own.OfType<string>().Select(Tables.HomePath.Expand)] };
+        return Code with { Hidden = [.. Code.Hidden, .. own.OfType<string>().Select(Tables.HomePath.Locate)] };
     }
 
     /// <summary>A dataset, by default the unnamed one; null if a trainer holds it.</summary>

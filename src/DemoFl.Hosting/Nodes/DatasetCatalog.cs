@@ -163,7 +163,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     {
         try
         {
-            return TrainerAddress.Parse(text.Split(':', 2) is ["unix", var path] ? $"unix:{HomePath.Expand(path)}" : text);
+            return TrainerAddress.Parse(text.Split(':', 2) is ["unix", var path] ? $"unix:{HomePath.Locate(path)}" : text);
         }
         catch (FormatException e)
         {

@@ -65,7 +65,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public TimeProvider? Clock { get; init; }
 
     /// <summary>Receives refusals and news. Warnings go to the <see cref="DiagnosticSink"/>.</summary>
-    public TextWriter Messages { get; init; } = ErrorOutput.Current;
+    public TextWriter Messages { get; init; } = CommandContext.Current.Error;
 
     /// <summary>Receives the line with which a party that stays ends a job; null for <see cref="Messages"/>.</summary>
     public Action<string>? RunEnded { get; init; }

@@ -26,7 +26,7 @@ internal sealed record OwnerSettings(string Keys)
     {
         DateTime? written = PolicyFile is null ? null : PolicyWatch.WrittenAt(PolicyFile);
         var policy = PolicyFile is null ? null : PolicyReader.Read(PolicyFile);
-        var notifier = new RequestNotifier(OnRequest, State ?? Keys, ErrorOutput.Current.WriteLine, TimeProvider.System);
+        var notifier = new RequestNotifier(OnRequest, State ?? Keys, CommandContext.Current.Error.WriteLine, TimeProvider.System);
         DataOwner.RequireFit(policy, data);
         return new DataOwner(policy, Keys, State, KeepsLog)
         {

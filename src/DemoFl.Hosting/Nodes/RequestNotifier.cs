@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Threading.Channels;
+using DemoFl.Hosting.Processes;
 using DemoFl.Privacy;
 
 namespace DemoFl.Hosting.Nodes;
@@ -90,7 +91,9 @@ internal sealed class RequestNotifier : IDisposable
 
     private async Task<string?> FailureOfAsync(string program, RequestNotice notice, TimeProvider clock)
     {
-        var start = new ProcessStartInfo(program, [notice.Id, notice.Kind]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = StartInfo.Of(program, [notice.Id, notice.Kind]);
+        start.RedirectStandardInput = true;
+        start.RedirectStandardOutput = true;
         using var timeout = new CancellationTokenSource(Limit, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _exit.Token);
         try

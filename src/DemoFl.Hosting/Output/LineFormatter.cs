@@ -2,22 +2,19 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Logging.Console;
 using Microsoft.Extensions.Options;
 
 namespace DemoFl.Hosting.Output;
 
 /// <summary>A log entry as one line. Where an exception was thrown is for who asked for debugging; what it says is for everybody.</summary>
-internal sealed partial class LineFormatter(IOptions<LoggerFilterOptions> filter, TimeProvider? clock = null) : ConsoleFormatter(FormatterName)
+internal sealed partial class LineFormatter(IOptions<LoggerFilterOptions> filter, TimeProvider? clock = null)
 {
-    public const string FormatterName = "demofl-line";
-
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
 
     /// <summary>Whether a line on standard error is one of the log, and not the command's last word.</summary>
     public static bool IsLog(string line) => Log().IsMatch(line);
 
-    public override void Write<TState>(in LogEntry<TState> entry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
+    public void Write<TState>(in LogEntry<TState> entry, TextWriter textWriter)
     {
         string text = entry.Formatter(entry.State, entry.Exception);
         if (entry.Exception is { } failure)

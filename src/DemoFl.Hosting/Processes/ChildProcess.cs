@@ -23,7 +23,7 @@ internal sealed class ChildProcess : ChildCommand
     public static ChildProcess Start(
         string name, IEnumerable<string> arguments, Action<string> onLine, Action<Diagnostic>? onDiagnostic = null)
     {
-        var start = new ProcessStartInfo(Program[0], Program[1..]);
+        var start = StartInfo.Of(Program[0], Program[1..]);
         foreach (string argument in arguments)
         {
             start.ArgumentList.Add(argument);

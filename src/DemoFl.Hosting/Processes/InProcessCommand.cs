@@ -15,6 +15,7 @@ internal sealed class InProcessCommand : ChildCommand
         Killed = 137;
 
     private readonly TaskCompletionSource<int> _exit = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _killed = new();
     private readonly LineWriter _output = new();
     private readonly LineWriter _error = new();
 
@@ -31,8 +32,12 @@ internal sealed class InProcessCommand : ChildCommand
 
     protected override TextWriter Input { get; }
 
-    /// <summary>Abandons the command. Its threads end with the process.</summary>
-    public override void Kill() => End(Killed);
+    /// <summary>Interrupts the command, and does not wait for its end.</summary>
+    public override void Kill()
+    {
+        End(Killed);
+        _ = _killed.CancelAsync();
+    }
 
     public override void Dispose()
     {
@@ -43,15 +48,21 @@ internal sealed class InProcessCommand : ChildCommand
 
     private async Task RunAsync(Func<Task<int>> command, TextReader input)
     {
-        StandardStreams.Redirect(input, _output, _error);
-        ManagedHeap.LeaveAlone();
+        CommandContext.Current = CommandContext.Current with
+        {
+            OwnsProcess = false,
+            Interrupt = _killed.Token,
+            Input = input,
+            Output = _output,
+            Error = _error,
+        };
         try
         {
             End(await command());
         }
         catch (Exception e)
         {
-            await Console.Error.WriteLineAsync($"Unhandled exception. {e}");
+            await CommandContext.Current.Error.WriteLineAsync($"Unhandled exception. {e}");
             End(Crashed);
         }
     }

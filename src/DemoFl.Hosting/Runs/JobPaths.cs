@@ -10,7 +10,7 @@ internal static class JobPaths
     {
         try
         {
-            DiagnosticSink.Report(Ambiguities(jobFile, overrides, Environment.CurrentDirectory));
+            DiagnosticSink.Report(Ambiguities(jobFile, overrides, CommandContext.Current.Folder));
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {

@@ -19,7 +19,7 @@ internal sealed record LocalParty(string Name, string Data)
 
     /// <summary>NAME=DATA or DATA. An option such as <c>a.csv,sheet=May</c> is no name, because of its comma.</summary>
     public static LocalParty Parse(string text, int index) =>
-        text.Split('=', 2) is [var name, var data] && name.AsSpan().IndexOfAny(@",:/\") < 0 && !File.Exists(text)
+        text.Split('=', 2) is [var name, var data] && name.AsSpan().IndexOfAny(@",:/\") < 0 && !File.Exists(CommandContext.Current.PathOf(text))
             ? new(name, data)
             : new(LocalIdentities.ProcessName(index), text);
 }
@@ -89,7 +89,7 @@ internal static class LocalParties
         }
 
         const string Prefix = DataSettings.TrainerPrefix + DataSettings.CodePrefix;
-        return Array.ConvertAll(parties, party => party with { Data = Prefix + DataSettings.RequireCodeData(HomePath.Expand(party.Data)) });
+        return Array.ConvertAll(parties, party => party with { Data = Prefix + DataSettings.RequireCodeData(HomePath.Locate(party.Data)) });
     }
 
     /// <summary>

@@ -32,7 +32,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             Say(new RunLine.Preparing(job.Parties));
         }
 
-        await using var trainers = new LocalTrainers(options, Console.Error, OnDiagnostic);
+        await using var trainers = new LocalTrainers(options, CommandContext.Current.Error, OnDiagnostic);
         string? start = !options.Resume && job.Start == LocalParties.StartIn(options.Folder) ? job.Start : null;
         var parties = CodeKey.Of(options.Resume ? job.WithInputsIn(options.Folder) : job) is { } code
             ? await trainers.StartAsync(code, start, cancellation)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Code;
@@ -73,10 +72,10 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
     public static string Interpreter()
     {
         string name = OperatingSystem.IsWindows() ? "python.exe" : "python3";
-        return Environment.GetEnvironmentVariable("DEMOFL_PYTHON") is { Length: > 0 } named ? named
+        return CommandContext.Current.Variable("DEMOFL_PYTHON") is { Length: > 0 } named ? named
             : File.Exists(Path.Combine(AppContext.BaseDirectory, "..", "pyvenv.cfg")) ? Path.Combine(AppContext.BaseDirectory, name)
             // Process.Start would look beside this program and in the working directory first.
-            : (Environment.GetEnvironmentVariable("PATH") ?? "")
+            : (CommandContext.Current.Variable("PATH") ?? "")
                 .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
                 .Select(folder => Path.Combine(folder, name))
                 .FirstOrDefault(File.Exists, name);
@@ -123,7 +122,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
     private Task<LocalParty> Start(LocalParty party, int index, int count, string? start)
     {
         var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var python = new ProcessStartInfo(Interpreter(), ["-u", "-m", "demofl._party", party.Trainer!, start ?? ""]);
+        var python = StartInfo.Of(Interpreter(), ["-u", "-m", "demofl._party", party.Trainer!, start ?? ""]);
 
         // Windows would encode the pipes in its ANSI code page, in which printing a progress bar raises an exception.
         python.Environment["PYTHONIOENCODING"] = "utf-8:backslashreplace";

@@ -14,14 +14,20 @@ internal static class SmallRun
 
     public static bool FitsOneProcess(JobValues job, RunOptions options)
     {
-        // Spares exist to replace a process that dies.
-        if (options.Parties.Count is 0 or > MaxParties || options.Spares > 0)
+        // Metrics and spans are collected per process.
+        if (options.HttpPort is not null || OtlpExport.IsConfigured)
         {
             return false;
         }
 
-        // Metrics and spans are collected per process.
-        if (options.HttpPort is not null || OtlpExport.IsConfigured)
+        // The caller has chosen to run its commands in one process.
+        if (!CommandContext.Current.OwnsProcess)
+        {
+            return true;
+        }
+
+        // Spares exist to replace a process that dies.
+        if (options.Parties.Count is 0 or > MaxParties || options.Spares > 0)
         {
             return false;
         }

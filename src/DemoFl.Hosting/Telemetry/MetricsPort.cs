@@ -59,7 +59,7 @@ internal sealed class MetricsPort : IAsyncDisposable
         }
         else
         {
-            Console.WriteLine($"Metrics on {port.Address}.");
+            CommandContext.Current.Output.WriteLine($"Metrics on {port.Address}.");
         }
 
         return port;

@@ -99,7 +99,7 @@ public sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
         {
             BeginsWithMajority = beginsWithMajority,
         };
-        _loop = new ConsensusLoop(rules, progress, _journal, _host.Others, files: null, TimeProvider.System);
+        _loop = new ConsensusLoop(rules, progress, _journal, _host.Others, files: null, place.Clock);
     }
 
     private string NotesPath => Path.Combine(_place.Folder, "notes");

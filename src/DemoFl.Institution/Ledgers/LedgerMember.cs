@@ -59,6 +59,7 @@ public sealed class LedgerMember : IAsyncDisposable
                 Stop = settings.Stop,
                 Patience = 4 * settings.Heartbeat,
                 Beat = settings.Heartbeat,
+                Clock = settings.Clock,
             },
             _chain
         );

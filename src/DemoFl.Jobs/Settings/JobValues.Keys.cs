@@ -28,7 +28,7 @@ public sealed partial class JobValues
     internal JobTask Task => TaskRegistry.For(this);
 
     /// <summary>The files that the job names, with their original paths.</summary>
-    internal IEnumerable<(JobInput Input, string Path)> Inputs => JobInput.NamedBy(Texts).Select(n => (n.Input, HomePath.Expand(n.Path)));
+    internal IEnumerable<(JobInput Input, string Path)> Inputs => JobInput.NamedBy(Texts).Select(n => (n.Input, HomePath.Locate(n.Path)));
 
     /// <summary>The keys that were set explicitly, with their canonical values.</summary>
     internal IReadOnlyDictionary<string, string> Given => _texts.Where(text => _given.Contains(text.Key)).ToDictionary();

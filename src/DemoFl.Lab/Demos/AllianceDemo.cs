@@ -131,15 +131,15 @@ internal sealed class AllianceDemo(string folder, IReadOnlyList<string> settings
 
     private int Conclude()
     {
-        Console.WriteLine();
+        CommandContext.Current.Output.WriteLine();
         foreach (var institution in _all)
         {
-            Console.WriteLine($"  {institution.Name}  round {institution.Round}  model {institution.Model[..16]}");
+            CommandContext.Current.Output.WriteLine($"  {institution.Name}  round {institution.Round}  model {institution.Model[..16]}");
         }
 
         bool same = _all.Select(i => i.Model).Distinct().Count() == 1;
         string model = _all[0].Finished.Task.Result.Checkpoint!;
-        Console.WriteLine(
+        CommandContext.Current.Output.WriteLine(
             $"""
 
               {(
@@ -147,7 +147,7 @@ internal sealed class AllianceDemo(string folder, IReadOnlyList<string> settings
             )} {_scene.Elapsed.TotalSeconds:0} s in all.
 
             Try next:
-              {ProgramName.Current} model info {Path.GetRelativePath(Environment.CurrentDirectory, model)}
+              {ProgramName.Current} model info {Path.GetRelativePath(CommandContext.Current.Folder, model)}
               {ProgramName.Current} institution --help
             """
         );

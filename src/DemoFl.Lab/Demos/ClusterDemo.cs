@@ -130,17 +130,17 @@ internal sealed class ClusterDemo(string folder, int servers, JobValues job, Log
 
     private int Conclude()
     {
-        Console.WriteLine();
+        CommandContext.Current.Output.WriteLine();
         string[] models = [.. _servers.Select(s => s.Finished.Task.Result.Checkpoint!)];
         string[] hashes = [.. models.Select(m => Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(m))))];
         for (int i = 0; i < servers; i++)
         {
-            Console.WriteLine($"  {_servers[i].Name}  {Path.GetFileNameWithoutExtension(models[i])}  sha256 {hashes[i][..16]}");
+            CommandContext.Current.Output.WriteLine($"  {_servers[i].Name}  {Path.GetFileNameWithoutExtension(models[i])}  sha256 {hashes[i][..16]}");
         }
 
         bool same = hashes.Distinct().Count() == 1;
         string accuracy = _accuracy is { } share ? $" Its accuracy is {NumberText.Percent(share)}." : "";
-        Console.WriteLine(
+        CommandContext.Current.Output.WriteLine(
             $"""
 
               {(
@@ -148,7 +148,7 @@ internal sealed class ClusterDemo(string folder, int servers, JobValues job, Log
             )}{accuracy} {_scene.Elapsed.TotalSeconds:0} s in all.
 
             Try next:
-              {ProgramName.Current} model info {Path.GetRelativePath(Environment.CurrentDirectory, models[0])}
+              {ProgramName.Current} model info {Path.GetRelativePath(CommandContext.Current.Folder, models[0])}
               {ProgramName.Current} demo --servers {(servers == 3 ? 5 : 3)}
               {ProgramName.Current} keys peers --help
             """

@@ -40,7 +40,7 @@ internal sealed class CsvSet
             EncodingOf(options),
             options.Text("sheet", "") is { Length: > 0 } sheet ? sheet : null
         );
-        _mapping = HomePath.Expand(options.Text("mapping", ""));
+        _mapping = HomePath.Locate(options.Text("mapping", ""));
         options.RequireNoOthers();
     }
 

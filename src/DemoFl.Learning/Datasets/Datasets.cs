@@ -215,7 +215,7 @@ public static class Datasets
     private static (string Path, SpecOptions Options) PathAndOptions(string spec, string rest)
     {
         var (path, options) = Pieces(rest);
-        return (HomePath.Expand(path), new SpecOptions(spec, options));
+        return (HomePath.Locate(path), new SpecOptions(spec, options));
     }
 
     // A path may have commas; options are the last pieces that have an equals sign.

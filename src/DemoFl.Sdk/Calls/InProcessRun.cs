@@ -152,7 +152,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
     private async Task HostNodeAsync(LocalNode node, Uri server, CancellationToken over)
     {
         // As under the command, a node's refusals reach the user through the server's events.
-        ErrorOutput.Current = TextWriter.Null;
+        CommandContext.Current = CommandContext.Current with { Error = TextWriter.Null };
         try
         {
             using var owner = node.OpenOwner();

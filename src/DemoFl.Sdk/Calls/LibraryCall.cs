@@ -80,7 +80,8 @@ internal sealed class LibraryCall
     private async Task<T> WorkAsync<T>(Func<Task<T>> work, CancellationToken cancellation)
     {
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
-        ErrorOutput.Current = new LineWriter(line => Report(new(Names.In(line)) { Level = LogLevel.Warning }));
+        var messages = new LineWriter(line => Report(new(Names.In(line)) { Level = LogLevel.Warning }));
+        CommandContext.Current = CommandContext.Current with { Error = messages };
         using var stop = new CancellationTokenSource();
         await using var cancelling = cancellation.Register(() => Fail(new OperationCanceledException(cancellation)));
         Token = stop.Token;

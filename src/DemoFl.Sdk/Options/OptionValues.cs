@@ -16,7 +16,7 @@ internal static class OptionValues
         {
             null => null,
             "" => throw new FederationException($"The option {option.Split('.')[^1]} is empty. Give a path, or leave it unset."),
-            _ => Path.GetFullPath(HomePath.Expand(path)),
+            _ => Path.GetFullPath(HomePath.Locate(path)),
         };
 
     public static ServerProxy Proxy(string? text) => text is null ? ServerProxy.FromEnvironment : ServerProxy.Parse(text);

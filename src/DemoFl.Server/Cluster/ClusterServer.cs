@@ -67,6 +67,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
             Address = settings.Server.Address,
             Port = settings.Port ?? settings.Self!.Address.Port,
             Heartbeat = settings.Heartbeat,
+            Clock = clock,
         };
         void Reached(IReadOnlyList<string> servers)
         {

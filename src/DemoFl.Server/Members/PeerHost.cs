@@ -48,7 +48,7 @@ public sealed class PeerHost : IAsyncDisposable
                 reaches?.Invoke([.. Others!.Peers.Where(p => reached.Contains(p.Id)).Select(p => p.Name).Order(StringComparer.Ordinal)]),
             new NodeMailbox(),
             2 * PeerLink.MissedBeats * place.Heartbeat,
-            TimeProvider.System
+            place.Clock
         );
     }
 
@@ -134,7 +134,7 @@ public sealed class PeerHost : IAsyncDisposable
             standing,
             changed,
             _place.Heartbeat,
-            TimeProvider.System,
+            _place.Clock,
             _loggers.CreateLogger<PeerLink>()
         )
         {

@@ -32,4 +32,7 @@ public record PeerPlace
 
     /// <summary>Heartbeat interval, 500 ms by default.</summary>
     public TimeSpan Heartbeat { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Times the heartbeats and the silence of peers.</summary>
+    internal TimeProvider Clock { get; init; } = TimeProvider.System;
 }

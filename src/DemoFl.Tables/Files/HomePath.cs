@@ -11,9 +11,13 @@ public static class HomePath
     public static string Expand(string path)
     {
         bool hasTilde = path is "~" || (path is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar));
-        return hasTilde && !Path.Exists(path) && Home is { Length: > 0 } home ? Path.Join(home, path[1..]) : path;
+        return hasTilde && !Path.Exists(CommandContext.Current.PathOf(path)) && Home is { Length: > 0 } home ? Path.Join(home, path[1..]) : path;
     }
 
+    /// <summary>Expands a path, and finds it in the working folder of the running command.</summary>
+    internal static string Locate(string path) => CommandContext.Current.PathOf(Expand(path));
+
     private static string Home =>
-        Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify);
+        CommandContext.Current.OwnVariables?.GetValueOrDefault("HOME")
+        ?? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify);
 }

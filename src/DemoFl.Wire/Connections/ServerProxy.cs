@@ -22,7 +22,7 @@ public sealed class ServerProxy
     /// Uses <c>HTTPS_PROXY</c>, or else <c>ALL_PROXY</c>, for https servers not in <c>NO_PROXY</c>; lower-case names take precedence.
     /// Connects directly to http servers, because most proxies would use HTTP/1.1. Read at connection time.
     /// </summary>
-    public static ServerProxy FromEnvironment { get; } = Of(Environment.GetEnvironmentVariable);
+    public static ServerProxy FromEnvironment { get; } = Of(name => CommandContext.Current.Variable(name));
 
     /// <summary>
     /// Parses <c>http://HOST:PORT</c>, <c>socks5://HOST:PORT</c>, either with <c>NAME:PASSWORD@</c> before the host, or

@@ -29,7 +29,7 @@ public abstract class CodeFolderTests : FolderTests
 
     private protected async Task UntilDaemonsAsync(int count)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         while (Directory.GetDirectories("/proc").Count(IsDaemon) != count)
         {

@@ -56,7 +56,7 @@ public sealed class SandboxTests : CodeFolderTests
         listener.Start();
         Array.ForEach(["rows.txt", .. Secrets], name => Write($"data/{name}", "text"));
         File.CreateSymbolicLink(Folder["data/link"], Folder["data/keys/alice.key"]);
-        Environment.SetEnvironmentVariable("SANDBOX_TESTS", "1");
+        TestContext.Set("SANDBOX_TESTS", "1");
         string attempts = $"""
             import contextlib, os, socket
             def attempt(name, action):

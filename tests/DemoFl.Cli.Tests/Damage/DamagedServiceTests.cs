@@ -9,7 +9,6 @@ namespace DemoFl.Cli.Tests.Damage;
 /// Cuts a file of a service's folder, or changes one byte. Every answer must then be as before, or name the file. With
 /// <c>DEMOFL_DAMAGE_SWEEP=N</c>, every file is damaged in both ways at N positions; without, a few files are.
 /// </summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class DamagedServiceTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly (string File, bool Cuts)[] Quick =

@@ -3,7 +3,6 @@ using DemoFl.Tables;
 namespace DemoFl.Cli.Tests.Data;
 
 /// <summary>Three clinics agree on a schema and check their tables against it, by the commands that people type.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class OwnTableTests : FolderTests
 {
     private const string Identifier = "Not learned from: patient - the row identifier (primaryKey).\n";

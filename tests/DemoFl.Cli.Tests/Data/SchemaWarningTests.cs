@@ -1,4 +1,3 @@
-using DemoFl.Diagnostics;
 using DemoFl.Jobs;
 using DemoFl.Tables;
 

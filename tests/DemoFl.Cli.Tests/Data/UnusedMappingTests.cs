@@ -2,7 +2,6 @@ using DemoFl.Tables;
 
 namespace DemoFl.Cli.Tests.Data;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class UnusedMappingTests : FolderTests
 {
     private string Table => field ??= Folder.Write("t.csv", "dose,sick\n1,0\n2,1\n3,0\n4,1\n5,0\n");

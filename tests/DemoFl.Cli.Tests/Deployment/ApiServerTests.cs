@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Deployment;
 
 /// <summary>Checks that schemas cannot make: immutable fields, Pod Security admission and cross-field validation.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class ApiServerTests(ChartKits kits) : IClassFixture<ChartKits>
 {
     private const string Overlays = "deploy/kubernetes/overlays";

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Deployment;
 
 /// <summary>The rendered chart. <see cref="ApiServerTests"/> applies it, and scripts/check-deployment runs it.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
 {
     internal const string FullServer = $"{ChartKits.Server} --set backup.claim=backups,monitoring.serviceMonitor=true";

@@ -5,7 +5,6 @@ using System.Text.RegularExpressions;
 namespace DemoFl.Cli.Tests.Deployment;
 
 /// <summary>Runs the guide's systemd and container installations as plain processes.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed partial class InstalledTests : FolderTests
 {
     [LinuxFact]
@@ -78,7 +77,7 @@ public sealed partial class InstalledTests : FolderTests
                 .Matches(file[file.IndexOf("AS server", StringComparison.Ordinal)..])
                 .Select(m => JsonSerializer.Deserialize<string[]>(m.Value)!),
         ];
-        using var server = Demofl.Start([
+        using var server = Demofl.StartProcess([
             .. commands[1].Select(w => Port().Replace(w.Replace("/var/lib/demofl", Folder.Path, StringComparison.Ordinal), "port=0")),
             "--json",
         ]);
@@ -93,7 +92,7 @@ public sealed partial class InstalledTests : FolderTests
     public async Task Output_ToAPipeUnderAnotherEncoding_IsUtf8()
     {
         var latin = new Dictionary<string, string> { ["LC_ALL"] = "en_US.ISO-8859-1" };
-        using var request = Demofl.Start(latin, "kit request site north --folder", Folder["Łódź"]);
+        using var request = Demofl.StartProcess(latin, "kit request site north --folder", Folder["Łódź"]);
         Assert.Contains("Łódź", await request.EndAsync().SucceededAsync(), StringComparison.Ordinal);
     }
 

@@ -10,16 +10,16 @@ namespace DemoFl.Cli.Tests.Deployment;
 /// <param name="volumes">The folder that has one for each volume.</param>
 internal sealed partial class LocalPods(Overlay overlay, string volumes) : IDisposable
 {
-    private readonly List<Demofl> _running = [];
+    private readonly List<Started> _running = [];
 
     /// <summary>Where nodes find the server, once it listens.</summary>
     public Uri? Server { get; set; }
 
     /// <summary>Starts every pod of a set, after its init containers have done their work. Those that stay beside a pod are started, too, if there is but one.</summary>
-    public async Task<Demofl[]> StartAsync(string set)
+    public async Task<Started[]> StartAsync(string set)
     {
         var spec = overlay.Named("StatefulSet", set)["spec"]!;
-        var pods = new List<Demofl>();
+        var pods = new List<Started>();
         for (int index = 0; index < spec["replicas"]!.GetValue<int>(); index++)
         {
             var pod = spec["template"]!["spec"]!;
@@ -32,11 +32,11 @@ internal sealed partial class LocalPods(Overlay overlay, string volumes) : IDisp
                 }
                 else if (spec["replicas"]!.GetValue<int>() == 1)
                 {
-                    _running.Add(Demofl.Start(arguments));
+                    _running.Add(Demofl.StartProcess(arguments));
                 }
             }
 
-            pods.Add(Demofl.Start(ArgumentsOf(pod, Assert.Single(pod["containers"]!.AsArray())!, $"{set}-{index}", index)));
+            pods.Add(Demofl.StartProcess(ArgumentsOf(pod, Assert.Single(pod["containers"]!.AsArray())!, $"{set}-{index}", index)));
             _running.Add(pods[^1]);
         }
 

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Deployment;
 
 /// <summary>After the steps of docs/operate/overlays.md, the overlays' command lines train as plain processes.</summary>
-[Collection(nameof(ProcessCollection))]
 [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
 public sealed class LocalPodsTests : FolderTests
 {

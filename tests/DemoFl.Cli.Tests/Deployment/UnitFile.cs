@@ -17,7 +17,7 @@ internal sealed partial class UnitFile(string root, string name)
 
     /// <summary>Runs the unit's command as systemd would, except for the user.</summary>
     /// <param name="environment">Environment variables in addition to the unit's.</param>
-    public Demofl Start(IReadOnlyDictionary<string, string> environment)
+    public Started Start(IReadOnlyDictionary<string, string> environment)
     {
         var variables = All("Environment")
             .Concat(All("EnvironmentFile").SelectMany(f => File.ReadAllLines(Here(f.TrimStart('-')))))

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Errors;
 
 /// <summary>Every error that a command meets by itself, in this process: the table's words, its exit code, and nothing left behind.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class ErrorCaseTests : FolderTests
 {
     private static readonly Dictionary<string, Func<TemporaryFolder, string[]>> Cases = new[]

@@ -5,7 +5,6 @@ using System.Security.Cryptography.X509Certificates;
 namespace DemoFl.Cli.Tests.Errors;
 
 /// <summary>Client-side messages for invalid server certificates.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class ErrorCertificateTests : IDisposable
 {
     private const string Subject = "No trusted TLS connection to {server}: The certificate of the server '{host}' ";

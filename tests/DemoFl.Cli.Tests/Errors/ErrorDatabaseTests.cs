@@ -3,7 +3,6 @@ using Microsoft.Data.Sqlite;
 namespace DemoFl.Cli.Tests.Errors;
 
 /// <summary>Database errors match the error table and reveal nothing of the connection string.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class ErrorDatabaseTests(PostgresServer server) : FolderTests, IClassFixture<PostgresServer>
 {
     private const string Variable = "DEMOFL_TESTS_PASSWORD";
@@ -30,11 +29,11 @@ public sealed class ErrorDatabaseTests(PostgresServer server) : FolderTests, ICl
             "{file}: authentication failed; check Username, and the password, which comes from where a line -- password-from says, or else from PGPASSWORD or ~/.pgpass.";
         string connection = $"-- connection: {server.Connection}",
             withPassword = $"{connection}\n-- password-from: {Variable}";
-        Environment.SetEnvironmentVariable(Variable, "not the right one");
+        TestContext.Set(Variable, "not the right one");
         await AssertRefusedAsync(withPassword, "SELECT 1", AuthenticationFailed);
         await AssertRefusedAsync(connection, "SELECT 1", AuthenticationFailed);
 
-        Environment.SetEnvironmentVariable(Variable, PostgresServer.Password);
+        TestContext.Set(Variable, PostgresServer.Password);
         await AssertRefusedAsync(
             withPassword.Replace("Database=postgres", "Database=study", StringComparison.Ordinal),
             "SELECT 1",

@@ -2,7 +2,6 @@ using System.IO.Pipes;
 
 namespace DemoFl.Cli.Tests.Errors;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class ErrorPipeTests : FolderTests
 {
     [LinuxFact]

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Errors;
 
 /// <summary>What the machine or the other end of a connection has against a command.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class ErrorPlaceTests : FolderTests
 {
     [Theory]

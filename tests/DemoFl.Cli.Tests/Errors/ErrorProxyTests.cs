@@ -3,7 +3,6 @@ using DemoFl.Identity;
 namespace DemoFl.Cli.Tests.Errors;
 
 /// <summary>Messages for connections that a corporate proxy rejects.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class ErrorProxyTests : FolderTests
 {
     private const string Server = $"https://{ConnectProxy.Host}:7070";
@@ -125,7 +124,7 @@ public sealed class ErrorProxyTests : FolderTests
     [Fact]
     public async Task Status_EnvironmentNamesNoProxy_SaysWhichVariable()
     {
-        using var status = Demofl.Start(
+        using var status = Demofl.StartProcess(
             new Dictionary<string, string> { ["HTTPS_PROXY"] = "ftp://one", ["https_proxy"] = "" },
             $"status --server {Server}"
         );

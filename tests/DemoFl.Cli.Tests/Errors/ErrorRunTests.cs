@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Errors;
 
 /// <summary>Runs that fail on the way, from real processes: one line on standard error, and what was committed is kept.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class ErrorRunTests : FolderTests
 {
     [Fact]
@@ -35,7 +34,7 @@ public sealed class ErrorRunTests : FolderTests
     public async Task Node_NobodyListens_KeepsTryingSaysSoAndCanBeInterrupted()
     {
         int port = TakenPort.Free();
-        using var node = Demofl.Start($"node --server http://127.0.0.1:{port} --name alice", ["--data", Bad.Grey, "--keys", Folder["keys"]]);
+        using var node = Demofl.StartProcess($"node --server http://127.0.0.1:{port} --name alice", ["--data", Bad.Grey, "--keys", Folder["keys"]]);
         string trying = await node.ErrorLineAsync(l => l.Contains("trying again", StringComparison.Ordinal));
         Assert.Matches($@"alice: http://127\.0\.0\.1:{port}/ does not answer \(.+\); trying again in \d\.\d s$", trying);
         node.Signal("INT");
@@ -47,7 +46,7 @@ public sealed class ErrorRunTests : FolderTests
     [LinuxFact]
     public async Task Run_InterruptedBeforeItsFirstRound_ResumesToo()
     {
-        using (var run = Demofl.Start("run --json", ["--folder", Folder["run"], .. Small.Job("leaders=2", "processes=2")]))
+        using (var run = Demofl.StartProcess("run --json", ["--folder", Folder["run"], .. Small.Job("leaders=2", "processes=2")]))
         {
             await run.EventAsync("listening");
             run.Signal("INT");

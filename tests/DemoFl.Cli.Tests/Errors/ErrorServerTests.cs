@@ -6,7 +6,6 @@ using Grpc.Net.Client;
 namespace DemoFl.Cli.Tests.Errors;
 
 /// <summary>What a server and a node have against each other, from a server process.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class ErrorServerTests : FolderTests
 {
     [Fact]

@@ -27,7 +27,7 @@ internal static partial class ErrorTable
         string pattern = string.Join("[^\n]+", Placeholder().Split(message).Select(Regex.Escape));
         return new ErrorRow(
             message, int.Parse(row.Groups["code"].Value, CultureInfo.InvariantCulture), row.Groups["test"].Value,
-            new Regex($@"\A{pattern}\z", RegexOptions.None, TimeSpan.FromSeconds(5)));
+            new Regex($@"\A{pattern}\z", RegexOptions.None, Timeouts.Hang));
     }
 
     // Two backticks where the message itself has one.

@@ -4,7 +4,6 @@ using DemoFl.Protocol;
 namespace DemoFl.Cli.Tests.Errors;
 
 /// <summary>An <see cref="ArgumentException"/> is the user's mistake only if their input has caused it.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class InternalErrorTests : FolderTests
 {
     [Fact]

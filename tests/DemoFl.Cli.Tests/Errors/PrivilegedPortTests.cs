@@ -1,6 +1,5 @@
 namespace DemoFl.Cli.Tests.Errors;
 
-[Collection(nameof(ProcessCollection))]
 public sealed class PrivilegedPortTests : FolderTests
 {
     [PrivilegedPortFact]

@@ -1,8 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
-using System.Text;
 using System.Text.RegularExpressions;
-using DemoFl.Cli.Tests.Hosts;
 
 namespace DemoFl.Cli.Tests.Golden;
 
@@ -13,9 +11,6 @@ namespace DemoFl.Cli.Tests.Golden;
 internal static class CommandScript
 {
     private const string Wait = "wait";
-    private const string ProfileHome = "XDG_CONFIG_HOME";
-
-    private static readonly AsyncLocal<Step> Current = new();
 
     public static bool IsCommand(string line) => line is ['$' or '&', ' ', ..];
 
@@ -24,75 +19,54 @@ internal static class CommandScript
     /// <summary>Returns the script with the shape of each command's output below the command.</summary>
     public static async Task<IEnumerable<string>> RunAsync(string[] script)
     {
-        Step[] steps = [.. script.Where(line => IsCommand(line) || line == Wait).Select(line => new Step(line))];
         using var folder = TemporaryFolder.InMemory();
         TemporaryFolder.Copy(GoldenFile.PathOf("Inputs"), folder.Path);
-        string directory = Environment.CurrentDirectory;
-        string? profiles = Environment.GetEnvironmentVariable(ProfileHome);
+        TestContext.WorkIn(folder.Path);
+        TestContext.Set("XDG_CONFIG_HOME", folder.Path);
+        using var ports = new ReservedPorts(6);
+        var steps = new List<Step>();
         try
         {
-            Environment.CurrentDirectory = folder.Path;
-            Environment.SetEnvironmentVariable(ProfileHome, folder.Path);
-            await RunStepsAsync(steps);
+            foreach (string line in script.Where(line => IsCommand(line) || line == Wait))
+            {
+                await RunStepAsync(line, ports, steps);
+            }
         }
         finally
         {
-            Environment.CurrentDirectory = directory;
-            Environment.SetEnvironmentVariable(ProfileHome, profiles);
+            steps.ForEach(step => step.Program?.Dispose());
         }
 
-        return steps.SelectMany(step => JsonShape.OfOutput(step.Output.ToString()).Prepend(step.Line).Append(step.End));
+        return steps.SelectMany(step => JsonShape.OfOutput(step.Output).Prepend(step.Line).Append(step.End));
     }
 
-    private static async Task RunStepsAsync(Step[] steps)
+    private static async Task RunStepAsync(string line, ReservedPorts ports, List<Step> steps)
     {
-        using var ports = new ReservedPorts(6);
-        await using var console = new SharedConsole();
-        Console.SetOut(new StepOutput());
-        var background = new List<Task>();
-        foreach (var step in steps)
+        if (line == Wait)
         {
-            Current.Value = step;
-            string line = Regex.Replace(step.Line, @"\{(\d)\}", m =>
-                $"{ports[int.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture)]}"
-            );
-            if (line == Wait)
-            {
-                await console.SucceedAsync([.. background]);
-            }
-            else if (line[0] == '&')
-            {
-                background.Add(console.Start(ArgumentsOf(line)));
-                await console.SucceedAsync(step.HasPrinted.Task);
-            }
-            else
-            {
-                int earlier = console.Lines.Count;
-                int exitCode = await CommandLine.InvokeAsync(ArgumentsOf(line)).WaitAsync(Started.Patience);
-                step.End = exitCode == ExitCode.Success ? "" : $"exit code {exitCode}: {string.Join(' ', console.Lines.Skip(earlier))}\n";
-            }
+            await Task.WhenAll(steps.Where(step => step.Line[0] == '&').Select(step => step.Program!.EndAsync().SucceededAsync()));
+            steps.Add(new Step(line, Program: null));
+            return;
         }
+
+        string filled = Regex.Replace(line, @"\{(\d)\}", m => $"{ports[int.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture)]}");
+        var program = Demofl.Start(ArgumentsOf(filled));
+        steps.Add(new Step(line, program));
+        if (line[0] == '&')
+        {
+            await program.LineAsync(_ => true);
+            return;
+        }
+
+        var (exitCode, _, error) = await program.EndAsync();
+        steps[^1].End = exitCode == ExitCode.Success ? "" : $"exit code {exitCode}: {error.TrimEnd().ReplaceLineEndings(" ")}\n";
     }
 
-    private sealed record Step(string Line)
+    private sealed record Step(string Line, RunningProgram? Program)
     {
-        public StringBuilder Output { get; } = new();
+        public string Output => string.Concat(Program?.Lines.Select(line => $"{line}\n") ?? []);
 
         /// <summary>Empty unless the command failed.</summary>
         public string End { get; set; } = "";
-
-        public TaskCompletionSource HasPrinted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    }
-
-    /// <summary>Keeps apart the output of commands that run side by side.</summary>
-    private sealed class StepOutput : TextWriter
-    {
-        public override Encoding Encoding => Encoding.UTF8;
-
-        public override void Write(char value)
-        {
-            Current.Value?.Output.Append(value);
-            Current.Value?.HasPrinted.TrySetResult();
-        }
     }
 }

@@ -4,7 +4,6 @@ using DemoFl.Cli.Help;
 namespace DemoFl.Cli.Tests.Golden;
 
 /// <summary>The commands' <c>--json</c> output has the fields, their order and their types that the files in Commands record.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class GoldenCommandTests
 {
     /// <summary>These download a dataset, compute for many seconds or depend on the machine or on timing.</summary>

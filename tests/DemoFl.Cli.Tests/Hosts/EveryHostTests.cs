@@ -4,7 +4,6 @@ using DemoFl.Jobs;
 namespace DemoFl.Cli.Tests.Hosts;
 
 /// <summary>Every task on every host, through the command line. Only <c>demofl run</c> has a process of its own.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class EveryHostTests : IDisposable
 {
     private static readonly int[] Three = [0, 1, 2];

@@ -4,7 +4,6 @@ using DemoFl.Trees;
 namespace DemoFl.Cli.Tests.Hosts;
 
 /// <summary>The job key <c>where</c> through a server and three nodes, against files that were filtered beforehand.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class FilteredRunTests : FolderTests
 {
     private const string Filter = "arm == \"a\" or died";
@@ -48,7 +47,8 @@ public sealed class FilteredRunTests : FolderTests
     private async Task<string> RunAsync(SharedConsole console, string name, string[] settings, Func<string, bool> keeps)
     {
         int port = ReservedPorts.ForRestarts();
-        var job = settings.Concat(["parties=3", "rounds=2", "election-window=50ms"]).SelectMany(setting => new[] { "--set", setting });
+        string[] usual = ["parties=3", "rounds=2", "election-window=50ms", $"heartbeat={Timeouts.Heartbeat}"];
+        var job = settings.Concat(usual).SelectMany(setting => new[] { "--set", setting });
         List<Task> running = [console.Start(["server", "--port", $"{port}", "--folder", Folder[name], .. job])];
         await console.LineAsync($"http://127.0.0.1:{port}");
         string[] lines = SampleJobs.Table.TrimEnd().Split('\n');

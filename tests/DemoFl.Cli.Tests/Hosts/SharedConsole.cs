@@ -1,27 +1,19 @@
-using System.Text;
+using DemoFl.CommandHost;
 
 namespace DemoFl.Cli.Tests.Hosts;
 
-/// <summary>Runs several command lines side by side in this process. Disposal ends their standard input, which stops them.</summary>
+/// <summary>Runs several command lines side by side in this process. Disposal stops them.</summary>
 internal sealed class SharedConsole : IAsyncDisposable
 {
-    private readonly (TextReader In, TextWriter Out, TextWriter Error) _original = (Console.In, Console.Out, Console.Error);
-    private readonly TaskCompletionSource<int> _endOfInput = new();
     private readonly EventLog<string> _lines = new();
-    private readonly List<Task> _started = [];
+    private readonly List<HostedCommand> _started = [];
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    public SharedConsole()
-    {
-        Console.SetIn(new Input(_endOfInput.Task));
-        Console.SetOut(new Output(_lines));
-        Console.SetError(new Output(_lines));
-    }
+    private volatile bool _isDisposed;
 
     public IReadOnlyList<string> Lines => _lines.All;
 
     /// <summary>Starts a server, node or institution.</summary>
-    public Task Start(params string[] args) => WatchAsync(Invoke([.. args, "--exit-with-input"]));
+    public Task Start(params string[] args) => WatchAsync(Invoke(args));
 
     public Task RunAsync(params string[] args) => SucceedAsync(WatchAsync(Invoke(args)));
 
@@ -40,28 +32,32 @@ internal sealed class SharedConsole : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _endOfInput.SetResult(-1);
-        await Task.WhenAll(_started).WaitAsync(Started.Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Console.SetIn(_original.In);
-        Console.SetOut(_original.Out);
-        Console.SetError(_original.Error);
-    }
-
-    /// <summary>Parses one line at a time, because commands share their option objects.</summary>
-    private Task<int> Invoke(string[] args)
-    {
+        HostedCommand[] started;
         lock (_started)
         {
-            var command = CommandLine.InvokeAsync(args);
-            _started.Add(command);
-            return command;
+            _isDisposed = true;
+            started = [.. _started];
         }
+
+        Array.ForEach(started, command => command.Dispose());
+        await Task.WhenAll(started.Select(command => command.Exit)).WaitAsync(Started.Patience);
+    }
+
+    private Task<int> Invoke(string[] args)
+    {
+        var command = new HostedCommand(args, _lines.Add, _lines.Add);
+        lock (_started)
+        {
+            _started.Add(command);
+        }
+
+        return command.Exit;
     }
 
     private async Task<int> RepeatAsync(string[] args)
     {
         int code;
-        while ((code = await Invoke(args)) is ExitCode.NotNow or ExitCode.Unreachable && !_endOfInput.Task.IsCompleted)
+        while ((code = await Invoke(args)) is ExitCode.NotNow or ExitCode.Unreachable && !_isDisposed)
         {
             await Task.Delay(100);
         }
@@ -74,30 +70,6 @@ internal sealed class SharedConsole : IAsyncDisposable
         if (await command != ExitCode.Success)
         {
             _failed.TrySetResult();
-        }
-    }
-
-    private sealed class Input(Task<int> end) : TextReader
-    {
-        public override int Read() => end.GetAwaiter().GetResult();
-    }
-
-    private sealed class Output(EventLog<string> lines) : TextWriter
-    {
-        private readonly StringBuilder _line = new();
-
-        public override Encoding Encoding => Encoding.UTF8;
-
-        public override void Write(char value)
-        {
-            if (value != '\n')
-            {
-                _line.Append(value);
-                return;
-            }
-
-            lines.Add(_line.ToString());
-            _line.Clear();
         }
     }
 }

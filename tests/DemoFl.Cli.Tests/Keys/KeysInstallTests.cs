@@ -11,7 +11,7 @@ public sealed class KeysInstallTests : FolderTests
         await MakeAsync("mounted");
         await MakeAsync("next");
         File.SetUnixFileMode(key, UnixFileMode.UserRead | UnixFileMode.GroupRead);
-        using var install = Demofl.Start("keys install --watch --name alice --from", Folder["mounted"], "--out", Folder["own"]);
+        using var install = Demofl.StartProcess("keys install --watch --name alice --from", Folder["mounted"], "--out", Folder["own"]);
         await install.LineAsync(l => l == "Copied alice.key; watching for newer ones.");
 
         File.Delete(key);

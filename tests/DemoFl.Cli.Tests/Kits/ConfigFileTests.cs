@@ -2,7 +2,6 @@ using DemoFl.Cli.Configuration;
 
 namespace DemoFl.Cli.Tests.Kits;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class ConfigFileTests : ConfiguredTests
 {
     [Theory]
@@ -106,7 +105,7 @@ public sealed class ConfigFileTests : ConfiguredTests
     {
         await RunAsync("profile", "set", "a", "--server", "https://a.example", "--token-file", "a.token");
         await RunAsync("profile", "set", "b", "--server", "https://b.example", "--token-file", "b.token");
-        Environment.SetEnvironmentVariable(ProfileOption.Variable, variable);
+        TestContext.Set(ProfileOption.Variable, variable);
 
         var parsed = Parse(line.Split(' '));
 

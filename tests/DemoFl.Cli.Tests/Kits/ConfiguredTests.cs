@@ -2,30 +2,18 @@ using DemoFl.Cli.Configuration;
 
 namespace DemoFl.Cli.Tests.Kits;
 
-/// <summary>Tests with a configuration folder of their own. Subclasses belong to the console's collection, which runs alone.</summary>
-public abstract class ConfiguredTests : FolderTests, IAsyncLifetime
+/// <summary>Tests with a configuration folder of their own.</summary>
+public abstract class ConfiguredTests : FolderTests
 {
-    private readonly (string Name, string? Value)[] _before =
-    [
-        .. new[] { "XDG_CONFIG_HOME", ProfileOption.Variable }.Select(name => (name, Environment.GetEnvironmentVariable(name))),
-    ];
-
-    public Task InitializeAsync()
+    protected ConfiguredTests()
     {
-        Environment.SetEnvironmentVariable("XDG_CONFIG_HOME", Folder["config"]);
-        Environment.SetEnvironmentVariable(ProfileOption.Variable, null);
-        return Task.CompletedTask;
-    }
-
-    public Task DisposeAsync()
-    {
-        Array.ForEach(_before, variable => Environment.SetEnvironmentVariable(variable.Name, variable.Value));
-        return Task.CompletedTask;
+        TestContext.Set("XDG_CONFIG_HOME", Folder["config"]);
+        TestContext.Set(ProfileOption.Variable, null);
     }
 
     private protected static System.CommandLine.ParseResult Parse(params string[] args)
     {
-        var parsed = ConfigFile.Apply(args, CommandLine.Parse);
+        var parsed = CommandLine.RootFor(args).Read(args);
         Assert.Empty(parsed.Errors);
         return parsed;
     }

@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using DemoFl.Diagnostics;
 using DemoFl.Hosting.Kits;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
@@ -82,7 +81,7 @@ public sealed partial class KitTests
             AdminToken = AdminToken.LoadOrCreate(Folder["admin.token"]),
         };
         await using var server = await Relay.Jobs.JobServer.StartAsync(settings, new JobDesk(), _ => { });
-        using var stop = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var stop = new CancellationTokenSource(Timeouts.Hang);
         using var owner = new DataOwner(null, Folder["north", "keys"], Folder["north", "keys"]);
         var data = new DataSettings(new Dictionary<string, string>(), new DataPartition(), 1);
         data = data.WithNamed([$"trial={Folder.Write("north/data.csv", "x,y\n1,a\n2,b\n")}"], []);

@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http;
 
 namespace DemoFl.Cli.Tests.Kits;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed partial class KitTests : ConfiguredTests
 {
     private const string Damaged = "{file} is not an intact {kind} that this release can read. Ask its sender for the file again.";
@@ -112,7 +111,8 @@ public sealed partial class KitTests : ConfiguredTests
         Assert.Equal(["uni", "east"], Roster.Content.Candidates);
         Assert.Equal(["north", "east"], Roster.Content.Members.Entries.Where(entry => entry.IsSite).Select(entry => entry.Name));
         Assert.Equal("spare", (await InstallAsync("uni")).Text("kind"));
-        Assert.True(NodeCommand.DataOf(Parse("node", "--config", Folder["uni", "node.yaml"])).IsEmpty);
+        var node = new NodeCommand();
+        Assert.True(node.DataOf(new ProgramCommand(node.Build()).Read(["node", "--config", Folder["uni", "node.yaml"]])).IsEmpty);
     }
 
     [LinuxFact]

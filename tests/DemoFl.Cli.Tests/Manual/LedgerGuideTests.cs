@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Manual;
 
 /// <summary>Every run of the ledger's guide learns more than the most frequent class.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class LedgerGuideTests : FolderTests
 {
     private const string Run = "demofl run ledger.yaml ";

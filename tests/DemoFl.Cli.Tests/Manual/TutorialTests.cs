@@ -5,7 +5,6 @@ using Xunit.Abstractions;
 namespace DemoFl.Cli.Tests.Manual;
 
 /// <summary>The quickstart and the tutorials run as typed, to the results that they describe.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
 {
     [UnixFact]

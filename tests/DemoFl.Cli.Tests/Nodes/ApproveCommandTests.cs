@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using System.Threading.Channels;
-using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
 using DemoFl.Tables;

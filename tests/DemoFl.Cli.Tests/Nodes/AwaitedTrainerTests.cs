@@ -1,4 +1,3 @@
-using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Relay.Hosting;
 using Microsoft.AspNetCore.Hosting;

@@ -1,4 +1,3 @@
-using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
 using DemoFl.Identity;

@@ -1,4 +1,3 @@
-using DemoFl.Diagnostics;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 

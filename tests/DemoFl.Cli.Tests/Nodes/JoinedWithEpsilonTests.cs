@@ -3,7 +3,6 @@ using DemoFl.Node.Owner;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class JoinedWithEpsilonTests : FolderTests
 {
     /// <summary>A node that passes the gate leaves too, because its data does not fit the model.</summary>

@@ -2,7 +2,6 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class KeepTryingTests : FolderTests
 {
     private readonly SkippingClock _clock = new();

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Node.Owner;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using DemoFl.Cli.OwnerPage;
-using DemoFl.Diagnostics;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
@@ -91,7 +90,10 @@ public sealed class OwnerPageAccessTests : FolderTests
         var host = HostOf(owner) with { Events = new EventLines(TextWriter.Null) };
         string key = new Stewards(Folder.Path).Add("maria");
         await using var decisions = new DecisionLog(host);
-        var start = PageOptions.Read(CommandLine.Parse(["node", "--page", "0", "--page-origin", "https://Node.example:443/"]))!;
+        var options = new PageOptions();
+        var command = new System.CommandLine.Command("node");
+        options.AddTo(command);
+        var start = options.Read(command.Parse(["--page", "0", "--page-origin", "https://Node.example:443/"]))!;
         await using var page = (WebApplication)await start(new(host, [], decisions));
         using var http = new HttpClient { BaseAddress = new Uri(page.Urls.Single()) };
         http.DefaultRequestHeaders.Host = hostHeader;
@@ -209,7 +211,7 @@ public sealed class OwnerPageAccessTests : FolderTests
 
         static async Task UntilAsync(Func<bool> holds)
         {
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+            using var patience = new CancellationTokenSource(Timeouts.Hang);
             using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
             while (!holds())
             {

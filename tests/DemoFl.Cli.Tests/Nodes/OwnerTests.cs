@@ -3,7 +3,6 @@ using DemoFl.Cli.Tests.Errors;
 namespace DemoFl.Cli.Tests.Nodes;
 
 /// <summary>Nodes whose owners have a policy and a record, as processes.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class OwnerTests : FolderTests
 {
     private const string Wine = "acid,sugar,postcode,kind\n";
@@ -102,6 +101,6 @@ public sealed class OwnerTests : FolderTests
         Assert.Empty(output);
     }
 
-    private Demofl Node(string address, string name, params string[] more) =>
+    private RunningProgram Node(string address, string name, params string[] more) =>
         Demofl.Start("node --json --server", [address, "--name", name, "--keys", Folder["keys"], .. more]);
 }

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Nodes;
 
 /// <summary><c>demofl node policy check</c>, in this process.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class PolicyCheckTests : FolderTests
 {
     [Fact]

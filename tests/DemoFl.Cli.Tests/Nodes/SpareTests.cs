@@ -9,7 +9,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace DemoFl.Cli.Tests.Nodes;
 
 /// <summary>Nodes without data, among three sites that stay.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class SpareTests : FolderTests
 {
     private const string Led = "dataset=trial leaders=2 candidates=uni,audit,notary";

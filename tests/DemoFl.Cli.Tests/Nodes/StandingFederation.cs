@@ -19,7 +19,7 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
         IAsyncDisposable
 {
     public static readonly string[] Names = ["alice", "bob", "carol"];
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    public static readonly TimeSpan Patience = Timeouts.Hang;
 
     private const string Schema = """
         {"fields": [{"name": "x", "type": "number", "constraints": {"minimum": -100, "maximum": 100}},

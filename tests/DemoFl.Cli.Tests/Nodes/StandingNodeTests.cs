@@ -1,4 +1,3 @@
-using DemoFl.Diagnostics;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Protocol;

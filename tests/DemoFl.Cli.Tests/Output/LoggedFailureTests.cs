@@ -16,7 +16,7 @@ public sealed class LoggedFailureTests
         using var line = new StringWriter();
         var filter = Options.Create(new LoggerFilterOptions { MinLevel = LogLevel.Warning });
         var entry = new LogEntry<string>(LogLevel.Error, "server", 10, "Upload failed", failure, (text, _) => text);
-        new LineFormatter(filter).Write(entry, null, line);
+        new LineFormatter(filter).Write(entry, line);
         return line.ToString().TrimEnd();
     }
 }

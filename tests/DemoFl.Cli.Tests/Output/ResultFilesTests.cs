@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using DemoFl.Cli.Commands.Stats;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Diagnostics;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests.Output;

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>Backups of real runs, taken and restored by the program.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class BackupTests : FolderTests
 {
     /// <summary>Rounds of some seconds, which a stalled machine does not miss, and nobody misses a node that stands still.</summary>
@@ -13,11 +12,11 @@ public sealed class BackupTests : FolderTests
     public async Task Backup_WhileTheServerRunsARound_RestoresToARunThatComesToItsEnd()
     {
         string run;
-        using (var server = Demofl.Start("server --json --port 0", ["--folder", Folder["run"], .. Job]))
+        using (var server = Demofl.StartProcess("server --json --port 0", ["--folder", Folder["run"], .. Job]))
         {
             var listening = await server.EventAsync("listening");
             run = listening.Text("run");
-            Demofl[] nodes = [.. Enumerable.Range(0, 3).Select(i => Small.Third(Folder, listening.Text("address"), i))];
+            Started[] nodes = [.. Enumerable.Range(0, 3).Select(i => Small.ThirdProcess(Folder, listening.Text("address"), i))];
             try
             {
                 await server.EventAsync("roundStarted", e => e.Number("round") == 3);

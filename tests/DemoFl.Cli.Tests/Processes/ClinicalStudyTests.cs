@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>The trial GBSG2 (Schumacher et al. 1994) through a running service, against statsmodels on the pooled rows.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
 {
     /// <summary>In the order of reference.json.</summary>
@@ -43,7 +42,7 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
         string token = Bad.Secret(Folder, new string('t', 40));
         using var server = Demofl.Start("server --service --json --port 0 --folder", [Folder["service"], "--admin-token-file", token]);
         _access = ["--server", (await server.EventAsync("listening")).Text("address"), "--token-file", token];
-        using Demofl north = Node("north"),
+        using RunningProgram north = Node("north"),
             east = Node("east"),
             south = Node("south"),
             west = Node("west");
@@ -124,10 +123,10 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
         }
     }
 
-    private Demofl Node(string site) =>
+    private RunningProgram Node(string site) =>
         Demofl.Start($"node --json --stay --name {site} --data", [Folder[$"{site}.csv"], "--keys", Folder["keys"], .. _access[..2]]);
 
-    private async Task ApproveAsync(string site, Demofl node)
+    private async Task ApproveAsync(string site, RunningProgram node)
     {
         await node.ErrorLineAsync(line => line.Contains("waits for approval", StringComparison.Ordinal));
         var request = Assert.Single(Datasets.TableOf(Folder[$"{site}.csv"], DatasetLimits.None).Approvals.All);

@@ -3,7 +3,6 @@ using DemoFl.Lab.Demos;
 
 namespace DemoFl.Cli.Tests.Processes;
 
-[Collection(nameof(ProcessCollection))]
 public sealed partial class ClusterDemoTests : FolderTests
 {
     /// <summary>Time for three servers and four nodes to start, lose two processes and readmit them.</summary>
@@ -13,7 +12,7 @@ public sealed partial class ClusterDemoTests : FolderTests
     [LinuxFact]
     public async Task Demo_CoordinatorAndLeaderKilledAtOnce_FailsOverAndAllEndWithTheSameModel()
     {
-        using var demo = Demofl.Start(
+        using var demo = Demofl.StartProcess(
             "demo --servers 3 --folder",
             [Folder["demo"], .. Small.Job("parties=4", "processes=4", "model=mlp:128", "epochs=60", "rounds=20")]
         );

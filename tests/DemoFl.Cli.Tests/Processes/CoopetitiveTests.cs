@@ -3,7 +3,6 @@ using DemoFl.Trees;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>Coopetitive trees with one process per party: training reveals no sum.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class CoopetitiveTests : FolderTests
 {
     private static readonly string[] Names = ["east", "north", "south"];
@@ -72,8 +71,8 @@ public sealed class CoopetitiveTests : FolderTests
         }
     }
 
-    private Demofl Start(string name, string address) =>
-        Demofl.Start(
+    private Started Start(string name, string address) =>
+        Demofl.StartProcess(
             "node --json --allow joint-trees",
             ["--server", address, "--name", name, "--keys", Folder["keys"], "--data", $"csv:{Folder[$"{name}.csv"]}"]
         );

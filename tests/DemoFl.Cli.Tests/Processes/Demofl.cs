@@ -1,38 +1,49 @@
-using System.Diagnostics;
+using DemoFl.CommandHost;
 
 namespace DemoFl.Cli.Tests;
 
-/// <summary>The program, started as its users start it.</summary>
-internal sealed class Demofl : Started
+/// <summary>
+/// The program, given a command line as by its users. It runs in this process, which is several times cheaper, unless a method's name says
+/// otherwise: signals, kills, limits, metrics and the program's own start need a real process.
+/// </summary>
+internal sealed class Demofl : RunningProgram
 {
-    private Demofl(ProcessStartInfo start)
-        : base(start)
+    private readonly HostedCommand _command;
+
+    private Demofl(string[] arguments) => _command = new HostedCommand(arguments, OutputLog.Add, ErrorLog.Add);
+
+    public static RunningProgram Start(string line, params string[] more) => Start([.. line.Split(' '), .. more]);
+
+    public static RunningProgram Start(string[] arguments)
     {
+        var program = new Demofl(arguments);
+        _ = program.ExitAsync();
+        return program;
     }
 
-    public static Demofl Start(string line, params string[] more) => Start([.. line.Split(' '), .. more]);
+    public static Started StartProcess(string line, params string[] more) => StartProcess([.. line.Split(' '), .. more]);
 
-    public static Demofl Start(string[] arguments) => StartProgram(Host, [TestedProgram.Path, .. arguments]);
+    public static Started StartProcess(string[] arguments) => StartProgram(Started.Host, [TestedProgram.Path, .. arguments]);
 
     /// <summary>Likewise, of another release, whose files are in this folder.</summary>
-    public static Demofl StartRelease(string folder, string line, params string[] more) =>
-        StartProgram(Host, [Path.Combine(folder, Path.GetFileName(TestedProgram.Path)), .. line.Split(' '), .. more]);
+    public static Started StartRelease(string folder, string line, params string[] more) =>
+        StartProgram(Started.Host, [Path.Combine(folder, Path.GetFileName(TestedProgram.Path)), .. line.Split(' '), .. more]);
 
     /// <summary>Likewise, with more in its environment.</summary>
-    public static Demofl Start(IReadOnlyDictionary<string, string> environment, string line, params string[] more) =>
-        StartProgram(Host, [TestedProgram.Path, .. line.Split(' '), .. more], environment);
+    public static Started StartProcess(IReadOnlyDictionary<string, string> environment, string line, params string[] more) =>
+        StartProgram(Started.Host, [TestedProgram.Path, .. line.Split(' '), .. more], environment);
 
     /// <summary>
     /// Runs it where no file may grow beyond so many blocks of 512 bytes, as on a full disk. The runtime maps files of its own for code that it both
     /// writes and runs, which is why it must not.
     /// </summary>
-    public static Demofl StartWithFileLimit(int blocks, string line, params string[] more) => StartProgram(
+    public static Started StartWithFileLimit(int blocks, string line, params string[] more) => StartProgram(
         "/bin/sh",
-        ["-c", $"trap '' XFSZ; ulimit -f {blocks}; DOTNET_EnableWriteXorExecute=0 exec \"$0\" \"$@\"", Host, TestedProgram.Path, .. line.Split(' '), .. more]);
+        ["-c", $"trap '' XFSZ; ulimit -f {blocks}; DOTNET_EnableWriteXorExecute=0 exec \"$0\" \"$@\"", Started.Host, TestedProgram.Path, .. line.Split(' '), .. more]);
 
     /// <summary>Another program, watched and ended likewise.</summary>
-    public static Demofl StartProgram(string program, string[] arguments, IReadOnlyDictionary<string, string>? environment = null) =>
-        new(Command(program, arguments, environment));
+    public static Started StartProgram(string program, string[] arguments, IReadOnlyDictionary<string, string>? environment = null) =>
+        new(Started.Command(program, arguments, environment));
 
     /// <summary>Runs it to its end.</summary>
     public static Task<(int ExitCode, string Output, string Error)> RunAsync(string line, params string[] more) => RunAsync([.. line.Split(' '), .. more]);
@@ -43,11 +54,37 @@ internal sealed class Demofl : Started
         return await program.EndAsync();
     }
 
-    /// <summary>The first event of a kind, from a program that prints JSON.</summary>
-    public async Task<JsonObject> EventAsync(string kind, Func<JsonObject, bool>? predicate = null) => Event(
-        await LineAsync(line => Event(line) is var e && e.Text("event") == kind && predicate?.Invoke(e) != false));
+    public static async Task<(int ExitCode, string Output, string Error)> RunProcessAsync(string line, params string[] more)
+    {
+        using var program = StartProcess(line, more);
+        return await program.EndAsync();
+    }
 
-    public JsonObject[] Events(string kind) => [.. Lines.Select(Event).Where(e => e.Text("event") == kind)];
+    /// <summary>Interrupts the command, and waits until it has let go of its files and ports.</summary>
+    public override void Dispose()
+    {
+        _command.Dispose();
+        Assert.True(_command.Exit.Wait(Patience), $"The command did not stop. It wrote:\n{Text}");
+    }
+
+    protected override async Task<int> ExitAsync()
+    {
+        int exitCode = await _command.Exit.ConfigureAwait(false);
+        OutputLog.End();
+        ErrorLog.End();
+        return exitCode;
+    }
+}
+
+/// <summary>The events of a program that prints JSON.</summary>
+internal static class PrintedEvents
+{
+    /// <summary>The first event of a kind.</summary>
+    public static async Task<JsonObject> EventAsync(this RunningProgram program, string kind, Func<JsonObject, bool>? predicate = null) =>
+        Event(await program.LineAsync(line => Event(line) is var e && e.Text("event") == kind && predicate?.Invoke(e) != false));
+
+    public static JsonObject[] Events(this RunningProgram program, string kind) =>
+        [.. program.Lines.Select(Event).Where(e => e.Text("event") == kind)];
 
     private static JsonObject Event(string line) => JsonNode.Parse(line)!.AsObject();
 }

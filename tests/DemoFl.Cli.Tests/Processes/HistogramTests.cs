@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary><c>demofl stats histogram</c> with nodes as their owners start them.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class HistogramTests : FolderTests
 {
     [Fact]
@@ -9,7 +8,7 @@ public sealed class HistogramTests : FolderTests
     {
         using var server = Demofl.Start(
             "stats histogram --column age --json --port 0",
-            ["--folder", Folder["run"], "--set", "election-window=50ms"]
+            ["--folder", Folder["run"], "--set", "election-window=50ms", .. Small.Patient]
         );
         string address = (await server.EventAsync("listening")).Text("address");
 
@@ -36,8 +35,8 @@ public sealed class HistogramTests : FolderTests
         // A machine that pauses this process may let both rounds pass before the kill.
         for (int attempt = 1; ; attempt++)
         {
-            string[] place = ["--folder", Folder[$"run{attempt}"], "--set", "election-window=50ms"];
-            using var killed = Demofl.Start($"stats histogram --column age --json --port {ReservedPorts.ForRestarts()}", place);
+            string[] place = ["--folder", Folder[$"run{attempt}"], "--set", "election-window=50ms", .. Small.Patient];
+            using var killed = Demofl.StartProcess($"stats histogram --column age --json --port {ReservedPorts.ForRestarts()}", place);
             string address = (await killed.EventAsync("listening")).Text("address");
             using var alice = Node(address, "alice", "age\n31\n47\n");
             using var bob = Node(address, "bob", "age\n52\n33\n");
@@ -80,7 +79,7 @@ public sealed class HistogramTests : FolderTests
         Assert.StartsWith(message, error, StringComparison.Ordinal);
     }
 
-    private Demofl Node(string address, string name, string table)
+    private RunningProgram Node(string address, string name, string table)
     {
         File.WriteAllText(Folder[$"{name}.csv"], table);
         return Demofl.Start(

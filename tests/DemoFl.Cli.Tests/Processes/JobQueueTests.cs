@@ -5,7 +5,6 @@ using DemoFl.Jobs;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>Self-contained jobs, their results and a queue that moves, with real servers and nodes.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class JobQueueTests : IDisposable
 {
     private const string Calm = "--set heartbeat=10s --set election-window=0s";
@@ -14,7 +13,7 @@ public sealed class JobQueueTests : IDisposable
         """;
 
     private readonly TemporaryFolder _folder = new();
-    private readonly List<Started> _started = [];
+    private readonly List<RunningProgram> _started = [];
     private string _servers = "";
     private string _token;
 
@@ -61,18 +60,20 @@ public sealed class JobQueueTests : IDisposable
 
         // A frozen node holds the training in a round, so that it cannot finish early.
         var log = Keep(Demofl.Start("job logs 1 --json", Access));
-        Demofl[] nodes = [Node("a"), Node("b"), Node("c")];
+        var frozen = Keep(Demofl.StartProcess(NodeLine("a")));
+        Node("b");
+        Node("c");
         await log.EventAsync("round");
-        nodes[0].Signal("STOP");
+        frozen.Signal("STOP");
         await AskAsync($"job submit --set task=histogram --set column=x {Calm}");
-        nodes[0].Signal("CONT");
+        frozen.Signal("CONT");
         await AskAsync("job logs 2");
-        nodes[0].Signal("STOP");
+        frozen.Signal("STOP");
         await log.EventAsync("suspended");
         int coordinator = servers[0].Events("follows")[^1].Text("coordinator")[1] - '0';
         servers[coordinator].Dispose();
         _started.Remove(servers[coordinator]);
-        nodes[0].Signal("CONT");
+        frozen.Signal("CONT");
 
         Assert.Contains("30 rounds committed", await waiting.EndAsync().SucceededAsync(), StringComparison.Ordinal);
         Assert.Contains("Retrying", waiting.Text, StringComparison.Ordinal);
@@ -97,7 +98,11 @@ public sealed class JobQueueTests : IDisposable
         Assert.Equal("histogram", (string?)JsonNode.Parse(await AskAsync("job show 2 --json"))!["result"]!["task"]);
 
         string AddressOf(int i) => $"http://127.0.0.1:{ports[i]}";
-        Demofl Member(int i) => Server($"s{i}", ports[i], "--cluster", _folder["servers.yaml"], "--key", _folder[$"k{i}", $"s{i}.key"]);
+        Started Member(int i)
+        {
+            string[] membership = ["--cluster", _folder["servers.yaml"], "--key", _folder[$"k{i}", $"s{i}.key"]];
+            return Keep(Demofl.StartProcess(ServerLine($"s{i}", ports[i], membership)));
+        }
     }
 
     [Fact]
@@ -246,23 +251,25 @@ public sealed class JobQueueTests : IDisposable
     }
 
     private async Task ServeAsync(string folder, params string[] more) =>
-        _servers = (await Server(folder, port: 0, more).EventAsync("listening")).Text("address");
+        _servers = (await Keep(Demofl.Start(ServerLine(folder, port: 0, more))).EventAsync("listening")).Text("address");
 
-    private Demofl Server(string folder, int port, params string[] more) =>
-        Keep(Demofl.Start($"server --service --json --port {port} --folder", [_folder[folder], "--admin-token-file", _token, .. more]));
+    private string[] ServerLine(string folder, int port, string[] more) =>
+        ["server", "--service", "--json", $"--port={port}", "--folder", _folder[folder], "--admin-token-file", _token, .. more];
 
-    private Demofl Node(string name, params string[] more)
+    private RunningProgram Node(string name, params string[] more) => Keep(Demofl.Start(NodeLine(name, more)));
+
+    private string[] NodeLine(string name, params string[] more)
     {
         string table = _folder.Write(
             $"{name}.csv",
             "x,ill\n" + string.Concat(Enumerable.Range(-50, 100).Select(x => $"{x}e-2,{(x > 0 ? "yes" : "no")}\n"))
         );
         string line = $"node --json --stay --allow histogram --name {name} --server {_servers} --data";
-        return Keep(Demofl.Start(line, [table, "--keys", _folder["keys"], .. more]));
+        return [.. line.Split(' '), table, "--keys", _folder["keys"], .. more];
     }
 
     private T Keep<T>(T process)
-        where T : Started
+        where T : RunningProgram
     {
         _started.Add(process);
         return process;

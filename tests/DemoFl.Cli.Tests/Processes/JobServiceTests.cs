@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>A server that takes jobs, its nodes, which stay, and an operator.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class JobServiceTests : FolderTests
 {
     [Fact]
@@ -65,7 +64,7 @@ public sealed class JobServiceTests : FolderTests
         Assert.NotEmpty(job.Text("reason"));
     }
 
-    private Demofl Server(string port) => Demofl.Start("server --service --json --port", port, "--folder", Folder["server"]);
+    private Started Server(string port) => Demofl.StartProcess("server --service --json --port", port, "--folder", Folder["server"]);
 
     private string[] Operator(string address) => ["--server", address, "--token-file", Folder["server", "admin.token"]];
 

@@ -6,7 +6,6 @@ using DemoFl.Node.Owner;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>An institution's policy and node log also cover a ledger.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class LedgerPolicyTests : FolderTests
 {
     private const string Refusal = "This party does not send its gradient: the policy refuses {setting}: {reason}.";
@@ -62,7 +61,7 @@ public sealed class LedgerPolicyTests : FolderTests
         Assert.Equal(File.ReadAllBytes(Folder["b", "model.safetensors"]), File.ReadAllBytes(Folder["c", "model.safetensors"]));
         Assert.Equal(3, DemoFl.Privacy.OwnerBook.Open(Folder["a.csv.book"]).Loss().EpsilonAt(1e-9), 1e-6);
 
-        Demofl Join(string name, params string[] more) =>
+        RunningProgram Join(string name, params string[] more) =>
             Demofl.Start(
                 $"institution --listen 127.0.0.1 --name {name}",
                 [job, "--peers", Folder["peers.yaml"], "--keys", Folder.Path, "--folder", Folder[name], .. more]
@@ -84,7 +83,7 @@ public sealed class LedgerPolicyTests : FolderTests
         }
     }
 
-    private Demofl Start(string name, params string[] more) =>
+    private RunningProgram Start(string name, params string[] more) =>
         Demofl.Start(
             $"institution --json --listen 127.0.0.1 --allow-ledger --name {name} --set layout=ledger --set data={Data} --data {Data}"
                 + $" --parts 3 --index {name[0] - 'a'}",

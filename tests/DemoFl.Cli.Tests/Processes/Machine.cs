@@ -13,7 +13,7 @@ internal static class Machine
     /// <summary>Waits until none of them runs. Nobody tells about the end of another's children, so this asks again and again.</summary>
     public static async Task GoneAsync(IEnumerable<int> processes)
     {
-        using var patience = new CancellationTokenSource(Demofl.Patience);
+        using var patience = new CancellationTokenSource(Started.Patience);
         foreach (int process in processes)
         {
             while (StateOf(process) is { Ended: false })

@@ -3,7 +3,6 @@ using DemoFl.Cli.Tests.Errors;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>A model of 41 MB, and a heap of 64 MiB.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class MemoryLimitTests : FolderTests
 {
     private const string Data = "generated:train=12,test=4,size=32";
@@ -25,7 +24,7 @@ public sealed class MemoryLimitTests : FolderTests
     [Fact]
     public async Task Node_ModelCannotFit_SaysWhatItNeedsAndDoesNotJoin()
     {
-        using var server = Demofl.Start(Server, [Folder["hub"]]);
+        using var server = Demofl.StartProcess(Server, [Folder["hub"]]);
         string address = (await server.EventAsync("listening")).Text("address");
 
         var (_, _, error) = await RunWithLittleMemoryAsync($"node --server {address} --data {Data} --keys");

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>Two builds that speak different versions of the protocol.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class MixedReleaseTests : FolderTests
 {
     public MixedReleaseTests()

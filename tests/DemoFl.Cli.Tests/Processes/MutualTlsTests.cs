@@ -5,7 +5,6 @@ using System.Security.Cryptography.X509Certificates;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>A server that lets in only clients of its authority, and whose own certificate is replaced while it trains.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class MutualTlsTests : FolderTests
 {
     private const string PyTorchParty = """
@@ -108,7 +107,7 @@ public sealed class MutualTlsTests : FolderTests
         return certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: true);
     }
 
-    private Demofl Node(string address, string name, params string[] more) => Demofl.Start(
+    private RunningProgram Node(string address, string name, params string[] more) => Demofl.Start(
         "node --json",
         [
             "--server", address, "--name", name, "--keys", Folder["keys"], "--tls-ca", Folder["ca", "ca.crt"], "--federation-key", Folder["ca", "ca.crt"],

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>A server is killed and its run folder put back from an older copy by hand, as no one should; its nodes live on.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class OlderCopyTests : FolderTests
 {
     private static string[] Job => Small.Job("rounds=6", "epochs=1000");
@@ -9,14 +8,14 @@ public sealed class OlderCopyTests : FolderTests
     [LinuxFact]
     public async Task Server_ResumedOnAnOlderCopy_GoesOnAsAnotherRunFromWhatTheCopyHas()
     {
-        Demofl[] nodes = [];
+        Started[] nodes = [];
         try
         {
             string address;
             using (var server = Serve($"--port {ReservedPorts.ForRestarts()}"))
             {
                 address = (await server.EventAsync("listening")).Text("address");
-                nodes = [.. Enumerable.Range(0, 3).Select(i => Small.Third(Folder, address, i))];
+                nodes = [.. Enumerable.Range(0, 3).Select(i => Small.ThirdProcess(Folder, address, i))];
                 await server.EventAsync("roundStarted", e => e.Number("round") == 2);
                 await KillAsync(server, nodes);
             }
@@ -54,12 +53,12 @@ public sealed class OlderCopyTests : FolderTests
     }
 
     /// <summary>The nodes stand still meanwhile, so that the run does not come to its end.</summary>
-    private static async Task KillAsync(Demofl server, Demofl[] nodes)
+    private static async Task KillAsync(Started server, Started[] nodes)
     {
         Array.ForEach(nodes, n => n.Signal("STOP"));
         server.Signal("KILL");
         await server.EndAsync();
     }
 
-    private Demofl Serve(string options) => Demofl.Start($"server --json {options}", ["--folder", Folder["run"], .. Job]);
+    private Started Serve(string options) => Demofl.StartProcess($"server --json {options}", ["--folder", Folder["run"], .. Job]);
 }

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>Differential privacy end to end: planning, a local run, and budget accounting in the owners' disclosure logs.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class PrivateRunTests : FolderTests
 {
     private const string Schema = """
@@ -19,7 +18,8 @@ public sealed class PrivateRunTests : FolderTests
     {
         await Demofl
             .RunAsync(
-                "run --set epsilon=3 --set parties=3 --set processes=3 --set election-window=50ms --json",
+                "run --set epsilon=3 --set parties=3 --set processes=3 --set election-window=50ms --json"
+                    + $" --set heartbeat={Timeouts.Heartbeat}",
                 [
                     "--folder",
                     Folder["run"],
@@ -39,13 +39,14 @@ public sealed class PrivateRunTests : FolderTests
     public async Task Nodes_OfOwners_AddUpWhatTheirTablesTell()
     {
         using var server = Demofl.Start(
-            "server --json --port 0 --set epsilon=2 --set parties=3 --set rounds=5 --set election-window=50ms",
+            "server --json --port 0 --set epsilon=2 --set parties=3 --set rounds=5 --set election-window=50ms"
+                + $" --set heartbeat={Timeouts.Heartbeat}",
             ["--folder", Folder["run"], "--set", $"schema={Folder.Write("schema.json", Schema)}"]
         );
         string address = (await server.EventAsync("listening")).Text("address");
 
         // Each table ends with a row that violates the schema, which must not make its node leave.
-        Started[] nodes =
+        RunningProgram[] nodes =
         [
             .. Enumerable
                 .Range(0, 3)

@@ -3,7 +3,6 @@ using System.Globalization;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary><c>demofl stats regression</c> with nodes as their owners start them.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class RegressionTests : FolderTests
 {
     private const string Schema = """
@@ -22,7 +21,7 @@ public sealed class RegressionTests : FolderTests
         File.WriteAllText(Folder["schema.json"], Schema);
         using var server = Demofl.Start(
             "stats regression --json --port 0",
-            ["--schema", Folder["schema.json"], "--folder", Folder["run"], "--set", "election-window=50ms"]
+            ["--schema", Folder["schema.json"], "--folder", Folder["run"], "--set", "election-window=50ms", .. Small.Patient]
         );
         string address = (await server.EventAsync("listening")).Text("address");
         using var alice = Node(
@@ -73,7 +72,7 @@ public sealed class RegressionTests : FolderTests
         );
         using var server = Demofl.Start(
             "stats regression --port 0 --json",
-            ["--schema", Folder["schema.json"], "--folder", Folder["run"], "--set", "election-window=50ms"]
+            ["--schema", Folder["schema.json"], "--folder", Folder["run"], "--set", "election-window=50ms", .. Small.Patient]
         );
         string address = (await server.EventAsync("listening")).Text("address");
         string[] table =
@@ -128,7 +127,7 @@ public sealed class RegressionTests : FolderTests
     private static IEnumerable<string> Rows(Func<int, FormattableString> row) =>
         Enumerable.Range(0, 200).Select(i => row(i).ToString(CultureInfo.InvariantCulture));
 
-    private Demofl Node(string address, string name, string options, string[] table)
+    private RunningProgram Node(string address, string name, string options, string[] table)
     {
         File.WriteAllLines(Folder[$"{name}.csv"], table);
         return Demofl.Start([

@@ -3,7 +3,6 @@ using DemoFl.Coordinator.Reports;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>A service manager replaces a server, and the federation survives it.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class RestartTests : FolderTests
 {
     [LinuxFact]
@@ -16,7 +15,7 @@ public sealed class RestartTests : FolderTests
         using var alice = Node(port, "alice", 0);
         using var bob = Node(port, "bob", 1);
         using var carol = Node(port, "carol", 2);
-        Demofl[] nodes = [alice, bob, carol];
+        RunningProgram[] nodes = [alice, bob, carol];
         await first.EventAsync("round", r => r.Number("round") == 3);
 
         first.Signal("TERM");
@@ -44,8 +43,8 @@ public sealed class RestartTests : FolderTests
         Assert.Equal(Assert.Single(second.Events("finished")).Text("checkpoint"), report.Checkpoint);
     }
 
-    private Demofl Server(int port, string[] job) => Demofl.Start($"server --json --start-or-resume --port {port}", ["--folder", Folder["run"], .. job]);
+    private Started Server(int port, string[] job) => Demofl.StartProcess($"server --json --start-or-resume --port {port}", ["--folder", Folder["run"], .. job]);
 
-    private Demofl Node(int port, string name, int index) => Demofl.Start(
+    private RunningProgram Node(int port, string name, int index) => Demofl.Start(
         "node --json --server", $"http://127.0.0.1:{port}", "--name", name, "--data", Small.Data, "--keys", Folder["keys"], "--parts", "3", "--index", $"{index}");
 }

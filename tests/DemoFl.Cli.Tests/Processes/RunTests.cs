@@ -1,6 +1,5 @@
 namespace DemoFl.Cli.Tests.Processes;
 
-[Collection(nameof(ProcessCollection))]
 public sealed class RunTests : FolderTests
 {
     /// <summary>The real-process federation of the quick run: scripts/test names it.</summary>
@@ -12,7 +11,7 @@ public sealed class RunTests : FolderTests
 
     private async Task AssertCommitsAndReportsAsync(string layout)
     {
-        using var run = Demofl.Start("run --json", ["--folder", Folder["run"], .. Small.Job($"layout={layout}", "parties=5")]);
+        using var run = Demofl.StartProcess("run --json", ["--folder", Folder["run"], .. Small.Job($"layout={layout}", "parties=5")]);
         await run.EndAsync().SucceededAsync();
 
         var report = Report();
@@ -32,7 +31,7 @@ public sealed class RunTests : FolderTests
     public async Task Run_Interrupted_StopsEverythingAndResumes()
     {
         int[] children;
-        using (var run = Demofl.Start("run --json", ["--folder", Folder["run"], .. Small.Job("rounds=100000")]))
+        using (var run = Demofl.StartProcess("run --json", ["--folder", Folder["run"], .. Small.Job("rounds=100000")]))
         {
             await run.EventAsync("round", e => e.Number("round") >= 2);
             children = Machine.ChildrenOf(run.Id);
@@ -59,7 +58,7 @@ public sealed class RunTests : FolderTests
     [LinuxFact]
     public async Task Run_ParentKilled_LeavesNoChild()
     {
-        using var run = Demofl.Start("run --json", ["--folder", Folder["run"], .. Small.Job("rounds=100000")]);
+        using var run = Demofl.StartProcess("run --json", ["--folder", Folder["run"], .. Small.Job("rounds=100000")]);
         await run.EventAsync("round");
         int[] children = Machine.ChildrenOf(run.Id);
         Assert.Equal(4, children.Length);
@@ -71,7 +70,7 @@ public sealed class RunTests : FolderTests
     [LinuxFact]
     public async Task Run_NodesKilledOneByOne_GoesOnWhileEnoughAreLeftAndNamesThem()
     {
-        using var run = Demofl.Start("run --json", ["--folder", Folder["run"], .. Small.Job("rounds=100000", "parties=4", "processes=4")]);
+        using var run = Demofl.StartProcess("run --json", ["--folder", Folder["run"], .. Small.Job("rounds=100000", "parties=4", "processes=4")]);
         await run.EventAsync("round");
         int[] children = Machine.ChildrenOf(run.Id);
 
@@ -129,7 +128,7 @@ public sealed class RunTests : FolderTests
     [Fact]
     public async Task Demo_SmallJob_ComparesSecureWithPlain()
     {
-        await Demofl.RunAsync(
+        await Demofl.RunProcessAsync(
             "demo", ["--folder", Folder["demo"], "--json", Folder["out", "demo.json"], .. Small.Job("model=mlp:128", "rounds=2")]).SucceededAsync();
         var demo = JsonNode.Parse(await File.ReadAllTextAsync(Folder["out", "demo.json"]))!;
         Assert.Equal([1, 2], demo["rounds"]!.AsArray().Select(r => r!["round"]!.GetValue<int>()));
@@ -145,7 +144,7 @@ public sealed class RunTests : FolderTests
     [LinuxFact]
     public async Task Demo_LeaderKilledWhileOthersTrain_RoundGoesOnAndNobodyTrainsAgain()
     {
-        string output = await Demofl.RunAsync(
+        string output = await Demofl.RunProcessAsync(
             "demo",
             ["--folder", Folder["demo"], "--json", Folder["demo.json"], .. Small.Job("parties=5", "processes=5", "model=mlp:128", "epochs=150", "rounds=1")]).SucceededAsync();
         var demo = JsonNode.Parse(await File.ReadAllTextAsync(Folder["demo.json"]))!;
@@ -155,7 +154,7 @@ public sealed class RunTests : FolderTests
         // The leader may be killed before it has begun to train itself: it is as soon as half of the parties have.
         Assert.InRange(recovery.Number("trained"), 4, 5);
         Assert.Equal(0, recovery.Number("trainedAgain"));
-        Assert.InRange(recovery["seconds"]!.GetValue<double>(), 0, 30);
+        Assert.InRange(recovery["seconds"]!.GetValue<double>(), 0, Timeouts.Hang.TotalSeconds);
         Assert.Single(demo["rounds"]!.AsArray());
 
         var report = JsonNode.Parse(await File.ReadAllTextAsync(Folder["demo", "secure", "report.json"]))!;

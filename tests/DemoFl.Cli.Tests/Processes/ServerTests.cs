@@ -1,6 +1,5 @@
 namespace DemoFl.Cli.Tests.Processes;
 
-[Collection(nameof(ProcessCollection))]
 public sealed class ServerTests : FolderTests
 {
     [Fact]
@@ -23,7 +22,7 @@ public sealed class ServerTests : FolderTests
     [LinuxFact]
     public async Task Server_Terminated_StopsInOrderAndCanBeResumed()
     {
-        using (var server = Demofl.Start("server --json --port 0", ["--folder", Folder["run"], .. Small.Job()]))
+        using (var server = Demofl.StartProcess("server --json --port 0", ["--folder", Folder["run"], .. Small.Job()]))
         {
             await server.EventAsync("listening");
             server.Signal("TERM");

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Tests.Processes;
 
-[Collection(nameof(ProcessCollection))]
 public sealed class SmallRunTests : FolderTests
 {
     private static readonly string[] Names = ["north", "east", "south"];
@@ -13,7 +12,10 @@ public sealed class SmallRunTests : FolderTests
     {
         // With a fourth party, the run could continue after the first node has stopped.
         string[] parties = [.. Names.Append("west").Select(name => $"--party={name}={Table(name)}")];
-        using var run = Demofl.Start("run --json --set=model=mlp:4 --set=rounds=100000", ["--folder", Folder["run"], .. parties]);
+        using var run = Demofl.StartProcess(
+            "run --json --set=model=mlp:4 --set=rounds=100000",
+            ["--folder", Folder["run"], .. parties]
+        );
         await run.EventAsync("round");
 
         Assert.Empty(Machine.ChildrenOf(run.Id));
@@ -49,6 +51,7 @@ public sealed class SmallRunTests : FolderTests
         var (job, parties) = LocalParties.Read(null, [], [.. Names.Select(Table)], [], Folder["run"]);
         var options = new RunOptions(Folder["run"], false, false, 2, 3, null, LogLevel.Warning) { Parties = parties };
 
+        CommandContext.Current = new CommandContext { OwnsProcess = true };
         Assert.True(SmallRun.FitsOneProcess(job, options));
         Assert.False(SmallRun.FitsOneProcess(job, options with { Spares = 1 }));
         Assert.False(SmallRun.FitsOneProcess(job, options with { HttpPort = 0 }));
@@ -70,8 +73,8 @@ public sealed class SmallRunTests : FolderTests
 
         static async Task<int> WarnAsync()
         {
-            string? line = await Hosting.Processes.StandardStreams.Input.ReadLineAsync();
-            await DemoFl.Learning.HeavyWork.OnThreadOfItsOwn(() => Console.Error.WriteLine(line));
+            string? line = await CommandContext.Current.Input.ReadLineAsync();
+            await DemoFl.Learning.HeavyWork.OnThreadOfItsOwn(() => CommandContext.Current.Error.WriteLine(line));
             return ExitCode.Refused;
         }
     }

@@ -3,7 +3,6 @@ using System.Globalization;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>A table of columns in all units, from its file to predictions of a model that brings their scale along.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class StandardizeTests : FolderTests
 {
     private static readonly double[] Units = [1e-4, 1, 3e3, 2e8];
@@ -12,7 +11,8 @@ public sealed class StandardizeTests : FolderTests
     public async Task Run_StandardizedTable_MakesAModelThatKnowsItsColumns()
     {
         string data = $"csv:{Table()}";
-        string[] settings = [$"data={data}", "model=softmax", "standardize=true", "parties=3", "processes=3", "rounds=2", "epochs=10", "lr=0.2", "election-window=50ms"];
+        string[] settings = [$"data={data}", "model=softmax", "standardize=true", "parties=3", "processes=3", "rounds=2", "epochs=10", "lr=0.2",
+            "election-window=50ms", $"heartbeat={Timeouts.Heartbeat}"];
         await Demofl.RunAsync(
             "run --json", ["--folder", Folder["run"], .. settings.SelectMany(s => new[] { "--set", s })]).SucceededAsync();
         var report = JsonNode.Parse(await File.ReadAllTextAsync(Folder["run", "report.json"]))!.AsObject();

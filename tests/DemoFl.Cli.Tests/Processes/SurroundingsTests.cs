@@ -3,7 +3,6 @@ using DemoFl.Cli.Tests.Errors;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>Commands are unaffected by foreign files and settings in their working directory and environment.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class SurroundingsTests : FolderTests
 {
     /// <summary>Another program's settings name a port that is taken: a server that followed them would not start.</summary>
@@ -51,17 +50,17 @@ public sealed class SurroundingsTests : FolderTests
         }
     }
 
-    private Demofl InGoneFolder(params string[] line)
+    private Started InGoneFolder(params string[] line)
     {
         Directory.CreateDirectory(Folder["gone"]);
         return In("cd \"$1/gone\" && rmdir \"$1/gone\"", [], line);
     }
 
     /// <summary>Starts the program from a shell after a setup command, whose first argument is this test's folder.</summary>
-    private Demofl In(string place, Dictionary<string, string> environment, string[] line) =>
+    private Started In(string place, Dictionary<string, string> environment, string[] line) =>
         Demofl.StartProgram(
             "/bin/sh",
-            ["-c", $"{place}; shift; exec \"$0\" \"$@\"", Demofl.Host, Folder.Path, TestedProgram.Path, .. line],
+            ["-c", $"{place}; shift; exec \"$0\" \"$@\"", Started.Host, Folder.Path, TestedProgram.Path, .. line],
             environment
         );
 }

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary><c>demofl stats tables</c> with nodes as their owners start them.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class TablesTests : FolderTests
 {
     private const string Schema = """
@@ -18,7 +17,17 @@ public sealed class TablesTests : FolderTests
         File.WriteAllText(Folder["schema.json"], Schema);
         using var server = Demofl.Start(
             "stats tables --cross sex,well --json --port 0",
-            ["--schema", Folder["schema.json"], "--folder", Folder["run"], "--page", Folder["page.html"], "--set", "election-window=50ms"]
+            [
+                "--schema",
+                Folder["schema.json"],
+                "--folder",
+                Folder["run"],
+                "--page",
+                Folder["page.html"],
+                "--set",
+                "election-window=50ms",
+                .. Small.Patient,
+            ]
         );
         string address = (await server.EventAsync("listening")).Text("address");
 
@@ -73,7 +82,7 @@ public sealed class TablesTests : FolderTests
         File.WriteAllText(Folder["schema.json"], Schema);
         using var server = Demofl.Start(
             "stats tables --port 0 --json",
-            ["--schema", Folder["schema.json"], "--folder", Folder["run"], "--set", "election-window=50ms"]
+            ["--schema", Folder["schema.json"], "--folder", Folder["run"], "--set", "election-window=50ms", .. Small.Patient]
         );
         string address = (await server.EventAsync("listening")).Text("address");
         string[] table = ["age,sex,well", .. Rows(i => $"{20 + (i % 50)},m,yes")];
@@ -108,7 +117,7 @@ public sealed class TablesTests : FolderTests
 
     private static IEnumerable<string> Rows(Func<int, string> row) => Enumerable.Range(0, 200).Select(row);
 
-    private Demofl Node(string address, string name, string options, string[] table, params string[] more)
+    private RunningProgram Node(string address, string name, string options, string[] table, params string[] more)
     {
         File.WriteAllLines(Folder[$"{name}.csv"], table);
         return Demofl.Start([

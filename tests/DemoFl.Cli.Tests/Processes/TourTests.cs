@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>A federation set up by hand, as its members would: keys, certificates, a roster, tokens, TLS.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class TourTests : FolderTests
 {
     private static readonly string[] Members = ["alice", "bob", "carol"];
@@ -64,7 +63,7 @@ public sealed class TourTests : FolderTests
         await Commands.KeysCommand.Create().RunAsync(words);
     }
 
-    private static async Task RefusedAsync(Demofl node, params string[] words)
+    private static async Task RefusedAsync(RunningProgram node, params string[] words)
     {
         using (node)
         {
@@ -93,14 +92,14 @@ public sealed class TourTests : FolderTests
         return [.. tokens];
     }
 
-    private Demofl StartServer(string[] trust) => Demofl.Start(
+    private RunningProgram StartServer(string[] trust) => Demofl.Start(
         "server --json --port 0",
         [
             "--folder", Folder["run"], "--key", Folder["server", "server.key"], "--tls-cert", Folder["server", "server-tls.crt"], "--tls-key",
             Folder["server", "server-tls.key"], "--tokens", Folder["tokens.txt"], .. trust, .. Small.Job(),
         ]);
 
-    private Demofl Node(string address, string name, string authority, string token, string[] more) => Demofl.Start(
+    private RunningProgram Node(string address, string name, string authority, string token, string[] more) => Demofl.Start(
         "node --json",
         [
             "--server", address, "--name", name, "--keys", Folder["keys"], "--tls-ca", Folder[authority, "ca.crt"], "--token", token, "--data", Small.Data,

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>What a job says of its start, its server optimiser and its end, in a whole run of real processes.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class TrainingOptionTests : FolderTests
 {
     [Fact]

@@ -3,7 +3,6 @@ using DemoFl.Trees;
 namespace DemoFl.Cli.Tests.Processes;
 
 /// <summary>Boosted trees end to end, locally and across separate owners.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class TreesRunTests : FolderTests
 {
     private const string Schema =
@@ -33,6 +32,7 @@ public sealed class TreesRunTests : FolderTests
             "max-depth=3",
             "--set",
             "election-window=50ms",
+            $"heartbeat={Timeouts.Heartbeat}",
         ];
         await Demofl
             .RunAsync("run --set processes=3 --json", ["--folder", Folder["here"], "--set", $"data=csv:{all}", .. job])
@@ -40,7 +40,7 @@ public sealed class TreesRunTests : FolderTests
 
         using var server = Demofl.Start("server --json --port 0", ["--folder", Folder["there"], .. job]);
         string address = (await server.EventAsync("listening")).Text("address");
-        Started[] nodes =
+        RunningProgram[] nodes =
         [
             .. new[] { "alice", "bob", "carol" }.Select(
                 (name, i) =>

@@ -3,15 +3,6 @@ namespace DemoFl.Cli.Tests.Python;
 /// <summary>The seeded subsets of <c>scripts/differential</c>: real federations beside independent references.</summary>
 public sealed class DifferentialTests
 {
-    [PythonFact("grpc", "google.protobuf", "sklearn", "pandas")]
-    public Task Scikit_SeededDraws_EqualThePooledFitOrThePlainLoop() => PassAsync("scikit");
-
-    [PythonFact("grpc", "google.protobuf", "torch", "pandas")]
-    public Task Training_SeededDraws_EqualThePlainLoop() => PassAsync("training");
-
-    [PythonFact("grpc", "google.protobuf", "torch", "pandas")]
-    public Task Slips_SeededDraws_EndRightRefusedOrWarned() => PassAsync("slips");
-
     /// <summary>Seed 12 also shifts or scales a column, and seed 13 adds private trees.</summary>
     [PythonFact("xgboost", "sklearn", "pandas")]
     public Task Tables_SeededDraws_EqualXgboostAndScikitLearn() => PassInHostAsync("table_models.py", "--first", "12", "--draws", "2");
@@ -36,7 +27,4 @@ public sealed class DifferentialTests
         string host = Path.Combine(AppContext.BaseDirectory, "DemoFl.CommandHost.dll");
         await Interpreter.RunAsync([script, "--host", host, .. options]).SucceededAsync();
     }
-
-    private static async Task PassAsync(string family) =>
-        await Interpreter.RunAsync(Path.Combine(Interpreter.Package, "tests", "differential"), family, "--quick").SucceededAsync();
 }

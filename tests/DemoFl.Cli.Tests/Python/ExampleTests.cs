@@ -7,10 +7,11 @@ using DemoFl.Cli.Tests.Manual;
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary>The package's examples run to their ends, on data of the same form and no meaning.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed partial class ExampleTests : FolderTests
 {
     private static readonly string Examples = Path.Combine(Interpreter.Package, "examples");
+
+    public ExampleTests() => HostedProgram.Use();
 
     [PythonFact("grpc", "google.protobuf", "sklearn")]
     public async Task BreastCancer_ThreeHospitals_TrainTogether()

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary>The Python package with frameworks that Debian lacks. The examples fail by themselves if a result exceeds its bound.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class FrameworkTests
 {
     private static readonly string Program = Environment.GetEnvironmentVariable("DEMOFL_FRAMEWORKS")

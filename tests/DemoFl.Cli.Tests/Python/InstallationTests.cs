@@ -3,7 +3,6 @@ using DemoFl.Cli.Tests.Deployment;
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary>Installs the package with pip outside the checkout, by each documented method, and trains its example.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class InstallationTests : FolderTests
 {
     [PythonFact("pip", "grpc", "google.protobuf", "sklearn")]

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary><c>demofl node --trainer</c>, from the command line to the committed model.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class NodeTrainerTests : IDisposable
 {
     private const string AddsOneHundredth = """

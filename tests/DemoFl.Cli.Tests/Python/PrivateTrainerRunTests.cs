@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary>Differential privacy per owner with a Python trainer, from the job's keys to the owner's budget.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class PrivateTrainerRunTests : FolderTests
 {
     private const string Trainer = """

@@ -6,7 +6,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary>The node's and the Python package's sides of shared memory, with each other.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class SharedMemoryTests : FolderTests
 {
     private const int Window = SharedExchange.WindowBytes / sizeof(float);

@@ -4,7 +4,6 @@ using Google.Protobuf.Reflection;
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary>Interoperability with stranger.py, a Python node written from the wire protocol specification alone.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class StrangerTests : FolderTests
 {
     [PythonFact("grpc", "cryptography")]

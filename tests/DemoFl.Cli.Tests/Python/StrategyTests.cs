@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary>A strategy in Python beside the server: the example of docs/develop/extending.md.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class StrategyTests : FolderTests
 {
     private static string Example =>

@@ -1,5 +1,3 @@
-using DemoFl.Diagnostics;
-
 namespace DemoFl.Cli.Tests.Reference;
 
 /// <summary>Generates the reference of diagnostics, and the Python package's copy of their codes.</summary>

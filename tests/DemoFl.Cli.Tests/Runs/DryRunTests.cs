@@ -70,7 +70,8 @@ public sealed class DryRunTests : FolderTests
     [Fact]
     public async Task DryRun_Sofl_SaysWhatThatMeans()
     {
-        string[] line = ["--dry-run", "--folder", Folder["run"], .. Small.Job("mode=sofl", "missed-beats=4", "parties=4", "processes=4")];
+        string[] keys = ["mode=sofl", "heartbeat=500ms", "missed-beats=4", "parties=4", "processes=4"];
+        string[] line = ["--dry-run", "--folder", Folder["run"], .. Small.Job(keys)];
         var plan = await RunCommand.Create().FactsAsync(line);
         Assert.Equal(("appointed", "leaders", 3, "reseal", 4), (plan.Text("election"), plan.Text("intersect"), plan.Number("tenure"), plan.Text("onLeaderLost"), plan.Number("missedBeats")));
         Assert.Equal(0.5, plan["heartbeatSeconds"]!.GetValue<double>());

@@ -2,7 +2,6 @@ using DemoFl.Cli.Tests.Errors;
 
 namespace DemoFl.Cli.Tests.Runs;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class LocalLeadersTests : FolderTests
 {
     [Theory]

@@ -23,7 +23,7 @@ public sealed class RecoveryTests
         Trains("one", 3);
         Assert.False(_killed.Task.IsCompleted);
         Trains("two", 3);
-        await _killed.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        await _killed.Task.WaitAsync(Timeouts.Hang);
     }
 
     [Fact]

@@ -3,15 +3,14 @@ using System.Net;
 namespace DemoFl.Cli.Tests.Telemetry;
 
 /// <summary>A node or an institution shows its metrics on a port of its own, a node answers its probes there, and nothing else is there.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class MetricsPortTests : FolderTests
 {
     [Fact]
     public async Task Node_WithAMetricsPort_ShowsThemThereAlone()
     {
-        using var server = Demofl.Start("server --json --port 0", ["--folder", Folder["run"], .. Small.Job()]);
+        using var server = Demofl.StartProcess("server --json --port 0", ["--folder", Folder["run"], .. Small.Job()]);
         string address = (await server.EventAsync("listening")).Text("address");
-        using var node = Demofl.Start(
+        using var node = Demofl.StartProcess(
             "node --json --metrics-port 127.0.0.1:0", ["--server", address, "--data", Small.Data, "--keys", Folder["keys"]]);
         await AssertShownAsync(node);
     }
@@ -19,9 +18,9 @@ public sealed class MetricsPortTests : FolderTests
     [Fact]
     public async Task Node_Probed_IsReadyWhileItIsAtAServer()
     {
-        using var server = Demofl.Start("server --json --port 0", ["--folder", Folder["run"], .. Small.Job()]);
+        using var server = Demofl.StartProcess("server --json --port 0", ["--folder", Folder["run"], .. Small.Job()]);
         string address = (await server.EventAsync("listening")).Text("address");
-        using var node = Demofl.Start(
+        using var node = Demofl.StartProcess(
             "node --json --name lab --count 2 --metrics-port 0", ["--server", address, "--data", Small.Data, "--parts", "2", "--keys", Folder["keys"]]);
         var metrics = new Uri((await node.EventAsync("metrics")).Text("address"));
         Assert.Equal("ready\n", await AnswerAsync(metrics, HttpStatusCode.OK));
@@ -43,7 +42,7 @@ public sealed class MetricsPortTests : FolderTests
         }
 
         await KeysCommand.Create().RunAsync(["peers", "--run", "spring", "--out", Folder["peers.yaml"], .. peers]);
-        using var institution = Demofl.Start(
+        using var institution = Demofl.StartProcess(
             "institution --json --name a --listen 127.0.0.1 --port 0 --metrics-port 0 --set model=softmax",
             ["--peers", Folder["peers.yaml"], "--keys", Folder["keys"], "--folder", Folder["run"], "--data", Small.Data, "--set", $"data={Small.Data}"]);
         await AssertShownAsync(institution);
@@ -53,7 +52,7 @@ public sealed class MetricsPortTests : FolderTests
     internal static async Task<string> AnswerAsync(Uri metrics, HttpStatusCode status)
     {
         using var client = new HttpClient { BaseAddress = metrics };
-        using var patience = new CancellationTokenSource(Demofl.Patience);
+        using var patience = new CancellationTokenSource(Started.Patience);
         while (true)
         {
             using var answer = await client.GetAsync("/readyz", patience.Token);
@@ -64,7 +63,7 @@ public sealed class MetricsPortTests : FolderTests
         }
     }
 
-    private static async Task AssertShownAsync(Demofl process)
+    private static async Task AssertShownAsync(Started process)
     {
         var metrics = new Uri((await process.EventAsync("metrics")).Text("address"));
         Assert.Equal((true, "/metrics"), (metrics.IsLoopback, metrics.AbsolutePath));

@@ -3,7 +3,6 @@ using DemoFl.Hosting.Telemetry;
 namespace DemoFl.Cli.Tests.Telemetry;
 
 /// <summary>A server and its nodes export to a receiver by OpenTelemetry's own variables: what a team that has a Collector gets.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class OtlpTests : FolderTests
 {
     private static readonly string[] AtTheCoordinator = ["closing", "commit", "release", "upload"];
@@ -12,7 +11,7 @@ public sealed class OtlpTests : FolderTests
     public async Task Market_Terminated_HasExportedRuntimeMetrics()
     {
         await using var receiver = await OtlpReceiver.StartAsync();
-        using var market = Demofl.Start(receiver.Environment("grpc"), "market serve --json --port 0", "--folder", Folder["market"]);
+        using var market = Demofl.StartProcess(receiver.Environment("grpc"), "market serve --json --port 0", "--folder", Folder["market"]);
         await market.EventAsync("listening");
         market.Signal("TERM");
         await market.EndAsync().SucceededAsync();
@@ -37,7 +36,7 @@ public sealed class OtlpTests : FolderTests
 
         await KeysCommand.Create().RunAsync(["peers", "--run", "spring", "--out", Folder["peers.yaml"], .. peers]);
         string[] files = ["--cluster", Folder["peers.yaml"], "--key", Folder["keys", "hub-0.key"], "--folder", Folder["run"]];
-        using var server = Demofl.Start(environment, "server --service --json --port 0 --cluster-port 0", files);
+        using var server = Demofl.StartProcess(environment, "server --service --json --port 0 --cluster-port 0", files);
         await server.EventAsync("listening");
         server.Signal("TERM");
         await server.EndAsync().SucceededAsync();
@@ -54,7 +53,7 @@ public sealed class OtlpTests : FolderTests
     {
         await using var receiver = await OtlpReceiver.StartAsync();
         var environment = receiver.Environment(protocol);
-        using var server = Demofl.Start(environment, "server --json --port 0", ["--folder", Folder["run"], .. Small.Job("rounds=2")]);
+        using var server = Demofl.StartProcess(environment, "server --json --port 0", ["--folder", Folder["run"], .. Small.Job("rounds=2")]);
         string address = (await server.EventAsync("listening")).Text("address");
 
         // One node has only the variables of each signal.
@@ -68,7 +67,7 @@ public sealed class OtlpTests : FolderTests
             bySignal[$"{prefix}_HEADERS"] = $"x-signal={signal}";
         }
 
-        var nodes = new[] { "alice", "bob", "carol" }.Select(name => Demofl.Start(
+        var nodes = new[] { "alice", "bob", "carol" }.Select(name => Demofl.StartProcess(
             name == "carol" ? bySignal : environment,
             "node --json", ["--server", address, "--name", name, "--data", Small.Data, "--keys", Folder["keys"]])).ToArray();
         try

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Telemetry;
 
 /// <summary>What deploy/observability ships, with the program that it is for.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class PrometheusTests : FolderTests
 {
     [PrometheusFact]
@@ -17,7 +16,7 @@ public sealed class PrometheusTests : FolderTests
     [PrometheusFact]
     public async Task Prometheus_ScrapingAServerAndANode_AnswersQueries()
     {
-        using var server = Demofl.Start("server --json --port 0 --http-port 0", ["--folder", Folder["run"], .. Small.Job("rounds=100000")]);
+        using var server = Demofl.StartProcess("server --json --port 0 --http-port 0", ["--folder", Folder["run"], .. Small.Job("rounds=100000")]);
         var listening = await server.EventAsync("listening");
         using var lab = Small.Node(Folder, listening.Text("address"), "lab", "--count", "2");
         using var alice = Small.Node(Folder, listening.Text("address"), "alice", "--metrics-port", "0");
@@ -48,7 +47,7 @@ public sealed class PrometheusTests : FolderTests
     /// <summary>The first value that a query has, once it has one.</summary>
     private static async Task<double> ValueAsync(HttpClient client, string query)
     {
-        using var patience = new CancellationTokenSource(Demofl.Patience);
+        using var patience = new CancellationTokenSource(Started.Patience);
         while (true)
         {
             string answer = await client.GetStringAsync($"/api/v1/query?query={Uri.EscapeDataString(query)}", patience.Token);

@@ -1,11 +1,9 @@
 using System.Text;
 using DemoFl.Coordinator.Events;
-using DemoFl.Diagnostics;
 
 namespace DemoFl.Cli.Tests.Warnings;
 
 /// <summary>Takes a diagnostic from each origin to each reader. A study causes three of them, and a training job the other three.</summary>
-[Collection(nameof(ConsoleCollection))]
 public sealed class DeliveryTests : IDisposable
 {
     // A cell is the number of arrivals. "json" is the output of --json, and "records" that of --diagnostics json. "report" is report.json
@@ -57,7 +55,6 @@ public sealed class DeliveryTests : IDisposable
     private static readonly string Script = Path.Combine(Repository.Root, "tests", "DemoFl.Cli.Tests", "Warnings", "analyst.py");
 
     private readonly TemporaryFolder _folder = new();
-    private readonly string _directoryBefore = Environment.CurrentDirectory;
     private readonly List<(string Reader, string Line)> _arrivals = [];
     private readonly Started _trainers;
 
@@ -69,14 +66,14 @@ public sealed class DeliveryTests : IDisposable
         WriteJobs("service", $"{Training}\ndataset: model");
 
         // A job file's path is ambiguous only in relation to the working directory.
-        Environment.CurrentDirectory = _folder.Path;
+        TestContext.WorkIn(_folder.Path);
+        HostedProgram.Use();
         _trainers = Interpreter.Start(Script, "serve");
     }
 
     public void Dispose()
     {
         _trainers.Dispose();
-        Environment.CurrentDirectory = _directoryBefore;
         _folder.Dispose();
     }
 
@@ -154,7 +151,8 @@ public sealed class DeliveryTests : IDisposable
         AssertOnlyTheAnalystsAreStored("hub");
     }
 
-    private static string DataOf(string job, string site) => job == "study" ? $"{site}.csv" : $"trainer:unix:{Path.GetFullPath(site)}.sock";
+    private static string DataOf(string job, string site) =>
+        job == "study" ? $"{site}.csv" : $"trainer:unix:{CommandContext.Current.PathOf(site)}.sock";
 
     private static Sdk.Party PartyOf(string job, string site) =>
         job == "study" ? Sdk.Party.FromTable(site, $"{site}.csv") : new Sdk.Party(site, (_, _) => new(1, 1));
@@ -164,7 +162,7 @@ public sealed class DeliveryTests : IDisposable
     private static void AssertOnlyTheAnalystsAreStored(string folder)
     {
         var files = Directory
-            .GetFiles(folder, "*", SearchOption.AllDirectories)
+            .GetFiles(CommandContext.Current.PathOf(folder), "*", SearchOption.AllDirectories)
             .ToDictionary(path => path, path => Encoding.Latin1.GetString(File.ReadAllBytes(path)));
         Assert.Contains(files.Values, content => content.Contains(TrainingCodes.ModelUnchanged.Name, StringComparison.Ordinal));
         foreach (var (path, content) in files)
@@ -211,7 +209,7 @@ public sealed class DeliveryTests : IDisposable
 
     private void TakeReport(string folder)
     {
-        string[] paths = [Path.Combine(folder, "report.json"), Path.Combine(folder, "result.json")];
+        string[] paths = [_folder[folder, "report.json"], _folder[folder, "result.json"]];
         Take("report", paths.Where(File.Exists).SelectMany(path => ListIn(File.ReadAllText(path))));
     }
 

@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using DemoFl.Diagnostics;
 
 namespace DemoFl.Cli.Tests.Warnings;
 

@@ -1,5 +1,3 @@
-using DemoFl.Diagnostics;
-
 namespace DemoFl.Cli.Tests.Warnings;
 
 public sealed class DiagnosticSinkTests

@@ -1,7 +1,6 @@
 namespace DemoFl.Cli.Tests.Warnings;
 
 /// <summary>The text of <c>demofl run</c> for a user who holds all tables.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class LocalWarningTests : FolderTests
 {
     private static readonly string[] Regression = ["--set=task=regression", "--set=formula=age ~ y"];

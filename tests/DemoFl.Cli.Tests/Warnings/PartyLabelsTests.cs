@@ -1,4 +1,3 @@
-using DemoFl.Diagnostics;
 using DemoFl.Hosting.Runs;
 
 namespace DemoFl.Cli.Tests.Warnings;

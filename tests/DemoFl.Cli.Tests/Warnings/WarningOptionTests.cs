@@ -1,10 +1,8 @@
 using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Tests.Errors;
-using DemoFl.Diagnostics;
 
 namespace DemoFl.Cli.Tests.Warnings;
 
-[Collection(nameof(ConsoleCollection))]
 public sealed class WarningOptionTests : FolderTests
 {
     private const string NoteLine = "Note: Plain. [plain-aggregation]\n";
@@ -91,10 +89,11 @@ public sealed class WarningOptionTests : FolderTests
     /// <summary>Parses a node's options, and runs a stand-in that reports two warnings, a repeat and a note.</summary>
     private static async Task<(int ExitCode, string Error)> WarnAsync(string[] options, int exitCode = ExitCode.Success)
     {
-        var parsed = ConfigFile.Apply(["node", .. options], CommandLine.Parse);
+        var root = CommandLine.RootFor(["node"]);
+        var parsed = root.Read(["node", .. options]);
         Assert.Empty(parsed.Errors);
         using var error = new StringWriter { NewLine = "\n" };
-        return (await DiagnosticOptions.RunAsync(parsed, error, ReportAsync), error.ToString());
+        return (await root.Diagnostics.RunAsync(parsed, error, ReportAsync), error.ToString());
 
         Task<int> ReportAsync()
         {

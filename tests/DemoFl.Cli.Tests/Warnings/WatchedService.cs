@@ -5,15 +5,15 @@ using DemoFl.Cli.OwnerPage;
 
 namespace DemoFl.Cli.Tests.Warnings;
 
-/// <summary>A service in the working directory, whose nodes are processes that reach it through a recording proxy.</summary>
+/// <summary>A service in the working directory, whose nodes reach it through a recording proxy.</summary>
 internal sealed class WatchedService : IAsyncDisposable
 {
     public const string TokenFile = "admin.token";
 
-    private readonly Demofl _server = Demofl.Start(
+    private readonly RunningProgram _server = Demofl.Start(
         $"server --service --json --port 0 --http-port 0 --folder hub --admin-token-file {TokenFile}"
     );
-    private readonly Dictionary<string, Demofl> _nodes = [];
+    private readonly Dictionary<string, RunningProgram> _nodes = [];
     private RecordingWire? _wire;
 
     public string Address { get; private set; } = "";
@@ -30,7 +30,7 @@ internal sealed class WatchedService : IAsyncDisposable
             _nodes[site] = Demofl.Start(
                 $"node --json --stay --no-book --allow regression --page 0 --name {site} --keys {site} --data {site}.csv",
                 $"--server={_wire.Address}",
-                $"--dataset=model=trainer:unix:{Path.GetFullPath(site)}.sock"
+                $"--dataset=model=trainer:unix:{CommandContext.Current.PathOf(site)}.sock"
             );
         }
     }
@@ -53,7 +53,8 @@ internal sealed class WatchedService : IAsyncDisposable
     public async Task<string> PageAsync(string site)
     {
         using var http = new HttpClient { BaseAddress = new Uri((await _nodes[site].EventAsync("page")).Text("address")) };
-        using var signedIn = await http.PostAsJsonAsync("api/session", new { key = new Stewards(Path.GetFullPath(site)).Add("maria") });
+        string key = new Stewards(CommandContext.Current.PathOf(site)).Add("maria");
+        using var signedIn = await http.PostAsJsonAsync("api/session", new { key });
         http.DefaultRequestHeaders.Add(PageSessions.Header, await signedIn.Content.ReadFromJsonAsync<string>());
         return await http.GetStringAsync("api/state");
     }
@@ -61,7 +62,7 @@ internal sealed class WatchedService : IAsyncDisposable
     /// <summary>Stops the server, which unlocks its files, and returns its output.</summary>
     public async Task<string> StopAsync()
     {
-        _server.Signal("TERM");
+        _server.Dispose();
         await _server.EndAsync();
         return _server.Text;
     }

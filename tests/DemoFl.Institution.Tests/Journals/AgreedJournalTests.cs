@@ -104,6 +104,7 @@ public sealed class AgreedJournalTests : IAsyncDisposable
             Folder = _folder[$"m{member}"],
             Address = IPAddress.Loopback,
             Heartbeat = TimeSpan.FromMilliseconds(50),
+            Clock = PatientClock.Shared,
         };
         _journals[member] = await AgreedJournal.StartAsync(
             place,

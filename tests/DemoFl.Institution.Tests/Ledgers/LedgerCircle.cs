@@ -62,6 +62,7 @@ internal sealed class LedgerCircle : IAsyncDisposable
             Folder = FolderOf(member),
             Address = IPAddress.Loopback,
             Heartbeat = TimeSpan.FromMilliseconds(100),
+            Clock = PatientClock.Shared,
             Farewell = TimeSpan.FromSeconds(20),
             LostVotes = block => Seen[member].LostVotes.Add(block),
             Reaches = reached => Seen[member].Reached.Add(reached.Count),

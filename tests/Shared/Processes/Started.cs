@@ -1,16 +1,12 @@
 using System.Diagnostics;
+using DemoFl.Diagnostics;
 
 namespace DemoFl.Tests;
 
 /// <summary>A child process with captured output. Disposal kills its process tree.</summary>
-internal class Started : IDisposable
+internal sealed class Started : RunningProgram
 {
-    /// <summary>A generous timeout that only a hung process reaches.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly Process _process;
-    private readonly EventLog<string> _output = new();
-    private readonly EventLog<string> _errors = new();
     private readonly Task _reading;
 
     public Started(ProcessStartInfo start)
@@ -18,7 +14,7 @@ internal class Started : IDisposable
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         InterruptSignal.StopIgnoring();
         _process = Process.Start(start)!;
-        _reading = Task.WhenAll(ReadAsync(_process.StandardOutput, _output), ReadAsync(_process.StandardError, _errors));
+        _reading = Task.WhenAll(ReadAsync(_process.StandardOutput, OutputLog), ReadAsync(_process.StandardError, ErrorLog));
     }
 
     /// <summary>The dotnet host executable.</summary>
@@ -27,20 +23,14 @@ internal class Started : IDisposable
 
     public int Id => _process.Id;
 
-    /// <summary>The lines of its standard output so far.</summary>
-    public IReadOnlyList<string> Lines => _output.All;
-
-    /// <summary>Standard output and standard error so far.</summary>
-    public string Text => string.Join('\n', _output.All.Concat(_errors.All));
-
-    /// <summary>Start information with extra environment variables.</summary>
+    /// <summary>Start information in the test's working folder, with extra environment variables.</summary>
     public static ProcessStartInfo Command(
         string program,
         IEnumerable<string> arguments,
         IReadOnlyDictionary<string, string>? environment = null
     )
     {
-        var start = new ProcessStartInfo(program, arguments);
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = CommandContext.Current.OwnFolder };
         foreach (var (name, value) in environment ?? new Dictionary<string, string>())
         {
             start.Environment[name] = value;
@@ -62,26 +52,6 @@ internal class Started : IDisposable
         return await program.EndAsync(patience);
     }
 
-    /// <summary>Waits for exit and returns the exit code and output.</summary>
-    public async Task<(int ExitCode, string Output, string Error)> EndAsync(TimeSpan? patience = null)
-    {
-        try
-        {
-            await Task.WhenAll(_process.WaitForExitAsync(), _reading).WaitAsync(patience ?? Patience);
-            return (_process.ExitCode, string.Join('\n', _output.All), string.Concat(_errors.All.Select(l => l + "\n")));
-        }
-        catch (TimeoutException)
-        {
-            throw new TimeoutException($"The process did not end. It wrote:\n{Text}");
-        }
-    }
-
-    /// <summary>Waits for the first matching line of standard output.</summary>
-    public Task<string> LineAsync(Func<string, bool> isWanted) => LineAsync(_output, isWanted);
-
-    /// <summary>Waits for the first matching line of standard error.</summary>
-    public Task<string> ErrorLineAsync(Func<string, bool> isWanted) => LineAsync(_errors, isWanted);
-
     /// <summary>Sends it a line.</summary>
     public void Say(string line)
     {
@@ -96,7 +66,7 @@ internal class Started : IDisposable
         kill.WaitForExit();
     }
 
-    public void Dispose()
+    public override void Dispose()
     {
         if (!_process.HasExited)
         {
@@ -105,19 +75,12 @@ internal class Started : IDisposable
         }
 
         _process.Dispose();
-        GC.SuppressFinalize(this);
     }
 
-    private async Task<string> LineAsync(EventLog<string> lines, Func<string, bool> isWanted)
+    protected override async Task<int> ExitAsync()
     {
-        try
-        {
-            return await lines.WhenAsync(isWanted);
-        }
-        catch (TimeoutException)
-        {
-            throw new TimeoutException($"The line did not come. There were:\n{Text}");
-        }
+        await Task.WhenAll(_process.WaitForExitAsync(), _reading);
+        return _process.ExitCode;
     }
 
     private static async Task ReadAsync(StreamReader reader, EventLog<string> lines)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using DemoFl.Diagnostics;
 
 namespace DemoFl.Tests;
 
@@ -39,7 +40,7 @@ internal static class Interpreter
                 ["PYTHONDONTWRITEBYTECODE"] = "1",
                 ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1",
                 ["OMP_NUM_THREADS"] = "1",
-                ["DEMOFL"] = $"dotnet {TestedProgram.Path}",
+                ["DEMOFL"] = CommandContext.Current.OwnVariables?.GetValueOrDefault("DEMOFL") ?? $"dotnet {TestedProgram.Path}",
             }
         );
 }

@@ -8,45 +8,42 @@ using DemoFl.Privacy;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl approve</c>: shows an owner every request of their nodes and datasets, and records a decision.</summary>
-internal static class ApproveCommand
+internal sealed class ApproveCommand
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    private static readonly Argument<string?> Id = new("ID")
+    private readonly Argument<string?> _id = new("ID")
     {
         Description = "The number or ID of the request to approve. Without it, or with a table's path instead, the requests are listed.",
         Arity = ArgumentArity.ZeroOrOne,
     };
-    private static readonly Option<bool> Show = new("--show") { Description = "Only show the request." };
-    private static readonly Option<TimeSpan> Wait = SharedOptions.Patience(
+    private readonly Option<bool> _show = new("--show") { Description = "Only show the request." };
+    private readonly Option<TimeSpan> _wait = SharedOptions.Patience(
         "--wait",
         "Wait up to this long, such as 5m, for the request to --show, or without an ID for any pending request."
     );
-    private static readonly Option<bool> Deny = new("--deny") { Description = "Deny the request." };
-    private static readonly Option<string?> Note = new("--note")
+    private readonly Option<bool> _deny = new("--deny") { Description = "Deny the request." };
+    private readonly Option<string?> _note = new("--note")
     {
         HelpName = "TEXT",
         Description = $"With --deny, a short reason for the analyst. {DenialNote.Readers}",
     };
-    private static readonly Option<bool> Revoke = new("--revoke")
+    private readonly Option<bool> _revoke = new("--revoke")
     {
         Description = "Withdraw the decision, so that the request waits again.",
     };
-    private static readonly Option<string?> Table = new("--table")
+    private readonly Option<string?> _table = new PathOption<string?>("--table")
     {
         HelpName = "TABLE",
         Description = "Only the requests of this dataset. Default: all jobs and datasets of the state folder's nodes.",
     };
-    private static readonly Option<string?> Name = new("--name") { Description = "Only this node's jobs, and no dataset's requests." };
-    public static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
-    public static readonly Option<string?> Config = new(Flags.Config)
-    {
-        HelpName = "FILE",
-        Description = "The configuration file of the node or institution, which names its state folder.",
-    };
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<string?> _name = new("--name") { Description = "Only this node's jobs, and no dataset's requests." };
+    private readonly StateFolderOptions _state = new();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new ApproveCommand().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "approve",
@@ -65,17 +62,17 @@ internal static class ApproveCommand
             """
         )
         {
-            Id,
-            Show,
-            Wait,
-            Deny,
-            Note,
-            Revoke,
-            Table,
-            Name,
-            State,
-            Config,
-            Json,
+            _id,
+            _show,
+            _wait,
+            _deny,
+            _note,
+            _revoke,
+            _table,
+            _name,
+            _state.Folder,
+            _state.Config,
+            _json,
         };
         command.SetRefusingAction(RunAsync);
         return command;
@@ -97,11 +94,12 @@ internal static class ApproveCommand
     private static CliException Changed(string id) =>
         new($"The request {id} has changed or ended since it was shown, so nothing was decided. List the requests, and read it again.");
 
-    private static async Task RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var (id, table, state) = (parsed.GetValue(Id), parsed.GetValue(Table), StateOf(parsed));
-        (id, table) = table is null && File.Exists(id) ? (null, id) : (id, table);
-        Option<bool>[] actions = Array.FindAll([Show, Deny, Revoke], parsed.GetValue);
+        var (id, table, state) = (parsed.GetValue(_id), parsed.GetValue(_table), _state.Read(parsed));
+        string? file = id is null ? null : CommandContext.Current.PathOf(id);
+        (id, table) = table is null && File.Exists(file) ? (null, file) : (id, table);
+        Option<bool>[] actions = Array.FindAll([_show, _deny, _revoke], parsed.GetValue);
         if (actions.Length > (id is null ? 0 : 1))
         {
             throw new CliException(
@@ -109,15 +107,15 @@ internal static class ApproveCommand
             );
         }
 
-        var patience = parsed.GetValue(Wait);
-        if (patience > TimeSpan.Zero && id is not null && !parsed.GetValue(Show))
+        var patience = parsed.GetValue(_wait);
+        if (patience > TimeSpan.Zero && id is not null && !parsed.GetValue(_show))
         {
             throw new CliException("--wait would decide on a request that you have not read. Add --show, and decide afterwards.");
         }
 
         ShownRequest[] Find()
         {
-            var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(Name));
+            var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(_name));
             return Array.FindAll(RequestsIn(state, [.. places], isOneTable: table is not null), shown => IsNamed(shown, id));
         }
 
@@ -133,7 +131,7 @@ internal static class ApproveCommand
         string note = NoteOf(parsed, found);
         if (id is not null && found is [])
         {
-            bool isFiltered = table is not null || parsed.GetValue(Name) is not null;
+            bool isFiltered = table is not null || parsed.GetValue(_name) is not null;
             throw !isFiltered && new RequestNumbers(state).Assign([]).Values.Any(number => id == $"{number}")
                 ? Changed(id)
                 : new CliException(
@@ -141,7 +139,7 @@ internal static class ApproveCommand
                 );
         }
 
-        if (id is null || parsed.GetValue(Show))
+        if (id is null || parsed.GetValue(_show))
         {
             List(parsed, found, isChosen: id is not null, table ?? state);
             return;
@@ -159,7 +157,7 @@ internal static class ApproveCommand
         found = Array.ConvertAll(found, shown => Decide(shown, id, DecisionOf(parsed), note));
 
         // An owner who pastes the command from an analyst's message sees what they have approved.
-        RequestOutput.Write(parsed, Json, found, shown => actions is [] && !IsNumberOf(shown, id), last: null);
+        RequestOutput.Write(parsed, _json, found, shown => actions is [] && !IsNumberOf(shown, id), last: null);
     }
 
     /// <summary>A table of another state folder gets no numbers, because the same ones name other requests there.</summary>
@@ -170,7 +168,7 @@ internal static class ApproveCommand
             ? ShownRequest.Unnumbered(state, places)
             : ShownRequest.In(state, places);
 
-    private static void List(ParseResult parsed, ShownRequest[] found, bool isChosen, string place)
+    private void List(ParseResult parsed, ShownRequest[] found, bool isChosen, string place)
     {
         found = isChosen ? Array.ConvertAll(found, shown => shown with { Code = CodeReview.Of(shown) }) : found;
         var pending = Array.FindAll(found, shown => shown.IsPending);
@@ -178,17 +176,17 @@ internal static class ApproveCommand
         string last = pending is []
             ? TextTable.Printable($"No request waits for approval in {place}.")
             : "Approve a request by its number or ID. To deny it, add --deny, and --note with a reason.";
-        RequestOutput.Write(parsed, Json, found, shown => isChosen || shown.IsPending, isChosen ? null : last);
+        RequestOutput.Write(parsed, _json, found, shown => isChosen || shown.IsPending, isChosen ? null : last);
     }
 
-    private static string NoteOf(ParseResult parsed, ShownRequest[] found)
+    private string NoteOf(ParseResult parsed, ShownRequest[] found)
     {
-        if (parsed.GetValue(Note) is not { } note)
+        if (parsed.GetValue(_note) is not { } note)
         {
             return "";
         }
 
-        if (!parsed.GetValue(Deny) || !Array.TrueForAll(found, shown => shown.TakesNote))
+        if (!parsed.GetValue(_deny) || !Array.TrueForAll(found, shown => shown.TakesNote))
         {
             throw new CliException("A note is sent only with the denial of an analyst's request. Add --deny, or leave --note out.");
         }
@@ -196,27 +194,14 @@ internal static class ApproveCommand
         return DenialNote.ObjectionTo(note) is { } objection ? throw new CliException(objection) : note;
     }
 
-    /// <summary>The state folder that <see cref="State"/> or <see cref="Config"/> names.</summary>
-    public static string StateOf(ParseResult parsed)
+    private RequestState DecisionOf(ParseResult parsed)
     {
-        if (parsed.GetValue(Config) is not { } path || parsed.GetResult(State) is { Implicit: false })
-        {
-            return parsed.GetValue(State)!.FullName;
-        }
-
-        var keys = ConfigOption.KeysOf(NodeCommand.Create()).UnionBy(ConfigOption.KeysOf(InstitutionCommand.Create()), key => key.Name);
-        var file = new ConfigFile(path, "node", [.. keys]);
-        return Path.GetFullPath(file[Flags.State.TrimStart('-')].Concat(file[Flags.Keys.TrimStart('-')]).First());
-    }
-
-    private static RequestState DecisionOf(ParseResult parsed)
-    {
-        if (parsed.GetValue(Deny))
+        if (parsed.GetValue(_deny))
         {
             return RequestState.Denied;
         }
 
-        return parsed.GetValue(Revoke) ? RequestState.Pending : RequestState.Approved;
+        return parsed.GetValue(_revoke) ? RequestState.Pending : RequestState.Approved;
     }
 
     private static IEnumerable<ApprovalPlace> Choose(ApprovalPlaces places, string? table, string? node)

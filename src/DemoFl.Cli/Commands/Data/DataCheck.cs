@@ -2,38 +2,41 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl data check</c>: validates a table against the agreed schema and proposes a mapping.</summary>
-internal static class DataCheck
+internal sealed class DataCheck
 {
-    private static readonly Argument<string> File = OwnTable.Argument();
-    private static readonly Option<string> Schema = new("--schema")
+    private readonly Argument<string> _file = OwnTable.Argument();
+    private readonly Option<string> _schema = new PathOption<string>("--schema")
     {
         Description = "Schema file shared by all data owners.",
         Required = true,
         HelpName = "SCHEMA",
     };
-    private static readonly Option<string?> Mapping = new("--mapping")
+    private readonly Option<string?> _mapping = new PathOption<string?>("--mapping")
     {
         Description = "Existing mapping from this table to the schema. Its entries are kept.",
         HelpName = "MAPPING",
     };
-    private static readonly Option<string?> Out = new("--out")
+    private readonly Option<string?> _out = new PathOption<string?>("--out")
     {
         Description = "Write the mapping, including all proposals, to this file.",
         HelpName = "MAPPING",
     };
-    private static readonly Option<bool> Json = Facts.JsonOption();
-    private static readonly SchemaAcceptance Acceptance = new();
-    private static readonly Option<bool> RareAsMissing = new("--rare-as-missing")
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly SchemaAcceptance _acceptance = new();
+    private readonly Option<bool> _rareAsMissing = new("--rare-as-missing")
     {
         Description = "Map categories that the schema lacks and that have fewer than 10 rows to missing.",
     };
 
-    public static Command Create()
+    public static Command Create() => new DataCheck().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "check",
@@ -52,26 +55,26 @@ internal static class DataCheck
             """
         )
         {
-            File,
-            Schema,
-            Mapping,
-            Out,
-            RareAsMissing,
-            Json,
+            _file,
+            _schema,
+            _mapping,
+            _out,
+            _rareAsMissing,
+            _json,
         };
-        Acceptance.AddTo(command);
+        _acceptance.AddTo(command);
         command.SetAction(Check);
         return command;
     }
 
-    private static int Check(ParseResult parsed)
+    private int Check(ParseResult parsed)
     {
-        var table = Acceptance.WithPerson(parsed, OwnTable.Of(parsed.GetRequiredValue(File)));
-        string? given = parsed.GetValue(Mapping) ?? table.Mapping,
-            path = parsed.GetValue(Out);
-        var schema = TableSchema.Read(parsed.GetRequiredValue(Schema));
+        var table = _acceptance.WithPerson(parsed, OwnTable.Of(parsed.GetRequiredValue(_file)));
+        string? given = parsed.GetValue(_mapping) ?? table.Mapping,
+            path = parsed.GetValue(_out);
+        var schema = TableSchema.Read(parsed.GetRequiredValue(_schema));
         var mapping = given is null ? null : TableMapping.Read(given);
-        var check = parsed.GetValue(RareAsMissing)
+        var check = parsed.GetValue(_rareAsMissing)
             ? TableCheck.WithRareAsMissing(table.Path, schema, mapping, table.Options)
             : TableCheck.Of(table.Path, schema, mapping, table.Options);
         if (path is not null)
@@ -79,14 +82,14 @@ internal static class DataCheck
             WholeFile.Write(path, file => file.Write(Encoding.UTF8.GetBytes(check.Mapping.ToJson())));
         }
 
-        Acceptance.Record(parsed, table, schema, check.Mapping, warns: true);
+        _acceptance.Record(parsed, table, schema, check.Mapping, warns: true);
         bool changesValues = (path is null ? mapping : check.Mapping)?.Fields.Values.Any(entry => entry.ChangesValues) == true;
         string? needed = changesValues ? path ?? given : null;
-        Acceptance.Keep(parsed, table, StoredCheck.Of(table.Path, parsed.GetRequiredValue(Schema), check), needed);
+        _acceptance.Keep(parsed, table, StoredCheck.Of(table.Path, parsed.GetRequiredValue(_schema), check), needed);
         string? written = path ?? (check.Proposals.IsEmpty ? given : null);
-        TableRemarks.Record(parsed.GetValue(Json) ? check.Diagnostics : []);
+        TableRemarks.Record(parsed.GetValue(_json) ? check.Diagnostics : []);
         var facts = DiagnosticJson.AddTo(FactsOf(check), check.Diagnostics);
-        Facts.Write(parsed, Json, facts, output => Write(output, table, schema, check, written));
+        Facts.Write(parsed, _json, facts, output => Write(output, table, schema, check, written));
         return check.Fits ? ExitCode.Success : ExitCode.Failed;
     }
 

@@ -1,38 +1,41 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl data describe</c>: infers a draft schema from a table, for the owners to extend in turn.</summary>
-internal static class DataDescribe
+internal sealed class DataDescribe
 {
-    private static readonly Argument<string> File = OwnTable.Argument();
-    private static readonly Option<string?> Target = new("--target")
+    private readonly Argument<string> _file = OwnTable.Argument();
+    private readonly Option<string?> _target = new("--target")
     {
         Description = "Target column to predict. Default: the last column.",
         HelpName = "NAME",
     };
-    private static readonly Option<string?> With = new("--with")
+    private readonly Option<string?> _with = new PathOption<string?>("--with")
     {
         Description = "Existing schema to extend with this table's extra columns, categories and ranges.",
         HelpName = "SCHEMA",
     };
-    private static readonly Option<string?> Mapping = new("--mapping")
+    private readonly Option<string?> _mapping = new PathOption<string?>("--mapping")
     {
         Description = "With --with: mapping from this table to that schema, as written by `data check --out`.",
         HelpName = "MAPPING",
     };
-    private static readonly Option<string?> Out = new("--out")
+    private readonly Option<string?> _out = new PathOption<string?>("--out")
     {
         Description = "Schema file to write. Default: standard output.",
         HelpName = "SCHEMA",
     };
-    private static readonly Option<bool> Json = Facts.JsonOption();
-    private static readonly SchemaAcceptance Acceptance = new();
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly SchemaAcceptance _acceptance = new();
 
-    public static Command Create()
+    public static Command Create() => new DataDescribe().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "describe",
@@ -49,25 +52,25 @@ internal static class DataDescribe
             """
         )
         {
-            File,
-            Target,
-            With,
-            Mapping,
-            Out,
-            Json,
+            _file,
+            _target,
+            _with,
+            _mapping,
+            _out,
+            _json,
         };
-        Acceptance.AddTo(command);
+        _acceptance.AddTo(command);
         command.SetRefusingAction((parsed, _) => Describe(parsed));
         return command;
     }
 
-    private static void Describe(ParseResult parsed)
+    private void Describe(ParseResult parsed)
     {
-        var table = Acceptance.WithPerson(parsed, OwnTable.Of(parsed.GetRequiredValue(File)));
-        string? with = parsed.GetValue(With),
-            mapping = parsed.GetValue(Mapping) ?? table.Mapping,
-            target = parsed.GetValue(Target),
-            path = parsed.GetValue(Out);
+        var table = _acceptance.WithPerson(parsed, OwnTable.Of(parsed.GetRequiredValue(_file)));
+        string? with = parsed.GetValue(_with),
+            mapping = parsed.GetValue(_mapping) ?? table.Mapping,
+            target = parsed.GetValue(_target),
+            path = parsed.GetValue(_out);
         if (with is null && mapping is not null)
         {
             throw new CliException("--mapping requires the schema that it maps to. Pass the schema with --with.");
@@ -90,11 +93,11 @@ internal static class DataDescribe
             WholeFile.Write(path, file => file.Write(Encoding.UTF8.GetBytes(schema.ToFileJson())));
         }
 
-        Acceptance.Record(parsed, table, schema, mapping is null ? null : TableMapping.Read(mapping), warns: extension is not null);
-        if (parsed.GetValue(Json))
+        _acceptance.Record(parsed, table, schema, mapping is null ? null : TableMapping.Read(mapping), warns: extension is not null);
+        if (parsed.GetValue(_json))
         {
             TableRemarks.Record(notes);
-            Facts.Write(parsed, Json, DiagnosticJson.AddTo(FactsOf(schema, notes, extension?.Changes ?? []), notes), _ => { });
+            Facts.Write(parsed, _json, DiagnosticJson.AddTo(FactsOf(schema, notes, extension?.Changes ?? []), notes), _ => { });
             return;
         }
 

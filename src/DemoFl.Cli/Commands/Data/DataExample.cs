@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 
 namespace DemoFl.Cli.Commands;
 
@@ -12,7 +13,7 @@ internal static class DataExample
             "hospitals",
             "trial"
         );
-        var target = new Option<string?>("--out") { Description = "Output folder; must be new or empty. Default: NAME.", HelpName = "DIR" };
+        var target = new PathOption<string?>("--out") { Description = "Output folder; must be new or empty. Default: NAME.", HelpName = "DIR" };
         var json = Facts.JsonOption();
         var command = new Command(
             "example",
@@ -31,14 +32,13 @@ internal static class DataExample
             target,
             json,
         };
-        command.SetRefusingAction(
-            (parsed, _) => Write(parsed, json, parsed.GetRequiredValue(name), parsed.GetValue(target) ?? parsed.GetRequiredValue(name))
-        );
+        command.SetRefusingAction((parsed, _) => Write(parsed, json, parsed.GetRequiredValue(name), parsed.GetValue(target)));
         return command;
     }
 
-    private static void Write(ParseResult parsed, Option<bool> json, string name, string folder)
+    private static void Write(ParseResult parsed, Option<bool> json, string name, string? given)
     {
+        string folder = given ?? CommandContext.Current.PathOf(name);
         var (tables, target) = name == "trial" ? (TrialTables.Generate(), "died") : (HospitalTables.Generate(), "outcome");
         NewFolder.Fill(folder, path => Array.ForEach(tables, table => File.WriteAllText(Path.Combine(path, table.Name), table.Text)));
         var files = new JsonArray([.. tables.Select(table => new JsonObject { ["name"] = table.Name, ["rows"] = table.Rows })]);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Learning;
 
 namespace DemoFl.Cli.Commands;
@@ -14,7 +15,7 @@ internal static class DataGet
     internal static Command Create(Func<string, ImmutableArray<DownloadFile>> filesOf)
     {
         var name = new Argument<string>("NAME") { Description = "Dataset: mnist (11 MB) or cifar10 (170 MB)." };
-        var folder = new Option<string?>("--out") { Description = "Destination folder. Default: data/NAME.", HelpName = "DIR" };
+        var folder = new PathOption<string?>("--out") { Description = "Destination folder. Default: data/NAME.", HelpName = "DIR" };
         var mirrors = new Option<string[]>("--mirror")
         {
             Description = "Base URLs to use instead of the built-in mirrors. The file name is appended.", HelpName = "URL",
@@ -32,7 +33,7 @@ internal static class DataGet
         {
             var set = parsed.GetRequiredValue(name);
             var files = From(filesOf(set), parsed.GetRequiredValue(mirrors));
-            await GetAsync(parsed, json, set, files, parsed.GetValue(folder) ?? Path.Combine("data", set), ct);
+            await GetAsync(parsed, json, set, files, parsed.GetValue(folder) ?? CommandContext.Current.PathOf(Path.Combine("data", set)), ct);
         });
         return command;
     }
@@ -41,7 +42,7 @@ internal static class DataGet
         ParseResult parsed, Option<bool> json, string set, ImmutableArray<DownloadFile> files, string folder, CancellationToken ct)
     {
         var error = parsed.InvocationConfiguration.Error;
-        var meter = new DownloadMeter(ReferenceEquals(error, Console.Error) && !Console.IsErrorRedirected ? error : null);
+        var meter = new DownloadMeter(CommandContext.Current.ErrorIsTerminal ? error : null);
         using var http = new HttpClient { Timeout = Timeout.InfiniteTimeSpan };
         try
         {

@@ -28,7 +28,7 @@ internal sealed record OwnTable(string Spec, string Path, TableOptions Options, 
             string.Join(',', pieces.Where(p => p != mapping)),
             path,
             options,
-            mapping is null ? null : HomePath.Expand(mapping[MappingKey.Length..])
+            mapping is null ? null : HomePath.Locate(mapping[MappingKey.Length..])
         );
     }
 

@@ -8,32 +8,34 @@ using DemoFl.Trees;
 namespace DemoFl.Cli.Commands.Job;
 
 /// <summary><c>demofl job download</c>.</summary>
-internal static class JobDownload
+internal sealed class JobDownload
 {
-    private static readonly Argument<uint> Number = JobCommand.Number();
-    private static readonly Option<DirectoryInfo?> Out = new("--out") { Description = "New or empty folder. Default: job-NUMBER." };
-    private static readonly Option<bool> Json = Facts.JsonOption();
-    private static readonly OperatorOptions Server = new();
+    private readonly Argument<uint> _number = JobCommand.Number();
+    private readonly Option<DirectoryInfo?> _out = new("--out") { Description = "New or empty folder. Default: job-NUMBER." };
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly OperatorOptions _server = new();
 
-    public static Command Create()
+    public static Command Create() => new JobDownload().Build();
+
+    private Command Build()
     {
         var command = new Command("download", "Download a finished job's models, report and tables, from any server of a cluster.")
         {
-            Number,
-            Out,
-            Json,
+            _number,
+            _out,
+            _json,
         };
-        Server.AddTo(command);
+        _server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        uint number = parsed.GetValue(Number);
-        string folder = parsed.GetValue(Out)?.ToString() ?? $"job-{number}";
-        var progress = parsed.GetValue(Json) ? TextWriter.Null : parsed.InvocationConfiguration.Output;
-        var files = await Server
+        uint number = parsed.GetValue(_number);
+        string folder = parsed.GetValue(_out)?.ToString() ?? CommandContext.Current.PathOf($"job-{number}");
+        var progress = parsed.GetValue(_json) ? TextWriter.Null : parsed.InvocationConfiguration.Output;
+        var files = await _server
             .Connect(parsed, cancellation)
             .DownloadAsync(number, folder, file => progress.WriteLine($"  {file.Name} ({Bytes.Show((long)file.Size)})"));
         var model = files.Find(file => file.Name is JobClient.Model or TreesFile.Json);
@@ -54,7 +56,7 @@ internal static class JobDownload
         var diagnostics = DiagnosticsIn(folder);
         DiagnosticSink.Report(diagnostics);
         DiagnosticJson.AddTo(facts, diagnostics);
-        Facts.Write(parsed, Json, facts, output => output.WriteLine($"Job {number} is downloaded to {folder}."));
+        Facts.Write(parsed, _json, facts, output => output.WriteLine($"Job {number} is downloaded to {folder}."));
         return ExitCode.Success;
     }
 

@@ -3,24 +3,26 @@ using System.CommandLine;
 namespace DemoFl.Cli.Commands.Job;
 
 /// <summary><c>demofl job list</c>.</summary>
-internal static class JobList
+internal sealed class JobList
 {
-    private static readonly Option<bool> Json = SharedOptions.Json();
-    private static readonly OperatorOptions Server = new();
+    private readonly Option<bool> _json = SharedOptions.Json();
+    private readonly OperatorOptions _server = new();
 
-    public static Command Create()
+    public static Command Create() => new JobList().Build();
+
+    private Command Build()
     {
-        var command = new Command("list", "List a server's running, queued and finished jobs.") { Json };
-        Server.AddTo(command);
+        var command = new Command("list", "List a server's running, queued and finished jobs.") { _json };
+        _server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var list = await Server.Connect(parsed, cancellation).ListAsync();
+        var list = await _server.Connect(parsed, cancellation).ListAsync();
         var output = parsed.InvocationConfiguration.Output;
-        if (parsed.GetValue(Json))
+        if (parsed.GetValue(_json))
         {
             foreach (var job in list)
             {

@@ -3,28 +3,30 @@ using System.CommandLine;
 namespace DemoFl.Cli.Commands.Job;
 
 /// <summary><c>demofl job logs</c>.</summary>
-internal static class JobLogs
+internal sealed class JobLogs
 {
-    private static readonly Argument<uint> Number = JobCommand.Number();
-    private static readonly Option<bool> WithText = SharedOptions.WithText();
-    private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
-    private static readonly Option<bool> Json = SharedOptions.Json();
-    private static readonly OperatorOptions Server = new();
+    private readonly Argument<uint> _number = JobCommand.Number();
+    private readonly Option<bool> _withText = SharedOptions.WithText();
+    private readonly Option<bool> _exitWithInput = SharedOptions.ExitWithInput();
+    private readonly Option<bool> _json = SharedOptions.Json();
+    private readonly OperatorOptions _server = new();
 
-    public static Command Create()
+    public static Command Create() => new JobLogs().Build();
+
+    private Command Build()
     {
-        var command = new Command("logs", "Print a job's events and follow them until it ends. Ctrl-C does not stop the job.") { Number, Json };
-        command.Add(WithText);
-        command.Add(ExitWithInput);
-        Server.AddTo(command);
+        var command = new Command("logs", "Print a job's events and follow them until it ends. Ctrl-C does not stop the job.") { _number, _json };
+        command.Add(_withText);
+        command.Add(_exitWithInput);
+        _server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        using var stop = parsed.GetValue(ExitWithInput) ? new StopSignal(watchInput: true) : null;
-        var output = new JobOutput(parsed, Server.Connect(parsed, stop?.Token ?? cancellation), parsed.GetValue(Json));
-        return JobOutput.ExitCodeOf(await output.LogAsync(parsed.GetValue(Number), parsed.GetValue(WithText)));
+        using var stop = parsed.GetValue(_exitWithInput) ? new StopSignal(watchInput: true) : null;
+        var output = new JobOutput(parsed, _server.Connect(parsed, stop?.Token ?? cancellation), parsed.GetValue(_json));
+        return JobOutput.ExitCodeOf(await output.LogAsync(parsed.GetValue(_number), parsed.GetValue(_withText)));
     }
 }

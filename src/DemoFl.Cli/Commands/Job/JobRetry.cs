@@ -3,30 +3,32 @@ using System.CommandLine;
 namespace DemoFl.Cli.Commands.Job;
 
 /// <summary><c>demofl job retry</c>.</summary>
-internal static class JobRetry
+internal sealed class JobRetry
 {
-    private static readonly Argument<uint> Number = JobCommand.Number();
-    private static readonly Option<bool> Wait = JobCommand.Wait();
-    private static readonly Option<bool> Json = Facts.JsonOption();
-    private static readonly OperatorOptions Server = new();
+    private readonly Argument<uint> _number = JobCommand.Number();
+    private readonly Option<bool> _wait = JobCommand.Wait();
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly OperatorOptions _server = new();
 
-    public static Command Create()
+    public static Command Create() => new JobRetry().Build();
+
+    private Command Build()
     {
         var command = new Command("retry", "Run a finished job again as a new job, with its stored settings and files.")
         {
-            Number,
-            Wait,
-            Json,
+            _number,
+            _wait,
+            _json,
         };
-        Server.AddTo(command);
+        _server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var client = Server.Connect(parsed, cancellation);
-        var job = await client.RetryAsync(parsed.GetValue(Number));
-        return await new JobOutput(parsed, client, parsed.GetValue(Json)).SubmittedAsync(job, parsed.GetValue(Wait));
+        var client = _server.Connect(parsed, cancellation);
+        var job = await client.RetryAsync(parsed.GetValue(_number));
+        return await new JobOutput(parsed, client, parsed.GetValue(_json)).SubmittedAsync(job, parsed.GetValue(_wait));
     }
 }

@@ -3,24 +3,26 @@ using System.CommandLine;
 namespace DemoFl.Cli.Commands.Job;
 
 /// <summary><c>demofl job show</c>.</summary>
-internal static class JobShow
+internal sealed class JobShow
 {
-    private static readonly Argument<uint> Number = JobCommand.Number();
-    private static readonly Option<bool> Json = Facts.JsonOption();
-    private static readonly OperatorOptions Server = new();
+    private readonly Argument<uint> _number = JobCommand.Number();
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly OperatorOptions _server = new();
 
-    public static Command Create()
+    public static Command Create() => new JobShow().Build();
+
+    private Command Build()
     {
-        var command = new Command("show", "Show a job's settings, state and outcome, and a query's result.") { Number, Json };
-        Server.AddTo(command);
+        var command = new Command("show", "Show a job's settings, state and outcome, and a query's result.") { _number, _json };
+        _server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var client = Server.Connect(parsed, cancellation);
-        await new JobOutput(parsed, client, parsed.GetValue(Json)).ShowAsync(await client.ShowAsync(parsed.GetValue(Number)));
+        var client = _server.Connect(parsed, cancellation);
+        await new JobOutput(parsed, client, parsed.GetValue(_json)).ShowAsync(await client.ShowAsync(parsed.GetValue(_number)));
         return ExitCode.Success;
     }
 }

@@ -4,25 +4,27 @@ using DemoFl.V1;
 namespace DemoFl.Cli.Commands.Job;
 
 /// <summary><c>demofl job stop</c>.</summary>
-internal static class JobStop
+internal sealed class JobStop
 {
-    private static readonly Argument<uint> Number = JobCommand.Number();
-    private static readonly Option<bool> Json = Facts.JsonOption();
-    private static readonly OperatorOptions Server = new();
+    private readonly Argument<uint> _number = JobCommand.Number();
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly OperatorOptions _server = new();
 
-    public static Command Create()
+    public static Command Create() => new JobStop().Build();
+
+    private Command Build()
     {
-        var command = new Command("stop", "Stop a running job, keeping its committed rounds, or cancel a queued one.") { Number, Json };
-        Server.AddTo(command);
+        var command = new Command("stop", "Stop a running job, keeping its committed rounds, or cancel a queued one.") { _number, _json };
+        _server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var job = await Server.Connect(parsed, cancellation).StopAsync(parsed.GetValue(Number));
+        var job = await _server.Connect(parsed, cancellation).StopAsync(parsed.GetValue(_number));
         await parsed.InvocationConfiguration.Output.WriteLineAsync(
-            parsed.GetValue(Json) ? JobText.JsonOf(job)
+            parsed.GetValue(_json) ? JobText.JsonOf(job)
             : job.State == JobState.Running ? $"Job {job.Number} is asked to stop." : $"Job {job.Number} is over: {TextTable.Printable(job.Reason)}.");
         return ExitCode.Success;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DemoFl.Analytics.Plans;
+using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
@@ -7,49 +8,51 @@ using DemoFl.Jobs;
 namespace DemoFl.Cli.Commands.Job;
 
 /// <summary><c>demofl job submit</c>.</summary>
-internal static class JobSubmit
+internal sealed class JobSubmit
 {
-    private static readonly Argument<FileInfo?> JobPath = SharedOptions.JobFile();
-    private static readonly Option<string[]> Set = SharedOptions.Set();
-    private static readonly Option<string?> Name = new("--name") { Description = "Job name. Default: the job file's name." };
-    private static readonly Option<bool> Wait = JobCommand.Wait();
-    private static readonly Option<bool> Json = Facts.JsonOption();
-    private static readonly Option<bool> ForTrainers = new("--for-trainers")
+    private readonly Argument<FileInfo?> _jobPath = SharedOptions.JobFile();
+    private readonly Option<string[]> _set = SharedOptions.Set();
+    private readonly Option<string?> _name = new("--name") { Description = "Job name. Default: the job file's name." };
+    private readonly Option<bool> _wait = JobCommand.Wait();
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly Option<bool> _forTrainers = new("--for-trainers")
     {
         Description = "Default to an external model, as `run` does with trainers. For use by the Python package.", Hidden = true,
     };
-    private static readonly Option<string?> SampleData = new("--sample-data")
+    private readonly Option<string?> _sampleData = new PathOption<string?>("--sample-data")
     {
         HelpName = "PATH",
         Description = "Start the job's code on this data of yours first, so that it writes the start model. The data is not sent.",
     };
-    private static readonly CodeOptions Code = new();
-    private static readonly OperatorOptions Server = new();
+    private readonly CodeOptions _code = new();
+    private readonly OperatorOptions _server = new();
 
-    public static Command Create()
+    public static Command Create() => new JobSubmit().Build();
+
+    private Command Build()
     {
         var command = new Command("submit", "Add a job to a server's queue, and upload its schema, code and start model.")
         {
-            JobPath, Set, Name, Wait, Json,
+            _jobPath, _set, _name, _wait, _json,
         };
-        command.Add(ForTrainers);
-        command.Add(SampleData);
-        Code.AddTo(command);
-        Server.AddTo(command);
+        command.Add(_forTrainers);
+        command.Add(_sampleData);
+        _code.AddTo(command);
+        _server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        string[] set = parsed.GetValue(Set)!;
-        var settings = Code.Read(parsed, parsed.GetValue(SampleData) is not null, SampleData.Name);
-        if (parsed.GetValue(SampleData) is not { } sample)
+        string[] set = parsed.GetValue(_set)!;
+        var settings = _code.Read(parsed, parsed.GetValue(_sampleData) is not null, _sampleData.Name);
+        if (parsed.GetValue(_sampleData) is not { } sample)
         {
             return await SubmitAsync(parsed, set, cancellation);
         }
 
-        string? path = parsed.GetValue(JobPath)?.FullName;
+        string? path = parsed.GetValue(_jobPath)?.FullName;
         var given = JobFile.Peek(path, set);
         if (!CodeKey.IsSetIn(given) || given.ContainsKey(ModelKeys.Start.Key))
         {
@@ -71,19 +74,19 @@ internal static class JobSubmit
         }
     }
 
-    private static async Task<int> SubmitAsync(ParseResult parsed, string[] set, CancellationToken cancellation)
+    private async Task<int> SubmitAsync(ParseResult parsed, string[] set, CancellationToken cancellation)
     {
         // Read here first: what is wrong is named by this machine's file and line.
-        var file = parsed.GetValue(JobPath);
-        var values = JobFile.Read(file?.FullName, parsed.GetValue(ForTrainers) ? JobBundle.WithExternalModel(file?.FullName, set) : set);
+        var file = parsed.GetValue(_jobPath);
+        var values = JobFile.Read(file?.FullName, parsed.GetValue(_forTrainers) ? JobBundle.WithExternalModel(file?.FullName, set) : set);
         Hosting.Runs.JobPaths.Warn(file?.FullName, set);
-        string name = parsed.GetValue(Name) ?? (file is null ? "job" : Path.GetFileNameWithoutExtension(file.Name));
-        var client = Server.Connect(parsed, cancellation);
+        string name = parsed.GetValue(_name) ?? (file is null ? "job" : Path.GetFileNameWithoutExtension(file.Name));
+        var client = _server.Connect(parsed, cancellation);
         var job = await client.SubmitAsync(values, name);
 
         // A command that waits gets these warnings from the server.
-        DiagnosticSink.Report(parsed.GetValue(Wait) ? [] : FlawsOf(values));
-        return await new JobOutput(parsed, client, parsed.GetValue(Json)).SubmittedAsync(job, parsed.GetValue(Wait));
+        DiagnosticSink.Report(parsed.GetValue(_wait) ? [] : FlawsOf(values));
+        return await new JobOutput(parsed, client, parsed.GetValue(_json)).SubmittedAsync(job, parsed.GetValue(_wait));
     }
 
     private static Diagnostic[] FlawsOf(JobValues values)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography.X509Certificates;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 
 namespace DemoFl.Cli.Commands;
@@ -12,7 +13,7 @@ internal readonly record struct AuthorityFolder(string Path)
     public string KeyPath => System.IO.Path.Combine(Path, "ca.key");
 
     public static Option<string?> Option(bool required) =>
-        new("--ca") { Description = "Folder of the signing certificate authority (see `demofl keys ca`).", HelpName = "DIR", Required = required };
+        new PathOption<string?>("--ca") { Description = "Folder of the signing certificate authority (see `demofl keys ca`).", HelpName = "DIR", Required = required };
 
     /// <summary>Creates an authority and saves it. The caller disposes it.</summary>
     public X509Certificate2 Create(string name, TimeSpan lifetime)

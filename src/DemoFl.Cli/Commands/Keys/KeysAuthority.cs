@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 
 namespace DemoFl.Cli.Commands;
@@ -13,7 +14,7 @@ internal static class KeysAuthority
         {
             Description = $"The federation's name, 1 to {FederationAuthority.MaxNameLength} characters.", Required = true,
         };
-        var folder = new Option<string>("--out") { Description = "Folder for ca.crt and ca.key.", HelpName = "DIR", Required = true };
+        var folder = new PathOption<string>("--out") { Description = "Folder for ca.crt and ca.key.", HelpName = "DIR", Required = true };
         var days = Lifetime.Option(Lifetime.AuthorityDays);
         var json = Facts.JsonOption();
         var command = new Command("ca", """

@@ -9,7 +9,7 @@ namespace DemoFl.Cli.Commands;
 /// <c>demofl keys install</c>: takes keys from where a platform has mounted them, readable for a group, to where one user alone can read them. Everything else
 /// refuses a private key that others can read.
 /// </summary>
-internal static class KeysInstall
+internal sealed class KeysInstall
 {
     private const long MaxBytes = 1024 * 1024;
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -20,9 +20,11 @@ internal static class KeysInstall
     /// <summary>From one look at the files to the next.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
-    private static readonly Option<bool> Json = SharedOptions.Json();
+    private readonly Option<bool> _json = SharedOptions.Json();
 
-    public static Command Create()
+    public static Command Create() => new KeysInstall().Build();
+
+    private Command Build()
     {
         var source = new Option<DirectoryInfo>("--from") { Description = "Source folder.", HelpName = "DIR", Required = true };
         var name = new Option<string>("--name") { Description = "Name of the node or server.", Required = true };
@@ -35,12 +37,12 @@ internal static class KeysInstall
 
             Example:
               demofl keys install --from /run/secrets/demofl --name alice --out /var/lib/demofl
-            """) { source, name, target, watch, Json };
+            """) { source, name, target, watch, _json };
         command.SetRefusingAction(async (parsed, stop) =>
         {
             var (from, whose, to) = (parsed.GetRequiredValue(source).FullName, KeyFiles.RequireName(parsed.GetRequiredValue(name)), parsed.GetRequiredValue(target).FullName);
             string[] copied = Copy(from, whose, to, _ => true);
-            Facts.Write(parsed, Json, new ToolLine.Copied(copied), output =>
+            Facts.Write(parsed, _json, new ToolLine.Copied(copied), output =>
             {
                 if (parsed.GetValue(watch)) output.WriteLine($"Copied {string.Join(", ", copied)}; watching for newer ones.");
             });
@@ -53,7 +55,7 @@ internal static class KeysInstall
     }
 
     /// <summary>Copies what differs, until it is stopped. What goes wrong is said once and tried again: a platform may be in the middle of replacing the files.</summary>
-    private static async Task FollowAsync(string source, string name, string target, ParseResult parsed, CancellationToken stop)
+    private async Task FollowAsync(string source, string name, string target, ParseResult parsed, CancellationToken stop)
     {
         string? complaint = null;
         using var looks = new PeriodicTimer(Period);
@@ -65,7 +67,7 @@ internal static class KeysInstall
                 if (Copy(source, name, target, file => Differs(Path.Combine(source, file), Path.Combine(target, file))) is { Length: > 0 } renewed)
                 {
                     var facts = new ToolLine.Renewed(renewed);
-                    Facts.Write(parsed, Json, facts, output => output.WriteLine($"Renewed {string.Join(", ", renewed)}."));
+                    Facts.Write(parsed, _json, facts, output => output.WriteLine($"Renewed {string.Join(", ", renewed)}."));
                 }
             }
             catch (Exception e) when (e is CliException || Refusals.IsExpected(e))

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 
 namespace DemoFl.Cli.Commands;
@@ -13,11 +14,11 @@ internal static class KeysNode
     public static Command Create()
     {
         var name = new Option<string?>("--name") { Description = $"The node's name: {NodeName.Rule}." };
-        var published = new Option<string?>("--public")
+        var published = new PathOption<string?>("--public")
         {
             Description = "Certify the public key in this .pub file instead of a local key. No private key is needed.", HelpName = "FILE",
         };
-        var folder = new Option<string>("--out")
+        var folder = new PathOption<string>("--out")
         {
             Description = "Folder for NAME.key, NAME.pub and NAME.crt.", HelpName = "DIR", Required = true,
         };

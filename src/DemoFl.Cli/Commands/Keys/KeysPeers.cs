@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 using DemoFl.Institution;
 
@@ -15,7 +16,7 @@ internal static class KeysPeers
             Description = "Each peer's .pub file (from `demofl keys node` or `demofl keys server`) and the URL at which the other peers reach it.", Arity = ArgumentArity.OneOrMore,
         };
         var run = new Option<string>("--run") { HelpName = "NAME", Description = $"The run's name: {NodeName.Rule}.", Required = true };
-        var file = new Option<string>("--out") { Description = "Peers file to create; must not exist.", HelpName = "FILE", Required = true };
+        var file = new PathOption<string>("--out") { Description = "Peers file to create; must not exist.", HelpName = "FILE", Required = true };
         var version = new Option<uint?>("--version")
         {
             HelpName = "N",
@@ -62,7 +63,7 @@ internal static class KeysPeers
         var split = text.LastIndexOf('=');
         if (split < 1 || !Uri.TryCreate(text[(split + 1)..], UriKind.Absolute, out var address))
             throw new CliException($"'{TextTable.Printable(text)}' is not a .pub file with an address. Write it as clinic-a.pub=https://clinic-a.example:7070.");
-        var entry = KeyFiles.LoadPublic(text[..split], orServers: true);
+        var entry = KeyFiles.LoadPublic(CommandContext.Current.PathOf(text[..split]), orServers: true);
         return new Peer(entry.Name, address, entry.PublicKey);
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 using DemoFl.Storage;
 
@@ -13,11 +14,11 @@ internal static class KeysRoster
 
     public static Command Create()
     {
-        var published = new Argument<string[]>("PUBFILE")
+        var published = new PathArgument<string[]>("PUBFILE")
         {
             Description = "Public key (.pub) files from `demofl keys node` or `demofl keys server`.", Arity = ArgumentArity.ZeroOrMore,
         };
-        var file = new Option<string>("--out")
+        var file = new PathOption<string>("--out")
         {
             Description = "Roster file to create or extend.", HelpName = "FILE", Required = true,
         };

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 
 namespace DemoFl.Cli.Commands;
@@ -16,7 +17,7 @@ internal static class KeysServer
             AllowMultipleArgumentsPerToken = true,
         };
         var name = new Option<string>("--name") { Description = "The server's name in rosters.", DefaultValueFactory = _ => "server" };
-        var folder = new Option<string>("--out")
+        var folder = new PathOption<string>("--out")
         {
             Description = "Folder for NAME.key, NAME.pub, NAME-tls.crt and NAME-tls.key.", HelpName = "DIR", Required = true,
         };

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 
 namespace DemoFl.Cli.Commands;
@@ -12,7 +13,7 @@ internal static class KeysShow
 
     public static Command Create()
     {
-        var file = new Argument<string>("FILE") { Description = "A private key, a certificate, a .pub file, a roster or a peers file." };
+        var file = new PathArgument<string>("FILE") { Description = "A private key, a certificate, a .pub file, a roster or a peers file." };
         var json = Facts.JsonOption();
         var command = new Command("show", """
             Show the id, short id, kind and validity of a key file. For a private key, only the public key is shown;

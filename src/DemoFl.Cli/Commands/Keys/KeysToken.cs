@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 
@@ -13,7 +14,7 @@ internal static class KeysToken
 
     public static Command Create()
     {
-        var file = new Option<string>("--out")
+        var file = new PathOption<string>("--out")
         {
             Description = "The server's token file; created if missing.", HelpName = "FILE", Required = true,
         };

@@ -8,35 +8,36 @@ using DemoFl.Identity;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl kit</c>, and its two commands for participants.</summary>
-internal static class KitCommand
+internal sealed class KitCommand
 {
-    private static readonly Argument<ParticipantKind> Kind = new Argument<ParticipantKind>("KIND")
+    private readonly Argument<ParticipantKind> _kind = new Argument<ParticipantKind>("KIND")
     {
         Description = "Your part: server, site, spare (a node without data) or person.",
     }.AcceptOnlyFromAmong("server", "site", "spare", "person");
-    private static readonly Argument<string> Name = new("NAME") { Description = "Your name in the federation file." };
-    private static readonly Argument<string> KitFile = new("FILE") { Description = "The kit from the organiser." };
-    private static readonly Option<bool> Json = Facts.JsonOption();
-    private static readonly Option<DirectoryInfo> Folder = new("--folder")
+    private readonly Argument<string> _name = new("NAME") { Description = "Your name in the federation file." };
+    private readonly Argument<string> _kitFile = new PathArgument<string>("FILE") { Description = "The kit from the organiser." };
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly Option<DirectoryInfo> _folder = new FolderOption("--folder", ".")
     {
         Description = "Your folder, for the keys, the request and the installed files. Default: the working directory.",
-        DefaultValueFactory = _ => new DirectoryInfo("."),
     };
 
-    private static readonly Option<string?> Fingerprint = new("--fingerprint")
+    private readonly Option<string?> _fingerprint = new("--fingerprint")
     {
         HelpName = "HEX",
         Description = "The organiser's fingerprint, as you got it by phone, with or without spaces. Anyone else's kit is refused.",
     };
 
-    public static Command Create()
+    public static Command Create() => new KitCommand().Build();
+
+    private Command Build()
     {
         var request = new Command("request", "Create your private keys, or keep existing ones, and write NAME.request for the organiser.")
         {
-            Kind,
-            Name,
-            Folder,
-            Json,
+            _kind,
+            _name,
+            _folder,
+            _json,
         };
         var install = new Command(
             "install",
@@ -46,10 +47,10 @@ internal static class KitCommand
             """
         )
         {
-            KitFile,
-            Fingerprint,
-            Folder,
-            Json,
+            _kitFile,
+            _fingerprint,
+            _folder,
+            _json,
         };
         request.SetRefusingAction((parsed, _) => Request(parsed));
         install.SetRefusingAction((parsed, _) => Install(parsed));
@@ -71,12 +72,12 @@ internal static class KitCommand
         };
     }
 
-    private static void Request(ParseResult parsed)
+    private void Request(ParseResult parsed)
     {
-        var folder = new KitFolder(parsed.GetValue(Folder)!.FullName, parsed.GetRequiredValue(Name));
-        RunPlace.Make(parsed.GetValue(Folder)!.FullName, "--folder");
-        string fingerprint = folder.Request(parsed.GetValue(Kind)).Fingerprint();
-        Facts.Write(parsed, Json, new JsonObject { ["request"] = folder.RequestPath, ["fingerprint"] = fingerprint }, output =>
+        var folder = new KitFolder(parsed.GetValue(_folder)!.FullName, parsed.GetRequiredValue(_name));
+        RunPlace.Make(parsed.GetValue(_folder)!.FullName, "--folder");
+        string fingerprint = folder.Request(parsed.GetValue(_kind)).Fingerprint();
+        Facts.Write(parsed, _json, new JsonObject { ["request"] = folder.RequestPath, ["fingerprint"] = fingerprint }, output =>
         {
             output.WriteLine($"Send {folder.RequestPath} to the organiser. It holds no secret; the folder keys stays here.");
             output.WriteLine($"Confirm its fingerprint by phone: {fingerprint}");
@@ -85,11 +86,11 @@ internal static class KitCommand
 
     private static string WithoutSpaces(string text) => string.Concat(text.Where(c => !char.IsWhiteSpace(c)));
 
-    private static void Install(ParseResult parsed)
+    private void Install(ParseResult parsed)
     {
-        var kit = Kit.Load(parsed.GetRequiredValue(KitFile));
+        var kit = Kit.Load(parsed.GetRequiredValue(_kitFile));
         string fingerprint = KitFormat.Fingerprint(SignedRoster.Parse(kit.Roster).Organiser.Span);
-        string? expected = parsed.GetValue(Fingerprint);
+        string? expected = parsed.GetValue(_fingerprint);
         if (expected is not null && !WithoutSpaces(expected).Equals(WithoutSpaces(fingerprint), StringComparison.OrdinalIgnoreCase))
         {
             // The message omits the kit's fingerprint, which would invite pasting it.
@@ -99,7 +100,7 @@ internal static class KitCommand
             );
         }
 
-        string folder = parsed.GetValue(Folder)!.FullName;
+        string folder = parsed.GetValue(_folder)!.FullName;
         var done = new KitFolder(folder, kit.Name).Install(kit, federation => Profiles.PathOf($"{kit.Name}@{federation}"));
         string? profile = done.Kind == ParticipantKind.Person ? $"{kit.Name}@{done.Roster.Content.Federation}" : null;
         if (profile is not null && Profiles.Default is null)
@@ -124,7 +125,7 @@ internal static class KitCommand
             ["written"] = JsonOutput.ArrayOf(done.Written),
             ["kept"] = JsonOutput.ArrayOf(done.Kept),
         };
-        Facts.Write(parsed, Json, facts, output =>
+        Facts.Write(parsed, _json, facts, output =>
         {
             output.WriteLine($"Installed {done.Roster} for the {done.Kind.Word()} {kit.Name} in {folder}.");
             foreach (string path in done.Kept)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Kits;
 using DemoFl.Identity;
 using DemoFl.Node.Connections;
@@ -7,39 +8,41 @@ using DemoFl.Node.Connections;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl kit issue</c>: the organiser's one command.</summary>
-internal static class KitIssue
+internal sealed class KitIssue
 {
     private const string ChangedSites =
         "The set of sites changes, also with a new key. If exact questions were answered at level strict, the next one is refused until "
         + "every owner has approved the new set with `demofl approve`. Repeating a question of a removed site or key needs an approval too.";
 
-    private static readonly Argument<string> Federation = new("FILE")
+    private readonly Argument<string> _federation = new PathArgument<string>("FILE")
     {
         Description = "The federation file, with each NAME.request beside it.",
     };
-    private static readonly Option<bool> DryRun = new("--dry-run")
+    private readonly Option<bool> _dryRun = new("--dry-run")
     {
         Description = "Only show the changes and the requests' fingerprints.",
     };
-    private static readonly Option<bool> NoPublish = new("--no-publish")
+    private readonly Option<bool> _noPublish = new("--no-publish")
     {
         Description = "Contact no server. Send organiser/roster.txt later with `demofl roster publish`.",
     };
-    private static readonly Option<string[]> AllowUndo = new("--allow-undo")
+    private readonly Option<string[]> _allowUndo = new("--allow-undo")
     {
         Description = "Let this participant return to an earlier state, such as a revoked key or token (repeatable).",
         HelpName = "NAME",
         DefaultValueFactory = _ => [],
     };
-    private static readonly Option<bool> RenewCa = new("--renew-ca")
+    private readonly Option<bool> _renewCa = new("--renew-ca")
     {
         Description = "Renew the CA certificate for five years now. Default: in its last year. Everyone then needs their new kit.",
     };
-    private static readonly Option<int?> Days = Lifetime.Option(Lifetime.IssuedDays);
-    private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<int?> _days = Lifetime.Option(Lifetime.IssuedDays);
+    private readonly Option<ServerProxy> _proxy = SharedOptions.Proxy();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new KitIssue().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "issue",
@@ -58,26 +61,26 @@ internal static class KitIssue
             """
         )
         {
-            Federation,
-            DryRun,
-            NoPublish,
-            AllowUndo,
-            RenewCa,
-            Days,
-            Proxy,
-            Json,
+            _federation,
+            _dryRun,
+            _noPublish,
+            _allowUndo,
+            _renewCa,
+            _days,
+            _proxy,
+            _json,
         };
         command.SetRefusingAction(RunAsync);
         return command;
     }
 
-    private static async Task RunAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        string path = parsed.GetRequiredValue(Federation);
+        string path = parsed.GetRequiredValue(_federation);
         var organiser = new Organiser(path);
         var published = await FetchAsync(parsed, organiser, cancellation);
         var folder = new AuthorityFolder(organiser.PrivatePath);
-        if (parsed.GetValue(DryRun))
+        if (parsed.GetValue(_dryRun))
         {
             organiser = Compare(parsed, published);
             Print(parsed, organiser, null);
@@ -105,28 +108,28 @@ internal static class KitIssue
         }
 
         var now = DateTimeOffset.UtcNow;
-        DiagnosticSink.Report(KitAuthority.Renew(folder, parsed.GetValue(RenewCa), now));
+        DiagnosticSink.Report(KitAuthority.Renew(folder, parsed.GetValue(_renewCa), now));
         using var authority = folder.Load();
-        var roster = organiser.Issue(authority, Lifetime.Under(authority, parsed.GetValue(Days), now), now);
+        var roster = organiser.Issue(authority, Lifetime.Under(authority, parsed.GetValue(_days), now), now);
         Print(parsed, organiser, roster);
         WarnOfReadmissions(parsed, organiser);
 
         // Also without a change, so that running the command again retries. Every kit has the first version already.
-        if (roster.Version > 1 && !parsed.GetValue(NoPublish))
+        if (roster.Version > 1 && !parsed.GetValue(_noPublish))
         {
             await PublishAsync(parsed, organiser, roster, cancellation);
         }
     }
 
-    private static async Task<SignedRoster[]> FetchAsync(ParseResult parsed, Organiser organiser, CancellationToken cancellation)
+    private async Task<SignedRoster[]> FetchAsync(ParseResult parsed, Organiser organiser, CancellationToken cancellation)
     {
-        if (organiser.Previous is null || parsed.GetValue(NoPublish) || !File.Exists(organiser.KeyPath))
+        if (organiser.Previous is null || parsed.GetValue(_noPublish) || !File.Exists(organiser.KeyPath))
         {
             return [];
         }
 
         var published = await PublishedRosters.FetchAsync(organiser, url => Connect(parsed, organiser, url), cancellation);
-        if (published is [] && !parsed.GetValue(Json))
+        if (published is [] && !parsed.GetValue(_json))
         {
             await parsed.InvocationConfiguration.Output.WriteLineAsync(
                 "No server has sent its roster, so this compares with the folder's."
@@ -137,9 +140,9 @@ internal static class KitIssue
     }
 
     /// <summary>Decides by the servers' roster, because the servers may have been replaced since this folder was copied.</summary>
-    private static Organiser Compare(ParseResult parsed, SignedRoster[] published)
+    private Organiser Compare(ParseResult parsed, SignedRoster[] published)
     {
-        var organiser = new Organiser(parsed.GetRequiredValue(Federation), published);
+        var organiser = new Organiser(parsed.GetRequiredValue(_federation), published);
         if (organiser.ReplacesCluster && ObjectionTo(parsed, organiser) is null)
         {
             throw new CliException("This change would replace every server at once, and lose their jobs. Replace one server at a time.");
@@ -148,9 +151,9 @@ internal static class KitIssue
         return organiser;
     }
 
-    private static string? ObjectionTo(ParseResult parsed, Organiser organiser)
+    private string? ObjectionTo(ParseResult parsed, Organiser organiser)
     {
-        var unasked = organiser.Reversals.Where(member => !parsed.GetRequiredValue(AllowUndo).Contains(member.Name));
+        var unasked = organiser.Reversals.Where(member => !parsed.GetRequiredValue(_allowUndo).Contains(member.Name));
         string changes = string.Join(", ", unasked.Select(member => $"{member.Name} ({member.Change})"));
         return changes.Length == 0
             ? null
@@ -158,24 +161,24 @@ internal static class KitIssue
                 + "Update the federation file and the requests, or confirm each with --allow-undo NAME.";
     }
 
-    private static void WarnOfReadmissions(ParseResult parsed, Organiser organiser)
+    private void WarnOfReadmissions(ParseResult parsed, Organiser organiser)
     {
-        string outcome = parsed.GetValue(DryRun) ? "would be valid again" : "is valid again";
-        foreach (string name in organiser.Readmitted.Except(parsed.GetRequiredValue(AllowUndo)))
+        string outcome = parsed.GetValue(_dryRun) ? "would be valid again" : "is valid again";
+        foreach (string name in organiser.Readmitted.Except(parsed.GetRequiredValue(_allowUndo)))
         {
             string text = $"The revoked key or token of {name} {outcome}. If it was lost, ask {name} for a request with a new one.";
             DiagnosticSink.Report(SetupCodes.RevokedKeyAdmitted.Of(name, text));
         }
     }
 
-    private static ServerConnection Connect(ParseResult parsed, Organiser organiser, Uri url) =>
+    private ServerConnection Connect(ParseResult parsed, Organiser organiser, Uri url) =>
         new(url, null)
         {
             Authorities = PemFiles.LoadCertificates(new AuthorityFolder(organiser.PrivatePath).CertificatePath),
-            Proxy = parsed.GetValue(Proxy)!,
+            Proxy = parsed.GetValue(_proxy)!,
         };
 
-    private static async Task PublishAsync(ParseResult parsed, Organiser organiser, SignedRoster roster, CancellationToken cancellation)
+    private async Task PublishAsync(ParseResult parsed, Organiser organiser, SignedRoster roster, CancellationToken cancellation)
     {
         Uri[] servers = [.. organiser.Servers];
         string?[] failures;
@@ -193,7 +196,7 @@ internal static class KitIssue
             );
         }
 
-        var output = parsed.GetValue(Json) ? parsed.InvocationConfiguration.Error : parsed.InvocationConfiguration.Output;
+        var output = parsed.GetValue(_json) ? parsed.InvocationConfiguration.Error : parsed.InvocationConfiguration.Output;
         foreach (var (server, failure) in servers.Zip(failures))
         {
             string outcome = failure is null ? $"{server.Authority} has version {roster.Version}." : $"Not sent: {failure}";
@@ -201,7 +204,7 @@ internal static class KitIssue
         }
     }
 
-    private static void Print(ParseResult parsed, Organiser organiser, SignedRoster? roster)
+    private void Print(ParseResult parsed, Organiser organiser, SignedRoster? roster)
     {
         var members = organiser.Changes.Select(member => new JsonObject
         {
@@ -217,7 +220,7 @@ internal static class KitIssue
             ["organiser"] = fingerprint,
             ["members"] = new JsonArray([.. members]),
         };
-        Facts.Write(parsed, Json, facts, output =>
+        Facts.Write(parsed, _json, facts, output =>
         {
             var table = new TextTable("kind", "name", "change", "fingerprint of the request");
             foreach (var member in organiser.Changes)

@@ -11,31 +11,33 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Cli.Commands.Market;
 
 /// <summary><c>demofl market demo</c>: a whole market on one machine.</summary>
-internal static class MarketDemo
+internal sealed class MarketDemo
 {
     private const int Clinics = DemoMarket.Clinics;
 
-    private static readonly Option<bool> Legacy = new("--legacy")
+    private readonly Option<bool> _legacy = new("--legacy")
     {
         Description = "Use DeltaML's 2019 payout rule, under which bad data earns nearly as much as good data.",
     };
-    private static readonly Option<int?> Scrambled = new Option<int?>("--scrambled")
+    private readonly Option<int?> _scrambled = new Option<int?>("--scrambled")
     {
         Description = "Shuffle this clinic's labels, to see what bad data earns.",
     }.AcceptOnlyFromAmong("1", "2", "3");
-    private static readonly Option<bool> Pages = new("--pages")
+    private readonly Option<bool> _pages = new("--pages")
     {
         Description = "Serve web pages for the buyer and the clinics, and buy the model in a browser.",
     };
-    private static readonly Option<int> Steps = new("--steps")
+    private readonly Option<int> _steps = new("--steps")
     {
         Description = "Number of training steps.",
         DefaultValueFactory = _ => 100,
         Hidden = true,
     };
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new MarketDemo().Build();
+
+    private Command Build()
     {
         var demo = new Command(
             "demo",
@@ -51,32 +53,32 @@ internal static class MarketDemo
             """
         )
         {
-            Legacy,
-            Scrambled,
-            Pages,
-            Steps,
-            Json,
+            _legacy,
+            _scrambled,
+            _pages,
+            _steps,
+            _json,
         };
         demo.SetAction((parsed, _) => RunAsync(parsed));
         return demo;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed)
+    private async Task<int> RunAsync(ParseResult parsed)
     {
         using var stop = new StopSignal(watchInput: false);
         await using var market = new DemoMarket();
 
         // The narration shows the buyer's warnings beside the model, so its members report to a sink that shows nothing.
         var sink = DiagnosticSink.Current;
-        DiagnosticSink.Current = parsed.GetValue(Pages) ? sink : new DiagnosticSink(_ => { });
+        DiagnosticSink.Current = parsed.GetValue(_pages) ? sink : new DiagnosticSink(_ => { });
         await market.StartAsync(
-            parsed.GetValue(Scrambled),
-            fixesRoles: !parsed.GetValue(Pages),
+            parsed.GetValue(_scrambled),
+            fixesRoles: !parsed.GetValue(_pages),
             ConsoleLog.At(LogLevel.Warning),
             stop.Token
         );
         DiagnosticSink.Current = sink;
-        if (!parsed.GetValue(Pages))
+        if (!parsed.GetValue(_pages))
         {
             return await SellAsync(parsed, market, stop.Token);
         }
@@ -86,9 +88,9 @@ internal static class MarketDemo
     }
 
     /// <summary>With <c>--json</c>, the narration goes to standard error.</summary>
-    private static TextWriter Narration(ParseResult parsed) => parsed.GetValue(Json) ? Console.Error : Console.Out;
+    private TextWriter Narration(ParseResult parsed) => parsed.GetValue(_json) ? CommandContext.Current.Error : CommandContext.Current.Output;
 
-    private static async Task ShowPagesAsync(ParseResult parsed, IReadOnlyList<Member> members, CancellationToken stop)
+    private async Task ShowPagesAsync(ParseResult parsed, IReadOnlyList<Member> members, CancellationToken stop)
     {
         var text = Narration(parsed);
         var links = new JsonObject();
@@ -104,7 +106,7 @@ internal static class MarketDemo
                 links[member.Name] = $"{shown[^1].Address}#code={shown[^1].Code}";
             }
 
-            Facts.Write(parsed, Json, new JsonObject { ["pages"] = links }, output =>
+            Facts.Write(parsed, _json, new JsonObject { ["pages"] = links }, output =>
             {
                 foreach (var (name, link) in links)
                 {
@@ -123,9 +125,9 @@ internal static class MarketDemo
         }
     }
 
-    private static async Task<int> SellAsync(ParseResult parsed, DemoMarket market, CancellationToken stop)
+    private async Task<int> SellAsync(ParseResult parsed, DemoMarket market, CancellationToken stop)
     {
-        var (text, isLegacy, steps) = (Narration(parsed), parsed.GetValue(Legacy), parsed.GetValue(Steps));
+        var (text, isLegacy, steps) = (Narration(parsed), parsed.GetValue(_legacy), parsed.GetValue(_steps));
         var clock = Stopwatch.StartNew();
         text.WriteLine($"A buyer pays 5 units for a model of diabetes progression. {Clinics} clinics train and validate it.");
         text.WriteLine(
@@ -141,11 +143,11 @@ internal static class MarketDemo
         if (buyer.FailureOf(sale) is { } failure)
         {
             var facts = new JsonObject { ["sold"] = false, ["problem"] = failure };
-            Facts.Write(parsed, Json, facts, output => output.WriteLine($"The model was not sold. {failure}"));
+            Facts.Write(parsed, _json, facts, output => output.WriteLine($"The model was not sold. {failure}"));
             return ExitCode.Failed;
         }
 
-        Facts.Write(parsed, Json, await ShowAsync(text, buyer, sale, stop), _ => { });
+        Facts.Write(parsed, _json, await ShowAsync(text, buyer, sale, stop), _ => { });
         text.WriteLine();
         text.WriteLine(
             string.Create(

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
@@ -14,56 +15,57 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Cli.Commands.Market;
 
 /// <summary><c>demofl market join</c>: runs a market member, which may be a buyer, a data owner or both.</summary>
-internal static class MarketJoin
+internal sealed class MarketJoin
 {
-    private static readonly Option<string> Server = new("--market")
+    private readonly Option<string> _server = new("--market")
     {
         Description = "URL of the market server.",
         HelpName = "URL",
         DefaultValueFactory = _ => "http://127.0.0.1:7080",
     };
-    private static readonly Option<string> Name = new("--name")
+    private readonly Option<string> _name = new("--name")
     {
         Description = "Your display name in the market. Default: this machine's name.",
         DefaultValueFactory = _ => Environment.MachineName,
     };
-    private static readonly Option<DirectoryInfo> Folder = new("--folder")
+    private readonly Option<DirectoryInfo> _folder = new FolderOption("--folder", "member")
     {
         Description = "Folder for your datasets, keys and models. Back it up: losing it loses your funds and models.",
-        DefaultValueFactory = _ => new DirectoryInfo("member"),
     };
-    private static readonly Option<string> Listen = new("--listen")
+    private readonly Option<string> _listen = new("--listen")
     {
         HelpName = "ADDRESS",
         Description = "Address for your web pages. Use a non-loopback address to allow access from other machines.",
         DefaultValueFactory = _ => "127.0.0.1",
     };
-    private static readonly Option<int> Port = new("--port")
+    private readonly Option<int> _port = new("--port")
     {
         Description = "Port for your web pages; 0 picks a free one.",
         DefaultValueFactory = _ => 7090,
     };
-    private static readonly Option<FileInfo?> Authority = new("--tls-ca")
+    private readonly Option<FileInfo?> _authority = new("--tls-ca")
     {
         Description = "CA certificate (PEM) for verifying the market's TLS certificate. Default: the system trust store.",
     };
-    private static readonly Option<string?> Ethereum = new("--ethereum")
+    private readonly Option<string?> _ethereum = new("--ethereum")
     {
         Description = "URL of your own Ethereum node, so that you need not trust the market's view of the chain.",
         HelpName = "URL",
     };
-    private static readonly Option<string?> Invitation = new("--invitation")
+    private readonly Option<string?> _invitation = new("--invitation")
     {
         Description = "Single-use code from the market's operator, for your first start in a market with a roster.",
         HelpName = "CODE",
     };
-    private static readonly TlsOptions Tls = new("TLS certificate of your web pages (PEM).");
-    private static readonly Option<bool> Insecure = SharedOptions.Insecure();
-    private static readonly Option<bool> Json = SharedOptions.Json();
-    private static readonly Option<LogLevel> Level = SharedOptions.Log();
-    private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
+    private readonly TlsOptions _tls = new("TLS certificate of your web pages (PEM).");
+    private readonly Option<bool> _insecure = SharedOptions.Insecure();
+    private readonly Option<bool> _json = SharedOptions.Json();
+    private readonly Option<LogLevel> _level = SharedOptions.Log();
+    private readonly Option<bool> _exitWithInput = SharedOptions.ExitWithInput();
 
-    public static Command Create()
+    public static Command Create() => new MarketJoin().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "join",
@@ -77,20 +79,20 @@ internal static class MarketJoin
             """
         )
         {
-            Server,
-            Name,
-            Folder,
-            Listen,
-            Port,
-            Invitation,
-            Ethereum,
-            Authority,
-            Insecure,
-            Json,
-            Level,
-            ExitWithInput,
+            _server,
+            _name,
+            _folder,
+            _listen,
+            _port,
+            _invitation,
+            _ethereum,
+            _authority,
+            _insecure,
+            _json,
+            _level,
+            _exitWithInput,
         };
-        Tls.AddTo(command);
+        _tls.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
@@ -131,21 +133,21 @@ internal static class MarketJoin
             ? address
             : throw new CliException("--ethereum needs an HTTP or HTTPS URL, such as http://127.0.0.1:8545.");
 
-    private static async Task<int> RunAsync(ParseResult parsed)
+    private async Task<int> RunAsync(ParseResult parsed)
     {
-        using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        var market = AddressOf("--market", parsed.GetValue(Server)!);
+        using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
+        var market = AddressOf("--market", parsed.GetValue(_server)!);
 
-        bool insecure = parsed.GetValue(Insecure);
+        bool insecure = parsed.GetValue(_insecure);
         if (market.Scheme == Uri.UriSchemeHttp && !market.IsLoopback && !insecure)
         {
             throw new CliException($"{market} would receive all traffic in plain text. Use https://, or accept it by --insecure.");
         }
 
-        var address = IPAddress.TryParse(parsed.GetValue(Listen), out var listen)
+        var address = IPAddress.TryParse(parsed.GetValue(_listen), out var listen)
             ? listen
-            : throw new CliException($"--listen {parsed.GetValue(Listen)} is not an IP address, such as 127.0.0.1 or 0.0.0.0.");
-        using var certificate = Tls.Files(parsed)?.LoadChain();
+            : throw new CliException($"--listen {parsed.GetValue(_listen)} is not an IP address, such as 127.0.0.1 or 0.0.0.0.");
+        using var certificate = _tls.Files(parsed)?.LoadChain();
         if (certificate is null && !IPAddress.IsLoopback(address) && !insecure)
         {
             throw new CliException(
@@ -153,26 +155,26 @@ internal static class MarketJoin
             );
         }
 
-        PortCheck.Require(address, ("--port", parsed.GetValue(Port)));
+        PortCheck.Require(address, ("--port", parsed.GetValue(_port)));
 
-        using var web = Connect(parsed.GetValue(Authority) is { } authority ? PemFiles.LoadCertificates(authority.FullName) : null);
-        var logging = ConsoleLog.At(parsed.GetValue(Level));
-        using var export = new OtlpExport("demofl-market-member", parsed.GetValue(Name)!);
+        using var web = Connect(parsed.GetValue(_authority) is { } authority ? PemFiles.LoadCertificates(authority.FullName) : null);
+        var logging = ConsoleLog.At(parsed.GetValue(_level));
+        using var export = new OtlpExport("demofl-market-member", parsed.GetValue(_name)!);
         using var logs = LoggerFactory.Create(logging);
-        MarketNotices.AskForBackup(parsed.GetValue(Folder)!.FullName, MemberFolder.KeyFile, "your money and models");
+        MarketNotices.AskForBackup(parsed.GetValue(_folder)!.FullName, MemberFolder.KeyFile, "your money and models");
         await using var member = new Member(
-            new MemberSettings(parsed.GetValue(Name)!, parsed.GetValue(Folder)!.FullName, market)
+            new MemberSettings(parsed.GetValue(_name)!, parsed.GetValue(_folder)!.FullName, market)
             {
-                Ethereum = parsed.GetValue(Ethereum) is { } node ? NodeOf(node) : null,
-                Invitation = parsed.GetValue(Invitation),
+                Ethereum = parsed.GetValue(_ethereum) is { } node ? NodeOf(node) : null,
+                Invitation = parsed.GetValue(_invitation),
             },
             web,
             TimeProvider.System,
             logs.CreateLogger<Member>()
         );
-        await using var pages = await MemberPages.StartAsync(member, address, parsed.GetValue(Port), certificate, logging);
+        await using var pages = await MemberPages.StartAsync(member, address, parsed.GetValue(_port), certificate, logging);
         member.Start();
-        Show(parsed.GetValue(Json), member, pages);
+        Show(parsed.GetValue(_json), member, pages);
         await Task.Delay(Timeout.InfiniteTimeSpan, stop.Token).ContinueWith(_ => { }, TaskScheduler.Default);
         return ExitCode.Success;
     }
@@ -181,12 +183,12 @@ internal static class MarketJoin
     {
         if (asJson)
         {
-            new EventLines(Console.Out).Write(new ToolLine.MemberListening(pages.Address.ToString(), pages.Code, member.Account.Address));
+            new EventLines(CommandContext.Current.Output).Write(new ToolLine.MemberListening(pages.Address.ToString(), pages.Code, member.Account.Address));
             return;
         }
 
-        Console.WriteLine($"{member.Name} joins {member.Market} as {member.Account}. Keep it running during your sales; Ctrl-C stops it.");
-        Console.WriteLine(
+        CommandContext.Current.Output.WriteLine($"{member.Name} joins {member.Market} as {member.Account}. Keep it running during your sales; Ctrl-C stops it.");
+        CommandContext.Current.Output.WriteLine(
             pages.Code is null
                 ? $"Open {pages.Address} in a browser."
                 : $"Open {pages.Address}#code={pages.Code} in a browser, and sign up there. The code works only for the first user."

@@ -18,7 +18,7 @@ internal static class MarketNotices
     {
         if (!File.Exists(Path.Combine(folder, keyFile)))
         {
-            Console.Error.WriteLine($"Back up {folder} regularly: it holds the only keys to {atStake}.");
+            CommandContext.Current.Error.WriteLine($"Back up {folder} regularly: it holds the only keys to {atStake}.");
         }
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Net;
 using System.Numerics;
+using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
@@ -13,86 +14,86 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Cli.Commands.Market;
 
 /// <summary><c>demofl market serve</c>: runs the server that connects buyers and data owners.</summary>
-internal static class MarketServe
+internal sealed class MarketServe
 {
-    private static readonly Option<string> Name = new("--name")
+    private readonly Option<string> _name = new("--name")
     {
         Description = "The market's display name.",
         DefaultValueFactory = _ => "market",
     };
-    private static readonly Option<string> Listen = new("--listen")
+    private readonly Option<string> _listen = new("--listen")
     {
         HelpName = "ADDRESS",
         Description = "Address to listen on.",
         DefaultValueFactory = _ => "127.0.0.1",
     };
-    private static readonly Option<int> Port = new("--port")
+    private readonly Option<int> _port = new("--port")
     {
         Description = "Port to listen on; 0 picks a free one.",
         DefaultValueFactory = _ => 7080,
     };
-    private static readonly Option<DirectoryInfo> Folder = new("--folder")
+    private readonly Option<DirectoryInfo> _folder = new FolderOption("--folder", "market")
     {
         Description = "Folder for the market's sales and balances.",
-        DefaultValueFactory = _ => new DirectoryInfo("market"),
     };
-    private static readonly Option<decimal> Welcome = new("--welcome")
+    private readonly Option<decimal> _welcome = new("--welcome")
     {
         Description = "Starting balance of each new member, if the market runs its own chain.",
         DefaultValueFactory = _ => 100,
     };
-    private static readonly Option<string?> Ethereum = new("--ethereum")
+    private readonly Option<string?> _ethereum = new("--ethereum")
     {
         Description = "URL of an Ethereum node for the contracts. It stays secret. Default: the market's own chain.",
         HelpName = "URL",
     };
-    private static readonly Option<string?> PublicEthereum = new("--public-ethereum")
+    private readonly Option<string?> _publicEthereum = new("--public-ethereum")
     {
         Description = "With --ethereum: a node's URL to publish to members. Default: the server relays their calls.",
         HelpName = "URL",
     };
-    private static readonly Option<int?> Confirmations = new("--confirmations")
+    private readonly Option<int?> _confirmations = new("--confirmations")
     {
         Description = "With --ethereum: blocks after which a transaction is final. Default: 3, or 1 on a development chain.",
     };
-    private static readonly Option<int> Patience = new("--patience")
+    private readonly Option<int> _patience = new("--patience")
     {
         Description = "Time offline after which a member's listings expire, and its sales go on without it or are refunded.",
         HelpName = "SECONDS",
         DefaultValueFactory = _ => 120,
     };
-    private static readonly Option<FileInfo?> Roster = new("--roster")
+    private readonly Option<FileInfo?> _roster = new("--roster")
     {
         Description = "File of the accounts that may join, one per line (see `demofl market invite`). Default: anybody may.",
     };
-    private static readonly Option<bool> Open = new("--open") { Description = "Anybody may join: do not warn that there is no --roster." };
-    private static readonly Option<int> RateLimit = new("--rate-limit")
+    private readonly Option<bool> _open = new("--open") { Description = "Anybody may join: do not warn that there is no --roster." };
+    private readonly Option<int> _rateLimit = new("--rate-limit")
     {
         Description = "Sustained calls per second from one IP address.",
         DefaultValueFactory = _ => 200,
     };
-    private static readonly Option<string?> Contract = new("--contract")
+    private readonly Option<string?> _contract = new("--contract")
     {
         Description = "Address of the market's first contract on that chain. Default: deploy one at first start.",
         HelpName = "ADDRESS",
     };
-    private static readonly Option<FileInfo?> Peers = new("--peers")
+    private readonly Option<FileInfo?> _peers = new("--peers")
     {
         Description = "Peers file of the institutions that replicate the contract (see `demofl keys peers`). --name selects this one.",
     };
-    private static readonly Option<DirectoryInfo> Keys = new("--keys")
+    private readonly Option<DirectoryInfo> _keys = new FolderOption("--keys", "keys")
     {
         Description = "With --peers: folder containing this institution's NAME.key.",
-        DefaultValueFactory = _ => new DirectoryInfo("keys"),
     };
-    private static readonly Option<bool> BeginWithMajority = SharedOptions.BeginWithMajority();
-    private static readonly TlsOptions Tls = new("TLS certificate (PEM), including any intermediate CA certificates.");
-    private static readonly Option<bool> Insecure = SharedOptions.Insecure();
-    private static readonly Option<bool> Json = SharedOptions.Json();
-    private static readonly Option<LogLevel> Level = SharedOptions.Log();
-    private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
+    private readonly Option<bool> _beginWithMajority = SharedOptions.BeginWithMajority();
+    private readonly TlsOptions _tls = new("TLS certificate (PEM), including any intermediate CA certificates.");
+    private readonly Option<bool> _insecure = SharedOptions.Insecure();
+    private readonly Option<bool> _json = SharedOptions.Json();
+    private readonly Option<LogLevel> _level = SharedOptions.Log();
+    private readonly Option<bool> _exitWithInput = SharedOptions.ExitWithInput();
 
-    public static Command Create()
+    public static Command Create() => new MarketServe().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "serve",
@@ -108,62 +109,62 @@ internal static class MarketServe
             """
         )
         {
-            Name,
-            Listen,
-            Port,
-            Folder,
-            Welcome,
-            Ethereum,
-            PublicEthereum,
-            Confirmations,
-            Contract,
-            Patience,
-            Roster,
-            Open,
-            RateLimit,
-            Peers,
-            Keys,
-            BeginWithMajority,
-            Insecure,
-            Json,
-            Level,
-            ExitWithInput,
+            _name,
+            _listen,
+            _port,
+            _folder,
+            _welcome,
+            _ethereum,
+            _publicEthereum,
+            _confirmations,
+            _contract,
+            _patience,
+            _roster,
+            _open,
+            _rateLimit,
+            _peers,
+            _keys,
+            _beginWithMajority,
+            _insecure,
+            _json,
+            _level,
+            _exitWithInput,
         };
-        Tls.AddTo(command);
+        _tls.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed)
+    private async Task<int> RunAsync(ParseResult parsed)
     {
-        using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
+        using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
         var settings = Settings(parsed);
         PortCheck.Require(settings.Address, ("--port", settings.Port));
-        using var export = new OtlpExport("demofl-market", parsed.GetValue(Name)!);
+        using var export = new OtlpExport("demofl-market", parsed.GetValue(_name)!);
         await using var others = await JoinAsync(parsed, settings);
-        DiagnosticSink.Report(MarketNotices.OfAccess(settings.Address, settings.Roster, parsed.GetValue(Open)));
+        DiagnosticSink.Report(MarketNotices.OfAccess(settings.Address, settings.Roster, parsed.GetValue(_open)));
         MarketNotices.AskForBackup(settings.Folder, MarketChain.KeyFile, "the market's fees and sales");
         await using var server = await MarketServer.StartAsync(
             others is null ? settings : settings with { Chain = others.Chain },
-            ConsoleLog.At(parsed.GetValue(Level)),
+            ConsoleLog.At(parsed.GetValue(_level)),
             TimeProvider.System,
             stop.Token
         );
-        if (parsed.GetValue(Json))
+        if (parsed.GetValue(_json))
         {
-            new EventLines(Console.Out).Write(
+            new EventLines(CommandContext.Current.Output).Write(
                 new ToolLine.MarketListening(server.Address.ToString(), server.Facts.Contract.Address, server.Facts.Escrow?.Address)
             );
         }
         else
         {
-            Console.WriteLine($"The market is open at {server.Address}, its escrow contract at {server.Facts.Escrow}.");
-            Console.WriteLine($"Members join it by: demofl market join --market {server.Address}");
+            CommandContext.Current.Output.WriteLine($"The market is open at {server.Address}, its escrow contract at {server.Facts.Escrow}.");
+            CommandContext.Current.Output.WriteLine($"Members join it by: demofl market join --market {server.Address}");
         }
 
         if (settings.Ethereum is not null)
         {
-            Console.Error.WriteLine(
+            CommandContext.Current.Error.WriteLine(
                 $"Fees stay in the contract until the account {server.Facts.Aggregator} ({MarketChain.KeyFile}) calls its fetch()."
             );
         }
@@ -175,9 +176,9 @@ internal static class MarketServe
     }
 
     /// <summary>Joins the replicated contract; null if this server alone or an Ethereum node hosts the contract.</summary>
-    private static async Task<ReplicatedMarket?> JoinAsync(ParseResult parsed, MarketSettings settings)
+    private async Task<ReplicatedMarket?> JoinAsync(ParseResult parsed, MarketSettings settings)
     {
-        if (parsed.GetValue(Peers) is not { } file)
+        if (parsed.GetValue(_peers) is not { } file)
         {
             return null;
         }
@@ -190,58 +191,58 @@ internal static class MarketServe
         var peers = PeersFile.Read(file.FullName);
         var self = peers.Members.FirstOrDefault(m => m.Name == settings.Name)
             ?? throw new CliException($"There is no {settings.Name} in the peers file. Name this institution by --name as it is there.");
-        Console.Error.WriteLine("The market's first start needs all of its institutions online; later starts need a majority.");
+        CommandContext.Current.Error.WriteLine("The market's first start needs all of its institutions online; later starts need a majority.");
         return await ReplicatedMarket.StartAsync(
             peers,
             self,
-            parsed.GetValue(Keys)!.FullName,
+            parsed.GetValue(_keys)!.FullName,
             settings,
-            parsed.GetValue(BeginWithMajority),
-            ConsoleLog.At(parsed.GetValue(Level))
+            parsed.GetValue(_beginWithMajority),
+            ConsoleLog.At(parsed.GetValue(_level))
         );
     }
 
     private static int Within(Option option, int value, int least, int most) =>
         value >= least && value <= most ? value : throw new CliException($"{option.Name} is {value}; a market accepts {least} to {most}.");
 
-    private static MarketSettings Settings(ParseResult parsed)
+    private MarketSettings Settings(ParseResult parsed)
     {
-        var address = IPAddress.TryParse(parsed.GetValue(Listen), out var listen)
+        var address = IPAddress.TryParse(parsed.GetValue(_listen), out var listen)
             ? listen
-            : throw new CliException($"--listen {parsed.GetValue(Listen)} is not an IP address, such as 127.0.0.1 or 0.0.0.0.");
-        var certificate = Tls.Files(parsed)?.LoadChain();
-        if (certificate is null && !IPAddress.IsLoopback(address) && !parsed.GetValue(Insecure))
+            : throw new CliException($"--listen {parsed.GetValue(_listen)} is not an IP address, such as 127.0.0.1 or 0.0.0.0.");
+        var certificate = _tls.Files(parsed)?.LoadChain();
+        if (certificate is null && !IPAddress.IsLoopback(address) && !parsed.GetValue(_insecure))
         {
             throw new CliException(
                 $"Members elsewhere would talk to {address} in plain text. Give the market a certificate by --tls-cert and --tls-key, or accept it by --insecure."
             );
         }
 
-        if (parsed.GetValue(Ethereum) is null && (parsed.GetValue(PublicEthereum), parsed.GetValue(Confirmations)) is not (null, null))
+        if (parsed.GetValue(_ethereum) is null && (parsed.GetValue(_publicEthereum), parsed.GetValue(_confirmations)) is not (null, null))
         {
             throw new CliException("--public-ethereum and --confirmations apply only to an Ethereum node. Add --ethereum.");
         }
 
-        if (parsed.GetValue(Open) && parsed.GetValue(Roster) is not null)
+        if (parsed.GetValue(_open) && parsed.GetValue(_roster) is not null)
         {
             throw new CliException("--open admits anybody, and --roster only its accounts. Give one of the two.");
         }
 
-        decimal welcome = parsed.GetValue(Welcome);
-        string? contract = parsed.GetValue(Contract);
+        decimal welcome = parsed.GetValue(_welcome);
+        string? contract = parsed.GetValue(_contract);
         return new MarketSettings
         {
-            Name = parsed.GetValue(Name)!,
-            Folder = parsed.GetValue(Folder)!.FullName,
+            Name = parsed.GetValue(_name)!,
+            Folder = parsed.GetValue(_folder)!.FullName,
             Address = address,
-            Port = parsed.GetValue(Port),
+            Port = parsed.GetValue(_port),
             Certificate = certificate,
-            Ethereum = parsed.GetValue(Ethereum) is { } node ? MarketJoin.NodeOf(node) : null,
-            PublicEthereum = parsed.GetValue(PublicEthereum) is { } open ? MarketJoin.AddressOf(PublicEthereum.Name, open) : null,
-            Confirmations = parsed.GetValue(Confirmations) is { } blocks ? Within(Confirmations, blocks, 1, 64) : null,
-            Patience = TimeSpan.FromSeconds(Within(Patience, parsed.GetValue(Patience), 10, 86_400)),
-            Roster = parsed.GetValue(Roster)?.FullName,
-            RateLimit = Within(RateLimit, parsed.GetValue(RateLimit), 1, 1_000_000),
+            Ethereum = parsed.GetValue(_ethereum) is { } node ? MarketJoin.NodeOf(node) : null,
+            PublicEthereum = parsed.GetValue(_publicEthereum) is { } open ? MarketJoin.AddressOf(_publicEthereum.Name, open) : null,
+            Confirmations = parsed.GetValue(_confirmations) is { } blocks ? Within(_confirmations, blocks, 1, 64) : null,
+            Patience = TimeSpan.FromSeconds(Within(_patience, parsed.GetValue(_patience), 10, 86_400)),
+            Roster = parsed.GetValue(_roster)?.FullName,
+            RateLimit = Within(_rateLimit, parsed.GetValue(_rateLimit), 1, 1_000_000),
             Welcome = welcome is >= 0 and <= 1_000_000_000
                 ? (BigInteger)(welcome * 1_000_000_000) * BigInteger.Pow(10, 9)
                 : throw new CliException(

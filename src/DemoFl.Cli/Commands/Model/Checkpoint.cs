@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Cli.Configuration;
 using DemoFl.Learning;
 
 namespace DemoFl.Cli.Commands;
@@ -9,7 +10,7 @@ internal sealed record Checkpoint(string Path, ParameterLayout Layout, float[] V
     /// <summary>The metadata's name for the specification of the model, which the server writes.</summary>
     public const string ModelKey = "model";
 
-    public static Argument<string> Argument() => new("FILE")
+    public static Argument<string> Argument() => new PathArgument<string>("FILE")
     {
         Description = "A checkpoint, such as RUN/checkpoints/round-000010.safetensors.",
     };

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Learning;
 using DemoFl.Trees;
 
@@ -13,7 +14,7 @@ internal static class ModelExport
     public static Command Create()
     {
         var file = Checkpoint.Argument();
-        var target = new Option<string>("--out")
+        var target = new PathOption<string>("--out")
         {
             Description = "File to write; replaced if it exists.", HelpName = "FILE", Required = true,
         };

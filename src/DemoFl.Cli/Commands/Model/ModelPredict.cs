@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Learning;
 using DemoFl.Tables;
 
@@ -13,7 +14,7 @@ internal static class ModelPredict
         var use = new ModelUse();
         var index = new Option<int?>("--index") { Description = "Zero-based index of the example: a row of the table, or of the split chosen with --split." };
         var all = new Option<bool>("--all") { Description = "Predict all examples and write them to --out." };
-        var target = new Option<string?>("--out")
+        var target = new PathOption<string?>("--out")
         {
             Description = "CSV file for index, label and prediction; for a table, also line, identifier, class and probabilities. Replaced if it exists.",
             HelpName = "FILE",

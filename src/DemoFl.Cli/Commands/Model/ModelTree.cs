@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Trees;
 
 namespace DemoFl.Cli.Commands;
@@ -10,9 +11,9 @@ internal static class ModelTree
 {
     public static Command Create()
     {
-        var file = new Argument<string>("FILE") { Description = "A boosted-tree model, such as RUN/model.json." };
+        var file = new PathArgument<string>("FILE") { Description = "A boosted-tree model, such as RUN/model.json." };
         var index = new Option<int>("--index") { Description = "Zero-based index of the tree." };
-        var target = new Option<string>("--out")
+        var target = new PathOption<string>("--out")
         {
             Description = "SVG file to write; replaced if it exists.",
             HelpName = "FILE",

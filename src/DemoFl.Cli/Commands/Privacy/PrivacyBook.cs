@@ -8,18 +8,20 @@ using DemoFl.Protocol;
 namespace DemoFl.Cli.Commands.Privacy;
 
 /// <summary><c>demofl privacy book</c>: shows an owner the privacy budget that a dataset has spent, and the questions that it has answered.</summary>
-internal static class PrivacyBook
+internal sealed class PrivacyBook
 {
-    private static readonly Argument<FileInfo> Table = new("TABLE") { Description = "The file or folder that a node trains on." };
-    private static readonly Option<double> Delta = new("--delta")
+    private readonly Argument<FileInfo> _table = new("TABLE") { Description = "The file or folder that a node trains on." };
+    private readonly Option<double> _delta = new("--delta")
     {
         Description = "The delta at which epsilon is reported.",
         DefaultValueFactory = _ => PrivacyBudget.Usual.Delta,
     };
-    private static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<DirectoryInfo> _state = NodeOwner.StateOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new PrivacyBook().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "book",
@@ -35,18 +37,18 @@ internal static class PrivacyBook
             """
         )
         {
-            Table,
-            Delta,
-            State,
-            Json,
+            _table,
+            _delta,
+            _state,
+            _json,
         };
         command.SetAction((parsed, _) => Task.FromResult(Run(parsed)));
         return command;
     }
 
-    private static int Run(ParseResult parsed)
+    private int Run(ParseResult parsed)
     {
-        var (table, delta) = (Path.TrimEndingDirectorySeparator(parsed.GetValue(Table)!.FullName), parsed.GetValue(Delta));
+        var (table, delta) = (Path.TrimEndingDirectorySeparator(parsed.GetValue(_table)!.FullName), parsed.GetValue(_delta));
         if (!Path.Exists(table) && !File.Exists($"{table}.book"))
         {
             throw new CliException($"There is no {table}. Give the path of a node's dataset.");
@@ -58,7 +60,7 @@ internal static class PrivacyBook
         }
 
         string book = Path.Exists(table) ? OwnerTableSource.BookOf(table, parts: 1, part: 0) : $"{table}.book";
-        string state = parsed.GetValue(State)!.FullName;
+        string state = parsed.GetValue(_state)!.FullName;
         string? log = new DisclosureLogPlace(book, state).Newest();
         string[] predecessors = Path.Exists(table) ? new DatasetLog(table, state, Datasets.ReaderOf(table)).Predecessors() : [];
         var (contents, inherited) = WithPredecessors(log, predecessors);
@@ -75,7 +77,7 @@ internal static class PrivacyBook
             ["asked"] = QuestionLines.ToJson(asked),
             ["validations"] = QuestionLines.ToJson(validations),
         };
-        Facts.Write(parsed, Json, json, output =>
+        Facts.Write(parsed, _json, json, output =>
         {
             output.WriteLine(
                 log is null ? $"No privacy budget has been spent. There is no disclosure log next to the data or in {state} (see --state)."

@@ -8,19 +8,21 @@ using DemoFl.Privacy;
 namespace DemoFl.Cli.Commands.Privacy;
 
 /// <summary><c>demofl privacy cohort</c>: shows an owner the cohorts of a dataset, and records a decision.</summary>
-internal static class PrivacyCohort
+internal sealed class PrivacyCohort
 {
-    private static readonly Argument<FileInfo> Table = new("TABLE") { Description = "The file that a node answers from." };
-    private static readonly Option<string?> Approve = new("--approve")
+    private readonly Argument<FileInfo> _table = new("TABLE") { Description = "The file that a node answers from." };
+    private readonly Option<string?> _approve = new("--approve")
     {
         HelpName = "COHORT",
         Description = "Approve the ID of a request, or the analyst's cohort file in advance.",
     };
-    private static readonly Option<string?> Revoke = new("--revoke") { HelpName = "ID", Description = "Withdraw an approval." };
-    private static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<string?> _revoke = new("--revoke") { HelpName = "ID", Description = "Withdraw an approval." };
+    private readonly Option<DirectoryInfo> _state = NodeOwner.StateOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new PrivacyCohort().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "cohort",
@@ -35,26 +37,26 @@ internal static class PrivacyCohort
             """
         )
         {
-            Table,
-            Approve,
-            Revoke,
-            State,
-            Json,
+            _table,
+            _approve,
+            _revoke,
+            _state,
+            _json,
         };
         command.SetRefusingAction((parsed, _) => Run(parsed));
         return command;
     }
 
-    private static void Run(ParseResult parsed)
+    private void Run(ParseResult parsed)
     {
-        string table = Path.TrimEndingDirectorySeparator(parsed.GetValue(Table)!.FullName);
+        string table = Path.TrimEndingDirectorySeparator(parsed.GetValue(_table)!.FullName);
         string book = Path.Exists(table)
             ? OwnerTableSource.BookOf(table, parts: 1, part: 0)
             : throw new CliException($"There is no {table}. Give the path of a node's dataset.");
-        var approvals = Approvals.OfDataset(new DisclosureLogPlace(book, parsed.GetValue(State)!.FullName).InUse());
+        var approvals = Approvals.OfDataset(new DisclosureLogPlace(book, parsed.GetValue(_state)!.FullName).InUse());
         var place = new ApprovalPlace(table, approvals);
-        Decide(parsed, place, parsed.GetValue(Approve), RequestState.Approved);
-        Decide(parsed, place, parsed.GetValue(Revoke), RequestState.Pending);
+        Decide(parsed, place, parsed.GetValue(_approve), RequestState.Approved);
+        Decide(parsed, place, parsed.GetValue(_revoke), RequestState.Pending);
 
         var cohorts = approvals.OfKind(RequestKind.Cohort).ToList();
         var listed = cohorts.Select(c => new JsonObject
@@ -66,21 +68,22 @@ internal static class PrivacyCohort
         var texts = cohorts.Select(c =>
             $"{c.Id}: {(c.State == RequestState.Approved ? "approved" : "not approved")}\n{c.Terms}".TrimEnd().ReplaceLineEndings("\n  ")
         );
-        Facts.Write(parsed, Json, new JsonObject { ["cohorts"] = new JsonArray([.. listed]) }, output =>
+        Facts.Write(parsed, _json, new JsonObject { ["cohorts"] = new JsonArray([.. listed]) }, output =>
             output.WriteLine(string.Join("\n\n", texts.DefaultIfEmpty("No cohort has been requested.")))
         );
     }
 
-    private static void Decide(ParseResult parsed, ApprovalPlace place, string? cohort, RequestState state)
+    private void Decide(ParseResult parsed, ApprovalPlace place, string? cohort, RequestState state)
     {
         if (cohort is null)
         {
             return;
         }
 
-        if (File.Exists(cohort))
+        string file = CommandContext.Current.PathOf(cohort);
+        if (File.Exists(file))
         {
-            string terms = new CohortFile(cohort).Terms()
+            string terms = new CohortFile(file).Terms()
                 ?? throw new CliException($"{cohort} has no filter or derived column. Ask without an approval.");
             var inAdvance = OwnerRequest.OfCohort(terms);
             place.Approvals.Submit(inAdvance);
@@ -89,6 +92,6 @@ internal static class PrivacyCohort
 
         var request = place.Approvals.OfKind(RequestKind.Cohort).FirstOrDefault(known => known.Id == cohort)
             ?? throw new CliException($"There is no cohort or file {cohort}. Run the command without options to list the cohorts.");
-        new ShownRequest(place, request, Number: null) { StateFolder = parsed.GetValue(State)!.FullName }.Decide(state);
+        new ShownRequest(place, request, Number: null) { StateFolder = parsed.GetValue(_state)!.FullName }.Decide(state);
     }
 }

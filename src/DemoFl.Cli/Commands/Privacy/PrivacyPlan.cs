@@ -8,20 +8,22 @@ using DemoFl.Protocol;
 namespace DemoFl.Cli.Commands.Privacy;
 
 /// <summary><c>demofl privacy plan</c>: computes the noise for a job's privacy budget and its accuracy cost on synthetic data.</summary>
-internal static class PrivacyPlan
+internal sealed class PrivacyPlan
 {
     /// <summary>Number of noisy runs over which the error is averaged.</summary>
     private const int Runs = 3;
 
-    private static readonly Argument<FileInfo?> JobPath = SharedOptions.JobFile();
-    private static readonly Option<string[]> Set = SharedOptions.Set();
-    private static readonly Option<int?> Rows = new("--rows")
+    private readonly Argument<FileInfo?> _jobPath = SharedOptions.JobFile();
+    private readonly Option<string[]> _set = SharedOptions.Set();
+    private readonly Option<int?> _rows = new("--rows")
     {
         Description = "Total number of rows over all parties. Default: the size of the job's dataset.",
     };
-    private static readonly Option<bool> Json = Facts.JsonOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create()
+    public static Command Create() => new PrivacyPlan().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "plan",
@@ -34,18 +36,18 @@ internal static class PrivacyPlan
             """
         )
         {
-            JobPath,
-            Set,
-            Rows,
-            Json,
+            _jobPath,
+            _set,
+            _rows,
+            _json,
         };
         command.SetAction((parsed, cancellation) => Task.FromResult(Run(parsed, cancellation)));
         return command;
     }
 
-    private static int Run(ParseResult parsed, CancellationToken cancellation)
+    private int Run(ParseResult parsed, CancellationToken cancellation)
     {
-        var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
+        var values = JobFile.Read(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!);
         if (!values.Task.HasServer)
         {
             throw new CliException("layout is ledger, where each party adds its own noise. See its epsilons with demofl run --dry-run.");
@@ -84,7 +86,7 @@ internal static class PrivacyPlan
             ["errorWithout"] = without,
             ["errorWith"] = with,
         };
-        Facts.Write(parsed, Json, facts, output =>
+        Facts.Write(parsed, _json, facts, output =>
         {
             string hidden = terms.Unit == PrivacyUnit.Record ? "row" : "owner";
             string multiple = NumberText.Trimmed(noise, 3);
@@ -108,7 +110,7 @@ internal static class PrivacyPlan
     }
 
     /// <summary>The noise alone, for a job without a built-in model to rehearse with.</summary>
-    private static int ShowNoise(ParseResult parsed, JobValues values, NoiseTerms terms, int leaders)
+    private int ShowNoise(ParseResult parsed, JobValues values, NoiseTerms terms, int leaders)
     {
         double noise = (double)terms.Deviation / GaussianRounds.Sensitivity;
         var facts = new JsonObject
@@ -121,7 +123,7 @@ internal static class PrivacyPlan
             ["noise"] = noise,
             ["leaders"] = leaders,
         };
-        Facts.Write(parsed, Json, facts, output =>
+        Facts.Write(parsed, _json, facts, output =>
         {
             Line(
                 "budget",
@@ -134,7 +136,7 @@ internal static class PrivacyPlan
                 Line("in total", $"a noise multiplier of {NumberText.Trimmed(2 * noise * Math.Sqrt(leaders), 3)}, times gradient-clip");
             }
 
-            if (parsed.GetValue(Rows) is not null)
+            if (parsed.GetValue(_rows) is not null)
             {
                 Line("per round", $"{terms.SampleRate * RowsOf(parsed, values):N0} rows expected");
             }
@@ -144,9 +146,9 @@ internal static class PrivacyPlan
         return ExitCode.Success;
     }
 
-    private static int RowsOf(ParseResult parsed, JobValues values)
+    private int RowsOf(ParseResult parsed, JobValues values)
     {
-        if (parsed.GetValue(Rows) is { } rows)
+        if (parsed.GetValue(_rows) is { } rows)
         {
             return rows is > 0 and <= 10_000_000 ? rows : throw new CliException($"--rows is {rows}; it must be 1 to 10000000.");
         }

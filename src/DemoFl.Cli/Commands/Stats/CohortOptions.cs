@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Cli.Configuration;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Commands.Stats;
@@ -6,7 +7,7 @@ namespace DemoFl.Cli.Commands.Stats;
 /// <summary>Options that select a question's rows and derive columns.</summary>
 internal sealed class CohortOptions
 {
-    private readonly Option<string?> _file = new("--cohort")
+    private readonly Option<string?> _file = new PathOption<string?>("--cohort")
     {
         HelpName = "FILE",
         Description = "Job file with the keys that a study's questions share, such as schema, where, derive, complete and level.",

@@ -4,26 +4,28 @@ using DemoFl.Learning;
 namespace DemoFl.Cli.Commands.Stats;
 
 /// <summary><c>demofl stats histogram</c>: a histogram of one numeric column over all parties' datasets.</summary>
-internal static class StatsHistogram
+internal sealed class StatsHistogram
 {
-    private static readonly Option<string> Column = new("--column")
+    private readonly Option<string> _column = new("--column")
     {
         Description = "Name of the numeric column, the same in every party's dataset.",
         Required = true,
     };
-    private static readonly Option<int> Bins = new("--bins")
+    private readonly Option<int> _bins = new("--bins")
     {
         Description = "Number of bins: exact with --from and --to, otherwise approximate.",
         DefaultValueFactory = _ => 20,
     };
-    private static readonly Option<double?> From = new("--from")
+    private readonly Option<double?> _from = new("--from")
     {
         Description = "Lower edge of the first bin. Without --from and --to, an extra round finds the range.",
     };
-    private static readonly Option<double?> To = new("--to") { Description = "Upper edge of the last bin." };
-    private static readonly QueryOptions Question = new("histogram");
+    private readonly Option<double?> _to = new("--to") { Description = "Upper edge of the last bin." };
+    private readonly QueryOptions _question = new("histogram");
 
-    public static Command Create()
+    public static Command Create() => new StatsHistogram().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "histogram",
@@ -37,25 +39,25 @@ internal static class StatsHistogram
             """
         )
         {
-            Column,
-            Bins,
-            From,
-            To,
+            _column,
+            _bins,
+            _from,
+            _to,
         };
-        Question.AddTo(command);
+        _question.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
 
-    private static Task<int> RunAsync(ParseResult parsed)
+    private Task<int> RunAsync(ParseResult parsed)
     {
-        var (column, bins) = (parsed.GetValue(Column)!, OwnData.InRange(parsed, Bins, 1, Histogram.MaxBins));
-        string? range = (parsed.GetValue(From), parsed.GetValue(To)) switch
+        var (column, bins) = (parsed.GetValue(_column)!, OwnData.InRange(parsed, _bins, 1, Histogram.MaxBins));
+        string? range = (parsed.GetValue(_from), parsed.GetValue(_to)) switch
         {
             (null, null) => null,
             ({ } from, { } to) when double.IsFinite(from) && double.IsFinite(to) && from < to => $"{from},{to}",
             _ => throw new CliException("Give --from and --to together, the smaller first, or neither."),
         };
-        return Question.RunAsync(parsed, ("column", column), ("bins", bins), ("range", range));
+        return _question.RunAsync(parsed, ("column", column), ("bins", bins), ("range", range));
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Commands.Stats;
@@ -10,12 +11,12 @@ internal static class StatsReport
 {
     public static Command Create()
     {
-        var results = new Argument<string[]>("RESULT")
+        var results = new PathArgument<string[]>("RESULT")
         {
             Description = "A file of --page, or a query's run folder or downloaded folder.",
             Arity = ArgumentArity.OneOrMore,
         };
-        var target = new Option<string>("--out")
+        var target = new PathOption<string>("--out")
         {
             Description = "The HTML file to write.",
             HelpName = "FILE",

@@ -3,21 +3,23 @@ using System.CommandLine;
 namespace DemoFl.Cli.Commands.Stats;
 
 /// <summary><c>demofl stats tables</c>: descriptive statistics over all parties' datasets.</summary>
-internal static class StatsTables
+internal sealed class StatsTables
 {
-    private static readonly TableQueryOptions Question = new("statistics", minRows: "an exact statistic");
-    private static readonly Option<string[]> Cross = new("--cross")
+    private readonly TableQueryOptions _question = new("statistics", minRows: "an exact statistic");
+    private readonly Option<string[]> _cross = new("--cross")
     {
         HelpName = "COLUMN,COLUMN",
         Description = "Cross-tabulate two categorical columns, e.g. --cross sex,disease (repeatable).",
         DefaultValueFactory = _ => [],
     };
-    private static readonly Option<bool> Noised = new("--noised")
+    private readonly Option<bool> _noised = new("--noised")
     {
         Description = "Request only noisy counts, without means. Owners can still answer after a few rows or a party have changed.",
     };
 
-    public static Command Create()
+    public static Command Create() => new StatsTables().Build();
+
+    private Command Build()
     {
         var command = new Command(
             "tables",
@@ -32,14 +34,14 @@ internal static class StatsTables
             """
         )
         {
-            Cross,
-            Noised,
+            _cross,
+            _noised,
         };
-        Question.AddTo(command);
+        _question.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
 
-    private static Task<int> RunAsync(ParseResult parsed) =>
-        Question.RunAsync(parsed, ("cross", string.Join(';', parsed.GetValue(Cross)!)), ("noised", parsed.GetValue(Noised)));
+    private Task<int> RunAsync(ParseResult parsed) =>
+        _question.RunAsync(parsed, ("cross", string.Join(';', parsed.GetValue(_cross)!)), ("noised", parsed.GetValue(_noised)));
 }

@@ -72,7 +72,7 @@ internal sealed class OperatorOptions
     private OperatorConnection Read(ParseResult parsed) => new(parsed.GetValue(_servers)!)
     {
         Authority = parsed.GetValue(_authority)?.FullName, Certificate = _tls.Files(parsed), Proxy = parsed.GetValue(_proxy)!,
-        Token = parsed.GetValue(_token) is { } file ? () => AdminToken.Read(file.FullName) : null, LocalTokenFile = OwnToken,
+        Token = parsed.GetValue(_token) is { } file ? () => AdminToken.Read(file.FullName) : null, LocalTokenFile = CommandContext.Current.PathOf(OwnToken),
         StartPatience = parsed.GetValue(_wait), AwaitedTokenFile = parsed.GetValue(_token)?.FullName,
     };
 }

@@ -121,6 +121,6 @@ internal sealed class EvaluateTask : QueryTask
     {
         var files = text == QueryKey.None ? [] : NamedFile.ListIn(text);
         bool isValid = files.Length <= JobInput.Models.Count && Array.TrueForAll(files, file => file is { Name: not "", Path: not "" });
-        return isValid ? (Array.ConvertAll(files, file => file with { Path = HomePath.Expand(file.Path) }), text) : null;
+        return isValid ? (Array.ConvertAll(files, file => file with { Path = HomePath.Locate(file.Path) }), text) : null;
     }
 }

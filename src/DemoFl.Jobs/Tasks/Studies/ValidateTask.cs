@@ -11,7 +11,7 @@ internal sealed class ValidateTask : StudyTask
         QueryKey.None,
         "none, FILE",
         "the model to validate: a formula's result-model.json, the model.json of trees, or a safetensors file of a model with a schema",
-        text => (HomePath.Expand(text), text)
+        text => (text == QueryKey.None ? text : HomePath.Locate(text), text)
     ) with
     {
         IsInIdentity = false,

@@ -117,7 +117,7 @@ internal sealed class QueryFile
 
     private string? PasswordOf() =>
         !_settings.TryGetValue(Password, out string? variable) ? null
-        : Environment.GetEnvironmentVariable(variable) is { Length: > 0 } password ? password
+        : CommandContext.Current.Variable(variable) is { Length: > 0 } password ? password
         : throw Malformed(
             $"its password is to come from the environment variable '{variable}', which is not set; set it, or correct the line -- {Password}"
         );

@@ -1,18 +1,16 @@
-"""Runs the real commands, servers and nodes in one process (tests/DemoFl.CommandHost), which is several times cheaper than one each.
-
-As a script, `command_host.py SOCKET ARGUMENT...` stands in for the program, so that the Python package reaches the host too.
-"""
+"""Runs the real commands, servers and nodes in one process (tests/DemoFl.CommandHost), which is several times cheaper than one each."""
 
 import contextlib
 import json
 import os
 import queue
 import shlex
-import socket
 import subprocess
 import sys
 import tempfile
 import threading
+
+import hosted_program
 
 PATIENCE_SECONDS = 300
 
@@ -23,9 +21,7 @@ class Command:
     def __init__(self, address, arguments, ended=None):
         self.events, self.errors, self.code = [], [], None
         self._changed = ended or queue.SimpleQueue()
-        self._socket = socket.socket(socket.AF_UNIX)
-        self._socket.connect(address)
-        self._socket.sendall(json.dumps([str(argument) for argument in arguments]).encode() + b"\n")
+        self._socket = hosted_program.connect(address, arguments)
         threading.Thread(target=self._read, daemon=True).start()
 
     def wait(self, is_done=None):
@@ -34,19 +30,14 @@ class Command:
         return self
 
     def end_input(self):
-        with contextlib.suppress(OSError):
-            self._socket.shutdown(socket.SHUT_WR)
+        hosted_program.interrupt(self._socket)
 
     def _read(self):
-        code = 134
-        with self._socket, self._socket.makefile(encoding="utf-8") as lines:
-            for stream, line in map(json.loads, lines):
-                if stream == 0:
-                    code = int(line)
-                    break
-                (self.events if stream == 1 else self.errors).append(line)
-                self._changed.put(None)
-        self.code = code
+        self.code = hosted_program.follow(self._socket, self._take)
+        self._changed.put(None)
+
+    def _take(self, stream, line):
+        (self.events if stream == 1 else self.errors).append(line)
         self._changed.put(None)
 
 
@@ -61,7 +52,7 @@ class CommandHost(contextlib.ExitStack):
         self.pid = host.pid
         if host.stdout.readline().strip() != b"listening":
             raise RuntimeError(f"{assembly} does not start")
-        self.enter_context(using_program(shlex.join([sys.executable, "-IS", __file__, self._address])))
+        self.enter_context(using_program(shlex.join([sys.executable, "-IS", "-Xutf8", hosted_program.__file__, self._address])))
 
     def start(self, *arguments):
         return Command(self._address, arguments)
@@ -108,10 +99,3 @@ def using_program(command):
         yield
     finally:
         os.environ["DEMOFL"] = before
-
-
-if __name__ == "__main__":
-    done = Command(sys.argv[1], sys.argv[2:]).wait()
-    sys.stdout.writelines(f"{line}\n" for line in done.events)
-    sys.stderr.writelines(f"{line}\n" for line in done.errors)
-    sys.exit(done.code)

@@ -16,7 +16,7 @@ internal static class CodeKey
         QueryKey.None,
         "none, FOLDER",
         "a folder with the script train.py or with trainer.py, which each node runs once its owner has approved it",
-        text => (HomePath.Expand(text), text)
+        text => (text == QueryKey.None ? text : HomePath.Locate(text), text)
     );
 
     public static readonly JobVariant Variant = new(Key, Key, Trains, $"model={TrainingPlan.ExternalModel} evaluate=false");

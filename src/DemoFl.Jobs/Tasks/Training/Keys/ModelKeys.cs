@@ -20,7 +20,7 @@ internal static class ModelKeys
             StartModel.Random,
             "random, FILE.safetensors",
             "initial model: random weights from the seed, or a file whose tensors are matched by name",
-            text => (HomePath.Expand(text), text)
+            text => (text == StartModel.Random ? text : HomePath.Locate(text), text)
         ),
         Partition = Text(
             "partition",

@@ -99,7 +99,7 @@ internal static class ServerStepKeys
             // The tilde stays in the job, because a submitted job is read again on the server's machine.
             if (text.Split(':', 2) is ["unix", ['~', ..] path])
             {
-                return (TrainerAddress.Parse($"unix:{HomePath.Expand(path)}"), text);
+                return (TrainerAddress.Parse($"unix:{HomePath.Locate(path)}"), text);
             }
 
             return text == None ? (null, None)

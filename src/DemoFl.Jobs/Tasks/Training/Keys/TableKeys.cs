@@ -15,7 +15,7 @@ internal static class TableKeys
         "none, FILE.json",
         "schema that defines the shared columns and the target, and by which every owner's table is read; `demofl data describe` "
             + "writes one",
-        text => (HomePath.Expand(text), text)
+        text => (text == JobValues.NoSchema ? text : HomePath.Locate(text), text)
     );
     public static readonly JobSetting<LossKind?> Loss = Choice<LossKind?>(
         "loss",
