@@ -30,11 +30,14 @@ public sealed partial class SecurityTests
     [UnixFact]
     public async Task Sbom_OfThisRepository_IsCycloneDxOfEveryLockedPackage()
     {
-        using var script = Process.Start(new ProcessStartInfo(Path.Combine(Repository.Root, "scripts", "sbom")) { RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo(Path.Combine(Repository.Root, "scripts", "sbom")) { RedirectStandardOutput = true };
+        start.Environment["SOURCE_DATE_EPOCH"] = "1000000000";
+        using var script = Process.Start(start)!;
         var bill = JsonNode.Parse(await script.StandardOutput.ReadToEndAsync())!;
         await script.WaitForExitAsync();
         Assert.Equal(0, script.ExitCode);
         Assert.Equal(("CycloneDX", "1.6", 1), ((string)bill["bomFormat"]!, (string)bill["specVersion"]!, (int)bill["version"]!));
+        Assert.Equal("2001-09-09T01:46:40Z", (string)bill["metadata"]!["timestamp"]!);
 
         var components = bill["components"]!.AsArray();
         Assert.All(components, c =>
@@ -44,6 +47,11 @@ public sealed partial class SecurityTests
         });
         Assert.Equal(Locked("DemoFl.Cli"), NamesOf("required"));
         Assert.Equal(Locked("*").Except(Locked("DemoFl.Cli")), NamesOf("excluded"));
+
+        var licenses = components.ToDictionary(c => (string)c!["name"]!, c => (string)c!["licenses"]![0]!["expression"]!);
+        Assert.All(licenses.Values, Assert.NotEmpty);
+        Assert.Equal("BSD-3-Clause", licenses["Google.Protobuf"]);
+        Assert.Equal("MIT", licenses["Nethereum.EVM"]); // Its package has only a licence file.
 
         string[] known = [(string)bill["metadata"]!["component"]!["bom-ref"]!, .. components.Select(c => (string)c!["bom-ref"]!)];
         var dependencies = bill["dependencies"]!.AsArray();
@@ -62,7 +70,7 @@ public sealed partial class SecurityTests
     ];
 
     private static bool IsTest(string source, string method) =>
-        Regex.IsMatch(source, $@"\[\w*(Fact|Theory|Property)\b[^;{{]*\s{method}\(", RegexOptions.None, TimeSpan.FromSeconds(5));
+        Regex.IsMatch(source, $@"\[\w*(Fact|Theory|Property)\b[^;{{]*\s{method}\(", RegexOptions.None, Timeouts.Hang);
 
     [GeneratedRegex(@"^\| [PCL]\d+ \|")]
     private static partial Regex PromiseRow();

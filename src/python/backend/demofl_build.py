@@ -10,12 +10,14 @@ import hashlib
 import io
 import os
 import platform
+import re
 import shutil
 import stat
 import subprocess
 import sys
 import tarfile
 import tempfile
+import uuid
 import zipfile
 from pathlib import Path
 from typing import Optional
@@ -32,6 +34,7 @@ PROJECT = tomllib.loads((SOURCE / "pyproject.toml").read_text(encoding="utf-8"))
 STEM = f"{PROJECT['name']}-{PROJECT['version']}"
 INFO = f"{STEM}.dist-info"
 SCRIPTS = f"{STEM}.data/scripts/"
+NOTICES = "THIRD-PARTY-NOTICES.txt"
 PYTHON_ONLY = "DEMOFL_PYTHON_ONLY"
 PLATFORM_TAGS = {
     "linux-x64": "manylinux_2_28_x86_64",
@@ -45,10 +48,13 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
     if reason := _reason_to_omit_program():
         print(f"Packing only the Python part of demofl, because {reason}.")
         return _pack(Path(wheel_directory), "any", _package_files()).name
+    print("Building the program demofl, which takes a few minutes.", flush=True)
+    # DemoFl.Cli.csproj says what a source install leaves out. A warning of a newer SDK must not stop it.
+    options = ["-p:SourceInstall=true", "-p:Features=run-nullable-analysis=never", "-p:TreatWarningsAsErrors=false"]
     with tempfile.TemporaryDirectory(prefix="demofl-") as folder:
         try:
-            # A warning of a newer SDK must not stop an installation, and no build process may keep pip's folder in use.
-            program = _publish(_native_runtime(), Path(folder), "-p:TreatWarningsAsErrors=false", "-nodeReuse:false")
+            # A line for each project: `pip -v` shows them, and they turn pip's spinner otherwise.
+            program = _publish(_native_runtime(), Path(folder), *options, "-v:minimal")
         except subprocess.CalledProcessError:
             sys.exit(f"Building the program demofl failed; see the errors above. To install only the Python part, set {PYTHON_ONLY}=1.")
         return _pack_with_program(Path(wheel_directory), _native_runtime(), program).name
@@ -102,18 +108,32 @@ def _reason_to_omit_program() -> Optional[str]:
     return None
 
 
+def _tuning() -> dict[str, str]:
+    """The variables that scripts/compiling exports."""
+    exports = re.findall(r"^export (.*)", (ROOT / "scripts" / "compiling").read_text(encoding="utf-8"), re.MULTILINE)
+    return dict(assignment.split("=", 1) for line in exports for assignment in line.split())
+
+
+def _tuned_build(*arguments: str) -> None:
+    """As scripts/lib/tuned-build. No process outlives it, to keep the tuning, pip's folder or the output's pipe."""
+    dotnet = shutil.which("dotnet") or "dotnet"
+    options = [f"-p:SharedCompilationId=demofl-{uuid.uuid4().hex}", "-nodeReuse:false"]
+    environment = {"DOTNET_NOLOGO": "1", "DOTNET_CLI_TELEMETRY_OPTOUT": "1", **os.environ, **_tuning()}
+
+    def run(*words: str, check: bool) -> None:
+        subprocess.run([dotnet, *words, *options], cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, stdout=sys.stderr, check=check)
+
+    try:
+        run(*arguments, check=True)
+    finally:
+        run("msbuild", str(ROOT / "scripts" / "lib" / "stop-compiler.proj"), "-v:quiet", check=False)
+
+
 def _publish(runtime: str, folder: Path, *options: str) -> Path:
     """Builds the single file into an absolute folder, and returns its path."""
-    command = [
-        shutil.which("dotnet") or "dotnet", "publish", str(COMMAND_PROJECT), "-c", "Release", "-o", str(folder),
-        f"-p:SingleFileRuntime={runtime}", "-p:RunAnalyzers=false", "-clp:NoSummary", "-v", "quiet", *options]
-    environment = {"DOTNET_NOLOGO": "1", "DOTNET_CLI_TELEMETRY_OPTOUT": "1", **os.environ}
-    # A file, because build servers outlive the build and would keep a pipe open.
-    with tempfile.TemporaryFile("w+", errors="replace") as log:
-        build = subprocess.run(command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        log.seek(0)
-        sys.stderr.write(log.read())
-    build.check_returncode()
+    _tuned_build(
+        "publish", str(COMMAND_PROJECT), "-c", "Release", "-o", str(folder), f"-p:SingleFileRuntime={runtime}", "-p:RunAnalyzers=false",
+        "-clp:NoSummary", *options)
     return folder / ("demofl.exe" if runtime == "win-x64" else "demofl")
 
 
@@ -143,7 +163,8 @@ def _record(name: str, content: bytes) -> str:
 
 
 def _pack_with_program(folder: Path, runtime: str, program: Path) -> Path:
-    return _pack(folder, PLATFORM_TAGS[runtime], {**_package_files(), SCRIPTS + program.name: program.read_bytes()})
+    built = {SCRIPTS + program.name: program.read_bytes(), f"{INFO}/{NOTICES}": program.with_name(NOTICES).read_bytes()}
+    return _pack(folder, PLATFORM_TAGS[runtime], {**_package_files(), **built})
 
 
 def _pack(folder: Path, platform_tag: str, contents: dict[str, bytes]) -> Path:
@@ -170,7 +191,7 @@ def _release(runtime: str, out: Path) -> Path:
     """Builds OUT/RUNTIME/demofl, and replaces that runtime's wheel in OUT/wheels."""
     shutil.rmtree(out / runtime, ignore_errors=True)
     try:
-        program = _publish(runtime, out / runtime)
+        program = _publish(runtime, out / runtime, "-v:quiet")
     except subprocess.CalledProcessError:
         sys.exit(1)
     for earlier in out.glob(f"wheels/{PROJECT['name']}-*-{PLATFORM_TAGS[runtime]}.whl"):

@@ -3,7 +3,6 @@ namespace DemoFl.Cli.Tests.Deployment;
 /// <summary>
 /// What scripts/publish packs for NuGet, installed where there is no checkout: the command serves, and a program of an owner's takes part.
 /// </summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class PackageTests : FolderTests
 {
     private static readonly string Version = typeof(ExitCode).Assembly.GetName().Version!.ToString(3);
@@ -40,9 +39,8 @@ public sealed class PackageTests : FolderTests
     [LinuxFact]
     public async Task Packages_InstalledElsewhere_TrainTogether()
     {
-        string publish = Path.Combine(Repository.Root, "scripts", "publish");
-        await Programs.RunAsync([publish, "--packages", "--out", Folder["release"]]).SucceededAsync();
-        string packages = Path.Combine(Folder["release"], "packages");
+        string packages = Path.Combine(await Published.FolderAsync(Folder, "--packages"), "packages");
+        Published.AssertNotices(Published.NoticesIn(Path.Combine(packages, $"demofl.{Version}.nupkg")), withRuntime: false);
         await RunAsync(
             "dotnet",
             "tool",

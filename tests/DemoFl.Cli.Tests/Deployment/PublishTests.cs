@@ -4,23 +4,19 @@ using DemoFl.Cli.Tests.Python;
 namespace DemoFl.Cli.Tests.Deployment;
 
 /// <summary>What scripts/publish makes runs by itself, from a folder that has nothing else.</summary>
-[Collection(nameof(ProcessCollection))]
 public sealed class PublishTests : FolderTests
 {
     private static readonly string[] Job = [.. Small.Job("rounds=1", "leaders=2", "processes=2")];
 
-    /// <summary>Nothing is compiled ahead of time here: that takes minutes, and all other tests start a program for which it was done.</summary>
     [LinuxFact]
     public async Task Publish_BothForms_RunFromAnEmptyFolder()
     {
-        string release = Folder["release"];
         bool hasPython = new PythonFactAttribute("tomllib", "pip", "grpc", "google.protobuf", "torch").Skip is null;
-        var (exitCode, output, error) = await Programs.RunAsync(
-            [Path.Combine(Repository.Root, "scripts", "publish"), "--out", release, .. hasPython ? ["--wheel"] : Array.Empty<string>()],
-            with: start => (start.Environment["PublishReadyToRun"], start.Environment["PYTHON"]) = ("false", Interpreter.Path));
-        Assert.True(exitCode == 0, output + error);
-        Assert.Empty(error);
-        Assert.Equal(["demofl"], Directory.EnumerateFileSystemEntries(Path.Combine(release, "linux-x64")).Select(Path.GetFileName));
+        string release = await Published.FolderAsync(Folder, hasPython ? ["--wheel"] : []);
+        var files = Directory.EnumerateFileSystemEntries(Path.Combine(release, "linux-x64")).Select(Path.GetFileName);
+        Assert.Equal([Published.Notices, "demofl"], files.Order(StringComparer.Ordinal));
+        Published.AssertNotices(File.ReadAllText(Path.Combine(release, "linux-x64", Published.Notices)), withRuntime: true);
+        Published.AssertNotices(File.ReadAllText(Path.Combine(release, "any", Published.Notices)), withRuntime: false);
 
         foreach (string[] program in new string[][] { [Path.Combine(release, "linux-x64", "demofl")], ["dotnet", Path.Combine(release, "any", "demofl.dll")] })
         {
@@ -35,7 +31,9 @@ public sealed class PublishTests : FolderTests
         if (hasPython)
         {
             var environment = new VirtualEnvironment(Folder);
-            await environment.InstallAsync(Assert.Single(Directory.GetFiles(Path.Combine(release, "wheels"), "*-manylinux_*_x86_64.whl")));
+            string wheel = Assert.Single(Directory.GetFiles(Path.Combine(release, "wheels"), "*-manylinux_*_x86_64.whl"));
+            Published.AssertNotices(Published.NoticesIn(wheel), withRuntime: true);
+            await environment.InstallAsync(wheel);
             Assert.Contains("keys", await environment.ShellAsync("demofl --help").SucceededAsync(), StringComparison.Ordinal);
             await environment.AssertReadmeTrainsAsync();
         }

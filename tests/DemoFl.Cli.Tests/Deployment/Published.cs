@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using DemoFl.Cli.Tests.Python;
 
 namespace DemoFl.Cli.Tests.Deployment;
 
@@ -9,7 +8,15 @@ internal static class Published
     public const string Notices = "THIRD-PARTY-NOTICES.txt";
 
     /// <summary>Packages of the lock file that add no file to the program.</summary>
-    private static readonly string[] NotBundled = ["Microsoft.CodeAnalysis.PublicApiAnalyzers", "SQLitePCLRaw.bundle_e_sqlite3"];
+    private static readonly string[] NotBundled =
+    [
+        "Microsoft.CodeAnalysis.PublicApiAnalyzers",
+        "Microsoft.Data.Sqlite",
+        "SQLitePCLRaw.bundle_e_sqlite3",
+    ];
+
+    /// <summary>Publishes share the checkout's intermediate files, so one runs at a time.</summary>
+    private static readonly SemaphoreSlim Checkout = new(1);
 
     /// <summary>
     /// The files that scripts/release names in DEMOFL_PUBLISHED, or else new ones. Those are not compiled ahead of time: that takes
@@ -22,17 +29,16 @@ internal static class Published
             return released;
         }
 
-        var (exitCode, output, error) = await Programs.RunAsync(
-            [Path.Combine(Repository.Root, "scripts", "publish"), "--out", folder["release"], .. options],
-            with: start =>
-            {
-                start.Environment["PublishReadyToRun"] = "false";
-                start.Environment["PYTHON"] = Interpreter.Path;
-            }
-        );
-        Assert.True(exitCode == 0, output + error);
-        Assert.Empty(error);
-        return folder["release"];
+        await Checkout.WaitAsync();
+        try
+        {
+            await PublishAsync(["--out", folder["release"], .. options]);
+            return folder["release"];
+        }
+        finally
+        {
+            Checkout.Release();
+        }
     }
 
     /// <summary>The notices in a wheel or a NuGet package.</summary>
@@ -55,5 +61,19 @@ internal static class Published
         Assert.Contains("Permission is hereby granted", notices, StringComparison.Ordinal);
 
         bool Lists(string heading) => notices.Contains($"=\n{heading}", StringComparison.Ordinal);
+    }
+
+    private static async Task PublishAsync(string[] options)
+    {
+        var (exitCode, output, error) = await Programs.RunAsync(
+            [Path.Combine(Repository.Root, "scripts", "publish"), .. options],
+            with: start =>
+            {
+                start.Environment["PublishReadyToRun"] = "false";
+                start.Environment["PYTHON"] = Interpreter.Path;
+            }
+        );
+        Assert.True(exitCode == 0, output + error);
+        Assert.Empty(error);
     }
 }
