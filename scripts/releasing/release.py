@@ -1,4 +1,4 @@
-"""Builds the programs, wheels, NuGet packages, chart, SBOM and checksums of the last commit, and tries the installs. Publishes nothing."""
+"""Builds the programs, wheels, NuGet packages, chart, SBOM and checksums of the last commit, and tests them. Publishes nothing."""
 
 import argparse
 import json
@@ -14,9 +14,12 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import try_install
-from release_checks import Refusal, git, require_clean, require_fitting_tags, require_shipped_api, require_small_wheels, version_of
+from release_checks import (
+    Refusal, git, require_clean, require_fitting_tags, require_notices, require_precompiled, require_shipped_api, require_small_wheels,
+    version_of)
 
 CHECKOUT = Path(__file__).resolve().parents[2]
+COMPATIBILITY_CHECK = CHECKOUT.parent / "shared" / "compat" / "check"
 RUNTIMES = ["linux-x64", "linux-arm64", "osx-arm64", "win-x64"]
 
 # The first keeps the build's folder out of the symbols, and the second refuses a package that differs from the lock files.
@@ -35,9 +38,13 @@ def publish(source: Path, built: Path, *options: str) -> None:
     subprocess.run([source / "scripts" / "publish", "--out", built, *options], env={**os.environ, **BUILD_VARIABLES}, check=True)
 
 
+def program_in(built: Path, runtime: str) -> Path:
+    return built / runtime / ("demofl.exe" if runtime.startswith("win-") else "demofl")
+
+
 def pack_program(source: Path, folder: Path, release: Path, name: str) -> None:
     """An archive keeps the program executable, which a bare download would not."""
-    named = folder.rename(folder.with_name(name))
+    named = shutil.copytree(folder, folder.with_name(name))
     shutil.copy(source / "LICENSE", named)
     archive_format = "zip" if "-win-" in name else "gztar"
     shutil.make_archive(str(release / "programs" / name), archive_format, named.parent, name, owner="root", group="root")
@@ -49,8 +56,9 @@ def write_sbom(source: Path, release: Path, version: str) -> None:
     program = next(entry for entry in sbom["dependencies"] if entry["ref"] == sbom["metadata"]["component"]["bom-ref"])
     for name, runtime_version in bundled_runtimes(source):
         reference = f"pkg:nuget/{name}@{runtime_version}"
-        sbom["components"].append(
-            {"type": "framework", "bom-ref": reference, "name": name, "version": runtime_version, "scope": "required", "purl": reference})
+        sbom["components"].append({
+            "type": "framework", "bom-ref": reference, "name": name, "version": runtime_version, "scope": "required", "purl": reference,
+            "licenses": [{"expression": "MIT"}]})
         program["dependsOn"].append(reference)
     (release / f"demofl-{version}.cdx.json").write_text(json.dumps(sbom, indent=2) + "\n", encoding="utf-8")
 
@@ -82,21 +90,43 @@ def build(source: Path, built: Path, release: Path, version: str, runtimes: list
         with step(f"the program and the wheel for {runtime}"):
             publish(source, built, "--wheel", "--runtime", runtime)
             require_small_wheels(built / "wheels")
+            require_precompiled(program_in(built, runtime))
             pack_program(source, built / runtime, release, f"demofl-{version}-{runtime}")
     with step("the NuGet packages"):
         publish(source, built, "--packages")
     with step("the chart, the SBOM and the checksums"):
-        shutil.move(built / "wheels", release)
-        shutil.move(built / "packages", release)
+        shutil.copytree(built / "wheels", release / "wheels")
+        shutil.copytree(built / "packages", release / "packages")
+        require_notices(release)
         subprocess.run(["helm", "package", source / "deploy" / "kubernetes", "--destination", release], check=True)
         write_sbom(source, release, version)
         write_checksums(release)
 
 
-def try_installs(release: Path, out: Path) -> None:
+def run_check(command: list[str | Path], source: Path, variables: dict[str, str]) -> None:
+    """With the variables of the release's build, so that the check finds the libraries up to date."""
+    if subprocess.run(command, cwd=source, env={**os.environ, **BUILD_VARIABLES, **variables}).returncode != 0:
+        raise Refusal(f"`{' '.join(map(str, command))}` failed; see its output above.")
+
+
+def run_slow_checks(source: Path, built: Path) -> None:
+    """The checks that CI leaves out. They get the released files, and do not publish their own."""
+    with step("the tests of packaging, installs and deployment"):
+        run_check([source / "scripts" / "test", "--packaging"], source, {"DEMOFL_PUBLISHED": str(built)})
+    if not COMPATIBILITY_CHECK.is_file():
+        print(f"release: compatibility with earlier releases is not checked, because there is no {COMPATIBILITY_CHECK}.", flush=True)
+        return
+    with step("compatibility with every earlier release"):
+        program = program_in(built, try_install.native_runtime())
+        earlier_releases = Path(os.environ.get("COMPAT_CACHE", CHECKOUT / "artifacts" / "compat")).resolve()
+        run_check([COMPATIBILITY_CHECK, "--all"], source, {"COMPAT_PROGRAM": str(program), "COMPAT_CACHE": str(earlier_releases)})
+
+
+@contextmanager
+def keeping_if_refused(release: Path, out: Path) -> Iterator[None]:
     """Keeps the files of a failed release for inspection, because building them takes long."""
     try:
-        try_install.try_release(release)
+        yield
     except Refusal as refusal:
         kept = tempfile.mkdtemp(prefix=f"{out.name}-failed-", dir=out.parent)
         shutil.copytree(release, kept, dirs_exist_ok=True)
@@ -134,8 +164,10 @@ def make_release(options: argparse.Namespace) -> None:
         git(CHECKOUT, "clone", "--quiet", "--no-checkout", ".", str(source))
         git(source, "checkout", "--quiet", commit)
         build(source, built, release, version, runtimes)
-        with step("trying the installs"):
-            try_installs(release, out)
+        with keeping_if_refused(release, out):
+            with step("trying the installs"):
+                try_install.try_release(release)
+            run_slow_checks(source, built)
         shutil.move(release, out)
 
     for path in sorted(out.rglob("*")):

@@ -1,11 +1,19 @@
 """The conditions of a release. Each check raises a Refusal that gives the cause and the remedy."""
 
 import re
+import struct
 import subprocess
+import tarfile
+import zipfile
 from pathlib import Path
 
 PYPI_BYTES = 100 * 1000 * 1000
 """PyPI's limit for one file, read as the smaller of the two meanings of 100 MB."""
+
+NOTICES = "THIRD-PARTY-NOTICES.txt"
+
+PRECOMPILED = ["demofl.dll", "DemoFl.Protocol.dll", "BouncyCastle.Cryptography.dll", "System.Private.CoreLib.dll"]
+"""A sample of the program's assemblies: the command, a library, a package that a source install leaves to the JIT, and the framework."""
 
 _VERSION_PATTERNS = [
     ("src/python/pyproject.toml", r'^version = "(.*)"'),
@@ -73,6 +81,41 @@ def require_small_wheels(wheels: Path) -> None:
             raise Refusal(
                 f"{wheel.name} has {size:,} bytes, and PyPI takes at most {PYPI_BYTES:,}. Drop a dependency, or add rarely used "
                 "assemblies to PublishReadyToRunExclude in DemoFl.Cli.csproj.")
+
+
+def require_precompiled(program: Path) -> None:
+    """The single file's assemblies have ReadyToRun code."""
+    content = program.read_bytes()
+    for name in PRECOMPILED:
+        if b"RTR\0" not in _bundled_assembly(content, name):
+            raise Refusal(
+                f"{name} in {program} is not compiled ahead of time. Unset PublishReadyToRun and SourceInstall in the environment, "
+                "and see DemoFl.Cli.csproj.")
+
+
+def require_notices(release: Path) -> None:
+    """Every file that contains the program has the licence notices."""
+    for archive in sorted([*release.glob("programs/*"), *release.glob("wheels/*"), *release.glob("packages/demofl.[0-9]*.nupkg")]):
+        if not any(name.endswith(f"/{NOTICES}") for name in _members(archive)):
+            raise Refusal(f"{archive.name} lacks {NOTICES}. See scripts/lib/notices.")
+
+
+def _members(archive: Path) -> list[str]:
+    if archive.name.endswith(".tar.gz"):
+        with tarfile.open(archive) as tar:
+            return tar.getnames()
+    with zipfile.ZipFile(archive) as zipped:
+        return zipped.namelist()
+
+
+def _bundled_assembly(program: bytes, name: str) -> bytes:
+    """Empty if there is none. An entry of the manifest is offset, size, compressed size, type 1, and the name after its length."""
+    sizes = struct.Struct("<qqq")
+    type_at = program.rfind(bytes([1, len(name)]) + name.encode())
+    if type_at < sizes.size:
+        return b""
+    offset, size, _ = sizes.unpack_from(program, type_at - sizes.size)
+    return program[offset:offset + size]
 
 
 def _named_version(path: Path, pattern: str) -> str:

@@ -6,11 +6,12 @@ import importlib.util
 import os
 import re
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from xml.sax.saxutils import quoteattr
 
@@ -33,8 +34,18 @@ assert accuracy > 0.9, accuracy
 
 FEDERATION = """
 name: trial
-servers: {hub: {host: hub.example, port: 7070}}
+servers: {{hub: {{host: {host}, port: {port}}}}}
 sites: [north, east, south]
+people: {{ada: analyst}}
+"""
+SITES = ["north", "east", "south"]
+ROLES = {"hub": "server", **dict.fromkeys(SITES, "site"), "ada": "person"}
+
+TABLE_JOB = """
+schema: schema.json
+model: linear
+parties: 3
+rounds: 2
 """
 
 Command = Sequence[str | Path]
@@ -101,6 +112,64 @@ def try_program(program: Command, folder: Path, environment: Mapping[str, str] |
     run([*program, "run", "--set", "parties=3", "--set", "rounds=1"], folder, environment, expected="1 round committed")
 
 
+def install_kits(program: Command, folder: Path, host: str, port: int) -> dict[str, str]:
+    """Gives each participant a folder with its installed kit. Returns the environment that has the analyst's profile."""
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("DEMOFL")}
+    environment["XDG_CONFIG_HOME"] = str(folder / "config")
+    for name, role in ROLES.items():
+        run([*program, "kit", "request", role, name, "--folder", name], folder, environment)
+        shutil.copy(folder / name / f"{name}.request", folder)
+    (folder / "federation.yaml").write_text(FEDERATION.format(host=host, port=port), encoding="utf-8")
+    run([*program, "kit", "issue", "federation.yaml", "--no-publish"], folder, environment)
+    for name in ROLES:
+        run([*program, "kit", "install", f"kits/{name}.kit", "--folder", name], folder, environment)
+    return environment
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return int(listener.getsockname()[1])
+
+
+@contextmanager
+def running(command: Command, folder: Path, environment: Mapping[str, str]) -> Iterator[None]:
+    """Kills the process at the end, as a crash would. A refusal gets its output."""
+    words = [str(word) for word in command]
+    with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as log:
+        with subprocess.Popen(words, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log) as process:
+            try:
+                yield
+            except Refusal as refusal:
+                log.seek(0)
+                raise Refusal(f"{refusal}\n`{' '.join(words)}` printed:\n{log.read()}") from refusal
+            finally:
+                process.kill()
+
+
+def try_federation(program: Command, folder: Path) -> None:
+    """Trains on the sites' tables over TLS, kills the server and the nodes, and trains again from the folders that they leave."""
+    environment = install_kits(program, folder, "127.0.0.1", free_port())
+
+    def demofl(*arguments: str, expected: str = "") -> None:
+        run([*program, *arguments], folder, environment, expected)
+
+    demofl("data", "example", "trial")
+    for site in SITES:
+        shutil.copy(folder / "trial" / f"{site}.csv", folder / site / "data.csv")
+    demofl("data", "describe", "north/data.csv", "--target", "died", "--out", "schema.json")
+    (folder / "job.yaml").write_text(TABLE_JOB, encoding="utf-8")
+
+    for job in ("1", "2"):
+        with ExitStack() as processes:
+            processes.enter_context(running([*program, "server", "--config", "hub/server.yaml"], folder, environment))
+            for site in SITES:
+                processes.enter_context(running([*program, "node", "--config", f"{site}/node.yaml"], folder, environment))
+            demofl("job", "submit", "job.yaml", "--wait", "--wait-for-server", "2m")
+            # A server that had lost its folder would number the second job 1 again.
+            demofl("job", "download", job, "--out", f"model{job}")
+        demofl("model", "evaluate", f"model{job}/model.safetensors", "--data", "north/data.csv", expected="accuracy")
+
+
 def unpack(release: Path, platform: str, folder: Path) -> Path:
     name = f"demofl-{version_of(CHECKOUT)}-{platform}"
     archives = list(release.glob(f"programs/{name}.*"))
@@ -154,13 +223,7 @@ def try_chart(release: Path) -> None:
     """Renders the packed chart for a site, with a kit from the released program. It contacts no cluster."""
     with trial("the chart") as folder:
         program = unpack(release, native_runtime(), folder) / "demofl"
-        environment = {**os.environ, "XDG_CONFIG_HOME": str(folder / "config"), "KUBECONFIG": str(folder / "none")}
-        for name, role in {"hub": "server", "north": "site", "east": "site", "south": "site"}.items():
-            run([program, "kit", "request", role, name, "--folder", name], folder, environment)
-            shutil.copy(folder / name / f"{name}.request", folder)
-        (folder / "federation.yaml").write_text(FEDERATION, encoding="utf-8")
-        run([program, "kit", "issue", "federation.yaml", "--no-publish"], folder, environment)
-        run([program, "kit", "install", "kits/north.kit", "--folder", "north"], folder, environment)
+        environment = {**install_kits([program], folder, "hub.example", 7070), "KUBECONFIG": str(folder / "none")}
 
         version = version_of(CHECKOUT)
         files = "--set-file=roster=roster.txt,ca=ca.crt,config=node.yaml,policy=policy.yaml"
@@ -173,6 +236,8 @@ def try_release(release: Path, with_chart: bool = True) -> None:
     verify_checksums(release)
     with trial(f"the program for {native_runtime()}") as folder:
         try_program([unpack(release, native_runtime(), folder) / "demofl"], folder)
+    with trial("a federation with kits, TLS, tables and a restart") as folder:
+        try_federation([unpack(release, native_runtime(), folder) / "demofl"], folder)
     with trial("the portable program") as folder:
         try_program(["dotnet", unpack(release, "portable", folder) / "demofl.dll"], folder)
     # pip itself picks the wheel, which tries the platform's tag.

@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+import struct
 import subprocess
 import sys
 from pathlib import Path
@@ -148,8 +149,76 @@ def test_install_that_hangs_keeps_the_built_files(tmp_path, monkeypatch):
     (built / "a.whl").write_text("wheel")
     hangs = [sys.executable, "-c", "import threading; threading.Event().wait()"]
     monkeypatch.setattr(try_install, "PATIENCE_SECONDS", 0.1)
-    monkeypatch.setattr(try_install, "try_release", lambda folder: try_install.run(hangs, folder))
 
-    with pytest.raises(release_checks.Refusal, match="timed out"):
-        release.try_installs(built, tmp_path / "out")
+    with pytest.raises(release_checks.Refusal, match="timed out"), release.keeping_if_refused(built, tmp_path / "out"):
+        try_install.run(hangs, built)
     assert len(list(tmp_path.glob("out-failed-*/a.whl"))) == 1
+
+
+def single_file(path, assemblies):
+    """The assemblies, and then their entries in the manifest of a .NET bundle."""
+    content, manifest = b"host", b""
+    for name, assembly in assemblies.items():
+        manifest += struct.pack("<qqqBB", len(content), len(assembly), 0, 1, len(name)) + name.encode()
+        content += assembly
+    path.write_bytes(content + manifest)
+    return path
+
+
+@pytest.mark.parametrize("name", release_checks.PRECOMPILED)
+def test_a_program_that_is_not_compiled_ahead_of_time_is_refused(tmp_path, name):
+    assemblies = dict.fromkeys(release_checks.PRECOMPILED, b"MZ RTR\0")
+    release_checks.require_precompiled(single_file(tmp_path / "demofl", assemblies))
+
+    assemblies[name] = b"MZ only IL"
+    with pytest.raises(release_checks.Refusal, match=f"{name} in .* is not compiled ahead of time"):
+        release_checks.require_precompiled(single_file(tmp_path / "demofl", assemblies))
+
+
+@pytest.mark.parametrize("name, archive_format", [
+    ("programs/demofl-1.0.0-linux-x64.tar.gz", "gztar"), ("wheels/demofl-1.0.0.whl", "zip"), ("packages/demofl.1.0.0.nupkg", "zip")])
+def test_a_file_without_the_licence_notices_is_refused(tmp_path, name, archive_format):
+    archive = tmp_path / "release" / name
+    archive.parent.mkdir(parents=True)
+    (tmp_path / "packed").mkdir()
+
+    def pack():
+        os.replace(shutil.make_archive(tmp_path / "archive", archive_format, tmp_path, "packed"), archive)
+
+    pack()
+    with pytest.raises(release_checks.Refusal, match=f"{archive.name} lacks"):
+        release_checks.require_notices(tmp_path / "release")
+    (tmp_path / "packed" / release_checks.NOTICES).touch()
+    pack()
+    release_checks.require_notices(tmp_path / "release")
+
+
+def script(path, line):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(f"#!/bin/sh\n{line}\n")
+    path.chmod(0o755)
+    return path
+
+
+def test_the_slow_checks_get_the_released_files_and_a_missing_one_is_named(tmp_path, monkeypatch, capfd):
+    built = tmp_path / "built"
+    script(tmp_path / "scripts/test", 'echo "test $* $DEMOFL_PUBLISHED"')
+    monkeypatch.setattr(release, "COMPATIBILITY_CHECK", tmp_path / "check")
+
+    release.run_slow_checks(tmp_path, built)
+    printed = capfd.readouterr().out
+    assert f"test --packaging {built}\n" in printed and "compatibility with earlier releases is not checked" in printed
+
+    script(tmp_path / "check", 'echo "check $* $COMPAT_PROGRAM"')
+    release.run_slow_checks(tmp_path, built)
+    assert f"check --all {built / try_install.native_runtime() / 'demofl'}\n" in capfd.readouterr().out
+
+
+@pytest.mark.parametrize("failing", ["scripts/test", "check"])
+def test_a_failed_slow_check_refuses_the_release(tmp_path, monkeypatch, failing):
+    script(tmp_path / "scripts/test", "exit 0")
+    monkeypatch.setattr(release, "COMPATIBILITY_CHECK", script(tmp_path / "check", "exit 0"))
+    script(tmp_path / failing, "exit 1")
+
+    with pytest.raises(release_checks.Refusal, match=f"{failing} --.* failed"):
+        release.run_slow_checks(tmp_path, tmp_path / "built")
