@@ -4,6 +4,7 @@ using System.CommandLine.Parsing;
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Market;
+using DemoFl.Hosting.Processes;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
 using Grpc.Core;
@@ -19,7 +20,7 @@ internal static class CommandLine
         ("demo", DemoCommand.Create),
         ("run", RunCommand.Create),
         ("server", ServerCommand.Create),
-        ("node", () => NodeCommand.Create()),
+        ("node", NodeCommand.Create),
         ("approve", ApproveCommand.Create),
         ("institution", InstitutionCommand.Create),
         ("status", StatusCommand.Create),
@@ -55,6 +56,7 @@ internal static class CommandLine
     /// <summary>Runs a command in the caller's <see cref="CommandContext"/>. Any number may run at once.</summary>
     public static async Task<int> InvokeAsync(string[] args)
     {
+        using var reads = new TableReads(CommandContext.Current.Interrupt);
         try
         {
             var root = RootFor(args);

@@ -25,6 +25,9 @@ internal sealed record CommandContext
     /// <summary>Stands in for Ctrl-C in a command that shares its process.</summary>
     public CancellationToken Interrupt { get; init; }
 
+    /// <summary>Times the heartbeats and deadlines of the command's servers and nodes.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     public TextReader Input
     {
         get => field ?? Console.In;

@@ -51,7 +51,8 @@ public sealed class ReentrancyTests : FolderTests
     }
 
     [Fact]
-    public void Parse_Twice_SharesNoOptionOrArgument() => Assert.Empty(Symbols().Select(s => s.Symbol).Intersect(Symbols().Select(s => s.Symbol)));
+    public void Parse_Twice_SharesNoOptionOrArgument() =>
+        Assert.Empty(Symbols().Select(s => s.Symbol).Intersect(Symbols().Select(s => s.Symbol)));
 
     [Fact]
     public void RootFor_EachCommandsName_MakesThatCommandAlone() =>

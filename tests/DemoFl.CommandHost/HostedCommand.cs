@@ -1,6 +1,7 @@
 using System.Text;
 using DemoFl.Cli;
 using DemoFl.Diagnostics;
+using DemoFl.Tests;
 
 namespace DemoFl.CommandHost;
 
@@ -43,6 +44,7 @@ internal sealed class HostedCommand : IDisposable
         CommandContext.Current = CommandContext.Current with
         {
             Interrupt = _interrupt.Token,
+            Clock = PatientClock.Shared,
             Input = new SilentInput(_endOfInput.Task),
             Output = output,
             Error = error,

@@ -154,7 +154,8 @@ internal sealed class InstitutionCommand
             : new InstitutionLines(CommandContext.Current.Output, peers.Members.Length - 1, NodeNames.Of(peers.Roster), trains: job.Definition.HasWeights);
         using var export = new OtlpExport("demofl-institution", name);
         await using var metrics = await MetricsPort.OpenAsync(parsed.GetValue(_metrics), events);
-        await using var institution = await Institution.Institution.StartAsync(settings, job, observer, ConsoleLog.At(parsed.GetValue(_level)));
+        await using var institution = await Institution.Institution.StartAsync(
+            settings, job, observer, ConsoleLog.At(parsed.GetValue(_level)), CommandContext.Current.Clock);
         _data.WarnIfSynthetic(parsed);
         Announce(institution, events);
         foreach (string note in events is null ? InstitutionNotes.Of(values, job) : [])

@@ -5,7 +5,6 @@ using DemoFl.Cli.Output;
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Hosting.Kits;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Hosting.Processes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Node;
@@ -113,9 +112,9 @@ internal sealed class NodeCommand
 
     public NodeOwner Owner { get; } = new();
 
-    public static Command Create(TimeProvider? clock = null) => new NodeCommand().Build(clock);
+    public static Command Create() => new NodeCommand().Build();
 
-    public Command Build(TimeProvider? clock = null)
+    public Command Build()
     {
         var command = new Command("node", """
             Join a federation as a party and train on local data. The node may also be elected as a leader.
@@ -145,7 +144,7 @@ internal sealed class NodeCommand
         command.Add(NodeApproveCommand.Create());
         command.Add(NodeLogCommand.Create());
         command.Add(NodeStewardCommand.Create());
-        command.SetAction((parsed, _) => RunAsync(parsed, clock));
+        command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
 
@@ -165,7 +164,7 @@ internal sealed class NodeCommand
             : DataSettings.Empty;
     }
 
-    private async Task<int> RunAsync(ParseResult parsed, TimeProvider? clock)
+    private async Task<int> RunAsync(ParseResult parsed)
     {
         LocalParty[] beside = [.. parsed.GetValue(_beside)!.Select(LocalParty.Parse)];
         int count = beside.Length > 0 ? 1 + beside.Length : OwnData.InRange(parsed, _count, 1, 10_000);
@@ -189,7 +188,7 @@ internal sealed class NodeCommand
             Floors = new NodePolicy(parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin), parsed.GetValue(_allowPlain)),
             MinRows = OwnData.InRange(parsed, _minRows, 1, int.MaxValue), Metrics = parsed.GetValue(_metrics), Events = events,
             Stays = parsed.GetValue(_stay), RequiresApproval = parsed.GetValue(_requireApproval), KeepsModels = parsed.GetValue(_keepModel),
-            KeepsTrying = parsed.GetValue(_keepTrying), Clock = clock, Dither = parsed.GetValue(_dither),
+            KeepsTrying = parsed.GetValue(_keepTrying), Clock = CommandContext.Current.Clock, Dither = parsed.GetValue(_dither),
             ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(_repeatable),
             OpenPage = _page.Read(parsed),
             Started = () =>

@@ -10,7 +10,10 @@ internal sealed class RosterSign
 {
     public const string WithheldRevocation = "A server can withhold a revocation. If it is urgent, also send the owners the new roster.";
 
-    private readonly Argument<string> _members = new PathArgument<string>("MEMBERS") { Description = "A plain roster (see `demofl keys roster`)." };
+    private readonly Argument<string> _members = new PathArgument<string>("MEMBERS")
+    {
+        Description = "A plain roster (see `demofl keys roster`).",
+    };
     private readonly Option<string> _federation = new("--federation") { Description = "The federation's name.", Required = true };
     private readonly Option<string> _key = new PathOption<string>("--key")
     {

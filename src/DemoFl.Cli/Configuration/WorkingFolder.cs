@@ -10,16 +10,32 @@ internal static class WorkingFolder
     public static string[] Resolve(ParseResult parsed, string folder)
     {
         var command = parsed.CommandResult.Command;
-        var resolved = new Dictionary<Token, string>(ReferenceEqualityComparer.Instance);
-        foreach (var symbol in command.Arguments.Concat<Symbol>(command.Options))
+        var words = new Dictionary<Token, string>(ReferenceEqualityComparer.Instance);
+        foreach (var key in command.Arguments.Concat<Symbol>(command.Options).Select(symbol => new ConfigKey(symbol)))
         {
-            // An empty path, and a mistyped option in the place of one, are left for the parser to refuse.
-            foreach (var token in parsed.GetResult(symbol)?.Tokens.Where(token => token.Value is not ("" or ['-', ..])) ?? [])
+            foreach (var token in parsed.GetResult(key.Symbol)?.Tokens ?? [])
             {
-                resolved[token] = new ConfigKey(symbol).Resolve(token.Value, folder);
+                // An empty path, and a mistyped option in the place of one, are left for the parser to refuse.
+                words[token] = token.Value is "" or ['-', ..] ? token.Value : key.Resolve(token.Value, folder);
             }
         }
 
-        return [.. parsed.Tokens.Select(token => resolved.GetValueOrDefault(token, token.Value))];
+        var line = new List<string>();
+        foreach (var token in parsed.Tokens)
+        {
+            string word = words.GetValueOrDefault(token, token.Value);
+
+            // As a word of its own, the value of --note=@maria would name a file of further words.
+            if (word.StartsWith('@') && line is [.., ['-', ..]])
+            {
+                line[^1] += $"={word}";
+            }
+            else
+            {
+                line.Add(word);
+            }
+        }
+
+        return [.. line];
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using DemoFl.Hosting.Processes;
 using DemoFl.Storage;
 

@@ -35,7 +35,13 @@ internal static class ClusterHost
             : new ClusterLines(CommandContext.Current.Output, ready.Names, cluster.Servers.Members.Length - 1);
         if (values is null)
         {
-            return await ClusterServer.ServeAsync(cluster, new JobDesk(), observer, ConsoleLog.At(ready.Level));
+            return await ClusterServer.ServeAsync(
+                cluster,
+                new JobDesk(),
+                observer,
+                ConsoleLog.At(ready.Level),
+                CommandContext.Current.Clock
+            );
         }
 
         string folder = ready.Settings.Folder;
@@ -43,7 +49,7 @@ internal static class ClusterHost
         bool isNew = !StoredJob.HasRun(folder);
         var job = StoredJob.Make(folder, values, JobFactory.Make);
         Processes.ManagedHeap.Compact();
-        var server = await ClusterServer.StartAsync(cluster, job, observer, ConsoleLog.At(ready.Level));
+        var server = await ClusterServer.StartAsync(cluster, job, observer, ConsoleLog.At(ready.Level), CommandContext.Current.Clock);
         if (isNew)
         {
             JobRecord.Write(folder, values);

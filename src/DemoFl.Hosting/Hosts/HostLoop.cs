@@ -43,7 +43,9 @@ internal static class HostLoop
     {
         if (events is null)
         {
-            CommandContext.Current.Output.WriteLine(hosted.Greeting($"{hosted.Address}{(hosted.Pages is { } pages ? $", pages on {pages}" : "")}"));
+            CommandContext.Current.Output.WriteLine(
+                hosted.Greeting($"{hosted.Address}{(hosted.Pages is { } pages ? $", pages on {pages}" : "")}")
+            );
             return;
         }
 

@@ -16,7 +16,7 @@ internal static class JobHost
     /// <exception cref="IOException">The server's folder cannot be used, or what has become of a job cannot be kept in it.</exception>
     public static Task<int> RunAsync(ReadyServer ready) => HostLoop.RunAsync(ready, async settings =>
         {
-            var server = await JobServer.StartAsync(settings, new JobDesk(), ready.Logging);
+            var server = await JobServer.StartAsync(settings, new JobDesk(), ready.Logging, CommandContext.Current.Clock);
             return new HostedServer(server, server.Address, server.Pages)
             {
                 Listening = new RunLine.ServiceListening(server.Address.ToString(), server.Pages?.ToString(), ready.TokenFile),

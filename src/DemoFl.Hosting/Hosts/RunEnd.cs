@@ -23,7 +23,9 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
         if (events is null)
         {
             CommandContext.Current.Output.Write(answer is null ? "" : ResultText.Of(answer.ToText(), answer.Diagnostics));
-            (Succeeded || IsInterrupted ? CommandContext.Current.Output : CommandContext.Current.Error).WriteLine($"{Reason}. {Task.Location(Succeeded, file)}");
+            (Succeeded || IsInterrupted ? CommandContext.Current.Output : CommandContext.Current.Error).WriteLine(
+                $"{Reason}. {Task.Location(Succeeded, file)}"
+            );
             if (Best is { } model)
             {
                 CommandContext.Current.Output.WriteLine($"Best model, of round number {model.Round}: {model.Path}");

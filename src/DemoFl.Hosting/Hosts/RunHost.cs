@@ -81,7 +81,7 @@ internal static class RunHost
         {
             job = make();
             Processes.ManagedHeap.Compact();
-            return await Server.StartAsync(settings, job, observer, ready.Logging);
+            return await Server.StartAsync(settings, job, observer, ready.Logging, CommandContext.Current.Clock);
         }
         catch (Exception e) when (settings.Resume && job is not null && e is InvalidDataException or FileNotFoundException)
         {

@@ -14,7 +14,7 @@ internal sealed partial class LineFormatter(IOptions<LoggerFilterOptions> filter
     /// <summary>Whether a line on standard error is one of the log, and not the command's last word.</summary>
     public static bool IsLog(string line) => Log().IsMatch(line);
 
-    public void Write<TState>(in LogEntry<TState> entry, TextWriter textWriter)
+    public string Format<TState>(in LogEntry<TState> entry)
     {
         string text = entry.Formatter(entry.State, entry.Exception);
         if (entry.Exception is { } failure)
@@ -26,8 +26,8 @@ internal sealed partial class LineFormatter(IOptions<LoggerFilterOptions> filter
         }
 
         string line = text.ReplaceLineEndings(" ");
-        textWriter.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"{_clock.GetLocalNow():HH:mm:ss.fff} {Short(entry.LogLevel)}: {entry.Category}[{entry.EventId.Id}] {line}"));
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{_clock.GetLocalNow():HH:mm:ss.fff} {Short(entry.LogLevel)}: {entry.Category}[{entry.EventId.Id}] {line}");
     }
 
     /// <summary>Our messages give the cause. Those of the runtime and of libraries often need their type to be understood.</summary>

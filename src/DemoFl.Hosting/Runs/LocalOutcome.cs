@@ -12,7 +12,7 @@ internal sealed class LocalOutcome(JobValues job, RunOptions options)
     private volatile RunLine.Finished? _end;
     private volatile string? _lastRefusal;
 
-    public StallWatchdog Watchdog { get; } = new(job.Parties, TimeProvider.System);
+    public StallWatchdog Watchdog { get; } = new(job.Parties, CommandContext.Current.Clock);
 
     public PartyLabels Labels { get; } = new(options.Parties);
 

@@ -19,7 +19,9 @@ internal sealed record LocalParty(string Name, string Data)
 
     /// <summary>NAME=DATA or DATA. An option such as <c>a.csv,sheet=May</c> is no name, because of its comma.</summary>
     public static LocalParty Parse(string text, int index) =>
-        text.Split('=', 2) is [var name, var data] && name.AsSpan().IndexOfAny(@",:/\") < 0 && !File.Exists(CommandContext.Current.PathOf(text))
+        text.Split('=', 2) is [var name, var data]
+        && name.AsSpan().IndexOfAny(@",:/\") < 0
+        && !File.Exists(CommandContext.Current.PathOf(text))
             ? new(name, data)
             : new(LocalIdentities.ProcessName(index), text);
 }

@@ -135,7 +135,9 @@ internal sealed class ClusterDemo(string folder, int servers, JobValues job, Log
         string[] hashes = [.. models.Select(m => Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(m))))];
         for (int i = 0; i < servers; i++)
         {
-            CommandContext.Current.Output.WriteLine($"  {_servers[i].Name}  {Path.GetFileNameWithoutExtension(models[i])}  sha256 {hashes[i][..16]}");
+            CommandContext.Current.Output.WriteLine(
+                $"  {_servers[i].Name}  {Path.GetFileNameWithoutExtension(models[i])}  sha256 {hashes[i][..16]}"
+            );
         }
 
         bool same = hashes.Distinct().Count() == 1;

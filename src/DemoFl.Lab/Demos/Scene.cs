@@ -40,7 +40,9 @@ internal sealed class Scene : IAsyncDisposable
     }
 
     public void Say(string text) =>
-        CommandContext.Current.Output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{_clock.Elapsed.TotalSeconds, 5:0.0} s  {text}"));
+        CommandContext.Current.Output.WriteLine(
+            string.Create(CultureInfo.InvariantCulture, $"{_clock.Elapsed.TotalSeconds, 5:0.0} s  {text}")
+        );
 
     /// <summary>Waits until the condition holds, checking it after each event.</summary>
     /// <exception cref="CliException">A process failed or the run ended first.</exception>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Threading.Channels;
+using DemoFl.Hosting.Processes;
 using DemoFl.Node;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -11,7 +11,9 @@ public static class HomePath
     public static string Expand(string path)
     {
         bool hasTilde = path is "~" || (path is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar));
-        return hasTilde && !Path.Exists(CommandContext.Current.PathOf(path)) && Home is { Length: > 0 } home ? Path.Join(home, path[1..]) : path;
+        return hasTilde && !Path.Exists(CommandContext.Current.PathOf(path)) && Home is { Length: > 0 } home
+            ? Path.Join(home, path[1..])
+            : path;
     }
 
     /// <summary>Expands a path, and finds it in the working folder of the running command.</summary>

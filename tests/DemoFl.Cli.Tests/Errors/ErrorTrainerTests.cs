@@ -29,7 +29,9 @@ public sealed class ErrorTrainerTests : FolderTests
 
         var (exitCode, _, error) = await Demofl.RunAsync("run --trainer party.py");
 
-        ErrorTable.AssertSays("The trainer of {name} failed: {reason}", exitCode, error);
-        Assert.Contains("the table is missing", error, StringComparison.Ordinal);
+        // The reason is a traceback of several lines.
+        string[] lines = error.TrimEnd().Split('\n');
+        ErrorTable.AssertSays("The trainer of {name} failed: {reason}", exitCode, lines[0]);
+        Assert.EndsWith("the table is missing", lines[^1], StringComparison.Ordinal);
     }
 }

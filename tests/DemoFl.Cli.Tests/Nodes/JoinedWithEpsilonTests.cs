@@ -1,4 +1,3 @@
-using DemoFl.Cli.Tests.Hosts;
 using DemoFl.Node.Owner;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -14,12 +13,11 @@ public sealed class JoinedWithEpsilonTests : FolderTests
     {
         EpsilonLatch.In(OwnerFolder.PathOf(Folder.Path, "alice")).Set(dataset: null);
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1));
-        await using var console = new SharedConsole();
         string[] node = ["node", "--name=alice", $"--server={federation.Address}", $"--keys={Folder.Path}"];
 
-        int code = await CommandLine.InvokeAsync([.. node, "--data=generated:train=30,test=10", .. options]).WaitAsync(Started.Patience);
+        var (code, _, error) = await Demofl.RunAsync([.. node, "--data=generated:train=30,test=10", .. options]);
 
         Assert.Equal(ExitCode.Refused, code);
-        Assert.Equal(refuses, console.Lines.Any(line => line.Contains("joined a job with an epsilon", StringComparison.Ordinal)));
+        Assert.Equal(refuses, error.Contains("joined a job with an epsilon", StringComparison.Ordinal));
     }
 }

@@ -10,7 +10,7 @@ public sealed class KeepTryingTests : FolderTests
     public async Task Node_ThatKeepsTrying_OutlastsHoursWithoutAServerAndExitsWithTheJob()
     {
         await using var federation = await StartAsync();
-        var node = NodeCommand.Create(_clock).RunAsync([.. Line(federation), "--keep-trying"]);
+        var node = NodeWithFakeClock().RunAsync([.. Line(federation), "--keep-trying"]);
         await BeginOutageAsync(federation);
 
         await await Task.WhenAny(node, _clock.Hours.WhenAsync<int>(hours => hours >= 5));
@@ -26,7 +26,7 @@ public sealed class KeepTryingTests : FolderTests
     public async Task Node_ByDefault_ExitsInTheSameOutage()
     {
         await using var federation = await StartAsync();
-        var node = NodeCommand.Create(_clock).RefusesAsync(Line(federation), ExitCode.Unreachable);
+        var node = NodeWithFakeClock().RefusesAsync(Line(federation), ExitCode.Unreachable);
         await BeginOutageAsync(federation);
 
         await node.WaitAsync(RunningServer.Patience);
@@ -72,5 +72,11 @@ public sealed class KeepTryingTests : FolderTests
 
             return base.CreateTimer(callback, state, dueTime, period);
         }
+    }
+
+    private System.CommandLine.Command NodeWithFakeClock()
+    {
+        CommandContext.Current = CommandContext.Current with { Clock = _clock };
+        return NodeCommand.Create();
     }
 }

@@ -13,10 +13,8 @@ public sealed class LoggedFailureTests
 
     private static string LineOf(Exception failure)
     {
-        using var line = new StringWriter();
         var filter = Options.Create(new LoggerFilterOptions { MinLevel = LogLevel.Warning });
         var entry = new LogEntry<string>(LogLevel.Error, "server", 10, "Upload failed", failure, (text, _) => text);
-        new LineFormatter(filter).Write(entry, line);
-        return line.ToString().TrimEnd();
+        return new LineFormatter(filter).Format(entry);
     }
 }

@@ -32,7 +32,7 @@ public sealed class TreesRunTests : FolderTests
             "max-depth=3",
             "--set",
             "election-window=50ms",
-            $"heartbeat={Timeouts.Heartbeat}",
+            .. Small.Patient,
         ];
         await Demofl
             .RunAsync("run --set processes=3 --json", ["--folder", Folder["here"], "--set", $"data=csv:{all}", .. job])

@@ -23,14 +23,21 @@ internal sealed class Started : RunningProgram
 
     public int Id => _process.Id;
 
-    /// <summary>Start information in the test's working folder, with extra environment variables.</summary>
+    /// <summary>Start information in the test's working folder and environment, with extra variables.</summary>
     public static ProcessStartInfo Command(
         string program,
         IEnumerable<string> arguments,
         IReadOnlyDictionary<string, string>? environment = null
     )
     {
-        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = CommandContext.Current.OwnFolder };
+        var context = CommandContext.Current;
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = context.OwnFolder };
+        if (context.OwnVariables is { } own)
+        {
+            start.Environment.Clear();
+            own.ToList().ForEach(variable => start.Environment[variable.Key] = variable.Value);
+        }
+
         foreach (var (name, value) in environment ?? new Dictionary<string, string>())
         {
             start.Environment[name] = value;

@@ -28,10 +28,7 @@ internal sealed class ApproveCommand
         HelpName = "TEXT",
         Description = $"With --deny, a short reason for the analyst. {DenialNote.Readers}",
     };
-    private readonly Option<bool> _revoke = new("--revoke")
-    {
-        Description = "Withdraw the decision, so that the request waits again.",
-    };
+    private readonly Option<bool> _revoke = new("--revoke") { Description = "Withdraw the decision, so that the request waits again." };
     private readonly Option<string?> _table = new PathOption<string?>("--table")
     {
         HelpName = "TABLE",

@@ -13,7 +13,11 @@ internal static class DataExample
             "hospitals",
             "trial"
         );
-        var target = new PathOption<string?>("--out") { Description = "Output folder; must be new or empty. Default: NAME.", HelpName = "DIR" };
+        var target = new PathOption<string?>("--out")
+        {
+            Description = "Output folder; must be new or empty. Default: NAME.",
+            HelpName = "DIR",
+        };
         var json = Facts.JsonOption();
         var command = new Command(
             "example",

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Cli.Configuration;
 using DemoFl.Learning;
 using DemoFl.Tables;
 
@@ -7,7 +8,7 @@ namespace DemoFl.Cli.Commands;
 /// <summary>The options of the commands that write data sets; each command gets instances of its own.</summary>
 internal sealed class SetOptions
 {
-    public Option<string> Out { get; } = new("--out") { Description = "Output folder; must be new or empty.", Required = true, HelpName = "DIR" };
+    public Option<string> Out { get; } = new PathOption<string>("--out") { Description = "Output folder; must be new or empty.", Required = true, HelpName = "DIR" };
 
     public Option<string?> Format { get; } = FormatOption();
 

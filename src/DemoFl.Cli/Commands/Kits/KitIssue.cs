@@ -18,10 +18,7 @@ internal sealed class KitIssue
     {
         Description = "The federation file, with each NAME.request beside it.",
     };
-    private readonly Option<bool> _dryRun = new("--dry-run")
-    {
-        Description = "Only show the changes and the requests' fingerprints.",
-    };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only show the changes and the requests' fingerprints." };
     private readonly Option<bool> _noPublish = new("--no-publish")
     {
         Description = "Contact no server. Send organiser/roster.txt later with `demofl roster publish`.",

@@ -88,7 +88,8 @@ internal sealed class MarketDemo
     }
 
     /// <summary>With <c>--json</c>, the narration goes to standard error.</summary>
-    private TextWriter Narration(ParseResult parsed) => parsed.GetValue(_json) ? CommandContext.Current.Error : CommandContext.Current.Output;
+    private TextWriter Narration(ParseResult parsed) =>
+        parsed.GetValue(_json) ? CommandContext.Current.Error : CommandContext.Current.Output;
 
     private async Task ShowPagesAsync(ParseResult parsed, IReadOnlyList<Member> members, CancellationToken stop)
     {

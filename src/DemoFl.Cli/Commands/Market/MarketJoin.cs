@@ -183,11 +183,15 @@ internal sealed class MarketJoin
     {
         if (asJson)
         {
-            new EventLines(CommandContext.Current.Output).Write(new ToolLine.MemberListening(pages.Address.ToString(), pages.Code, member.Account.Address));
+            new EventLines(CommandContext.Current.Output).Write(
+                new ToolLine.MemberListening(pages.Address.ToString(), pages.Code, member.Account.Address)
+            );
             return;
         }
 
-        CommandContext.Current.Output.WriteLine($"{member.Name} joins {member.Market} as {member.Account}. Keep it running during your sales; Ctrl-C stops it.");
+        CommandContext.Current.Output.WriteLine(
+            $"{member.Name} joins {member.Market} as {member.Account}. Keep it running during your sales; Ctrl-C stops it."
+        );
         CommandContext.Current.Output.WriteLine(
             pages.Code is null
                 ? $"Open {pages.Address} in a browser."

@@ -158,7 +158,9 @@ internal sealed class MarketServe
         }
         else
         {
-            CommandContext.Current.Output.WriteLine($"The market is open at {server.Address}, its escrow contract at {server.Facts.Escrow}.");
+            CommandContext.Current.Output.WriteLine(
+                $"The market is open at {server.Address}, its escrow contract at {server.Facts.Escrow}."
+            );
             CommandContext.Current.Output.WriteLine($"Members join it by: demofl market join --market {server.Address}");
         }
 
@@ -191,7 +193,9 @@ internal sealed class MarketServe
         var peers = PeersFile.Read(file.FullName);
         var self = peers.Members.FirstOrDefault(m => m.Name == settings.Name)
             ?? throw new CliException($"There is no {settings.Name} in the peers file. Name this institution by --name as it is there.");
-        CommandContext.Current.Error.WriteLine("The market's first start needs all of its institutions online; later starts need a majority.");
+        CommandContext.Current.Error.WriteLine(
+            "The market's first start needs all of its institutions online; later starts need a majority."
+        );
         return await ReplicatedMarket.StartAsync(
             peers,
             self,

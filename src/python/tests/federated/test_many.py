@@ -13,7 +13,7 @@ class Halfway:
         return {"w": model["w"] + mean["w"] / 2}
 
 
-def test_sampled_trainers_are_made_and_a_strategy_gives_the_curve(tmp_path):
+def test_sampled_trainers_are_made_and_a_strategy_gives_the_curve(tmp_path, real_program):
     samples, seen = {}, []
 
     def make(party):

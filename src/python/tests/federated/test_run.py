@@ -23,7 +23,7 @@ from parties import STEP, Stepper, leaves_nothing, patient_jobs, processes_in  #
 TEXT = """a "b": 'c' # ~ \\ é 😀 @d"""
 
 
-def test_interrupted_then_resumed_gives_the_weighted_mean(tmp_path, capsys):
+def test_interrupted_then_resumed_gives_the_weighted_mean(tmp_path, capsys, real_program):
     shown = threading.Event()
 
     def interrupt(plan):
@@ -116,7 +116,7 @@ def test_wrong_arguments(given, more, words):
 
 
 @pytest.mark.skipif(not hasattr(os, "pidfd_open"), reason="needs Linux")
-def test_killed_caller_takes_the_federation_with_it(tmp_path):
+def test_killed_caller_takes_the_federation_with_it(tmp_path, real_program):
     script = "import demofl; demofl.run(3, model='softmax', rounds=100000, verbose=True)"
     with subprocess.Popen([sys.executable, "-c", script], stdout=subprocess.PIPE, env={**os.environ, "TMPDIR": str(tmp_path)}) as caller:
         assert b"server on" in caller.stdout.readline()

@@ -97,7 +97,7 @@ internal static class ServerStepKeys
         try
         {
             // The tilde stays in the job, because a submitted job is read again on the server's machine.
-            if (text.Split(':', 2) is ["unix", ['~', ..] path])
+            if (text.Split(':', 2) is ["unix", var path] && (path is ['~', ..] || CommandContext.Current.PathOf(path) != path))
             {
                 return (TrainerAddress.Parse($"unix:{HomePath.Locate(path)}"), text);
             }

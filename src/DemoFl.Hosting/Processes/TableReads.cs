@@ -1,8 +1,8 @@
 using DemoFl.Tables;
 
-namespace DemoFl.Sdk;
+namespace DemoFl.Hosting.Processes;
 
-/// <summary>Cancels one call's table reads with it. The event of a read is process-wide.</summary>
+/// <summary>Cancels the table reads of one call, or of one command that shares its process. The event of a read is process-wide.</summary>
 internal sealed class TableReads : IDisposable
 {
     private static readonly AsyncLocal<TableReads> OfCall = new();
