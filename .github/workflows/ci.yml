@@ -17,13 +17,13 @@ jobs:
       # The tests make namespaces, and leave ended processes for an init to collect.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # scripts/lint reads the history
           persist-credentials: false
       - uses: ./.github/actions/setup
       - run: .ci/run
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: test-results

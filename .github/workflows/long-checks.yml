@@ -1,4 +1,4 @@
-# The generated checks at their full length; tests/README.md says how much of each .ci/run has.
+# The second tier, and the generated checks at their full length with new seeds. tests/README.md says how much of each .ci/run has.
 name: Long checks
 on:
   schedule:
@@ -13,38 +13,47 @@ jobs:
       fail-fast: false
       matrix:
         command:
-          - scripts/simulate --seeds 0..19999
-          - scripts/simulate --consensus --seeds 0..19999
-          - scripts/simulate --ledger --seeds 0..19999
+          - scripts/check-second-tier
+          - scripts/test-deps --chromium --prometheus --postgresql && scripts/test --exhaustive
+          - scripts/check-install
+          - scripts/vulnerabilities
+          - scripts/test-deps --deployment && scripts/check-deployment
+          - DEMOFL_FIRST_SEED=$FIRST scripts/test --exhaustive --filter Seeds=Shifted
+          - scripts/simulate --seeds $FIRST..$((FIRST + 19999))
+          - scripts/simulate --consensus --seeds $FIRST..$((FIRST + 19999))
+          - scripts/simulate --ledger --seeds $FIRST..$((FIRST + 19999))
           - scripts/mutants
           - scripts/check-protocol
-          - scripts/fuzz --minutes 30
+          - scripts/fuzz --minutes 30 --seed $FIRST
           - scripts/chaos/all
-          - scripts/years
+          - scripts/years --seeds $(seq $FIRST $((FIRST + 29)))
           - scripts/check-guides
-          - scripts/differential training
-          - scripts/differential scikit
-          - scripts/differential sequences
-          - scripts/differential slips
-          - scripts/differential turns
-          - scripts/differential claims
-          - scripts/differential evaluation
+          - scripts/differential training --seed $SEED
+          - scripts/differential scikit --seed $SEED
+          - scripts/differential sequences --seed $SEED
+          - scripts/differential slips --seed $SEED
+          - scripts/differential turns --seed $SEED
+          - scripts/differential claims --seed $SEED
+          - scripts/differential evaluation --first $FIRST
           - scripts/differential code
-          - scripts/differential tables
-          - scripts/differential ledgers
-          - scripts/differential sales
-          - scripts/differential studies
+          - scripts/differential tables --first $FIRST
+          - scripts/differential ledgers --first $FIRST
+          - scripts/differential sales --first $FIRST
+          - scripts/differential studies --first $FIRST
           - scripts/differential truth
           - scripts/differential disclosure
+          - scripts/differential disclosure 1000 $FIRST
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     container:
       image: buildpack-deps:bookworm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
       - run: scripts/test-deps --python --r --r-mixed --frameworks --guides --spin --chaos
+      - name: Draw this run's seeds
+        run: printf 'SEED=%d\nFIRST=%d\n' "$GITHUB_RUN_NUMBER" "$((GITHUB_RUN_NUMBER * 100000))" | tee -a "$GITHUB_ENV"
       - run: ${{ matrix.command }}

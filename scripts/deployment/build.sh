@@ -62,7 +62,7 @@ build_stand_ins() {
 build_image() {
   local source packages container
   cd "$root"
-  source=$(git ls-files -zco --exclude-standard src protos deploy/{container,systemd} scripts/publish Directory.* |
+  source=$(git ls-files -zco --exclude-standard src protos deploy/{container,systemd} scripts/{compiling,lib,publish} Directory.* |
     xargs -0 cat | sha256sum)
   if [ -f "$cache/source" ] && { $cached || [ "$source" = "$(cat "$cache/source")" ]; }; then
     note "the image is that of an earlier run"

@@ -19,6 +19,7 @@ from release_checks import (
     version_of)
 
 CHECKOUT = Path(__file__).resolve().parents[2]
+KUBERNETES_SCHEMAS = Path("tests/DemoFl.Cli.Tests/Deployment/Node/node_modules")
 COMPATIBILITY_CHECK = CHECKOUT.parent / "shared" / "compat" / "check"
 RUNTIMES = ["linux-x64", "linux-arm64", "osx-arm64", "win-x64"]
 
@@ -112,6 +113,9 @@ def run_check(command: list[str | Path], source: Path, variables: dict[str, str]
 def run_slow_checks(source: Path, built: Path) -> None:
     """The checks that CI leaves out. They get the released files, and do not publish their own."""
     with step("the tests of packaging, installs and deployment"):
+        # Git ignores what scripts/test-deps has installed, so the clone lacks it.
+        if (CHECKOUT / KUBERNETES_SCHEMAS).is_dir():
+            shutil.copytree(CHECKOUT / KUBERNETES_SCHEMAS, source / KUBERNETES_SCHEMAS, symlinks=True)
         run_check([source / "scripts" / "test", "--packaging"], source, {"DEMOFL_PUBLISHED": str(built)})
     if not COMPATIBILITY_CHECK.is_file():
         print(f"release: compatibility with earlier releases is not checked, because there is no {COMPATIBILITY_CHECK}.", flush=True)

@@ -139,7 +139,10 @@ public sealed partial class DocumentTests
     [GeneratedRegex("^```.*?^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Block();
 
-    [GeneratedRegex(@"(?<![\w/.-])(deploy|scripts|protos|docs|src/DemoFl|tests/DemoFl)[/.][\w/.-]*\w", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"(?<![\w/.-])(deploy|scripts|protos|docs|src/DemoFl|tests/DemoFl|tools/DemoFl)[/.][\w/.-]*\w",
+        RegexOptions.ExplicitCapture
+    )]
     private static partial Regex FileName();
 
     [GeneratedRegex(@" *\\\n *")]

@@ -9,6 +9,7 @@ public sealed class SlowListTests
     [Theory]
     [InlineData("slow.txt")]
     [InlineData("packaging.txt")]
+    [InlineData("weekly.txt")]
     public void List_EveryPrefix_MatchesATest(string list)
     {
         string folder = Path.Combine(Repository.Root, "tests");

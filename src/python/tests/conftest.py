@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import os
+import random
+import sys
+
 import grpc
 import numpy as np
 import pytest
 
 import demofl
+from command_host import CommandHost
 from demofl import _messages as wire
 from demofl._service import HEALTH, TRAINER
 from demofl._warnings import JobWarnings, sent_to
@@ -64,6 +69,32 @@ def wire_header(shapes, round, length, plan):
     values.update(plan)
     return type(wire.TrainRequest().header)(
         party="ada", model="external", round=round, plan=type(wire.TrainRequest().header.plan)(**values), tensors=tensors(shapes), byte_length=length)
+
+
+@pytest.fixture(scope="session", autouse=True)
+def command_host():
+    """If $DEMOFL_HOST names the assembly of tests/DemoFl.CommandHost, all commands run in one process of it."""
+    if assembly := os.environ.get("DEMOFL_HOST"):
+        with CommandHost(assembly) as host:
+            yield host
+    else:
+        yield None
+
+
+@pytest.fixture
+def real_program(command_host, monkeypatch):
+    """Gives each command a process of its own, for a test of signals, kills or the program's start."""
+    if command_host:
+        monkeypatch.setenv("DEMOFL", command_host.program)
+
+
+@pytest.fixture(autouse=True)
+def fixed_seeds():
+    """Each test draws the same weights and data in every run, whichever tests come before it."""
+    random.seed(0)
+    np.random.seed(0)
+    if "torch" in sys.modules:
+        sys.modules["torch"].manual_seed(0)
 
 
 @pytest.fixture

@@ -74,7 +74,7 @@ def _run(setup, trainers, keys):
             raise KeyboardInterrupt
 
     try:
-        return demofl.run(trainers, start=start_of(setup), folder="run", progress=False, callbacks=[interrupt], heartbeat="9s", **keys)
+        return demofl.run(trainers, start=start_of(setup), folder="run", progress=False, callbacks=[interrupt], **keys)
     except KeyboardInterrupt:
         if setup.slip != "interrupt":
             raise
