@@ -3,7 +3,10 @@ using DemoFl.Market;
 
 namespace DemoFl.Chaos.Tests;
 
-/// <summary>Kills each market process in turn at every stage of a sale. The sale must complete and all balances must add up.</summary>
+/// <summary>
+/// Kills each market process in turn at every stage of a sale. The sale must complete and all balances must add up. The sample kills the
+/// server, the buyer and one clinic at each stage.
+/// </summary>
 public sealed class MarketKillTests
 {
     private const int Clinics = 3,
@@ -33,10 +36,14 @@ public sealed class MarketKillTests
         {
             await market.UntilAsync($"clinic {i}", s => s["requests"]!.AsArray().Any(r => (string?)r!["state"] == "Ready"));
             await market.PostAsync($"clinic {i}", $"api/requests/{sale}/yes");
-            await KillAsync(i == Clinics ? "buyer" : $"clinic {i}");
+            if (Effort.IsExhaustive || i != 2)
+            {
+                await KillAsync(i == Clinics ? "buyer" : $"clinic {i}");
+            }
         }
 
-        foreach (string name in names.Append("server"))
+        string[] victims = Effort.Of<string[]>(["buyer", "clinic 2"], names);
+        foreach (string name in victims.Append("server"))
         {
             // Kill during a training step, with requests in flight.
             int step = Array.IndexOf(names, name) is >= 0 and var index ? index : Steps - 1;

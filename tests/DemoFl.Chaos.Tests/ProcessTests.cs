@@ -11,8 +11,11 @@ public sealed class ProcessTests(ITestOutputHelper output)
     /// <summary>For a machine with much else to do: nothing here takes a tenth of it by itself.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    /// <summary>RunTests, ClusterDemoTests and JobQueueTests already kill a leader and a coordinator, and empty a disk.</summary>
-    public static TheoryData<string> Quick => [.. Registry.Quick.Select(s => s.Name).Except(["kill-leader", "servers"])];
+    /// <summary>
+    /// RunTests, ClusterDemoTests and JobQueueTests already kill a leader and a coordinator, and empty a disk. AllianceTests inject the
+    /// faults of "institutions", which also bounds wall time and so runs only in <c>scripts/chaos/all</c>.
+    /// </summary>
+    public static TheoryData<string> Quick => [.. Registry.Quick.Select(s => s.Name).Except(["kill-leader", "servers", "institutions"])];
 
     [UnixTheory]
     [MemberData(nameof(Quick))]

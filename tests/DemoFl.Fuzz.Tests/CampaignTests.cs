@@ -120,7 +120,7 @@ public class CampaignTests
     private static string[] Ways(string name)
     {
         using var target = TargetList.Create(name).Single();
-        return GrownBy(target, 3, 1_000);
+        return GrownBy(target, 3, Effort.Of(200, 1_000));
     }
 
     private static string[] GrownBy(Target target, ulong seed, int executions)

@@ -36,9 +36,10 @@ public sealed class FederationTrustTests : IDisposable
     public void Judge_AlteredCertificate_IsRefused()
     {
         byte[] certificate = IssueNode(_authority, "alice", _alice);
+        byte[] masks = [0x01, 0x80, 0xFF];
         for (int index = 0; index < certificate.Length; index++)
         {
-            foreach (byte mask in (byte[])[0x01, 0x80, 0xFF])
+            foreach (byte mask in Effort.Of<byte[]>([masks[index % masks.Length]], masks))
             {
                 byte[] altered = [.. certificate];
                 altered[index] ^= mask;

@@ -42,9 +42,10 @@ public sealed class SignatureTests
             using IdentityKey key = IdentityKey.Create();
             return (key.PublicKey.ToArray(), key.Sign("offer", Statement));
         })];
-        Parallel.For(0, 4 * signers.Length, i =>
+        int visits = Effort.Of(2, 4);
+        Parallel.For(0, visits * signers.Length, i =>
         {
-            int signer = i / 4, other = (signer + 1) % signers.Length;
+            int signer = i / visits, other = (signer + 1) % signers.Length;
             Assert.True(Signature.Verify(signers[signer].Key, "offer", Statement, signers[signer].Signature));
             Assert.False(Signature.Verify(signers[signer].Key, "offer", Statement, signers[other].Signature));
         });

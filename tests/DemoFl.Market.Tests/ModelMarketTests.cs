@@ -198,15 +198,13 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
         var calls = new RandomCalls(seed, _market, _buyer, _aggregator, _stranger, _trainers, _validators, () =>
             Offer(isLegacy: seed % 2 == 0)
         );
-        for (int sequence = 0; sequence < 12; sequence++)
+        bool IsEnough() => calls.Refused > 100 && calls.Paid > 0;
+        for (int sequence = 0; sequence < 12 && (Effort.IsExhaustive || !IsEnough()); sequence++)
         {
             await calls.RunAsync(40);
         }
 
-        Assert.True(
-            calls.Refused > 100 && calls.Paid > 0,
-            $"{calls.Refused} were refused and {calls.Paid} models paid: the sequences try too little."
-        );
+        Assert.True(IsEnough(), $"{calls.Refused} were refused and {calls.Paid} models paid: the sequences try too little.");
     }
 
     private static async Task RefusedAsync(string reason, Func<Task> call) =>

@@ -6,7 +6,7 @@ public sealed class MutantTests(Hunts hunts) : IClassFixture<Hunts>
     /// <summary>Each hunt also tries its own seed on the product as it is. <c>scripts/mutants</c> runs 2,000.</summary>
     private const int SoundSeeds = 50;
 
-    public static TheoryData<string> Names => [.. Collection.Names];
+    public static TheoryData<string> Names => [.. Hunts.Names];
 
     [Theory]
     [MemberData(nameof(Names))]

@@ -3,7 +3,7 @@ namespace DemoFl.Simulation.Tests;
 /// <summary>Institutions that agree without a server keep what Raft promises, whatever goes wrong.</summary>
 public class ConsensusTests
 {
-    private const int Seeds = 100;
+    private static readonly int Seeds = Effort.Of(40, 100);
 
     [Fact]
     [Trait("Seeds", "Shifted")]
@@ -40,10 +40,13 @@ public class ConsensusTests
             return trace.Digest;
         }
 
+        var first = TraceOf(0);
         for (ulong seed = 0; seed < 10; seed++)
         {
-            Assert.Equal(TraceOf(seed), TraceOf(seed));
-            Assert.NotEqual(TraceOf(seed), TraceOf(seed + 1));
+            var next = TraceOf(seed + 1);
+            Assert.Equal(first, TraceOf(seed));
+            Assert.NotEqual(first, next);
+            first = next;
         }
     }
 }

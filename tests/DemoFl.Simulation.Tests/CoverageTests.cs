@@ -6,11 +6,11 @@ namespace DemoFl.Simulation.Tests;
 public class CoverageTests
 {
     private const int Seeds = 1500;
+    private const int SeedsOfBlock = 50;
 
-    private static readonly Lazy<Tally> Counted = new(() =>
-        new Campaign(Subject.Federation, keepsGoing: true).Run(0, Seeds - 1, TimeSpan.MaxValue, Environment.ProcessorCount, CancellationToken.None).Tally);
+    private static readonly Lazy<Tally> Counted = new(CountUntilCovered);
 
-    public static TheoryData<string> Everything =>
+    private static readonly string[] Kinds =
     [
         .. Enum.GetNames<Faults>().Where(n => n != nameof(Faults.None)), .. Enum.GetNames<Trouble>(),
         .. Enum.GetNames<Tampering>().Where(n => n != nameof(Tampering.None)),
@@ -26,6 +26,8 @@ public class CoverageTests
         "evaluations", "final evaluations skipped",
         "seeds that gave up, as they must or may", "seeds that succeeded", "seeds with an evil server", "views with a sum", "views beyond c + R",
     ];
+
+    public static TheoryData<string> Everything => [.. Kinds];
 
     [Fact]
     public void Run_SeedsWithLocks_CoverEveryKindOfRelease()
@@ -47,4 +49,17 @@ public class CoverageTests
     [MemberData(nameof(Everything))]
     public void Run_ManySeeds_Cover(string what) =>
         Assert.True(Counted.Value.Of(what) > 0, string.Create(CultureInfo.InvariantCulture, $"{what} did not happen in {Seeds} seeds"));
+
+    private static Tally CountUntilCovered()
+    {
+        var tally = new Tally();
+        for (ulong first = 0; first < Seeds && Kinds.Any(kind => tally.Of(kind) == 0); first += SeedsOfBlock)
+        {
+            var report = new Campaign(Subject.Federation, keepsGoing: true)
+                .Run(first, first + SeedsOfBlock - 1, TimeSpan.MaxValue, Environment.ProcessorCount, CancellationToken.None);
+            tally.Add(report.Tally);
+        }
+
+        return tally;
+    }
 }

@@ -3,7 +3,7 @@ namespace DemoFl.Simulation.Tests;
 /// <summary>Under any faults and few Byzantine parties, honest parties keep one valid chain. With too many, they detect the fork.</summary>
 public class LedgerTests
 {
-    private const int Seeds = 100;
+    private static readonly int Seeds = Effort.Of(40, 100);
 
     [Fact]
     [Trait("Seeds", "Shifted")]
@@ -17,14 +17,15 @@ public class LedgerTests
     [Fact]
     public void Run_HalfOfThePartiesByzantine_DetectsTheFork()
     {
-        int split = 0;
-        Parallel.For(0, 60, seed =>
+        long split = 0;
+        for (int seed = 0; seed < 60 && (seed < Effort.Of(20, 60) || split == 0); seed++)
         {
             var common = ConsensusScenario.From((ulong)seed) with { Members = 4, Faults = ConsensusFaults.Cuts };
             var run = LedgerSimulations.Run(new LedgerScenario(common, Liars: 2, IsProofOfWork: false));
             Assert.True(run.Violation is null, $"{run}");
-            Interlocked.Add(ref split, (int)run.Tally.Of(LedgerCluster.FoundOut));
-        });
+            split += run.Tally.Of(LedgerCluster.FoundOut);
+        }
+
         Assert.True(split > 0);
     }
 

@@ -6,7 +6,8 @@ public class RepeatTests
     public void Run_SameSeedTwice_HasTheSameTrace()
     {
         var before = default(Hash256);
-        for (ulong seed = 0; seed <= 60; seed++)
+        ulong last = Effort.Of(20ul, 60ul);
+        for (ulong seed = 0; seed <= last; seed++)
         {
             var first = TraceOf(seed);
             Assert.True(first == TraceOf(seed), $"seed {seed} ran differently the second time");

@@ -5,13 +5,12 @@ namespace DemoFl.Simulation.Tests;
 /// <summary>Seeds run without a broken promise: those that once broke one, and a fixed range.</summary>
 public class SeedTests
 {
-    private const int Blocks = 4;
     private const int SeedsOfBlock = 100;
 
     /// <summary>Above the seeds of other tests. Low seeds lack the scenarios that were added later.</summary>
     private const ulong LowestSeed = 20_000;
 
-    public static TheoryData<int> BlocksOfSeeds => [.. Enumerable.Range(0, Blocks)];
+    public static TheoryData<int> BlocksOfSeeds => [.. Enumerable.Range(0, Effort.Of(2, 4))];
 
     [Fact]
     public void Run_SeedsThatOnceBrokeAPromise_BreakNone()

@@ -30,7 +30,7 @@ public sealed class PlainNumberTests
     public void Read_DrawnNumbers_AreThePlatforms()
     {
         var random = new Random(7);
-        for (int i = 0; i < 300_000; i++)
+        for (int i = 0; i < Effort.Of(50_000, 300_000); i++)
         {
             string digits = random.NextInt64(long.MaxValue >> random.Next(63)).ToString(CultureInfo.InvariantCulture);
             AssertSame((i % 3 == 0 ? "-" : "") + digits.Insert(random.Next(digits.Length + 1), i % 5 == 0 ? "" : "."));

@@ -6,7 +6,7 @@ namespace DemoFl.Wire.Tests;
 /// </summary>
 public class MutationTests
 {
-    private const int Mutants = 20_000;
+    private static readonly int Mutants = Effort.Of(5_000, 20_000);
 
     [Fact]
     public void ServerFrames_AnyMutant_IsUnderstoodOrRefused() => Mutate(

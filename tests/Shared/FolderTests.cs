@@ -1,9 +1,9 @@
 namespace DemoFl.Tests;
 
 /// <summary>Gives each test a temporary folder.</summary>
-public abstract class FolderTests : IDisposable
+public abstract class FolderTests(bool isInMemory = false) : IDisposable
 {
-    private protected TemporaryFolder Folder { get; } = new();
+    private protected TemporaryFolder Folder { get; } = isInMemory ? TemporaryFolder.InMemory() : new TemporaryFolder();
 
     public void Dispose()
     {

@@ -151,7 +151,9 @@ def assert_pooled(trainer, model, estimator, features, labels):
         warnings.simplefilter("error")
         trainer.load_result(model)
         warnings.simplefilter("ignore")
-        strict = {key: value for key, value in (("tol", 1e-10), ("max_iter", 10_000)) if key in estimator.get_params()}
+        # On unscaled columns, Newton's method reaches the limit of rounding early, and never meets this tolerance.
+        iterations = 1_000 if getattr(estimator, "solver", None) == "newton-cg" else 10_000
+        strict = {key: value for key, value in (("tol", 1e-10), ("max_iter", iterations)) if key in estimator.get_params()}
         reference = clone(estimator).set_params(**strict).fit(features, labels)
     found, wanted = (fit.coef_ * features.std(axis=0) for fit in (trainer.estimator, reference))
     np.testing.assert_allclose(found, wanted, atol=3e-4 * np.abs(wanted).max())

@@ -28,16 +28,24 @@ internal sealed partial class Tutorial(string page)
         Assert.Single(_blocks, block => block.Language == "text" && block.Text.Contains(part, StringComparison.Ordinal)).Text.TrimEnd();
 
     /// <summary>Runs the page with free ports for 7070 to 7079, and returns its output. Every command must succeed.</summary>
-    public async Task<string> RunAsync(TemporaryFolder folder)
+    /// <param name="folder">The shell's working folder.</param>
+    /// <param name="hosted">Whether the commands run in this process, which is several times cheaper.</param>
+    public async Task<string> RunAsync(TemporaryFolder folder, bool hosted = false)
     {
         using var ports = new ReservedPorts(10);
         using var programs = new TemporaryFolder();
         File.CreateSymbolicLink(programs["python3"], Interpreter.Path);
+        if (hosted && !OperatingSystem.IsWindows())
+        {
+            string standIn = programs.Write("demofl", $"#!/bin/sh\nexec {HostedProgram.Line} \"$@\"\n");
+            File.SetUnixFileMode(standIn, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+
         var environment = new Dictionary<string, string>
         {
             ["PATH"] = $"{programs.Path}:{Guide.StandIns}:{Environment.GetEnvironmentVariable("PATH")}",
             ["DOTNET"] = Started.Host,
-            ["DEMOFL"] = TestedProgram.Path,
+            ["DEMOFL"] = hosted ? HostedProgram.Line : TestedProgram.Path,
             ["PYTHONPATH"] = Interpreter.Package,
             ["PYTHONDONTWRITEBYTECODE"] = "1",
             ["XDG_CONFIG_HOME"] = programs["config"],

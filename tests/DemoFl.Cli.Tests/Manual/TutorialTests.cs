@@ -10,7 +10,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
     [UnixFact]
     public async Task Quickstart_AsTyped_TrainsResumesAndPlots()
     {
-        string output = await RunAsync(new Tutorial("quickstart.md"));
+        string output = await RunAsync(new Tutorial("quickstart.md"), needsProcesses: true);
 
         Assert.InRange(AccuracyIn(output), 90, 100);
         Assert.Single(Directory.GetFiles(Folder["run", "checkpoints"], "round-*15.safetensors"));
@@ -89,9 +89,11 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
         Assert.Contains("masked vectors left this node", output, StringComparison.Ordinal);
     }
 
-    private async Task<string> RunAsync(Tutorial tutorial)
+    /// <summary>The weekly run gives every page real processes. The stand-in for the program needs Python.</summary>
+    private async Task<string> RunAsync(Tutorial tutorial, bool needsProcesses = false)
     {
-        string output = await tutorial.RunAsync(Folder);
+        bool hosted = !needsProcesses && !Effort.IsExhaustive && File.Exists(Interpreter.Path);
+        string output = await tutorial.RunAsync(Folder, hosted);
         log.WriteLine(output);
         return output;
     }

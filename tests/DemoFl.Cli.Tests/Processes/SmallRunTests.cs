@@ -12,10 +12,7 @@ public sealed class SmallRunTests : FolderTests
     {
         // With a fourth party, the run could continue after the first node has stopped.
         string[] parties = [.. Names.Append("west").Select(name => $"--party={name}={Table(name)}")];
-        using var run = Demofl.StartProcess(
-            "run --json --set=model=mlp:4 --set=rounds=100000",
-            ["--folder", Folder["run"], .. parties]
-        );
+        using var run = Demofl.StartProcess("run --json --set=model=mlp:4 --set=rounds=100000", ["--folder", Folder["run"], .. parties]);
         await run.EventAsync("round");
 
         Assert.Empty(Machine.ChildrenOf(run.Id));

@@ -3,9 +3,10 @@ namespace DemoFl.Cli.Tests.Python;
 /// <summary>The seeded subsets of <c>scripts/differential</c>: real federations beside independent references.</summary>
 public sealed class DifferentialTests
 {
-    /// <summary>Seed 12 also shifts or scales a column, and seed 13 adds private trees.</summary>
+    /// <summary>Seed 12 also shifts or scales a column, and seed 13, in the weekly run, adds private trees.</summary>
     [PythonFact("xgboost", "sklearn", "pandas")]
-    public Task Tables_SeededDraws_EqualXgboostAndScikitLearn() => PassInHostAsync("table_models.py", "--first", "12", "--draws", "2");
+    public Task Tables_SeededDraws_EqualXgboostAndScikitLearn() =>
+        PassInHostAsync("table_models.py", "--first", "12", "--draws", Effort.Of("1", "2"));
 
     /// <summary>The first six questions cover every task. Seed 3 has times in years, a workbook, a squared year and nested terms.</summary>
     [RFact]

@@ -48,20 +48,23 @@ public sealed partial class ListedDefaultTests
         ("""task=study schema=s.json purpose=p questions={"a":{"task":"table-one"}}""", null),
     ];
 
+    /// <summary>The sample has every key of the first job, every default with a label, and a third of the rest.</summary>
     [Fact]
     public void JobReference_EachDefaultWrittenOut_GivesTheSameJob()
     {
         var cells = Row().Matches(JobReference.Markdown).ToDictionary(row => row.Groups["key"].Value, row => row.Groups["cell"].Value);
         Assert.Equal(JobSettings.All.Count, cells.Count);
-        Assert.All(Samples, sample =>
+        Assert.All(Samples, (sample, number) =>
         {
             string[] keys = sample.Keys.Split(' ', StringSplitOptions.RemoveEmptyEntries);
             var job = JobFile.Read(null, keys);
             string?[] labels = ["", sample.Label, .. JobSettings.Variants.Where(v => v.Holds(job.Texts)).Select(v => v.Label)];
-            foreach (var (key, cell) in cells.Where(cell => !job.IsGiven(cell.Key)))
+            foreach (var (index, (key, cell)) in cells.Index().Where(cell => !job.IsGiven(cell.Item.Key)))
             {
-                var listed = Default().Matches(cell).Last(match => labels.Contains(match.Groups["label"].Value)).Groups["value"];
-                if (listed.Success)
+                var fitting = Default().Matches(cell).Last(match => labels.Contains(match.Groups["label"].Value));
+                var listed = fitting.Groups["value"];
+                bool isSampled = number == 0 || fitting.Groups["label"].Success || (number + index) % 3 == 0;
+                if (listed.Success && (isSampled || Effort.IsExhaustive))
                 {
                     AssertSame(job, [.. keys, $"{key}={listed.Value}"]);
                 }

@@ -189,10 +189,12 @@ public sealed class RunBackupTests(ITestOutputHelper output) : IDisposable
         byte[] whole = File.ReadAllBytes(BackupPath);
         string expected = Content();
         var (same, refused) = (0, 0);
-        var flips = from at in Enumerable.Range(0, whole.Length)
+        int stride = Effort.Of(11, 1);
+        int[] offsets = [.. Enumerable.Range(0, whole.Length).Where(at => at % stride == 0)];
+        var flips = from at in offsets
                     from mask in new byte[] { 1, 0xFF }
                     select (byte[])[.. whole[..at], (byte)(whole[at] ^ mask), .. whole[(at + 1)..]];
-        foreach (byte[] damaged in flips.Concat(Enumerable.Range(0, whole.Length).Select(length => whole[..length])))
+        foreach (byte[] damaged in flips.Concat(offsets.Select(length => whole[..length])))
         {
             File.WriteAllBytes(BackupPath, damaged);
             try
@@ -209,8 +211,8 @@ public sealed class RunBackupTests(ITestOutputHelper output) : IDisposable
             }
         }
 
-        output.WriteLine($"backup of {whole.Length} bytes: 2 flips of each, cut to each length: {same} found the same content, {refused} were refused");
-        Assert.True(refused > 2 * 3000);
+        output.WriteLine($"backup of {whole.Length} bytes: 2 flips and a cut at {offsets.Length} offsets: {same} same, {refused} refused");
+        Assert.True(refused * stride > 2 * 3000);
     }
 
     /// <summary>As other programs read it.</summary>

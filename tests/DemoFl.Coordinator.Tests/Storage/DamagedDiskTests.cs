@@ -4,7 +4,8 @@ namespace DemoFl.Coordinator.Tests.Storage;
 
 /// <summary>
 /// Every byte of every file that a run is resumed from, flipped, and every length that it can be cut to: the run goes on from exactly what it had
-/// committed, or is refused by the name of the file (promises C1 and C5).
+/// committed, or is refused by the name of the file (promises C1 and C5). The sample has both ends of a file and every third byte between
+/// them, each with one kind of flip.
 /// </summary>
 public sealed class DamagedDiskTests(ITestOutputHelper output) : IDisposable
 {
@@ -28,10 +29,10 @@ public sealed class DamagedDiskTests(ITestOutputHelper output) : IDisposable
     {
         var run = StoredRun.Make(_folder.Path, kind);
         byte[] whole = run.Files[file];
-        var cases = from at in Enumerable.Range(0, whole.Length)
-                    from value in Flips(whole[at])
+        var cases = from at in Offsets(whole.Length)
+                    from value in FlipsAt(at, whole[at])
                     select (Content: (byte[])[.. whole[..at], value, .. whole[(at + 1)..]], What: $"byte {at} 0x{whole[at]:x2} -> 0x{value:x2}");
-        Check(run, file, $"{kind}: {file}, {whole.Length} offsets flipped", cases, mayGoOn: file is not StoredRun.Journal);
+        Check(run, file, $"{kind}: {file}, {whole.Length} bytes, flipped", cases, mayGoOn: file is not StoredRun.Journal);
     }
 
     [Theory]
@@ -40,9 +41,9 @@ public sealed class DamagedDiskTests(ITestOutputHelper output) : IDisposable
     {
         var run = StoredRun.Make(_folder.Path, kind);
         byte[] whole = run.Files[file];
-        var cases = Enumerable.Range(0, whole.Length).Select(length => (whole[..length], $"cut to {length} of {whole.Length}"));
+        var cases = Offsets(whole.Length).Select(length => (whole[..length], $"cut to {length} of {whole.Length}"));
         bool mayGoOn = file is StoredRun.Mark or StoredRun.Older or StoredRun.ClosingSum;
-        Check(run, file, $"{kind}: {file}, cut to {whole.Length} lengths", cases, mayGoOn);
+        Check(run, file, $"{kind}: {file}, {whole.Length} bytes, cut", cases, mayGoOn);
     }
 
     /// <summary>What a kill in the middle of an append leaves. All that may be lost is the record whose append had not returned.</summary>
@@ -70,6 +71,15 @@ public sealed class DamagedDiskTests(ITestOutputHelper output) : IDisposable
             Assert.Equal(expected, run.State());
             Assert.Equal(before, new FileInfo(_folder[StoredRun.Journal]).Length);
         }
+    }
+
+    private static IEnumerable<int> Offsets(int length) =>
+        Enumerable.Range(0, length).Where(at => Effort.IsExhaustive || at < 32 || at >= length - 32 || at % 3 == 0);
+
+    private static byte[] FlipsAt(int at, byte value)
+    {
+        byte[] flips = [.. Flips(value)];
+        return Effort.Of<byte[]>([flips[at / 3 % flips.Length]], flips);
     }
 
     /// <summary>Single bits, one of which turns the case of a letter, all of them, and what a bad sector reads as.</summary>

@@ -12,9 +12,10 @@ internal static class CostlyFrames
     private static readonly byte[] AlmostTwoGiB = [0xFF, 0xFF, 0xFF, 0xFF, 0x07];
     private static readonly byte[] UnknownNumber = [.. Tag(UnknownField, WireFormat.WireType.Varint), 1];
 
-    /// <summary>Each frame's name and bytes.</summary>
+    /// <summary>Each frame's name and bytes. The sample has the first eight and every seventh, which meets each kind in turn.</summary>
     public static IEnumerable<(string Name, byte[] Bytes)> Of(Type message) =>
-        Of(((IMessage)Activator.CreateInstance(message)!).Descriptor, [], bytes => bytes);
+        Of(((IMessage)Activator.CreateInstance(message)!).Descriptor, [], bytes => bytes)
+            .Where((_, index) => Effort.IsExhaustive || index < 8 || index % 7 == 0);
 
     private static IEnumerable<(string Name, byte[] Bytes)> Of(
         MessageDescriptor type,
@@ -52,7 +53,16 @@ internal static class CostlyFrames
         }
     }
 
-    private static byte[] Filled(byte[] piece) => [.. Enumerable.Repeat(piece, Size / piece.Length).SelectMany(p => p)];
+    private static byte[] Filled(byte[] piece)
+    {
+        byte[] filled = new byte[Size / piece.Length * piece.Length];
+        for (int at = 0; at < filled.Length; at += piece.Length)
+        {
+            piece.CopyTo(filled, at);
+        }
+
+        return filled;
+    }
 
     private static byte[] Lie(int field) => [.. Tag(field, WireFormat.WireType.LengthDelimited), .. AlmostTwoGiB];
 

@@ -180,7 +180,10 @@ internal sealed class ServerCluster : IAsyncDisposable
             JsonNode
                 .Parse(await pages.GetStringAsync(new Uri(Servers[server].Server.Pages!, "console.json"), late.Token))!["run"]
                 ?["phase"]?.GetValue<string>() != phase
-        ) { }
+        )
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(50), late.Token);
+        }
     }
 
     /// <summary>Waits for the run to end at these servers and asserts success.</summary>

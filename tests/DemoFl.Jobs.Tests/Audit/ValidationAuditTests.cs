@@ -7,7 +7,7 @@ using MathNet.Numerics.LinearAlgebra;
 namespace DemoFl.Jobs.Tests.Audit;
 
 /// <summary>A validation, a covariance matrix and a model file give an unapproved analyst no way to the planted patient.</summary>
-public sealed class ValidationAuditTests : FolderTests
+public sealed class ValidationAuditTests : InMemoryFolderTests
 {
     private readonly PlantedTable _table = new(seed: 1, oddShare: 1);
 

@@ -5,7 +5,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Levels;
 
 /// <summary>Level audited answers exactly, suppresses small cells and flags differencing.</summary>
-public sealed class AuditedLevelTests : FolderTests
+public sealed class AuditedLevelTests : InMemoryFolderTests
 {
     private Hospitals Sites => field ??= new(Folder);
 

@@ -5,7 +5,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Levels;
 
 /// <summary>The sensitivity and the intervals of statistics and histograms at level dp.</summary>
-public sealed class DpLevelTests(Xunit.Abstractions.ITestOutputHelper output) : FolderTests
+public sealed class DpLevelTests(Xunit.Abstractions.ITestOutputHelper output) : InMemoryFolderTests
 {
     private Hospitals Sites => field ??= new(Folder);
 

@@ -2,7 +2,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Jobs.Tests.Levels;
 
-public sealed class MappedHistogramTests : FolderTests
+public sealed class MappedHistogramTests : InMemoryFolderTests
 {
     private const string Mapping =
         """{"fields": {"kg": {"column": "g", "factor": 0.001, "missing": ["0"]}, "sex": {"codes": {"1": "f"}}}}""";

@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Levels;
 
 /// <summary>The constants that the preparation of training writes into everybody's model.</summary>
-public sealed class PreparationLevelTests : FolderTests
+public sealed class PreparationLevelTests : InMemoryFolderTests
 {
     private Hospitals Sites => field ??= new(Folder);
 

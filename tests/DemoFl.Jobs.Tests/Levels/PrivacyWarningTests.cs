@@ -4,7 +4,7 @@ using DemoFl.Diagnostics;
 namespace DemoFl.Jobs.Tests.Levels;
 
 /// <summary>Warnings of jobs that protect less, or learn less, than their analyst may think.</summary>
-public sealed class PrivacyWarningTests : FolderTests
+public sealed class PrivacyWarningTests : InMemoryFolderTests
 {
     [Theory]
     [InlineData(2, 0)]

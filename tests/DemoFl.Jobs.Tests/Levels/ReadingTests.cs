@@ -6,7 +6,7 @@ using DemoFl.Tables;
 namespace DemoFl.Jobs.Tests.Levels;
 
 /// <summary>A schema cannot regroup, drop or probe rows unless the owner accepts it. Only site 1 has a patient aged 97.</summary>
-public sealed class ReadingTests : FolderTests
+public sealed class ReadingTests : InMemoryFolderTests
 {
     private const string Request = "its owner can approve it with `demofl approve ",
         Age = """{"name": "age", "type": "integer"}""",

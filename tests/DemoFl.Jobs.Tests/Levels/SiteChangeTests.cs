@@ -5,7 +5,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Levels;
 
 /// <summary>The same question to two sets of sites gives the answer of a site that is in only one.</summary>
-public sealed class SiteChangeTests : FolderTests
+public sealed class SiteChangeTests : InMemoryFolderTests
 {
     private const string BySex = "regression formula=y~sex";
     private const string ByAge = "regression formula=y~age";

@@ -5,7 +5,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Levels;
 
 /// <summary>The rules of level strict, and its fallback to the rounds of release 2.</summary>
-public sealed class StrictLevelTests : FolderTests
+public sealed class StrictLevelTests : InMemoryFolderTests
 {
     private Hospitals Sites => field ??= new(Folder);
 

@@ -12,7 +12,7 @@ using DemoFl.Reporting;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>Figures of single sites. <c>scripts/differential by-site</c> compares more of them with R.</summary>
-public sealed class BySiteTests : FolderTests
+public sealed class BySiteTests : InMemoryFolderTests
 {
     private const string Table = "table-one columns=age,job by-site=true";
 

@@ -7,7 +7,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>Filters and expressions cannot single out a patient unnoticed.</summary>
-public sealed class CohortDisclosureTests : FolderTests
+public sealed class CohortDisclosureTests : InMemoryFolderTests
 {
     private const string Fixed = "where=age >= 35 | complete=arm,age,marker,time,died | derive=m = log(marker); t = log(time)";
 

@@ -3,7 +3,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>An approval does not cover what a plan reveals together with answers that its owner was not told of.</summary>
-public sealed class CombinedPlanTests : FolderTests
+public sealed class CombinedPlanTests : InMemoryFolderTests
 {
     private const string AllRows = "sites: [north, east, south, west]\nquestions: {model: {task: regression, formula: y ~ sex}}",
         YoungRows = $"where: age < 90\n{AllRows}";

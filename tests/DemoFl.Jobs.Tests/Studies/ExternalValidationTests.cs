@@ -5,7 +5,7 @@ using DemoFl.Reporting;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>A model is validated on tables whose schema names, orders or measures its columns in another way.</summary>
-public sealed class ExternalValidationTests : FolderTests
+public sealed class ExternalValidationTests : InMemoryFolderTests
 {
     private const string Schema = """
         {"fields": [{"name": "weight", "type": "number", "unit": "kg"}, {"name": "time", "type": "number", "unit": "days"},

@@ -5,7 +5,7 @@ using DemoFl.Jobs.Tests.Levels;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>Strata, random intercepts and propensity weights keep a site's own numbers at the site, and say what they cannot do.</summary>
-public sealed class GroupedModelTests : FolderTests
+public sealed class GroupedModelTests : InMemoryFolderTests
 {
     private Hospitals Sites => field ??= Trial.VisitsIn(Folder);
 

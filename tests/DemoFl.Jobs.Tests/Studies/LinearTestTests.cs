@@ -9,7 +9,7 @@ using MathNet.Numerics.LinearAlgebra;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>At level strict, no combination of sums gives one patient's value unless the owners have approved it.</summary>
-public sealed class LinearTestTests : FolderTests
+public sealed class LinearTestTests : InMemoryFolderTests
 {
     private const string Schema = """
         {"target": "load", "fields": [

@@ -6,7 +6,7 @@ using DemoFl.Reporting;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>Data that break a model's assumption give R's answer, a refusal or a warning. The numbers are R's.</summary>
-public sealed class ModelAssumptionTests : FolderTests
+public sealed class ModelAssumptionTests : InMemoryFolderTests
 {
     private const string Matched = "regression | formula=ill ~ smoker + strata(factor(pair))";
     private const string Delayed = "cox | formula=Surv(entered, left, ill) ~ smoker";

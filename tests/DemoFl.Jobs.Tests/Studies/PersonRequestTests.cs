@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Studies;
 
-public sealed class PersonRequestTests : FolderTests
+public sealed class PersonRequestTests : InMemoryFolderTests
 {
     private const string Question = "table-one columns=y level=audited";
 

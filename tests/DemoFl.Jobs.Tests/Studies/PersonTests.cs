@@ -12,7 +12,7 @@ namespace DemoFl.Jobs.Tests.Studies;
 /// Three sites with 60 patients of three visits each. One further patient has 60 visits, and is alone in having gout, a dose, relapses, a
 /// level above 200, a time beyond 100 days and no weight.
 /// </summary>
-public sealed class PersonTests : FolderTests
+public sealed class PersonTests : InMemoryFolderTests
 {
     private const string Repeats = "Some persons have several rows";
 

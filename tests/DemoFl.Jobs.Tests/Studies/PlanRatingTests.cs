@@ -3,7 +3,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>A plan that exposes a person is not rated low, and an ordinary one is not rated high.</summary>
-public sealed class PlanRatingTests : FolderTests
+public sealed class PlanRatingTests : InMemoryFolderTests
 {
     private const string Head = "sites: [north, east, south, west]\nquestions:\n  all: {task: regression, formula: y ~ sex}\n  other: ";
 

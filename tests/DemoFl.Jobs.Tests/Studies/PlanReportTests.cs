@@ -3,7 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>The page that a study's readers get.</summary>
-public sealed class PlanReportTests : FolderTests
+public sealed class PlanReportTests : InMemoryFolderTests
 {
     private const string Plan = """
         sites: [north, east, south, west]

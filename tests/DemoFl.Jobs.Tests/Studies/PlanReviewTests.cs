@@ -5,7 +5,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>What is found out about a plan before any owner has approved it.</summary>
-public sealed class PlanReviewTests : FolderTests
+public sealed class PlanReviewTests : InMemoryFolderTests
 {
     private const string Head = "sites: [north, east, south, west]\nquestions:\n  all: {task: regression, formula: y ~ sex}\n  other: ";
     private const string Young = Head + "{task: regression, formula: y ~ sex, where: age < 90}";

@@ -8,7 +8,7 @@ using DemoFl.Reporting;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>Study plans: their keys, the owner's request, and what sites answer.</summary>
-public sealed class PlanTests : FolderTests
+public sealed class PlanTests : InMemoryFolderTests
 {
     private const string Plan = """
         purpose: Jobs and age

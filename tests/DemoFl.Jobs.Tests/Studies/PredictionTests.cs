@@ -6,7 +6,7 @@ using DemoFl.Tables;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>A fitted formula's covariance matrix and predictions equal R's, which validation.R has written.</summary>
-public sealed class PredictionTests : FolderTests
+public sealed class PredictionTests : InMemoryFolderTests
 {
     private static readonly Dictionary<string, JsonNode> Cases = CasesOf("predictions");
 

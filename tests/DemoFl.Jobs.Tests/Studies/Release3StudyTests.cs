@@ -8,7 +8,7 @@ namespace DemoFl.Jobs.Tests.Studies;
 /// A node of release 3 replays a question, so the rounds must be its own. That release wrote studies.txt, in which each question is
 /// followed by its last state. The file is never regenerated.
 /// </summary>
-public sealed class Release3StudyTests : FolderTests
+public sealed class Release3StudyTests : InMemoryFolderTests
 {
     private static readonly Dictionary<string, string> States = File.ReadLines(Trial.PathOf("../Release3/studies.txt"))
         .Chunk(2)

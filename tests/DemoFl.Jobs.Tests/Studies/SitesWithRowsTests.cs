@@ -8,7 +8,7 @@ using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Studies;
 
-public sealed class SitesWithRowsTests : FolderTests
+public sealed class SitesWithRowsTests : InMemoryFolderTests
 {
     [Theory]
     [InlineData(3, "regression formula=y~age level=audited")]

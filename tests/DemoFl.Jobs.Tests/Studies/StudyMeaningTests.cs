@@ -7,7 +7,7 @@ using DemoFl.Reporting;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>Orders, events and labels keep their meaning, and no row is lost without a word.</summary>
-public sealed class StudyMeaningTests : FolderTests
+public sealed class StudyMeaningTests : InMemoryFolderTests
 {
     private const string Schema = """
         {"fields": [

@@ -4,7 +4,7 @@ using DemoFl.Diagnostics;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>Federated answers equal those of R on the pooled rows.</summary>
-public sealed class StudyReferenceTests : FolderTests
+public sealed class StudyReferenceTests : InMemoryFolderTests
 {
     private static readonly Dictionary<string, string[]> Trials = Read("expected.txt"),
         Visits = Read("expected-visits.txt"),

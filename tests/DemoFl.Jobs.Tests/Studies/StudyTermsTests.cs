@@ -11,7 +11,7 @@ namespace DemoFl.Jobs.Tests.Studies;
 /// <summary>
 /// A server can neither downgrade a study's format nor prolong a fit. Every call has new parties, as after a restart of the nodes.
 /// </summary>
-public sealed class StudyTermsTests : FolderTests
+public sealed class StudyTermsTests : InMemoryFolderTests
 {
     private const string Formula = "regression level=strict formula=y~age";
     private const string Columns = "regression level=strict columns=age";

@@ -15,7 +15,7 @@ namespace DemoFl.Jobs.Tests.Studies;
 /// A regression without a formula has the job text, results and disclosure logs of release 3. That release's engine wrote the files in
 /// the folder Release3, so they are never regenerated.
 /// </summary>
-public sealed class TargetRegressionTests : FolderTests
+public sealed class TargetRegressionTests : InMemoryFolderTests
 {
     /// <summary>The second question lacks two rows of the first. At level strict, their site therefore drops more at random.</summary>
     private static readonly string[] Columns = ["far,job,flat", "far,job,dose,seen"];
@@ -25,12 +25,18 @@ public sealed class TargetRegressionTests : FolderTests
         get
         {
             var cases = new TheoryData<string, string, bool>();
+            bool upgradesBetween = false;
             foreach (string family in (string[])["gaussian", "binomial", "poisson"])
             {
                 foreach (string level in (string[])["auto", "strict", "audited"])
                 {
-                    cases.Add(family, level, false);
-                    cases.Add(family, level, true);
+                    // The sample alternates, so that each family and each level runs with and without an upgrade.
+                    cases.Add(family, level, upgradesBetween);
+                    upgradesBetween = !upgradesBetween;
+                    if (Effort.IsExhaustive)
+                    {
+                        cases.Add(family, level, upgradesBetween);
+                    }
                 }
             }
 

@@ -7,7 +7,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>Validations with few events, and what their owners and readers are shown.</summary>
-public sealed partial class ValidationLimitTests : FolderTests
+public sealed partial class ValidationLimitTests : InMemoryFolderTests
 {
     private const string Schema = """
         {"fields": [{"name": "patient", "type": "string"}, {"name": "x", "type": "number"}, {"name": "time", "type": "number"},

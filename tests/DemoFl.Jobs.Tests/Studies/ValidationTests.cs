@@ -9,7 +9,7 @@ using static DemoFl.Jobs.Tests.Studies.PredictionTests;
 namespace DemoFl.Jobs.Tests.Studies;
 
 /// <summary>The task validate: its measures equal R's, which validation.R has written, and it keeps to its declaration.</summary>
-public sealed class ValidationTests : FolderTests
+public sealed class ValidationTests : InMemoryFolderTests
 {
     private const string Risk = "validate | score=1 / (1 + exp(time / 5 - 3 + age / 999)) | outcome=died | level=audited";
 

@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Truth;
 
-public sealed class InformingSitesTests : FolderTests
+public sealed class InformingSitesTests : InMemoryFolderTests
 {
     private const string Plan =
         "sites: [north, east, south, west]\nquestions:\n  jobs: {task: regression, formula: y ~ job + strata(site)}";

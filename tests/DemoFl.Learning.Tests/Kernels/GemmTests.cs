@@ -81,9 +81,12 @@ public sealed unsafe class GemmTests
             {
                 double expected = accumulate ? before[(i * n) + j] : 0;
                 for (var x = 0; x < k; x++) expected += (double)*viewA.At(i, x) * *viewB.At(x, j);
-                Assert.True(
-                    Math.Abs(expected - c.Span[(i * n) + j]) < 1e-5 * (k + 1),
-                    $"{m}x{n}x{k} {transposeA} {transposeB} {accumulate} {width}: ({i}, {j}) is {c.Span[(i * n) + j]}, not {expected}");
+                float found = c.Span[(i * n) + j];
+                bool isClose = Math.Abs(expected - found) < 1e-5 * (k + 1);
+                if (!isClose)
+                {
+                    Assert.Fail($"{m}x{n}x{k} {transposeA} {transposeB} {accumulate} {width}: ({i}, {j}) is {found}, not {expected}");
+                }
             }
         }
 

@@ -109,7 +109,7 @@ public sealed class RuleArithmeticTests
     [InlineData(31)]
     public void GeometricMedianOf_PointsThatGoRoundInCircles_EndWhereAllFiftySteps(int bits)
     {
-        for (int seed = 0; seed < 20; seed++)
+        for (int seed = 0; seed < Effort.Of(8, 20); seed++)
         {
             var random = new Random(seed);
             ImmutableArray<long>[] vectors =

@@ -5,7 +5,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning.Tests.Subjects;
 
 /// <summary>Columns that a model's preprocessing could lose: each is drafted so that it is learned from, or named in a warning.</summary>
-public sealed class UnusualColumnTests : FolderTests
+public sealed class UnusualColumnTests : InMemoryFolderTests
 {
     private const string Plain = """
         {"target": "y", "fields": [{"name": "x", "type": "number"}, {"name": "y", "type": "number"}]}

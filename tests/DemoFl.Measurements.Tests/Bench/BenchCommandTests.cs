@@ -5,43 +5,52 @@ namespace DemoFl.Measurements.Tests.Bench;
 
 public sealed class BenchCommandTests : FolderTests
 {
+    private static readonly Dictionary<string, string[]> RowsOfSuites = new()
+    {
+        ["sharing"] = ["party-encode-mask", "leader-masks", "coordinator-sum", "decode", "seal-open"],
+        ["learner"] = ["matmul", "cnn-step", "cnn-step-cores"],
+        ["rounds"] =
+        [
+            "round-5",
+            "round-5-least",
+            "round-5-cpu",
+            "security-cpu",
+            "security-cpu-least",
+            "party-upload",
+            "party-upload-16-bits",
+            "server-traffic",
+        ],
+        ["small-rounds"] = ["round-10", "round-10-least", "round-10-plain"],
+        ["exact-rounds"] = ["exact-upload-adapter"],
+        ["checksum"] = ["checksum-3", "checksum-10", "checksum-3-ring-64"],
+        ["start"] = ["node-start", "node-resident"],
+        ["statistics"] = ["statistics", "statistics-cpu"],
+        ["relay"] = ["relay-forwarding", "relay-tcp", "relay-stalled-memory"],
+        ["grpc"] =
+        [
+            "frames-upload",
+            "frames-upload-cpu",
+            "frames-download",
+            "frames-download-cpu",
+            "grpc-upload",
+            "grpc-upload-cpu",
+            "grpc-download",
+            "grpc-download-cpu",
+            "grpc-duplex",
+            "grpc-duplex-cpu",
+            "grpc-unary",
+            "grpc-unary-cpu",
+        ],
+    };
+
+    /// <summary>The sample has one suite that measures in this process, and one that starts a federation in another.</summary>
+    public static TheoryData<string> Suites =>
+        [.. RowsOfSuites.Keys.Where(suite => Effort.IsExhaustive || suite is "sharing" or "rounds")];
+
     /// <summary>Each suite reports its rows. CPU times are too short here to be meaningful.</summary>
     [Theory]
-    [InlineData("sharing", "party-encode-mask", "leader-masks", "coordinator-sum", "decode", "seal-open")]
-    [InlineData("learner", "matmul", "cnn-step", "cnn-step-cores")]
-    [InlineData(
-        "rounds",
-        "round-5",
-        "round-5-least",
-        "round-5-cpu",
-        "security-cpu",
-        "security-cpu-least",
-        "party-upload",
-        "party-upload-16-bits",
-        "server-traffic"
-    )]
-    [InlineData("small-rounds", "round-10", "round-10-least", "round-10-plain")]
-    [InlineData("exact-rounds", "exact-upload-adapter")]
-    [InlineData("checksum", "checksum-3", "checksum-10", "checksum-3-ring-64")]
-    [InlineData("start", "node-start", "node-resident")]
-    [InlineData("statistics", "statistics", "statistics-cpu")]
-    [InlineData("relay", "relay-forwarding", "relay-tcp", "relay-stalled-memory")]
-    [InlineData(
-        "grpc",
-        "frames-upload",
-        "frames-upload-cpu",
-        "frames-download",
-        "frames-download-cpu",
-        "grpc-upload",
-        "grpc-upload-cpu",
-        "grpc-download",
-        "grpc-download-cpu",
-        "grpc-duplex",
-        "grpc-duplex-cpu",
-        "grpc-unary",
-        "grpc-unary-cpu"
-    )]
-    public async Task RunAsync_Quick_MeasuresAllOfASuiteAndChecksNoBudget(string suite, params string[] names)
+    [MemberData(nameof(Suites))]
+    public async Task RunAsync_Quick_MeasuresAllOfASuiteAndChecksNoBudget(string suite)
     {
         Assert.Equal(0, await BenchCommand.RunAsync(["--quick", "--only", suite, "--json", Folder["rows.json"]]));
 
@@ -49,7 +58,7 @@ public sealed class BenchCommandTests : FolderTests
         var rows = json.RootElement.GetProperty("rows").EnumerateArray().ToList();
 
         // These rows need optional Python packages.
-        Assert.Equal(names, rows.Select(Name).Except(["cnn-pytorch", "statistics-pandas", "statistics-pandas-cpu"]));
+        Assert.Equal(RowsOfSuites[suite], rows.Select(Name).Except(["cnn-pytorch", "statistics-pandas", "statistics-pandas-cpu"]));
 
         // A quick run's CPU time can be zero, and the difference of two can be negative.
         Assert.All(rows.Where(row => !Name(row).Contains("-cpu", StringComparison.Ordinal)), row =>

@@ -5,7 +5,8 @@ namespace DemoFl.Tests;
 /// <summary>One browser for all tests; each has a page of its own.</summary>
 public sealed class Chromium : IAsyncLifetime
 {
-    private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome"];
+    /// <summary>The headless shell comes first, because a full browser also renders its own interface for each page.</summary>
+    private static readonly string[] Names = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
     private IPlaywright? _playwright;
     private IBrowser? _browser;

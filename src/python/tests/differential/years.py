@@ -33,6 +33,8 @@ OPENING = ["submit", "back-up", "back-up-organiser"]
 # The test suite's year goes back to each kind of copy after a change.
 SHORT = ["renew-certificates", "install-earlier-kit", "replace-token", "replace-server", "issue-from-earlier-copy", "restore",
          "submit", "submit-with-mistyped-site"]
+# CI's part of it starts no further servers. KitTests, MembershipTests and ClusterRestoreTests cover the steps that it leaves out.
+SAMPLE = ["renew-certificates", "install-earlier-kit", "replace-token", "submit-with-mistyped-site"]
 
 
 def host_beside(program, host, folder):
@@ -93,7 +95,7 @@ def main():
     options = parser.parse_args()
     options.program = Path(os.environ.get("DEMOFL_TESTED") or options.host.with_name("demofl.dll")).resolve()
     if options.short:
-        options.take = SHORT
+        options.take = SHORT if os.environ.get("DEMOFL_EXHAUSTIVE") else SAMPLE
     seeds = [1] if options.institutions or options.short else options.seeds
     with concurrent.futures.ProcessPoolExecutor(options.parallel, max_tasks_per_child=1) as pool:
         held, taken, compared = zip(*pool.map(run_year, seeds, [options] * len(seeds)))

@@ -4,7 +4,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning.Tests.Subjects.Private;
 
 /// <summary>From the file to the answer: tables that differ in one row differ only within the sensitivity.</summary>
-public sealed class NeighbouringTablesTests : FolderTests
+public sealed class NeighbouringTablesTests : InMemoryFolderTests
 {
     private const int Rows = 200;
     private static readonly NoiseTerms Terms = new(1, Rounds: 2, Clip: 0.5, PrivacyUnit.Record) { Middles = 1 };

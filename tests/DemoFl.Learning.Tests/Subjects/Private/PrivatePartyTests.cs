@@ -4,7 +4,7 @@ using DemoFl.Sharing;
 
 namespace DemoFl.Learning.Tests.Subjects.Private;
 
-public sealed class PrivatePartyTests : FolderTests
+public sealed class PrivatePartyTests : InMemoryFolderTests
 {
     private static readonly Model Model = Learning.Models.Parse("softmax", new InputShape(1, 1, 2), 2);
     private static readonly Dataset Rows = new(Model.Input, 2, [1, 2, 3, 4], [0, 1]);

@@ -6,7 +6,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning.Tests.Subjects.Regression;
 
 /// <summary>Regression must not reveal cross products that would expose a patient.</summary>
-public sealed class RegressionDisclosureTests : FolderTests
+public sealed class RegressionDisclosureTests : InMemoryFolderTests
 {
     private const string Heading = "age,blood,smoker,dose,sick";
 

@@ -4,7 +4,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning.Tests.Subjects.Regression;
 
 /// <summary>Secure aggregation over three owners' datasets gives the pooled fit.</summary>
-public abstract class RegressionTests : FolderTests
+public abstract class RegressionTests : InMemoryFolderTests
 {
     private static readonly string[] Names = [DemoFl.Learning.Regression.Intercept, "age", "weight", "ward=b", "ward=c", "smoker=yes"];
 

@@ -4,7 +4,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning.Tests.Subjects.Statistics;
 
 /// <summary>No exact value, and no difference of two, may expose a person or an owner.</summary>
-public sealed class DisclosureTests : FolderTests
+public sealed class DisclosureTests : InMemoryFolderTests
 {
     private const int Age = 0,
         Score = 1,

@@ -4,7 +4,7 @@ using DemoFl.Tables;
 
 namespace DemoFl.Learning.Tests.Subjects.Statistics;
 
-public sealed class QuantileTests : FolderTests
+public sealed class QuantileTests : InMemoryFolderTests
 {
     /// <summary>Inverse distribution functions.</summary>
     private static readonly Dictionary<string, Func<double, double>> Shapes = new()

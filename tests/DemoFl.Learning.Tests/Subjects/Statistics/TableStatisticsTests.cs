@@ -3,7 +3,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning.Tests.Subjects.Statistics;
 
 /// <summary>Federated statistics equal a naive computation on the pooled rows.</summary>
-public sealed class TableStatisticsTests : FolderTests
+public sealed class TableStatisticsTests : InMemoryFolderTests
 {
     private const int Age = 0,
         Dose = 1,
