@@ -1,4 +1,3 @@
-using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Tests.Errors;
 
 namespace DemoFl.Cli.Tests.Warnings;
