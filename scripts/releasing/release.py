@@ -114,7 +114,7 @@ def run_slow_checks(source: Path, built: Path) -> None:
     """The checks that CI leaves out. They get the released files, and do not publish their own."""
     with step("the tests of packaging, installs and deployment"):
         # Git ignores what scripts/test-deps has installed, so the clone lacks it.
-        if (CHECKOUT / KUBERNETES_SCHEMAS).is_dir():
+        if (CHECKOUT / KUBERNETES_SCHEMAS).is_dir() and not (source / KUBERNETES_SCHEMAS).exists():
             shutil.copytree(CHECKOUT / KUBERNETES_SCHEMAS, source / KUBERNETES_SCHEMAS, symlinks=True)
         run_check([source / "scripts" / "test", "--packaging"], source, {"DEMOFL_PUBLISHED": str(built)})
     if not COMPATIBILITY_CHECK.is_file():
