@@ -21,7 +21,8 @@ Figures = dict[str, float]
 
 def seconds_of(folder: Path, *command: str | Path) -> float:
     # The builds in each folder have a compiler server of their own, so that none finds a warm one.
-    environment = {**os.environ, "SharedCompilationId": folder.name, "MSBUILDDISABLENODEREUSE": "1"}
+    # Its socket lies beside the folder, and so needs another name.
+    environment = {**os.environ, "SharedCompilationId": f"{folder.name}-compiler", "MSBUILDDISABLENODEREUSE": "1"}
     environment.pop("DEMOFL_PYTHON_ONLY", None)
     with tempfile.TemporaryFile("w+", errors="replace") as log:
         began = time.monotonic()
