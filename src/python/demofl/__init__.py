@@ -9,32 +9,62 @@
 A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.lightning`, :mod:`demofl.scikit`,
 :mod:`demofl.arrays`. :func:`serve` offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a
 :class:`Strategy` replaces the server's step. :func:`partition` splits a dataset for an experiment.
+
+For a method of your own, mark *site functions* with :func:`summed` or :func:`released`.
 """
 
 import importlib as _importlib
+import typing as _typing
 
-from . import arrays, client, scaling, trees
-from .local import describe, run
-from .partitions import partition
-from .results import Result
-from .remote import RemoteJob, Service, connect
-from .node import Node, join
-from .diagnostics import Diagnostic
-from .errors import Error, FailedOnWarning, RunWarning
-from .scores import Scores
-from .serving import AddressError, Server, serve, start
-from .strategy import Round, Strategy
-from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
+# Each name is imported on first use, so that a process of site functions starts without gRPC.
+if _typing.TYPE_CHECKING:
+    from . import arrays, client, scaling, trees
+    from .local import describe, run
+    from .partitions import partition
+    from .results import Result
+    from .remote import RemoteJob, Service, connect
+    from .node import Node, join
+    from .functions import released, summed
+    from .diagnostics import Diagnostic
+    from .errors import Error, FailedOnWarning, RunWarning
+    from .scores import Scores
+    from .serving import AddressError, Server, serve, start
+    from .strategy import Round, Strategy
+    from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 __all__ = [
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob",
     "Result", "Round", "RunWarning", "Scores", "Server", "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect",
-    "describe", "join", "partition", "run", "scaling", "serve", "start", "trees",
+    "describe", "join", "partition", "released", "run", "scaling", "serve", "start", "summed", "trees",
 ]
+
+_EXPORTS = {
+    "local": ("describe", "run"),
+    "partitions": ("partition",),
+    "results": ("Result",),
+    "remote": ("RemoteJob", "Service", "connect"),
+    "node": ("Node", "join"),
+    "functions": ("released", "summed"),
+    "diagnostics": ("Diagnostic",),
+    "errors": ("Error", "FailedOnWarning", "RunWarning"),
+    "scores": ("Scores",),
+    "serving": ("AddressError", "Server", "serve", "start"),
+    "strategy": ("Round", "Strategy"),
+    "trainer": ("Evaluation", "GradientSum", "Job", "JobRefused", "Plan", "Trainer", "TrainingCancelled", "Update"),
+}
+_MODULE_OF = {name: module for module, names in _EXPORTS.items() for name in names}
+_MODULES = (*_EXPORTS, "arrays", "client", "safetensors", "scaling", "trees")
+_FRAMEWORK_MODULES = ("lightning", "pytorch", "scikit", "tracking")
 
 
 def __getattr__(name: str):
-    """Imports the modules for optional frameworks on first use."""
-    if name in ("lightning", "pytorch", "scikit", "tracking"):
+    if name in _MODULES or name in _FRAMEWORK_MODULES:
         return _importlib.import_module(f".{name}", __name__)
-    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    if name not in _MODULE_OF:
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    globals()[name] = getattr(_importlib.import_module(f".{_MODULE_OF[name]}", __name__), name)
+    return globals()[name]
+
+
+def __dir__():
+    return sorted({*globals(), *_MODULE_OF, *_MODULES})

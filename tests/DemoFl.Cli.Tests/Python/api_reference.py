@@ -13,7 +13,11 @@ WIDTH = 110
 
 
 def parse(module: str) -> ast.Module:
-    return ast.parse((PACKAGE / f"{module.replace('.', '/')}.py").read_text(encoding="utf-8"))
+    tree = ast.parse((PACKAGE / f"{module.replace('.', '/')}.py").read_text(encoding="utf-8"))
+    if module == "__init__":
+        # The package imports its names on first use, and lists them for type checkers in an ``if``.
+        tree.body = [inner for node in tree.body for inner in (node.body if isinstance(node, ast.If) else [node])]
+    return tree
 
 
 def markdown(docstring: Optional[str]) -> str:
