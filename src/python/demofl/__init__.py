@@ -10,7 +10,8 @@ A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mo
 :mod:`demofl.arrays`. :func:`serve` offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a
 :class:`Strategy` replaces the server's step. :func:`partition` splits a dataset for an experiment.
 
-For a method of your own, mark *site functions* with :func:`summed` or :func:`released`.
+For a method of your own, mark *site functions* with :func:`summed` or :func:`released`, and call them through
+:func:`open` or :meth:`Service.open`.
 """
 
 import importlib as _importlib
@@ -25,17 +26,20 @@ if _typing.TYPE_CHECKING:
     from .remote import RemoteJob, Service, connect
     from .node import Node, join
     from .functions import released, summed
+    from .driver import Sites, open
     from .diagnostics import Diagnostic
-    from .errors import Error, FailedOnWarning, RunWarning
+    from .errors import Error, FailedOnWarning, RunWarning, SiteFault, SiteFunctionError
     from .scores import Scores
     from .serving import AddressError, Server, serve, start
     from .strategy import Round, Strategy
     from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
+# Without ``open``, which would hide the built-in function.
 __all__ = [
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob",
-    "Result", "Round", "RunWarning", "Scores", "Server", "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect",
-    "describe", "join", "partition", "released", "run", "scaling", "serve", "start", "summed", "trees",
+    "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy", "Trainer",
+    "TrainingCancelled", "Update", "connect", "describe", "join", "partition", "released", "run", "scaling", "serve", "start", "summed",
+    "trees",
 ]
 
 _EXPORTS = {
@@ -45,8 +49,9 @@ _EXPORTS = {
     "remote": ("RemoteJob", "Service", "connect"),
     "node": ("Node", "join"),
     "functions": ("released", "summed"),
+    "driver": ("Sites", "open"),
     "diagnostics": ("Diagnostic",),
-    "errors": ("Error", "FailedOnWarning", "RunWarning"),
+    "errors": ("Error", "FailedOnWarning", "RunWarning", "SiteFault", "SiteFunctionError"),
     "scores": ("Scores",),
     "serving": ("AddressError", "Server", "serve", "start"),
     "strategy": ("Round", "Strategy"),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any, List, Optional, Sequence
+from typing import Any, List, NamedTuple, Optional, Sequence
 
 from .diagnostics import Diagnostic
 
@@ -35,6 +35,27 @@ class FailedOnWarning(Error):
         super().__init__(message, 6)
         self.result = result
         self.diagnostics = list(diagnostics)
+
+
+class SiteFault(NamedTuple):
+    """A site that could not answer a call, from :attr:`SiteFunctionError.faults`."""
+
+    site: str
+    """The site's name."""
+
+    kind: str
+    """A stable name, such as ``exception``, ``layout`` or ``not-finite``. The guide to site functions explains each."""
+
+
+class SiteFunctionError(Error):
+    """A call of a site function has failed, and has revealed no result. The job is still open for further calls."""
+
+    faults: List[SiteFault]
+    """The sites that could not answer. It is empty if the call failed before it reached a site, as on the sample rows."""
+
+    def __init__(self, message: str, faults: Sequence[SiteFault] = ()) -> None:
+        super().__init__(message)
+        self.faults = list(faults)
 
 
 class RunWarning(UserWarning):

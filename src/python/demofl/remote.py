@@ -8,7 +8,7 @@ import datetime
 import math
 import os
 import time
-from typing import Any, Dict, Generator, Iterable, Iterator, List, Optional, Sequence, Union
+from typing import Any, Dict, Generator, Iterable, Iterator, List, Mapping, Optional, Sequence, Union
 
 from ._command import settings as _settings
 from ._command.history import Callback, Listener, Watcher
@@ -22,6 +22,7 @@ from ._serving.hosting import Host
 from ._serving.summary import warn_of_unlisted
 from ._warnings import JobWarnings, Notice, Notices, deliver, sent_to, warn
 from .diagnostics import Diagnostic
+from .driver import Sites, _Opening
 from .errors import Error
 from .results import Result, Table, _table
 
@@ -179,6 +180,19 @@ class Service:
         return submitted.wait(
             folder=folder, progress=progress, callbacks=callbacks, on_event=on_event, timeout=timeout, verbose=verbose,
             fail_on_warning=fail_on_warning)
+
+    def open(
+        self, code: PathLike, *, schema: Union[PathLike, Mapping[str, Any], None] = None, sites: Optional[Sequence[str]] = None,
+        sample: Any = None, job: Optional[int] = None, name: Optional[str] = None, progress: bool = True,
+        options: Optional[Mapping[str, Any]] = None, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (), **settings: Any,
+    ) -> Sites:
+        """Submits a job of site functions, or with ``job`` resumes one. The first call waits until every owner has approved the job.
+
+        ``sites`` names the sites, all of which answer every call. The other arguments are as for :func:`open`, which rehearses the job.
+        """
+        with _Opening(self._new_warnings(fail_on_warning, ignore_warnings), {**settings, "schema": schema, "sites": sites}) as opening:
+            connection = opening.host.enter_context(self._client.flags())
+            return opening.start(code, sample, connection, {**(options or {}), "job": job, "name": name}, progress, resume_with="")
 
     def __repr__(self) -> str:
         return f"<demofl.Service {self._client.options['server'] or self._client.options['profile']}>"

@@ -138,6 +138,25 @@ class Process:
             message = message.replace(argument.replace("=", " ", 1) + ": ", "") if argument.startswith("--set=") else message
         raise Error(f"{message}\n{cause}" if cause else message, code if code in (2, 3, 4) else 1)
 
+    def send(self, line: str) -> None:
+        """Writes a line to the command's input. If the command has ended, its events end too, and :meth:`check` says why."""
+        assert self._child.stdin is not None
+        with contextlib.suppress(OSError, ValueError):
+            # Unbuffered, so that closing the input of an ended command has nothing left to write.
+            os.write(self._child.stdin.fileno(), f"{line}\n".encode())
+
+    def end_input(self, seconds: float) -> None:
+        """Closes the command's input, and gives it this long to end by itself."""
+        assert self._child.stdin is not None
+        self._child.stdin.close()
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            self._child.wait(seconds)
+
+    def flush_messages(self) -> None:
+        """Shows the messages so far, and keeps them out of a later failure's text."""
+        self._show_messages()
+        self._messages.clear()
+
     def stop(self) -> None:
         """Lets the command stop in order. Kills it after 30 s, or at a second Ctrl-C."""
         assert self._child.stdin is not None

@@ -25,6 +25,8 @@ def about(subject: str) -> Iterator[None]:
 
 
 def arguments_of(arguments: Mapping[str, Any]) -> Dict[str, Any]:
+    if not isinstance(arguments, Mapping):
+        raise Unsendable(f"A call's arguments are a dict by name, not a {type(arguments).__name__}.")
     converted = {}
     for name, value in arguments.items():
         with about(f"The argument {name!r}"):
