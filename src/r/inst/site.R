@@ -1,0 +1,174 @@
+# Runs a job's sites.R at a site: Rscript --vanilla RUNNER CODE EXCHANGE, where RUNNER is R/values.R followed by this file.
+# For each line of input it reads the file EXCHANGE/request, writes EXCHANGE/reply, and prints the line "demofl-reply".
+
+serve <- function(code, exchange) {
+  exchange <- normalizePath(exchange, mustWork = TRUE)
+  setwd(code)
+  prepare_session()
+  site <- new.env()
+  input <- file("stdin", "r")
+  while (length(readLines(input, n = 1)) > 0) {
+    answer(site, file.path(exchange, "request"), file.path(exchange, "reply"))
+    # A sink that the code has left open would swallow the line.
+    while (sink.number() > 0) sink()
+    cat("\ndemofl-reply\n")
+    flush(stdout())
+  }
+}
+
+prepare_session <- function() {
+  if (!l10n_info()[["UTF-8"]]) {
+    suppressWarnings(Sys.setlocale("LC_CTYPE", "C.UTF-8"))
+  }
+  # All sites must sort text alike, or their sums would add unlike cells.
+  Sys.setlocale("LC_COLLATE", "C")
+  options(warn = 1)
+  sink(stdout(), type = "message")
+
+  # library(demofl) and demofl::summed work at a site that lacks the package.
+  marks <- list(summed = summed, released = released)
+  from_package <- function(package, name) {
+    package <- as.character(substitute(package))
+    name <- as.character(substitute(name))
+    if (package == "demofl" && name %in% names(marks)) marks[[name]] else getExportedValue(package, name)
+  }
+  attach(c(marks, `::` = from_package), name = "package:demofl", warn.conflicts = FALSE)
+}
+
+answer <- function(site, request_path, reply_path) {
+  tryCatch(
+    {
+      request <- with_fault("bad-arguments", read_value_file(request_path))
+      reply <- if (request[["op"]] == "load") load_code(site, request) else call_function(site, request)
+      with_fault("bad-result", write_value_file(reply, reply_path))
+    },
+    demofl_fault = function(fault) {
+      write_value_file(list(fault = as_text(fault$kind), detail = as_text(conditionMessage(fault))), reply_path)
+    }
+  )
+}
+
+raise_fault <- function(kind, ...) {
+  stop(structure(list(message = paste0(...), kind = kind), class = c("demofl_fault", "condition")))
+}
+
+with_fault <- function(kind, work) {
+  tryCatch(work, error = function(error) raise_fault(kind, conditionMessage(error)))
+}
+
+# Evaluates the job's own code. An error becomes a fault, with the calls that led to it.
+run_code <- function(work) {
+  calls <- list()
+  depth <- 0
+  enter <- function() {
+    depth <<- sys.nframe()
+    work
+  }
+  remember <- function(error) calls <<- as.list(sys.calls())[-c(seq_len(depth), sys.nframe())]
+  tryCatch(withCallingHandlers(enter(), error = remember), error = function(error) raise_fault("exception", describe_error(error, calls)))
+}
+
+describe_error <- function(error, calls) {
+  is_machinery <- function(call) deparse(call[[1]], nlines = 1) %in% c(".handleSimpleError", "eval", "source", "withVisible")
+  line_of <- function(call) {
+    place <- attr(call, "srcref")
+    text <- substr(deparse(call, width.cutoff = 100, nlines = 1), 1, 120)
+    if (is.null(place)) text else paste0(text, " at ", basename(attr(place, "srcfile")$filename), ":", place[1])
+  }
+  lines <- vapply(utils::head(Filter(Negate(is_machinery), calls), 30), line_of, "")
+  paste(c(sprintf("  %s", lines), paste("Error:", conditionMessage(error))), collapse = "\n")
+}
+
+load_code <- function(site, request) {
+  site$data <- if (is.null(request[["table"]])) request[["path"]] else request[["table"]]
+  run_code(source("sites.R", keep.source = TRUE, encoding = "UTF-8"))
+  defined <- mget(ls(globalenv()), globalenv())
+  site$functions <- Filter(function(value) is.function(value) && !is.null(attr(value, "demofl_kind")), defined)
+  describe <- function(fun, name) {
+    list(name = as_text(name), kind = as_text(attr(fun, "demofl_kind")), maxRows = attr(fun, "demofl_max_rows"))
+  }
+  list(functions = unname(Map(describe, site$functions, names(site$functions))))
+}
+
+call_function <- function(site, request) {
+  name <- request[["function"]]
+  kind <- request[["kind"]]
+  fun <- site$functions[[name]]
+  if (!identical(attr(fun, "demofl_kind"), kind)) {
+    raise_fault("unknown-function", "sites.R has no function '", name, "' that is marked with ", kind, "().")
+  }
+  arguments <- request[["arguments"]]
+  check_arguments(fun, name, names(arguments))
+
+  # The call has names in place of values, so a traceback shows no data.
+  first <- sub("...", ".data", names(formals(fun))[1], fixed = TRUE)
+  values <- list2env(arguments, parent = globalenv())
+  values[[first]] <- copy_of(site$data)
+  symbols <- sapply(c(first, names(arguments)), as.name, simplify = FALSE)
+  if (name %in% names(symbols)) {
+    name <- ".function"
+  }
+  values[[name]] <- fun
+  result <- run_code(eval(as.call(c(as.name(name), symbols)), values))
+  with_fault("bad-result", {
+    list(result = if (kind == "summed") in_layout_order(summed_result(result), request[["layout"]]) else released_result(result))
+  })
+}
+
+# Stricter than R, which would match `b` to `beta`, and notice a missing argument only at its use.
+check_arguments <- function(fun, name, given) {
+  parameters <- formals(fun)
+  allowed <- setdiff(names(parameters)[-1], "...")
+  unknown <- if ("..." %in% names(parameters)) intersect(given, c("", names(parameters)[1])) else setdiff(given, allowed)
+  if (length(unknown) > 0) {
+    raise_fault("bad-arguments", name, "() has no argument '", unknown[1], "'. It takes: ", toString(allowed), ".")
+  }
+  lacks_default <- vapply(parameters[allowed], function(default) is.name(default) && !nzchar(default), NA)
+  absent <- setdiff(allowed[lacks_default], given)
+  if (length(absent) > 0 && !"missing" %in% all.names(body(fun))) {
+    raise_fault("bad-arguments", name, "() needs the argument '", absent[1], "'.")
+  }
+}
+
+# Packages such as data.table change columns in place.
+copy_of <- function(data) {
+  if (is.data.frame(data)) list2DF(lapply(data, function(cells) cells[seq_along(cells)]), nrow = nrow(data)) else data
+}
+
+# Puts names and labels into the layout's order, if only their order differs. The node refuses any other difference.
+in_layout_order <- function(result, layout) {
+  for (i in seq_along(result)) {
+    expected <- layout[match(names(result)[i], names(layout))]
+    result[[i]] <- in_label_order(result[[i]], expected[[1]])
+  }
+  as_map(unclass(result)[order_like(names(result), names(layout))])
+}
+
+in_label_order <- function(value, axes) {
+  labels <- if (is.null(dim(value))) list(names(value)) else dimnames(value)
+  if (length(labels) != length(axes) || length(axes) == 0) {
+    return(value)
+  }
+  indices <- Map(order_like, labels, axes)
+  if (all(vapply(indices, isTRUE, NA))) value else do.call(`[`, c(list(value), indices, drop = FALSE))
+}
+
+# An index that puts `labels` into the expected order, or TRUE to keep them as they are.
+order_like <- function(labels, expected) {
+  positions <- match(as.character(expected), labels)
+  is_permutation <- length(positions) == length(labels) && !anyNA(positions) && !anyDuplicated(positions)
+  if (is_permutation && is.unsorted(positions)) positions else TRUE
+}
+
+# The job's code gets an empty global environment, and its names hide none that the runner uses.
+local({
+  runner <- list2env(as.list(globalenv()), parent = baseenv())
+  for (name in ls(runner)) {
+    if (is.function(runner[[name]])) {
+      environment(runner[[name]]) <- runner
+    }
+  }
+  rm(list = ls(globalenv()), envir = globalenv())
+  folders <- commandArgs(trailingOnly = TRUE)
+  runner$serve(folders[1], folders[2])
+})
