@@ -14,6 +14,9 @@ public sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lanes
     /// <summary>The parties in the sum, B; null if the host does not name them.</summary>
     internal IEnumerable<NodeId>? PartyIds { get; init; }
 
+    /// <summary>The driver's call that the round has asked; null in a task that makes its own questions.</summary>
+    internal Functions.AskedCall? Call { get; init; }
+
     /// <summary>Whether a connected node, which may be no party, does not know a <see cref="ContributorCount"/>.</summary>
     internal bool HasEarlierNodes { get; init; }
 

@@ -28,6 +28,7 @@ internal enum Capabilities : long
     TakesCode = 1L << 17,
     AdaptiveTables = 1L << 18,
     CountsCategories = 1L << 19,
+    SiteFunctions = 1L << 20,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

@@ -32,7 +32,9 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
     {
         foreach (var party in ended.Spec.Participants)
         {
-            if (ended.AbsenceOf(party) is var (cause, why))
+            // A failed call is its driver's error, and no dropout.
+            if (ended.AbsenceOf(party) is var (cause, why)
+                && (cause != OutCause.Declined || ended.DeclineOf(party).Cause != DeclineCause.CallFailed))
             {
                 Report(party, cause, why);
             }

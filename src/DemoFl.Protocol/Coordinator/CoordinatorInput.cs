@@ -123,6 +123,12 @@ public abstract partial record CoordinatorInput
     /// <param name="Patience">The longest wait, from the moment at which enough nodes are there; null for no limit.</param>
     public sealed record SitesExpected(ValueList<string> Names, TimeSpan? Patience) : CoordinatorInput;
 
+    /// <summary>The next step of a run that awaits it. Ignored unless <see cref="CoordinatorMachine.AwaitsQuestion"/> holds.</summary>
+    internal sealed record QuestionPosed(NextStep Next) : CoordinatorInput;
+
+    /// <summary>Takes a posed question back, and aborts its round unless that is being committed.</summary>
+    internal sealed record QuestionWithdrawn : CoordinatorInput;
+
     /// <summary>Time has passed.</summary>
     public sealed record Tick : CoordinatorInput;
 }

@@ -112,6 +112,9 @@ public sealed class CoordinatorMachine
         }
     }
 
+    /// <summary>Whether the run has nothing to ask until the host poses a question.</summary>
+    internal bool AwaitsQuestion => _run.AwaitsQuestion && !_round.IsOpen && Phase != CoordinatorPhase.Finished;
+
     private bool AwaitsParties => Phase == CoordinatorPhase.Awaiting && _obstacle is null;
 
     /// <summary>Takes one input. <paramref name="now"/> is monotonic. Effects are appended in the order they must happen.</summary>
@@ -163,6 +166,16 @@ public sealed class CoordinatorMachine
                 break;
             case CoordinatorInput.HoldRequested m:
                 _hold = m.Hold;
+                break;
+            case CoordinatorInput.QuestionPosed { Next: NextStep.End end } when AwaitsQuestion:
+                Finish(end, effects);
+                return;
+            case CoordinatorInput.QuestionPosed m when AwaitsQuestion:
+                _run.GoOnWith(m.Next);
+                break;
+            case CoordinatorInput.QuestionWithdrawn when _run.WithoutQuestion is { } idle && !_round.DiskAtWork:
+                _run.GoOnWith(idle);
+                _round.Abort("the call was cancelled");
                 break;
         }
 
@@ -315,6 +328,7 @@ public sealed class CoordinatorMachine
                 AdvanceOpening(_opening!, ticked: input is CoordinatorInput.Tick, now, effects);
                 break;
             case CoordinatorPhase.Held when !_hold:
+            case CoordinatorPhase.AwaitingCall when !_run.AwaitsQuestion:
             case CoordinatorPhase.BackingOff when _hold || !BacksOff(effects):
             case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null && !_leaders.IsIntact(_members):
             case CoordinatorPhase.Regrouping when !_leaders.IsIntact(_members) || !_pace.Awaits(IsEligible, now) || _hold:
@@ -381,6 +395,12 @@ public sealed class CoordinatorMachine
             return;
         }
 
+        if (_run.AwaitsQuestion)
+        {
+            Enter(CoordinatorPhase.AwaitingCall);
+            return;
+        }
+
         if (_run.Missing(IsEligible) is { IsEmpty: false } missing)
         {
             effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForParties(missing)));
@@ -439,7 +459,7 @@ public sealed class CoordinatorMachine
         Member[] eligible = [.. _members.Everyone.Where(m => IsEligible(m.Node))];
         var request = _run.OpenNext(eligible, m => _candidacy.Objects(m, _leaders.Seated), effects);
         _round.Open(request, _run.NextQuestion!, _pace.Usual, now, effects);
-        _pace.Open(_round.Spec!.Participants, now);
+        _pace.Open(_round.Spec!.Participants, now, isRoutine: _run.WithoutQuestion is null);
         Enter(CoordinatorPhase.InRound);
     }
 

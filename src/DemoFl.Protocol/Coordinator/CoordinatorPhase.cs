@@ -30,4 +30,7 @@ public enum CoordinatorPhase
 
     /// <summary>Between two rounds, for a limited time, because parties of the last one may return. The next can do without them.</summary>
     Regrouping,
+
+    /// <summary>Between two rounds of a job of site functions, until its driver makes the next call.</summary>
+    AwaitingCall,
 }

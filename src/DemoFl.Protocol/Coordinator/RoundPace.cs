@@ -103,10 +103,13 @@ internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool
         }
     }
 
-    public void Open(ImmutableArray<NodeId> parties, TimeSpan now)
+    public void Open(ImmutableArray<NodeId> parties, TimeSpan now, bool isRoutine)
     {
+        // Earlier rounds say nothing about the time that a driver's next function takes.
+        bool hasExpectedTime = isRoutine && rules.DeadlineCap is not null && Usual != default;
         var slow = UploadPatience.StragglerFactor * Usual;
-        Overdue = rules.DeadlineCap is null || Usual == default ? null : now + (slow > rules.UploadDeadline ? slow : rules.UploadDeadline);
+        var patience = slow > rules.UploadDeadline ? slow : rules.UploadDeadline;
+        Overdue = hasExpectedTime ? now + patience : null;
         _parties = rules.DeadlineCap is null ? [] : [.. parties];
         _isResumed = false;
         _until = null;

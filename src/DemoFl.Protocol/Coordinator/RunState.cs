@@ -60,6 +60,12 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>The next round's question; null if the run is over.</summary>
     public Question? NextQuestion => (_next as NextStep.Ask)?.Question;
 
+    /// <summary>Whether the next question must come from the host.</summary>
+    public bool AwaitsQuestion => NextQuestion is SubjectQuestion { IsAwaited: true };
+
+    /// <summary>The step that leaves a run with posed questions open, and without one; null for any other run.</summary>
+    public NextStep? WithoutQuestion => AwaitsQuestion ? _next : (NextQuestion as SubjectQuestion)?.IfFailed;
+
     private Question Question => ((NextStep.Ask)_next).Question;
 
     private TrainingQuestion? Training => (_next as NextStep.Ask)?.Question as TrainingQuestion;
@@ -69,7 +75,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     private bool Calibrates => _earlier.AllowDetails && Training?.Details?.Purpose == RoundPurpose.Calibration;
 
     /// <summary>Parties without which the next round does not open.</summary>
-    public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere) => Outcome is not null ? [] : [.. Question.Exactly.Where(party => !isThere(party))];
+    public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere) =>
+        Outcome is not null || AwaitsQuestion ? [] : [.. Question.Exactly.Where(party => !isThere(party))];
 
     /// <summary>When the run does without named parties that are away.</summary>
     public TimeSpan? Deadline => _absence.Deadline;
@@ -83,7 +90,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>Stops waiting for named parties or the final evaluation in time: asks something else, or returns the outcome.</summary>
     public NextStep.End? AbandonedBy(Func<NodeId, bool> isThere, bool hasEnoughNodes, Membership members, TimeSpan now)
     {
-        if (Outcome is not null)
+        if (Outcome is not null || AwaitsQuestion)
         {
             return null;
         }
@@ -216,6 +223,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             bool isLastAttempt = round is { HadTooFew: true, Culprits.IsEmpty: true }
                 || _consecutiveAborts + 1 >= Math.Min(EvaluationAttempts, rules.MaxConsecutiveAborts);
             var skip = IfSkipped;
+            var idle = round.FinalRefusals.All(refusal => refusal.Cause == DeclineCause.CallFailed) ? WithoutQuestion : null;
             var lost = LostFixedParties(round);
             Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!),
                 counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted && lost is [], round.QuotedRefusals, effects);
@@ -225,7 +233,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             }
             else if (round.FinalRefusals.Count > 0)
             {
-                GoOnWith(skip ?? RefusedBy(round.FinalRefusals, nameOf));
+                GoOnWith(skip ?? idle ?? RefusedBy(round.FinalRefusals, nameOf));
             }
             else if (lost is not [] && Outcome is null)
             {
@@ -368,6 +376,6 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         }
     }
 
-    private void GoOnWith(NextStep next) =>
+    public void GoOnWith(NextStep next) =>
         (_next, _absence, _consecutiveAborts, _cappedRounds) = (runParties.Bind(next), new Absence(), 0, 0);
 }

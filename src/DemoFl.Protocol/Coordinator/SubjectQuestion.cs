@@ -17,6 +17,15 @@ public sealed partial record SubjectQuestion(SubjectTerms Terms) : Question
     /// <summary>Whether leaders are to be elected among the named parties.</summary>
     public bool PartiesLead { get; init; }
 
+    /// <summary>Whether this only stands for the question that the host will pose. No round opens for it, and no deadline runs.</summary>
+    internal bool IsAwaited { get; init; }
+
+    /// <summary>For a posed question: the awaited one that replaces it if a party's function fails, or if the host withdraws it.</summary>
+    internal NextStep.Ask? IfFailed { get; init; }
+
+    /// <summary>Whether the length of <see cref="Terms"/> is that of one party's place, and the vector has one for each.</summary>
+    internal bool HasPlaceForEachParty { get; init; }
+
     /// <inheritdoc/>
     public override int PartiesOf(int eligible, CoordinatorRules rules) => Math.Min(eligible, RoundSpec.MaxParticipants);
 
@@ -25,7 +34,7 @@ public sealed partial record SubjectQuestion(SubjectTerms Terms) : Question
         new SubjectOrder(
             rules.Run,
             round,
-            Terms,
+            HasPlaceForEachParty ? Terms with { Length = int.CreateSaturating((long)Terms.Length * parties.Length) } : Terms,
             rules.Layout,
             parties,
             Exactly.IsEmpty && !TakesAll && !(round <= TakesAllUntil) ? rules.KMin : parties.Length,

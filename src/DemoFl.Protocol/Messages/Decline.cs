@@ -19,7 +19,7 @@ public sealed record Decline(DeclineCause Cause, string Reason)
         };
 
     /// <summary>Whether no retry changes it, because it is neither a fault nor a missed deadline.</summary>
-    public bool IsFinal => Cause is DeclineCause.Refused or DeclineCause.ChangedSites;
+    public bool IsFinal => Cause is DeclineCause.Refused or DeclineCause.ChangedSites or DeclineCause.CallFailed;
 
     /// <summary>The input for the node's state machine.</summary>
     public NodeInput.UpdateFailed ToInput(Round round) => new(round, Reason) { Cause = Cause };
@@ -62,4 +62,7 @@ public enum DeclineCause
 
     /// <summary>Its owner has not approved the job's changed set of sites. Going on without it would only make another such set.</summary>
     ChangedSites = 20,
+
+    /// <summary>Its site function gave no usable result. That fails the driver's call, and leaves the run open.</summary>
+    CallFailed = 21,
 }

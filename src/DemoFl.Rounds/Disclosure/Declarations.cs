@@ -16,6 +16,7 @@ internal static class Declarations
         .. EvaluationDeclarations.All,
         .. AnalyticsDeclarations.All,
         .. StudyDeclarations.All,
+        FunctionsDeclaration.Calls,
         .. TreeDeclarations.All,
         .. PeerDeclarations.All,
     ];

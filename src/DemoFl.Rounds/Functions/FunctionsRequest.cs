@@ -1,0 +1,64 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace DemoFl.Functions;
+
+/// <summary>A job of site functions as it is announced. An owner's approval is bound to it, and the node enforces it.</summary>
+internal sealed record FunctionsRequest
+{
+    public const int MostCalls = 100_000;
+
+    /// <summary>The text of the schema; null if the functions get a file or a folder instead of a table.</summary>
+    public string? Schema { get; init; }
+
+    /// <summary>The job keys of the cohort; null where they are not set.</summary>
+    public string? Where { get; init; }
+
+    /// <inheritdoc cref="Where"/>
+    public string? Derive { get; init; }
+
+    /// <inheritdoc cref="Where"/>
+    public string? Complete { get; init; }
+
+    /// <summary>The keys and the columns of free text that the functions get. All others are withheld.</summary>
+    public required string[] TextColumns { get; init; }
+
+    /// <summary>The minimum count m of persons in the cohort.</summary>
+    public required int MinRows { get; init; }
+
+    /// <summary>The most calls that a site computes, including failed and cancelled ones.</summary>
+    public required int MaxCalls { get; init; }
+
+    /// <summary>The most numbers that a site gives in all calls together.</summary>
+    public required long MaxNumbers { get; init; }
+
+    /// <summary>The functions whose results leave each site without being summed.</summary>
+    public required string[] Released { get; init; }
+
+    /// <summary>The longest time that a function may take.</summary>
+    public required TimeSpan CallDeadline { get; init; }
+
+    /// <summary>Null if the text is no such request, or has a term that this release does not know.</summary>
+    public static FunctionsRequest? Find(string json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(json, FunctionsJson.Default.FunctionsRequest);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public string ToJson() => JsonSerializer.Serialize(this, FunctionsJson.Default.FunctionsRequest);
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    RespectNullableAnnotations = true
+)]
+[JsonSerializable(typeof(FunctionsRequest))]
+internal sealed partial class FunctionsJson : JsonSerializerContext;

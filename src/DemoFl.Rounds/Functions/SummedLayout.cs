@@ -1,0 +1,235 @@
+namespace DemoFl.Functions;
+
+/// <summary>
+/// Named arrays that are added over the sites. An integer takes one word, and a float its <see cref="FixedPointWords"/>. One more word
+/// after each array of floats counts the sites at which a number of it has lost precision.
+/// </summary>
+internal sealed class SummedLayout : ResultLayout
+{
+    private const string ArraysKey = "arrays";
+
+    private readonly Shape[] _arrays;
+
+    private SummedLayout(Shape[] arrays)
+    {
+        RequireLimits(arrays.Length, arrays.Sum(array => array.Dimensions.Aggregate(1.0, (product, size) => product * size)));
+        _arrays = arrays;
+        Numbers = arrays.Sum(array => array.Count);
+        int floatWords = FixedPointWords.WordsFor(Numbers);
+        Words = arrays.Sum(array => array.IsInteger ? array.Count : (array.Count * floatWords) + 1);
+    }
+
+    public override bool IsReleased => false;
+
+    public override long Numbers { get; }
+
+    public override int Words { get; }
+
+    /// <summary>For each name, the labels of its axes, by which a site's process orders its result.</summary>
+    public MapValue Labels
+    {
+        get
+        {
+            var labels = new MapValue();
+            Array.ForEach(_arrays, array => labels.Items[array.Name] = new ListValue(array.Labels));
+            return labels;
+        }
+    }
+
+    public static SummedLayout Of(CallValue? example)
+    {
+        var map = example as MapValue ?? throw new InvalidDataException("A summed function returns arrays of numbers by name.");
+        return new SummedLayout([.. map.Items.Select(item => ShapeOf(item.Key, item.Value))]);
+
+        static Shape ShapeOf(string name, CallValue? value) =>
+            value is ArrayValue { Elements: not string[] } array
+                ? new Shape(name, IsInteger: array.Elements is not double[], array.Dimensions, array.Labels)
+                : throw new InvalidDataException($"{Quote(name)} is no array of numbers, so it cannot be summed.");
+    }
+
+    public static SummedLayout FromValue(MapValue value) =>
+        new([.. CallValue.As<MapValue>(value[ArraysKey]).Items.Select(item => Shape.Parse(item.Key, CallValue.As<MapValue>(item.Value)))]);
+
+    public override MapValue ToValue()
+    {
+        var arrays = new MapValue();
+        Array.ForEach(_arrays, array => arrays.Items[array.Name] = array.ToValue());
+        return new MapValue { [ArraysKey] = arrays };
+    }
+
+    public override void Check(CallValue? result, int sites)
+    {
+        if (result is not MapValue map || !map.Items.Keys.ToHashSet().SetEquals(_arrays.Select(array => array.Name)))
+        {
+            string names = string.Join(", ", _arrays.Select(array => Quote(array.Name)));
+            throw new CallFaultException(CallFault.Layout, $"the result does not consist of exactly {names}");
+        }
+
+        var encoding = new FixedPointWords(Numbers, sites);
+        foreach (var shape in _arrays)
+        {
+            if (map[shape.Name] is not ArrayValue { Elements: not string[] } array)
+            {
+                throw new CallFaultException(CallFault.BadResult, $"{Quote(shape.Name)} is no array of numbers");
+            }
+
+            CheckShape(shape, array);
+            CheckNumbers(shape, array.Elements, encoding);
+        }
+    }
+
+    public override void Write(CallValue result, int sites, int place, Span<long> vector)
+    {
+        var encoding = new FixedPointWords(Numbers, sites);
+        int at = 0;
+        foreach (var shape in _arrays)
+        {
+            var elements = ((ArrayValue)((MapValue)result)[shape.Name]!).Elements;
+            if (shape.IsInteger)
+            {
+                for (int i = 0; i < elements.Length; i++, at++)
+                {
+                    vector[at] = elements is long[] integers ? integers[i] : (long)NumberAt(elements, i);
+                }
+
+                continue;
+            }
+
+            bool hasLostPrecision = false;
+            for (int i = 0; i < elements.Length; i++, at += encoding.Words)
+            {
+                hasLostPrecision |= encoding.Write(NumberAt(elements, i), vector.Slice(at, encoding.Words));
+            }
+
+            vector[at] = hasLostPrecision ? 1 : 0;
+            at++;
+        }
+    }
+
+    public override CallTotal Read(ReadOnlySpan<long> sum, IReadOnlyList<string> sites)
+    {
+        var encoding = new FixedPointWords(Numbers, sites.Count);
+        var totals = new MapValue();
+        var imprecise = new List<string>();
+        foreach (var shape in _arrays)
+        {
+            if (shape.IsInteger)
+            {
+                totals.Items[shape.Name] = new ArrayValue(sum[..shape.Count].ToArray(), shape.Dimensions, shape.Labels);
+                sum = sum[shape.Count..];
+                continue;
+            }
+
+            double[] floats = new double[shape.Count];
+            for (int i = 0; i < floats.Length; i++)
+            {
+                floats[i] = encoding.Read(sum.Slice(i * encoding.Words, encoding.Words));
+            }
+
+            sum = sum[(floats.Length * encoding.Words)..];
+            if (sum[0] != 0 && Array.Exists(floats, total => Math.Abs(total) < sites.Count * encoding.PreciseFrom))
+            {
+                imprecise.Add(shape.Name);
+            }
+
+            totals.Items[shape.Name] = new ArrayValue(floats, shape.Dimensions, shape.Labels);
+            sum = sum[1..];
+        }
+
+        return new CallTotal(totals, imprecise);
+    }
+
+    /// <summary>A function that returns one bare value gives it the empty name.</summary>
+    public static string Quote(string name) => name is "" ? "the value" : $"'{name}'";
+
+    private static double NumberAt(Array elements, int index) =>
+        elements switch
+        {
+            double[] floats => floats[index],
+            long[] integers => integers[index],
+            _ => ((bool[])elements)[index] ? 1 : 0,
+        };
+
+    private static void CheckShape(Shape shape, ArrayValue array)
+    {
+        // R has no numbers without a dimension, so a single unlabelled number fits any shape of one.
+        if (shape.Count == 1 && array.Elements.Length == 1 && !array.Labels.Concat(shape.Labels).Any(labels => labels is not null))
+        {
+            return;
+        }
+
+        if (!array.Dimensions.SequenceEqual(shape.Dimensions))
+        {
+            string shapes = $"({string.Join(", ", array.Dimensions)}) instead of ({string.Join(", ", shape.Dimensions)})";
+            throw new CallFaultException(CallFault.Layout, $"{Quote(shape.Name)} has the shape {shapes}");
+        }
+
+        for (int axis = 0; axis < shape.Labels.Length; axis++)
+        {
+            var found = array.Labels[axis];
+            var expected = shape.Labels[axis];
+            bool areEqual = found is null || expected is null
+                ? found == expected
+                : Enumerable.Range(0, shape.Dimensions[axis]).All(i => found.TextAt(i) == expected.TextAt(i));
+            if (!areEqual)
+            {
+                throw new CallFaultException(CallFault.Layout, $"{Quote(shape.Name)} has other labels than expected along axis {axis}");
+            }
+        }
+    }
+
+    private static void CheckNumbers(Shape shape, Array elements, FixedPointWords encoding)
+    {
+        double limit = shape.IsInteger ? encoding.IntegerLimit : encoding.Limit;
+        for (int i = 0; i < elements.Length; i++)
+        {
+            double number = NumberAt(elements, i);
+            if (!double.IsFinite(number))
+            {
+                throw new CallFaultException(CallFault.NotFinite, $"{Quote(shape.Name)} has NaN or an infinite number");
+            }
+
+            if (Math.Abs(number) >= limit)
+            {
+                throw new CallFaultException(CallFault.Overflow, $"{Quote(shape.Name)} has a number of magnitude {limit:0.0e0} or more");
+            }
+
+            if (shape.IsInteger && !double.IsInteger(number))
+            {
+                throw new CallFaultException(CallFault.NotInteger, $"{Quote(shape.Name)} has a fraction, but integers are expected");
+            }
+        }
+    }
+
+    private sealed record Shape(string Name, bool IsInteger, int[] Dimensions, ArrayValue?[] Labels)
+    {
+        public int Count => Dimensions.Aggregate(1, (product, size) => product * size);
+
+        public static Shape Parse(string name, MapValue value)
+        {
+            if (
+                value["dimensions"] is not ArrayValue { Elements: long[] { Length: <= ArrayValue.MaxRank } sizes }
+                || sizes.Any(size => size is < 0 or > MaxNumbers)
+                || value.List("labels").Count != sizes.Length
+                || !value.List("labels").Zip(sizes).All(axis => Fits(axis.First, axis.Second))
+            )
+            {
+                throw new InvalidDataException("The layout of an array is malformed.");
+            }
+
+            int[] dimensions = Array.ConvertAll(sizes, size => (int)size);
+            return new Shape(name, value.Integer("isInteger", max: 1) == 1, dimensions, [.. value.List("labels").Cast<ArrayValue?>()]);
+
+            static bool Fits(CallValue? labels, long size) =>
+                labels is null || (labels is ArrayValue { Dimensions: [var count], Labels: [null] } && count == size);
+        }
+
+        public MapValue ToValue() =>
+            new()
+            {
+                ["isInteger"] = ArrayValue.Of(IsInteger ? 1L : 0L),
+                ["dimensions"] = ArrayValue.Vector(Array.ConvertAll(Dimensions, size => (long)size)),
+                ["labels"] = new ListValue(Labels),
+            };
+    }
+}
