@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Calls;
 using DemoFl.Coordinator.Rounds;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
@@ -16,6 +17,7 @@ namespace DemoFl.Coordinator;
 public sealed class CoordinatedRun : IDisposable
 {
     private readonly RoundWork _work;
+    private readonly CallFeed? _calls;
 
     /// <param name="job">The job, with the run id set in its rules.</param>
     /// <param name="self">The coordinator's identity, as shown to nodes.</param>
@@ -38,12 +40,14 @@ public sealed class CoordinatedRun : IDisposable
         TimeProvider clock
     )
     {
+        // A call is not stored before its answer, so a round that was closing is repeated when the driver sends the call again.
+        _calls = job.Submission.Calls is { } desk ? new CallFeed(desk, Sessions) : null;
         var coordinator = new CoordinatorProgress(
             progress.LastTerm,
             progress.LastRound,
             progress.CommittedRounds,
             job.Definition.NextAfter(progress),
-            progress.Unfinished
+            _calls is null ? progress.Unfinished : null
         )
         {
             Parties = progress.Parties,
@@ -53,6 +57,7 @@ public sealed class CoordinatedRun : IDisposable
         Vectors = new VectorIntake(vectorMemoryBytes, Path.Combine(durable.Folder, RunFiles.Spill));
         _work = new RoundWork(job, durable, Vectors, Traffic, progress, oneAtATime, loggers.CreateLogger<RoundWork>())
         {
+            Calls = _calls,
             HasEarlierNodes = () => Sessions.All.Any(session => !session.KnowsContributors),
             Checks = job.Definition.CreateChecks(node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
         };
@@ -69,6 +74,7 @@ public sealed class CoordinatedRun : IDisposable
             clock,
             loggers.CreateLogger<CoordinatorLoop>()
         );
+        _calls?.Begin(progress.Model!, job.Description.IdleDeadline, Loop.PostAsync);
     }
 
     /// <summary>Sessions of the nodes that have joined.</summary>
@@ -141,5 +147,9 @@ public sealed class CoordinatedRun : IDisposable
     internal void Fail(IOException failure) => _work.Fail(failure);
 
     /// <inheritdoc/>
-    public void Dispose() => Vectors.Dispose();
+    public void Dispose()
+    {
+        _calls?.End();
+        Vectors.Dispose();
+    }
 }

@@ -92,7 +92,7 @@ public sealed class CoordinatorLoop(
     }
 
     /// <summary>W_t of the open round, or null.</summary>
-    public ModelSnapshot? ModelOf(Round round) => round == _snapshot.Round ? work.Model : null;
+    public ModelSnapshot? ModelOf(Round round) => round == _snapshot.Round ? work.Content : null;
 
     /// <summary>The job's file with this hash, or null.</summary>
     internal ModelSnapshot? FileOf(Hash256 hash) =>
@@ -165,7 +165,7 @@ public sealed class CoordinatorLoop(
 
         while (_outcome is null)
         {
-            var input = await _inbox.NextAsync(machine.NextDeadline, office);
+            var input = work.Calls?.NextInput(machine) ?? await _inbox.NextAsync(machine.NextDeadline, office);
             Watch(input);
             lock (_stepping)
             {

@@ -29,6 +29,7 @@ public static class JobFactory
             {
                 IsBuiltIn = true,
                 HasShortRounds = task.HasShortRounds,
+                IsDriven = task.IsDriven,
                 Requirements = task.Requirements,
             },
             Description = QueueKeys.Apply(job.Description, values) with

@@ -96,7 +96,7 @@ internal static class JobImage
         }
     }
 
-    private static JobEntry? RecordIn(IReadOnlyList<ImageEntry> entries) =>
+    public static JobEntry? RecordIn(IReadOnlyList<ImageEntry> entries) =>
         entries.FirstOrDefault(e => e.Name == JobFolder.Record) is { } record ? JobRecordFile.Parse(record.Content.ToArray()) : null;
 
     private static bool Parses(ImageEntry entry)

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Calls;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.V1;
@@ -49,6 +50,12 @@ internal sealed class RunImage
                 : throw Missing((e as FileNotFoundException)?.FileName ?? folder, e);
         }
 
+        if (JobImage.RecordIn(papers) is { IsDriven: true })
+        {
+            ulong last = RunProgress.Replay(records, folder).LastCommit?.Round ?? 0;
+            entries.AddRange(StoredCall.NamesIn(folder, before: last).Select(name => Read(folder, name)));
+        }
+
         var run = RunProgress.Replay(records, folder).Run;
         entries.AddRange(best is not null && RunOf(best, Path.Combine(folder, best.Name)) == $"{run}" ? [best] : []);
         return Of([.. entries, .. papers, .. AuditImage.Take(folder)], name => Path.Combine(folder, name));
@@ -82,7 +89,9 @@ internal sealed class RunImage
             RequireHash(entry, hash, placeOf(name));
         }
 
-        foreach (var entry in entries.Where(e => e.Name != RunFiles.Journal && !named.Contains(e.Name) && !IsPaper(e.Name)))
+        // A driven job's earlier answers are checked against their hashes whenever a driver reads them.
+        bool IsAnswer(string name) => JobFolder.IsCheckpoint(name) && JobImage.RecordIn(entries) is { IsDriven: true };
+        foreach (var entry in entries.Where(e => e.Name != RunFiles.Journal && !named.Contains(e.Name) && !IsPaper(e.Name) && !IsAnswer(e.Name)))
         {
             if (entry.Name != RunFiles.Best || RunOf(entry, placeOf(entry.Name)) != $"{progress.Run}")
             {

@@ -9,15 +9,21 @@ internal static class LaterKeys
     private static readonly Dictionary<string, string> Defaults = new()
     {
         ["by-site"] = "false",
+        ["call-deadline"] = "1h",
         ["candidates"] = "none",
         ["code"] = "none",
         ["competing"] = "none",
         ["curves"] = "false",
         ["estimand"] = "ate",
         ["hazard-ratio"] = "false",
+        ["idle-deadline"] = "8h",
+        ["max-calls"] = "100",
+        ["max-numbers"] = "1000000",
         ["models"] = "none",
         ["on-party-lost"] = "auto",
         ["readers"] = "auto",
+        ["released"] = "none",
+        ["text-columns"] = "none",
         ["two-sites"] = "false",
     };
 

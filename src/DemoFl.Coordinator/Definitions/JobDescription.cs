@@ -33,6 +33,9 @@ internal sealed record JobDescription
     /// <summary>The time that a queued job may wait for its parties; zero for no limit.</summary>
     public TimeSpan GatherDeadline { get; init; }
 
+    /// <summary>The time without a call after which a queue stops a driven job.</summary>
+    public TimeSpan IdleDeadline { get; init; }
+
     /// <summary>The code that nodes must train with, or null. A server only passes it on.</summary>
     public DemoFl.Storage.CodeArchive? Code { get; init; }
 
@@ -57,6 +60,9 @@ internal sealed record Submission(uint Number = 0, string Name = "", string Auth
 {
     /// <summary>The same object in every turn of a queued job; null outside a queue.</summary>
     public CarriedState? Carried { get; init; }
+
+    /// <summary>The calls of a driven job, which outlast its turns; null for other jobs.</summary>
+    public Calls.CallDesk? Calls { get; init; }
 
     /// <summary>The sites that a queued job had before this turn; empty if it had none, or they are unknown.</summary>
     public IReadOnlyList<string> PreviousSites { get; init; } = [];

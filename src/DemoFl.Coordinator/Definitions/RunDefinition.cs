@@ -97,6 +97,9 @@ internal sealed record TaskTraits(string Name, bool HasModel, bool RunsBetweenRo
     /// <summary>Whether a round takes little more than its round trips.</summary>
     public bool HasShortRounds { get; init; }
 
+    /// <summary>Whether each round is a call of the author's driver. Every checkpoint is then an answer, and is kept.</summary>
+    public bool IsDriven { get; init; }
+
     /// <summary>The capabilities that nodes need for any job of the task.</summary>
     public IReadOnlyList<NodeRequirement> Requirements { get; init; } = [];
 }

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Calls;
 using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
@@ -32,6 +33,12 @@ public sealed class RoundWork(
 
     /// <summary>What parties answer now: the newest committed model.</summary>
     public ModelSnapshot Model { get; private set; } = progress.Model!;
+
+    /// <summary>The source of a driven job's questions; null for other jobs.</summary>
+    internal CallFeed? Calls { get; init; }
+
+    /// <summary>The broadcast of the open round. A driven job's state has totals, so its parties get only the call.</summary>
+    internal ModelSnapshot? Content => Calls is null ? Model : Calls.Content;
 
     /// <summary>The progress after the newest commit; null if the task counts protocol rounds.</summary>
     internal TaskProgress? Progress { get; private set; } = job.Definition.CreateRounds().ProgressOf(job.Definition.Restore(progress));
@@ -92,6 +99,7 @@ public sealed class RoundWork(
     public void On(CoordinatorEvent happened)
     {
         _costs.On(happened);
+        Calls?.On(happened);
         if (happened is CoordinatorEvent.RoundStarted { Spec: var opened } && Progress is { CountsRounds: true } done)
         {
             JobRound = (ulong)Math.Min(opened.EvaluatesModel ? done.Done : done.Done + 1, done.Total);
@@ -181,7 +189,7 @@ public sealed class RoundWork(
         var (before, sum) = (_state, check.Verified(_closing!.Plus(sums).Over(parties)));
         Checks?.OnSum(order, sum with { Answers = [.. sum.Answers.Where(answer => answer is not CorruptAnswer)] });
         sum = sum with { PartyIds = effect.Intersection.Contributions.Select(c => c.Party), HasEarlierNodes = HasEarlierNodes() };
-        var step = _subject.Take(before, order, sum);
+        var step = _subject.Take(before, order, sum with { Call = Calls?.Asked });
         var commit = job.Definition.CommitOf(order.Round, parties, step);
         if (ParticipationOf is { } describe)
         {
@@ -215,7 +223,11 @@ public sealed class RoundWork(
         var next = _subject.Next(step.State);
         Warn(step.Diagnostics);
         Warn(Checks?.OnCommit(order, effect.Intersection, before, step, next) ?? []);
-        return new CoordinatorInput.CommitDone(order.Round, model.Hash, step.Totals, next) { Notice = step.Notice };
+        Calls?.Committed(model);
+
+        // Parties hear this hash, and could find a small total from that of its file.
+        var announced = Calls is null ? model.Hash : order.Content;
+        return new CoordinatorInput.CommitDone(order.Round, announced, step.Totals, next) { Notice = step.Notice };
     }
 
     /// <summary>Work that is answered by an input, also when what came in is of no use.</summary>

@@ -50,6 +50,9 @@ public sealed class CheckpointSeries(string folder, string extension = Checkpoin
         }
     }
 
+    /// <summary>The names of the files of the rounds before this one.</summary>
+    internal IEnumerable<string> NamesBefore(ulong round) => NewestFirst().Where(p => NumberOf(p) < round).Select(p => Path.GetFileName(p));
+
     /// <summary>Removes files that were cut off while they were written.</summary>
     public void Tidy()
     {

@@ -27,7 +27,7 @@ internal static partial class JobFolder
     public static bool IsPublished(string name) => !name.EndsWith(CheckpointSeries.States, StringComparison.Ordinal);
 
     /// <summary>Whether the job is a query that has failed. Its sums can hold the small counts for which it was refused.</summary>
-    public static bool DiscardsSums(JobEntry? job) => job is { State: JobState.Failed, HasModel: false };
+    public static bool DiscardsSums(JobEntry? job) => job is { State: JobState.Failed, HasModel: false, IsDriven: false };
 
     /// <summary>The inputs and results in a job's record. Release 3 also listed the state of a failed query.</summary>
     public static IEnumerable<JobFileInfo> Listed(JobEntry? job) =>

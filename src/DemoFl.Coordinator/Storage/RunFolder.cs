@@ -21,6 +21,7 @@ public sealed class RunFolder : IDisposable
     private readonly Journal _journal;
     private readonly JournalRecord _created;
     private readonly Retention _retention;
+    private readonly bool _keepsEveryCheckpoint;
     private RunProgress _progress;
 
     private RunFolder(string path, Job job, Journal journal, BestModel best, JournalRecord created, RunProgress progress, Retention? retention)
@@ -29,6 +30,7 @@ public sealed class RunFolder : IDisposable
         _contents = new RunContents(path, job);
         _contents.Prepare();
         HasModel = job.Definition.Task.HasModel;
+        _keepsEveryCheckpoint = job.Definition.Task.IsDriven;
     }
 
     public RunId Run => _progress.Run;
@@ -231,7 +233,10 @@ public sealed class RunFolder : IDisposable
             }
         }
 
-        _contents.Keep(1 + (_retention.OlderCheckpoints ?? int.MaxValue - 1));
+        if (!_keepsEveryCheckpoint)
+        {
+            _contents.Keep(1 + (_retention.OlderCheckpoints ?? int.MaxValue - 1));
+        }
     }
 
     /// <summary>Nothing is taken away before all that the run goes on from was found whole.</summary>

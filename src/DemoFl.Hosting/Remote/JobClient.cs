@@ -74,6 +74,20 @@ internal sealed class JobClient(
 
     public Task<JobEntry> ShowAsync(uint number) => RepeatAsync((jobs, options) => ShowAsync(jobs, options, number));
 
+    /// <summary>
+    /// Holds a driver's dialogue, and begins it again on a new stream after an outage. The dialogue calls the action that it is given once
+    /// the service has answered.
+    /// </summary>
+    public Task DriveAsync(Func<AsyncDuplexStreamingCall<DriverFrame, DriverReply>, Action, Task> dialogue) =>
+        RepeatAsync(
+            async (jobs, options) =>
+            {
+                using var call = jobs.Drive(options);
+                await dialogue(call, Answered);
+                return true;
+            }
+        );
+
     /// <summary>Every job, oldest first.</summary>
     public Task<List<JobEntry>> ListAsync() =>
         OnceAsync(
@@ -283,9 +297,14 @@ internal sealed class JobClient(
                 result = await call(jobs, options);
             }
         );
+        Answered();
+        return result;
+    }
+
+    private void Answered()
+    {
         _hasContact = true;
         _outage.Reset();
-        return result;
     }
 
     /// <summary>Repeats a call through an outage. A service that never answered is reported at once.</summary>

@@ -12,6 +12,11 @@ internal static partial class StoredJob
     /// <summary>Makes the job, and keeps copies of its files in the folder. A stored run resumes with those copies.</summary>
     public static Relay.Job Make(string folder, JobValues values, Func<JobValues, Relay.Job> make)
     {
+        if (values.Task.IsDriven)
+        {
+            throw new CliException(FunctionsTask.NeedsDriver);
+        }
+
         string? stored = TextOf(folder);
         var job = Load(folder, values, make);
         foreach (var (input, original) in stored is null || stored == job.Text ? values.Inputs : [])

@@ -57,6 +57,9 @@ internal abstract class JobTask
     /// <summary>Whether a round takes little more than its round trips.</summary>
     public virtual bool HasShortRounds => false;
 
+    /// <summary>Whether each round is a call of the author's driver, which only a service takes.</summary>
+    public virtual bool IsDriven => false;
+
     /// <summary>Whether every party needs a table. Otherwise images or a trainer will do.</summary>
     public virtual bool NeedsTables => true;
 

@@ -21,6 +21,7 @@ internal static class TaskRegistry
         new ValidateTask(),
         new EvaluateTask(),
         new PlanTask(),
+        new FunctionsTask(),
         new LedgerTask(),
     ];
 

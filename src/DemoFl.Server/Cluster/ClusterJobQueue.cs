@@ -18,6 +18,7 @@ internal sealed class ClusterJobQueue : IClusterWork
     private readonly JobReplicator _replicator;
     private readonly JobCatalog _catalog;
     private readonly LoadedJobs _loaded;
+    private readonly StoredAnswers _answers = new();
     private volatile ReplicatedJob? _open;
     private Listener _listener = null!;
     private JobCatchUp _catchUp = null!;
@@ -116,7 +117,8 @@ internal sealed class ClusterJobQueue : IClusterWork
             .Concat(_catalog.FinalStates)
             .Where(f => f.Hash == hash)
             .Cast<LargeFile?>()
-            .FirstOrDefault();
+            .FirstOrDefault()
+            ?? _answers.Find(Store.All, hash);
     }
 
     public JobEntry? Recall(uint number) => Store.Find(number) is { } job && JobStore.IsOver(job) ? JobCatalog.Shared(job) : null;

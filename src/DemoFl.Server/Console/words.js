@@ -86,6 +86,8 @@ export function headline(state, now) {
       return ['Waiting for a party to return', 'A party of the last round is away. The next round opens without it after a quarter of a round.']
     case 'BackingOff':
       return ['Waiting after an aborted round', 'The next round opens after a pause. The event log says which parties failed, and why.']
+    case 'AwaitingCall':
+      return ['Waiting for the next call', `The driver has had ${count(done, 'call')} answered. Other jobs can run meanwhile.`]
     case 'Held':
       return ['Paused', `${done} of ${total} ${unit}s are done. No new round opens until an operator resumes the run${state.servers.length === 0 ? ', or this server restarts' : ''}.`]
     default:

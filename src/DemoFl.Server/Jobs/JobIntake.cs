@@ -106,6 +106,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
             Author = caller.Name,
             Purpose = job.Description.Purpose,
             RunsBetweenRounds = job.Definition.Task.RunsBetweenRounds,
+            IsDriven = job.Definition.Task.IsDriven,
             Parties = (uint)job.Rules.MinimumNodes,
         };
         if (job.Definition.Task is { HasModel: false, RunsBetweenRounds: false })

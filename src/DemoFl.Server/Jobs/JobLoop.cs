@@ -26,7 +26,7 @@ internal sealed class JobLoop(
     /// <summary>The same after a time slice.</summary>
     private static readonly TimeSpan Switching = TimeSpan.FromSeconds(25);
 
-    private readonly JobSchedule _schedule = new(clock, settings.TimeSlice);
+    private readonly JobSchedule _schedule = new(clock, settings.TimeSlice) { IsIdle = job => store.Calls.IsIdle(job, clock) };
     private readonly KnownSites _sites = new(listener.Current.Presence, clock);
     private readonly JobResults _results = new(store, desk);
     private readonly DiskPause _disk = new(store, listener, clock);
@@ -63,6 +63,7 @@ internal sealed class JobLoop(
         finally
         {
             listener.Current.Waits.Clear();
+            store.Calls.Retain([]);
             store.EventLogs.CloseAll();
             await ended.CancelAsync();
             await housekeeping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -119,6 +120,7 @@ internal sealed class JobLoop(
             listener.Current.Waits.TryRemove(finished, out _);
         }
 
+        store.Calls.Retain(unfinished);
         var next = _schedule.Choose(unfinished, _sites.Census);
         return next.StartedUnixMs > 0 ? next : new JobEntry(next) { StartedUnixMs = clock.GetUtcNow().ToUnixTimeMilliseconds() };
     }
@@ -231,6 +233,7 @@ internal sealed class JobLoop(
                 GivenKeys = entry.GivenKeys.Count > 0 ? entry.GivenKeys : null,
                 Readers = JobAccess.ReadersOf(entry),
                 Carried = record.Carried,
+                Calls = entry.IsDriven ? store.Calls.Of(entry, clock) : null,
                 PreviousSites = record.LastParties ?? [.. record.Sites],
                 AsksOwnersAgain = entry.ResumedUnixMs > 0 && record.LastParties is null,
             },

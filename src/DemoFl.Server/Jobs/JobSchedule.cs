@@ -5,6 +5,7 @@ namespace DemoFl.Relay.Jobs;
 /// <summary>
 /// Decides which job runs. Jobs go in order of submission, with two exceptions: a query runs between two rounds of other jobs, and a job
 /// that lacks parties is set aside and retried. With a time slice, they take turns in <see cref="TurnOrder"/> instead of running in order.
+/// A driven job counts as a query while it has a call, and gives way to any other job while it has none.
 /// Does no I/O, and a new coordinator starts it afresh. Not thread-safe.
 /// </summary>
 internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
@@ -14,6 +15,9 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
 
     /// <summary>Queries keep other jobs from their next round for at most this long, plus one query.</summary>
     public static readonly TimeSpan QueryBurst = TimeSpan.FromMinutes(1);
+
+    /// <summary>A driver's own computation between two calls may take this long before its job gives way.</summary>
+    public static readonly TimeSpan IdleGrace = TimeSpan.FromSeconds(2);
 
     public static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(30);
     private const int MaxDoublings = 4;
@@ -31,6 +35,9 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
     /// <summary>The job whose turn began last, at <see cref="_turnBegan"/>; null before the first turn.</summary>
     private JobEntry? _chosen;
     private DateTimeOffset _turnBegan;
+
+    /// <summary>Whether a job is driven, and has no use for a turn.</summary>
+    public Func<JobEntry, bool> IsIdle { get; init; } = _ => false;
 
     private DateTimeOffset Now => clock.GetUtcNow();
 
@@ -61,7 +68,7 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
         // A run that was interrupted goes first, since it may have a round to close. If all jobs are set aside, the oldest waits.
         var interrupted = Array.Find(jobs, job => job.State == JobState.Running);
         var ready = Arrange(Ready(jobs, sites));
-        var next = interrupted ?? ready.FirstOrDefault() ?? jobs[0];
+        var next = interrupted ?? ready.FirstOrDefault() ?? Array.Find(jobs, job => !IsIdle(job)) ?? jobs[0];
         if (ready.All(job => job.RunsBetweenRounds))
         {
             _burstBegan = null;
@@ -84,12 +91,17 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
             return turn.Stalled >= turn.LastChance ? new TurnDecision.Fail() : new TurnDecision.LastChance();
         }
 
+        if (turn.HasExpired)
+        {
+            return new TurnDecision.Expire();
+        }
+
         if (Challenger(running, turn, waiting, sites) is not { } next)
         {
             return new TurnDecision.Continue();
         }
 
-        bool expectsCommit = !turn.IsBlocked && !turn.IsPaused;
+        bool expectsCommit = !turn.IsBlocked && !turn.IsPaused && !running.IsDriven;
         return slice is not null && expectsCommit ? new TurnDecision.YieldAtCommit(next) : new TurnDecision.Suspend(next);
     }
 
@@ -107,7 +119,13 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
             _burstBegan = null;
         }
 
+        waiting = Array.FindAll(waiting, job => !IsIdle(job));
         var ready = Ready(waiting, sites);
+        if (running.IsDriven && !turn.IsBlocked)
+        {
+            return ChallengerOfDriven(turn, waiting, ready);
+        }
+
         if (!turn.IsBlocked)
         {
             if (running.RunsBetweenRounds || IsBurstOver)
@@ -137,6 +155,7 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
         var record = RecordOf(job);
         int misses = turn.HasAdvanced ? 0 : record.Setback?.Misses ?? 0;
         record.Setback = null;
+        record.Yielded = job.IsDriven ? Now : null;
         if (turn.IsBlocked)
         {
             var retry = Now + (FirstRetry * (1 << Math.Min(misses, MaxDoublings)));
@@ -169,6 +188,22 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
     /// <summary>Whether enough nodes are online for the job to begin. One that has begun may do with fewer.</summary>
     private static bool Fits(JobEntry job, SiteCensus sites) => job.RoundsCommitted > 0 || job.Parties <= sites.Count;
 
+    /// <summary>A driver may call for hours, so its job yields between two calls once it has had a burst to itself.</summary>
+    private JobEntry? ChallengerOfDriven(TurnState turn, JobEntry[] waiting, JobEntry[] ready)
+    {
+        if (turn.Idle >= IdleGrace)
+        {
+            return Arrange(ready).FirstOrDefault() ?? waiting.FirstOrDefault();
+        }
+
+        if (Array.Exists(ready, job => !job.RunsBetweenRounds))
+        {
+            _burstBegan ??= _turnBegan;
+        }
+
+        return turn.HasAdvanced && Now - _turnBegan >= QueryBurst ? Arrange(ready).FirstOrDefault() : null;
+    }
+
     private void NoteTraining(JobEntry job, TurnState turn)
     {
         if (turn.HasAdvanced && !job.RunsBetweenRounds)
@@ -177,7 +212,7 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
         }
     }
 
-    private JobEntry[] Ready(JobEntry[] jobs, SiteCensus sites) => Array.FindAll(jobs, job => IsReady(job, sites));
+    private JobEntry[] Ready(JobEntry[] jobs, SiteCensus sites) => Array.FindAll(jobs, job => !IsIdle(job) && IsReady(job, sites));
 
     private bool IsReady(JobEntry job, SiteCensus sites)
     {
@@ -193,7 +228,7 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
     private JobEntry[] Arrange(JobEntry[] ready)
     {
         var candidates = slice is null ? ready : _order.Arrange(ready);
-        var queries = candidates.Where(job => job.RunsBetweenRounds);
+        var queries = candidates.Where(job => job.RunsBetweenRounds).OrderBy(job => RecordOf(job).Yielded);
         var others = candidates.Where(job => !job.RunsBetweenRounds);
         return IsBurstOver ? [.. others, .. queries] : [.. queries, .. others];
     }

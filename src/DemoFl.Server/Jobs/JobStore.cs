@@ -153,6 +153,8 @@ internal sealed partial class JobStore
 
     public OpenEventLogs EventLogs { get; } = new();
 
+    public CallDesks Calls { get; } = new();
+
     /// <summary>Path of a job's event log, one event per line. The file is created when the job starts.</summary>
     public string EventsOf(uint number) => Path.Combine(FolderOf(number), JobFolder.Events);
 
@@ -223,7 +225,8 @@ internal sealed partial class JobStore
     {
         lock (_gate)
         {
-            if (Listed(Find(number)).Contains(file))
+            bool isAnswer = Find(number) is { IsDriven: true } && JobFolder.IsCheckpoint(file.Name);
+            if (isAnswer || Listed(Find(number)).Contains(file))
             {
                 Move(source, Path.Combine(FolderOf(number), file.Name));
             }

@@ -124,7 +124,10 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         bool isOpeningTerm = wait.Phase is CoordinatorPhase.Electing or CoordinatorPhase.Keying;
         bool lacksKeys = isOpeningTerm && _elections >= (doubts is [] ? FutileElections : FutileElectionsInDoubt);
         bool lacksNodes = wait.Phase is CoordinatorPhase.Gathering or CoordinatorPhase.Awaiting;
-        bool isStalled = lacksKeys || lacksNodes;
+
+        // A job without a call needs no nodes.
+        var idle = job.Submission.Calls?.IdleTime;
+        bool isStalled = (lacksKeys || lacksNodes) && idle is null;
         if (!isStalled)
         {
             _lastProgress = now;
@@ -137,6 +140,11 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
             KeptJobs = Nodes.KeptJobs,
             LastChance = Patience < JobSchedule.Grace ? Patience.Value : JobSchedule.Grace,
         };
+        if (idle is not null)
+        {
+            return state with { Idle = idle, HasExpired = idle >= job.Description.IdleDeadline };
+        }
+
         if (!isStalled && _fault is { } fault && Lasts(fault, wait.Phase))
         {
             return AwaitingRecovery(state, run, wait, fault);
@@ -223,10 +231,10 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         return !state.HasAdvanced && state.Stalled < patience + Noticeable;
     }
 
-    /// <summary>Training that has committed rounds has none: it is worth keeping, however long its parties are away.</summary>
+    /// <summary>Training or a driven job with committed rounds has none: it is worth keeping, however long its parties are away.</summary>
     private DateTimeOffset? GatherDeadline(LiveRun run)
     {
-        bool isWorthKeeping = job.Definition.Task.HasModel && run.Rounds.Committed > 0;
+        bool isWorthKeeping = (job.Definition.Task.HasModel || entry.IsDriven) && run.Rounds.Committed > 0;
         var began = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs));
         return isWorthKeeping ? null : began + Patience;
     }

@@ -156,6 +156,19 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
         }
     }
 
+    public override async Task Drive(
+        IAsyncStreamReader<DriverFrame> requestStream, IServerStreamWriter<DriverReply> responseStream, ServerCallContext context)
+    {
+        await using var replies = new KeptStream<DriverReply>(keepAlives, responseStream, _ => { }, context.CancellationToken);
+        using var stream = new DriverStream(requestStream, replies, clock, context.CancellationToken);
+        var dialogue = new DriverDialogue(book, stream, Caller.Of(context), clock, context.CancellationToken)
+        {
+            FindJob = async number => ToClient(WithPlaceInQueue(await RequireAsync(number, context))),
+            Fetch = (job, file) => FetchAsync(job, [file], context.CancellationToken),
+        };
+        await Services.Answer.ReadingAsync(context, dialogue.RunAsync);
+    }
+
     public override async Task Download(JobDownloadRequest request, IServerStreamWriter<JobFilePart> responseStream, ServerCallContext context)
     {
         bool isForViewers = request.Names.Count > 0 && request.Names.All(ResultTables.Contains);

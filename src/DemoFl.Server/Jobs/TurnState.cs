@@ -21,6 +21,12 @@ internal sealed record TurnState(bool HasAdvanced, TimeSpan Stalled, bool IsBloc
     /// <summary>Whether an operator has paused it.</summary>
     public bool IsPaused { get; init; }
 
+    /// <summary>The time for which a driven job has had no call; null if it has one, or is of another kind.</summary>
+    public TimeSpan? Idle { get; init; }
+
+    /// <summary>Whether that time exceeds its idle-deadline.</summary>
+    public bool HasExpired { get; init; }
+
     /// <inheritdoc cref="TurnNodes.KeptJobs"/>
     public uint KeptJobs { get; init; }
 }
@@ -41,6 +47,9 @@ internal abstract record TurnDecision
 
     /// <summary>Its gather-deadline and its last chance have passed.</summary>
     public sealed record Fail : TurnDecision;
+
+    /// <summary>Its idle-deadline has passed, so it is stopped.</summary>
+    public sealed record Expire : TurnDecision;
 
     /// <summary>It runs until its next commit. A later decision can still take this back.</summary>
     public sealed record YieldAtCommit(JobEntry Next) : TurnDecision;

@@ -32,7 +32,7 @@ internal sealed class TurnSupervisor(JobSchedule schedule, JobStore store, Known
             var state = turn.Look(run, sites);
 
             // The last turn's account stands until this turn has its own, or has opened a round.
-            if (state.Wait is not null || state.HasAdvanced)
+            if (state.Wait is not null || state.HasAdvanced || state.Idle is not null)
             {
                 await PublishAsync(record, state.Wait);
             }
@@ -49,6 +49,12 @@ internal sealed class TurnSupervisor(JobSchedule schedule, JobStore store, Known
             {
                 run.Stop(TimeSpan.Zero);
                 return new TurnEnd(JobState.Failed, $"gather-deadline passed: {state.Wait!.Cause}");
+            }
+
+            if (decision is TurnDecision.Expire)
+            {
+                run.Stop(TimeSpan.Zero);
+                return new TurnEnd(JobState.Stopped, "idle-deadline passed without a call; a driver that opens the job resumes it");
             }
 
             var starts = schedule.Forecast(entry, state, queued, census);

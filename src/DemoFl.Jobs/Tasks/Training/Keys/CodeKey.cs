@@ -15,7 +15,8 @@ internal static class CodeKey
         Key,
         QueryKey.None,
         "none, FOLDER",
-        "a folder with the script train.py or with trainer.py, which each node runs once its owner has approved it",
+        "a folder with the script train.py or with trainer.py, or for task functions with sites.py or sites.R, which each node runs once "
+            + "its owner has approved it",
         text => (text == QueryKey.None ? text : HomePath.Locate(text), text)
     );
 
@@ -23,7 +24,7 @@ internal static class CodeKey
 
     public static readonly JobContradiction Rule = new(
         [Key, "task", "model", "start", "epsilon", "unit"],
-        "code is for jobs that use trainers, and with epsilon requires unit owner",
+        "code is for jobs that use trainers or site functions, and with epsilon requires unit owner",
         Objection
     );
 
@@ -47,7 +48,7 @@ internal static class CodeKey
     private static string? Objection(JobValues values) =>
         values switch
         {
-            _ when !IsSetIn(values.Texts) => null,
+            _ when !IsSetIn(values.Texts) || values.Task.IsDriven => null,
             _ when !values.Task.NeedsTrainers(values) => "code is set, but this task or model uses no trainer. Leave one of them out.",
             { Task.HasModel: true, Start: StartModel.Random } =>
                 "code is set, and start is not. Submit the job with --sample-data PATH, or set start to a rehearsal's start.safetensors.",

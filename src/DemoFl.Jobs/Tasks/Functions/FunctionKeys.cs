@@ -1,0 +1,104 @@
+using DemoFl.Functions;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The job keys of site functions. Owners see them in the request, and nodes enforce all but the idle-deadline.</summary>
+internal static class FunctionKeys
+{
+    public static readonly JobSetting<int> MaxCalls = QueryKey.Integer(
+        "max-calls",
+        100,
+        1,
+        FunctionsRequest.MostCalls,
+        "the most calls that a site computes in the job, including failed and cancelled ones"
+    );
+
+    public static readonly JobSetting<int> MaxNumbers = QueryKey.Integer(
+        "max-numbers",
+        1_000_000,
+        1,
+        500_000_000,
+        "the most numbers that a site gives in all calls together; a released table counts as full, and a text as eight numbers"
+    );
+
+    public static readonly JobSetting<string> Released = QueryKey.Text(
+        "released",
+        "NAME[,NAME...]",
+        "the functions whose tables leave each site without being summed; a driver that can run the code fills this in",
+        ','
+    );
+
+    public static readonly JobSetting<string> TextColumns = QueryKey.Text(
+        "text-columns",
+        "COLUMN[,COLUMN...]",
+        "the keys and columns of free text that the functions get; all others are withheld",
+        ','
+    );
+
+    public static readonly JobSetting<TimeSpan> CallDeadline = JobSetting.Duration(
+        "call-deadline",
+        "1h",
+        TimeSpan.FromSeconds(1),
+        TimeSpan.FromHours(23),
+        "the time after which a site ends a function, and the call fails; it must be shorter than deadline-cap"
+    );
+
+    public static readonly JobSetting<TimeSpan> IdleDeadline = JobSetting.Duration(
+        "idle-deadline",
+        "8h",
+        TimeSpan.FromSeconds(1),
+        TimeSpan.FromDays(30),
+        "the time without a call after which the job stops and the sites end its processes; a driver can still resume it"
+    );
+
+    public static readonly JobSetting[] All = [MaxCalls, MaxNumbers, Released, TextColumns, CallDeadline, IdleDeadline];
+
+    /// <summary>The job's terms for the owners.</summary>
+    public static FunctionsRequest RequestOf(JobValues values) =>
+        new()
+        {
+            Schema = values.HasSchema ? values.ReadSchema(values.Schema).ToJson() : null,
+            Where = values.TextOf(CohortKeys.Where),
+            Derive = values.TextOf(CohortKeys.Derive),
+            Complete = values.TextOf(CohortKeys.Complete),
+            TextColumns = NamesIn(values, TextColumns),
+            MinRows = values.Get(TreeKeys.MinRows),
+            MaxCalls = values.Get(MaxCalls),
+            MaxNumbers = values.Get(MaxNumbers),
+            Released = NamesIn(values, Released),
+            CallDeadline = values.Get(CallDeadline),
+        };
+
+    /// <summary>The error for keys that contradict each other, or null.</summary>
+    public static string? Objection(JobValues values)
+    {
+        string[] ofTables = [TextColumns.Key, TreeKeys.MinRows.Key, .. CohortKeys.Settings.Select(setting => setting.Key)];
+        if (!values.HasSchema && values.FirstChanged(ofTables) is { } key)
+        {
+            return $"{key} is set, and schema is not, so the functions get a file instead of a table. Set schema, or leave {key} out.";
+        }
+
+        if (NamesIn(values, Released).FirstOrDefault(name => !FunctionCall.IsName(name)) is { } invalid)
+        {
+            return $"released has '{Reporting.TextTable.Printable(invalid)}', which is no function's name. Separate the names by commas.";
+        }
+
+        if (!values.Delivery.HasLeaders)
+        {
+            return "layout is plain, which would show each site's result to the server, and task is functions. Leave layout out.";
+        }
+
+        if (values.KMin < values.Parties)
+        {
+            return $"k-min is {values.KMin}, but site functions need all {values.Parties} parties in every sum. Leave k-min out.";
+        }
+
+        var roundLimit = values.DeadlineCap ?? values.UploadDeadline;
+        return values.Get(CallDeadline) >= roundLimit
+            ? $"call-deadline is {values.Texts[CallDeadline.Key]}, and a round would end before it. Lower it, or raise deadline-cap."
+            : null;
+    }
+
+    private static string[] NamesIn(JobValues values, JobSetting<string> setting) =>
+        [.. (values.TextOf(setting)?.Split(',', StringSplitOptions.TrimEntries) ?? []).Distinct().Order(StringComparer.Ordinal)];
+}
