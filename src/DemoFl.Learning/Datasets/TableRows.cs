@@ -77,7 +77,8 @@ public sealed record TableRows(Dataset Examples, IReadOnlyList<int> Lines, IRead
         }
 
         throw table.Malformed(
-            $"there are {table.Columns.Count} columns, and the model was trained on {inputs} and a label; give the table those, with or without the label's"
+            $"there are {table.Columns.Count} columns, and the model was trained on {inputs} and a label; "
+                + "give the table those, with or without the label's"
         );
     }
 }

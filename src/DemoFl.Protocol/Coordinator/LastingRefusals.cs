@@ -48,7 +48,7 @@ internal sealed class LastingRefusals(CoordinatorRules rules, Membership members
     /// <param name="hasLostLeader">Whether the round has lost a leader. The party may refuse only the replacement.</param>
     public bool Add(CoordinatorEvent.Refused refused, Decline decline, bool hasLostLeader)
     {
-        // Going on without a party that objects to the job's sites would make another changed set, whoever else declines afterwards.
+        // Continuing without a party that objects to the job's sites would make another changed set, even if others decline later.
         if (decline.Cause == DeclineCause.ChangedSites)
         {
             _tolerated = 0;

@@ -44,11 +44,20 @@ public sealed class TableCheckTests : FolderTests
                 8 => "Two yeras",
                 _ => i % 2 == 0 ? "Month" : "Two years",
             };
+
+        static FormattableString Row(int i)
+        {
+            double temperature = i % 4 == 0 ? -99 : 97.7 + (i % 20 / 10d);
+            int glucose = i % 9 == 0 ? -9 : 80 + i;
+            string charges = i == 5 ? "unknown" : $"{i}";
+            string ill = i % 2 == 0 ? "ja" : "nein";
+            string gender = i % 3 == 0 ? "m" : "weiblich";
+            return $"{temperature};{glucose};{charges};{ill};{Contract(i)};{gender};{(i % 12) + 1}/{(i % 28) + 1}/2026;x";
+        }
+
         string path = Folder.Write(
             "table.csv",
-            Rows.Of("Temperature body [°F];glucose_mg_dl;charges per month;ill;Contarct;gender;visit;ward", 90, i =>
-                $"{(i % 4 == 0 ? -99 : 97.7 + (i % 20 / 10d))};{(i % 9 == 0 ? -9 : 80 + i)};{(i == 5 ? "unknown" : $"{i}")};{(i % 2 == 0 ? "ja" : "nein")};{Contract(i)};{(i % 3 == 0 ? "m" : "weiblich")};{(i % 12) + 1}/{(i % 28) + 1}/2026;x"
-            )
+            Rows.Of("Temperature body [°F];glucose_mg_dl;charges per month;ill;Contarct;gender;visit;ward", 90, Row)
         );
         string mapping = Folder.Write(
             "given.json",
@@ -88,9 +97,16 @@ public sealed class TableCheckTests : FolderTests
     [Fact]
     public void Of_WhatOnlyTheOwnerKnows_IsListedWithWhatToDo()
     {
-        var check = Check("temperature,glucose (mmol/l),monthlyCharges,Contract,sex,visit,sick", 40, i =>
-            $"{97.7 + (i % 20 / 10d)},{(i == 4 ? 900 : 5)},{(i == 2 ? "much" : "20")},{(i % 2 == 0 ? "Ten years" : "One year")},{(i % 2) + 1},01/02/2026,{(i % 2) + 1}"
-        );
+        static FormattableString Row(int i)
+        {
+            double temperature = 97.7 + (i % 20 / 10d);
+            int glucose = i == 4 ? 900 : 5;
+            string charges = i == 2 ? "much" : "20";
+            string contract = i % 2 == 0 ? "Ten years" : "One year";
+            return $"{temperature},{glucose},{charges},{contract},{(i % 2) + 1},01/02/2026,{(i % 2) + 1}";
+        }
+
+        var check = Check("temperature,glucose (mmol/l),monthlyCharges,Contract,sex,visit,sick", 40, Row);
         Assert.False(check.Fits);
         Assert.Empty(check.Proposals);
         Assert.Equal(

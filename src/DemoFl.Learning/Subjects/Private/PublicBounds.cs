@@ -32,12 +32,14 @@ public static class PublicBounds
         ];
         if (unbounded.Length > 0)
         {
-            return $"the schema gives no bounds for {string.Join(", ", unbounded)}, and differential privacy does not cover exact means; add \"constraints\": {{\"minimum\": ..., \"maximum\": ...}} with public values";
+            return $"the schema gives no bounds for {string.Join(", ", unbounded)}, and differential privacy does not cover exact means; "
+                + "add \"constraints\": {\"minimum\": ..., \"maximum\": ...} with public values";
         }
 
         if (task.Schema.Inputs.Select(i => fields[i]).FirstOrDefault(f => f.Fill != FillIn.Usual) is { } filled)
         {
-            return $"column '{filled.Name}' is imputed from the data, which differential privacy does not cover; remove its \"fill\" from the schema";
+            return $"column '{filled.Name}' is imputed from the data, which differential privacy does not cover; "
+                + "remove its \"fill\" from the schema";
         }
 
         return null;
