@@ -307,6 +307,71 @@ public sealed class SubjectTests
         Assert.Equal(CoordinatorPhase.Electing, machine.Phase);
     }
 
+    [Fact]
+    public void AwaitedQuestion_WhileAPartyIsAway_OpensNoRoundAndHasNoDeadline()
+    {
+        var machine = BeginDriven();
+        Assert.Equal(CoordinatorPhase.AwaitingCall, machine.Phase);
+        Pose(machine, "first");
+        Commit(machine, Awaited);
+
+        Step(machine, new CoordinatorInput.NodeDeparted(Some.Node(3), Some.Incarnation(3)));
+        _now += TimeSpan.FromDays(2);
+        Step(machine, new CoordinatorInput.Tick());
+
+        Assert.True(machine.AwaitsQuestion);
+        Step(machine, new CoordinatorInput.QuestionPosed(new NextStep.End(true, "closed")));
+        Assert.True(_effects.OfType<CoordinatorEffect.Finish>().Single().Succeeded);
+    }
+
+    [Theory]
+    [InlineData(DeclineCause.CallFailed, true)]
+    [InlineData(DeclineCause.Refused, false)]
+    public void PosedQuestion_DeclinedAgainAndAgain_LeavesTheRunOpenOnlyForFailedCalls(DeclineCause second, bool staysOpen)
+    {
+        var machine = BeginDriven();
+        for (int call = 0; call <= Rules.MaxConsecutiveAborts && machine.AwaitsQuestion; call++)
+        {
+            Pose(machine, "call");
+            Upload(machine, 0, 1);
+            Say(machine, 2, new NodeMessage.Declined(machine.Round, "not-finite") { Cause = DeclineCause.CallFailed });
+            Say(machine, 3, new NodeMessage.Declined(machine.Round, "layout") { Cause = second });
+            Assert.DoesNotContain(_effects, e => e is CoordinatorEffect.PrepareClosing);
+        }
+
+        Assert.Equal(staysOpen, machine.AwaitsQuestion);
+        Assert.Equal(staysOpen, !_effects.Exists(e => e is CoordinatorEffect.Report { Event: CoordinatorEvent.Dropped }));
+    }
+
+    [Fact]
+    public void PosedQuestion_Withdrawn_AbortsItsRoundAndTheNextOneHasAPlaceForEachParty()
+    {
+        var machine = BeginDriven();
+        Pose(machine, "slow");
+
+        Step(machine, new CoordinatorInput.QuestionWithdrawn());
+
+        Assert.Equal("the call was cancelled", Reported<CoordinatorEvent.Aborted>().Reason);
+        Pose(machine, "next", hasPlaces: true);
+        Assert.Equal(("next", 4 * 5, 4), (Opened().Terms.Subject, Opened().Length, Opened().KMin));
+    }
+
+    private static NextStep.Ask Awaited => new((SubjectQuestion)Ask("idle", 1).Question with { IsAwaited = true, TakesAll = true });
+
+    private CoordinatorMachine BeginDriven()
+    {
+        var rules = Rules with { OnPartyLost = PartyLossPolicy.Wait, IsFinalRefusal = ReasonCallbacks.FinalByCause };
+        var machine = new CoordinatorMachine(rules, new CoordinatorProgress(default, default, 0, Awaited), entropy: 1);
+        Gather(machine, 4);
+        return machine;
+    }
+
+    private void Pose(CoordinatorMachine machine, string subject, bool hasPlaces = false)
+    {
+        var question = (SubjectQuestion)Ask(subject, 5).Question with { TakesAll = true, IfFailed = Awaited };
+        Step(machine, new CoordinatorInput.QuestionPosed(new NextStep.Ask(question with { HasPlaceForEachParty = hasPlaces })));
+    }
+
     private static NextStep.Ask Ask(string subject, int length, params int[] exactly) =>
         new(new SubjectQuestion(new SubjectTerms(subject, Some.Hash(subject), length)) { Exactly = [.. exactly.Select(Some.Node)] });
 

@@ -39,6 +39,35 @@ public sealed class JobScheduleTests
     }
 
     [Fact]
+    public void Challenger_OfADrivenJob_ComesWhenItIsIdleOrHasHadItsBurst()
+    {
+        var driven = new JobEntry(Query) { IsDriven = true };
+        var other = new JobEntry(Query) { Number = 4 };
+        Assert.Same(driven, _schedule.Choose([First, driven], Three));
+        Assert.Null(_schedule.Challenger(driven, Advancing with { Idle = JobSchedule.IdleGrace / 2 }, [First], Three));
+        Assert.Same(First, _schedule.Challenger(driven, Advancing with { Idle = JobSchedule.IdleGrace }, [First], Three));
+
+        _clock.Advance(JobSchedule.QueryBurst);
+        Assert.Equal(new TurnDecision.Suspend(First), _schedule.Decide(driven, Advancing, [First], Three));
+        _schedule.Yield(driven, Advancing, Three);
+        Assert.Same(First, _schedule.Choose([First, driven], Three));
+        Assert.Same(other, _schedule.Choose([driven, other], Three));
+    }
+
+    [Fact]
+    public void Choose_AnIdleDrivenJob_ComesLastAndInterruptsNothing()
+    {
+        var schedule = new JobSchedule(_clock) { IsIdle = job => job.IsDriven };
+        var idle = new JobEntry(First) { IsQuery = true, IsDriven = true };
+        schedule.Yield(Second, Blocked, Three);
+
+        Assert.Same(Second, schedule.Choose([idle, Second], Three));
+        Assert.Null(schedule.Challenger(Second, Advancing, [idle], Three));
+        Assert.Null(schedule.Challenger(Second, Blocked, [idle], new SiteCensus(2, 0)));
+        Assert.IsType<TurnDecision.Expire>(schedule.Decide(idle, Advancing with { HasExpired = true }, [], Three));
+    }
+
+    [Fact]
     public void Yield_BlockedQuery_InterruptsEverMoreRarelyUntilTheSitesChange()
     {
         foreach (int periods in (int[])[1, 2, 4, 8, 16, 16])
