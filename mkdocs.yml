@@ -115,6 +115,7 @@ nav:
       - develop/trainers.md
       - develop/evaluation.md
       - develop/job-code.md
+      - develop/site-functions.md
       - develop/extending.md
       - develop/csharp-libraries.md
       - develop/testing.md
