@@ -12,15 +12,19 @@ summed <- function(fun) {
 }
 
 released <- function(fun, max_rows = 100) {
+  mark_function(fun, "released", row_limit(max_rows))
+}
+
+row_limit <- function(max_rows) {
   if (!is.numeric(max_rows) || length(max_rows) != 1 || !isTRUE(max_rows >= 1 && max_rows < 2^31 && max_rows %% 1 == 0)) {
-    stop("max_rows is a positive integer.", call. = FALSE)
+    refuse_value("max_rows is a positive integer.")
   }
-  mark_function(fun, "released", as.integer(max_rows))
+  as.integer(max_rows)
 }
 
 mark_function <- function(fun, kind, max_rows) {
   if (!is.function(fun) || length(formals(fun)) == 0) {
-    stop(kind, "() takes a function whose first parameter is the site's data.", call. = FALSE)
+    refuse_value(kind, "() takes a function whose first parameter is the site's data.")
   }
   structure(fun, demofl_kind = kind, demofl_max_rows = max_rows)
 }

@@ -1,0 +1,22 @@
+# Tests the installed R package, and writes the outcomes as JUnit XML: testthat.R PACKAGE_FOLDER FILTER RESULTS_FILE
+# A test with a warning that it does not expect has failed.
+
+arguments <- commandArgs(trailingOnly = TRUE)
+results <- testthat::test_dir(
+  file.path(arguments[1], "tests", "testthat"),
+  filter = arguments[2], reporter = "check", package = "demofl", load_package = "installed", stop_on_failure = FALSE
+)
+
+# Unlike as.data.frame(), this also sees an error outside of any test.
+has <- function(kinds) vapply(results, function(test) any(vapply(test$results, inherits, NA, paste0("expectation_", kinds))), NA)
+failed <- has(c("failure", "error", "warning"))
+skipped <- has("skip") & !failed
+titles <- gsub("[<&\"]", " ", vapply(results, function(test) paste(test$file, test$test), ""))
+seconds <- vapply(results, function(test) sum(test$real, na.rm = TRUE), 0)
+outcomes <- paste0(strrep("<failure/>", failed), strrep("<skipped/>", skipped))
+writeLines(con = arguments[3], c(
+  sprintf('<testsuite name="testthat" tests="%d" failures="%d" skipped="%d">', length(results), sum(failed), sum(skipped)),
+  sprintf('  <testcase name="%s" time="%.3f">%s</testcase>', titles, seconds, outcomes),
+  "</testsuite>"
+))
+quit(status = any(failed))

@@ -1,0 +1,26 @@
+\name{demofl-package}
+\alias{demofl-package}
+\alias{demofl}
+\docType{package}
+\title{Federated studies with secure aggregation}
+\description{
+\code{\link{rehearse}} runs a study on this machine, and \code{\link{submit}} at a consortium's sites. \code{\link{open_sites}} runs a method
+of your own. The package needs the program \code{demofl}, which it takes from the environment variable \env{DEMOFL} or else from the \env{PATH}.
+}
+\section{Job keys}{
+Write a key's hyphens as underscores, as in \code{min_rows = 20}. The command \code{demofl run --list-settings} lists all keys.
+
+A model is a formula, and a condition or an expression is a formula without a left side, as in \code{where = ~ age >= 55}. Their names are
+the sites' columns. Insert a variable of your own with \code{bquote(age >= .(cutoff))}.
+
+\code{derive} takes a named list of expressions, \code{questions} a named list of lists of keys, \code{family} one of R's families,
+\code{schema} a file or a list, and \code{fitted} a file or a result.
+}
+\section{Conditions}{
+Errors have the class \code{demofl_error} and an \code{exit_code}: 1 for a failed job, 2 for wrong input, 3 for a refusal, and 4 for a
+server that is unreachable.
+
+Warnings have the class \code{demofl_warning}, and notes are messages of class \code{demofl_note}. Both have their \code{code} as a further
+class, so \code{suppressWarnings(..., classes = "overdispersion")} ignores one kind. They are raised when the call has done its work, and
+their \code{result} is its value.
+}

@@ -1,0 +1,4 @@
+library(testthat)
+library(demofl)
+
+test_check("demofl")

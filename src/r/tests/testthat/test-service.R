@@ -1,0 +1,44 @@
+skip_without_program()
+withr::local_dir(withr::local_tempdir())
+sites <- trial_sites()
+
+local_program <- function(..., frame = parent.frame()) {
+  program <- start_program(c(..., "--exit-with-input"), new_diagnostics())
+  withr::defer(stop_program(program), frame)
+  program
+}
+
+address_of <- function(server) {
+  while (has_output(server)) {
+    for (event in read_events(server)) {
+      if (is_event(event, "listening")) return(event$address)
+    }
+  }
+  check_exit(server)
+}
+
+address <- address_of(local_program("server", "--service", "--port=0", "--folder=service"))
+service <- connect(address, token = readLines("service/admin.token"))
+
+test_that("a wrong token is refused, and the right one is not printed", {
+  expect_error(connect(address, token = "wrong"), "token", class = "demofl_error")
+  expect_no_match(capture.output(print(service), str(service)), readLines("service/admin.token"), fixed = TRUE)
+})
+
+test_that("a job outlasts a timeout and an interrupt, and is stopped, resumed, followed and downloaded", {
+  job <- submit(service, task = "regression", schema = trial_schema, formula = score ~ arm + age, sites = names(sites))
+  expect_error(follow(job, timeout = 0), class = "demofl_timeout")
+  expect_match(interrupt_at("", follow(job)), "Job 1 continues")
+  stop_job(job)
+  expect_error(follow(job, progress = FALSE), "stopped", class = "demofl_error")
+
+  for (name in names(sites)) {
+    data <- table_source(sites[[name]], name, ".")
+    local_program("node", flags_of(list(server = address, name = name, data = data, allow = "regression", stay = TRUE)))
+  }
+  fit <- suppressWarnings(follow(resume(get_job(service, 1)), progress = FALSE), classes = "site-confounding")
+  expect_same(coef(fit), coef(lm(score ~ arm + age, pooled_rows(sites))))
+  expect_equal(suppressWarnings(download(job, "copy"))$tables, fit$tables)
+  expect_equal(jobs(service)[c("number", "name", "state")], data.frame(number = 1L, name = "regression", state = "succeeded"))
+  expect_setequal(nodes(service)$name, names(sites))
+})

@@ -1,0 +1,42 @@
+set_by <- function(...) {
+  sub("^--set=", "", job_arguments(NULL, list(...), tempdir()))
+}
+
+test_that("numbers keep every digit, and integers have no decimal point", {
+  expect_equal(set_by(min_rows = 20, rounds = 1e6, lr = 0.1 + 0.2), c("min-rows=20", "rounds=1000000", "lr=0.30000000000000004"))
+  expect_equal(set_by(config = list(warm_up = 1 / 3, steps = 1:2)), 'config={"warm_up":0.33333333333333331,"steps":[1,2]}')
+  expect_equal(set_by(robust = TRUE, seed = NULL, heartbeat = as.difftime(2, units = "mins")), c("robust=true", "heartbeat=120000ms"))
+})
+
+test_that("formulas and expressions become their text", {
+  expect_equal(set_by(formula = survival::Surv(days, died) ~ `body mass`), "formula=Surv(days, died) ~ `body mass`")
+  expect_equal(set_by(where = ~ dose > 1e-5), "where=dose > 1e-05")
+  expect_equal(set_by(where = bquote(dose > .(0.1 + 0.2))), "where=dose > 0.30000000000000004")
+  expect_equal(set_by(derive = list(years = ~ days / 365.25, old = "age > 70")), "derive=years = days/365.25; old = age > 70")
+  terms <- paste0("covariate_", 1:80)
+  expect_equal(set_by(formula = reformulate(terms, "y")), paste("formula=y ~", paste(terms, collapse = " + ")))
+})
+
+test_that("the keys of questions are converted like a job's, and arguments override a list", {
+  question <- list(ph_test = "log", columns = c("a", "b"), family = poisson)
+  json <- '{"my_model":{"ph-test":"log","columns":["a","b"],"family":"poisson"}}'
+  expect_equal(set_by(questions = list(my_model = question)), paste0("questions=", json))
+  expect_equal(job_arguments(list(min_rows = 1, by = "a"), list(`min-rows` = 2), tempdir()), c("--set=by=a", "--set=min-rows=2"))
+})
+
+test_that("values that would change their meaning are refused", {
+  expect_error(set_by(family = binomial("probit")), "link probit", class = "demofl_error")
+  expect_error(set_by(family = quasipoisson), "no family quasipoisson")
+  expect_error(set_by(where = 60 >= 55), "tilde")
+  expect_error(set_by(columns = character()), "is empty")
+  expect_error(set_by(times = c(1, NA)), "no NA")
+  expect_error(set_by("cox"), "needs a name")
+  expect_error(party_options(data.frame(a = 1), tempdir()), "split")
+  expect_error(party_options(list(a = "a.csv", "b.csv"), tempdir()), "cannot name a party")
+  expect_error(table_source(data.frame(stay = Sys.Date() - Sys.Date()), "a", tempdir()), "Choose their unit")
+})
+
+test_that("a missing program is an error that says how to get it", {
+  withr::with_envvar(c(DEMOFL = "", PATH = tempdir()), expect_error(connect(), "not installed.*release's archive", class = "demofl_error"))
+  withr::with_envvar(c(DEMOFL = "/no/such/demofl"), expect_error(connect(), "does not exist.*release's archive"))
+})
