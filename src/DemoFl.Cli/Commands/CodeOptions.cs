@@ -12,6 +12,11 @@ internal sealed class CodeOptions
         HelpName = "PROGRAM",
         Description = "The Python that runs a job's code. It needs the package demofl.",
     };
+    private readonly Option<string?> _rscript = new PathOption<string?>("--code-rscript", ValuePaths.Program)
+    {
+        HelpName = "PROGRAM",
+        Description = "The Rscript that runs a job's site functions in R. It needs neither Python nor the package demofl.",
+    };
     private readonly Option<string?> _launcher = new("--code-launcher")
     {
         HelpName = "COMMAND",
@@ -40,9 +45,11 @@ internal sealed class CodeOptions
         DefaultValueFactory = _ => [],
     };
 
-    public Option[] Options => [_python, _launcher, _variables, _sandbox, _folders, _devices];
+    public Option[] Options => [_python, _rscript, _launcher, _variables, _sandbox, _folders, _devices];
 
     public void AddTo(Command command) => Array.ForEach(Options, command.Options.Add);
+
+    public bool NamesInterpreter(ParseResult parsed) => (parsed.GetValue(_python) ?? parsed.GetValue(_rscript)) is not null;
 
     /// <param name="parsed">The command line.</param>
     /// <param name="runsCode">Whether the command can run a job's code.</param>
@@ -55,6 +62,7 @@ internal sealed class CodeOptions
         return new CodeSettings
         {
             Python = parsed.GetValue(_python),
+            Rscript = parsed.GetValue(_rscript),
             Launcher = parsed.GetValue(_launcher) ?? "",
             Variables = VariablesOf(parsed.GetValue(_variables)!),
             Sandbox = parsed.GetValue(_sandbox),

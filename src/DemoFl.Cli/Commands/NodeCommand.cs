@@ -154,7 +154,8 @@ internal sealed class NodeCommand
         {
             string[] named = parsed.GetValue(_dataset)!;
             var data = _data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(_listDataset)!);
-            var code = _code.Read(parsed, data.TakesCode, "data given as code:PATH");
+            bool offersTable = _code.NamesInterpreter(parsed) && data.Specs.Values.Any(Learning.Datasets.IsTable);
+            var code = _code.Read(parsed, data.TakesCode || offersTable, "data given as code:PATH, or a table and an interpreter");
             return data with { Code = code with { Hidden = [.. Owner.FilesOf(parsed)] } };
         }
 

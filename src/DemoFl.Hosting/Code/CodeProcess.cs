@@ -13,6 +13,7 @@ internal sealed class CodeProcess : IAsyncDisposable
 
     private readonly Queue<string> _lines = new();
     private readonly TaskCompletionSource _stop = new();
+    private readonly TaskCompletionSource<Stream> _input = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <param name="start">The command.</param>
     /// <param name="grace">The time between closing its input and killing it.</param>
@@ -63,6 +64,19 @@ internal sealed class CodeProcess : IAsyncDisposable
         return folders.Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists, $"/usr/bin/{program}");
     }
 
+    /// <summary>Writes an empty line to its input. That never completes if the program cannot be started.</summary>
+    public async Task SendLineAsync()
+    {
+        try
+        {
+            await (await _input.Task).WriteAsync("\n"u8.ToArray());
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException)
+        {
+            // The process has ended, which Exit reports.
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         _stop.TrySetResult();
@@ -75,8 +89,10 @@ internal sealed class CodeProcess : IAsyncDisposable
         {
             using var process = Process.Start(start)!;
             var reading = Task.WhenAll(ReadAsync(process.StandardOutput, onLine), ReadAsync(process.StandardError, onLine));
+            var input = process.StandardInput.BaseStream;
+            _input.SetResult(input);
             Task.WaitAny(process.WaitForExitAsync(), _stop.Task);
-            process.StandardInput.Close();
+            input.Close();
             if (!process.WaitForExit(grace))
             {
                 process.Kill(entireProcessTree: true);

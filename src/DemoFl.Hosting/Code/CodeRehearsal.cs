@@ -9,10 +9,10 @@ internal sealed class CodeRehearsal(CodeArchive code, CodeSite site) : IAsyncDis
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Completes the settings with the local interpreter, and drops the default sandbox if this machine lacks it.</summary>
+    /// <summary>Completes the settings with the local interpreters, and drops the default sandbox if this machine lacks it.</summary>
     public static async Task<CodeSettings> CompleteAsync(CodeSettings settings, CancellationToken cancellation)
     {
-        if (!settings.NamesSandbox && await Sandbox.ObstacleAsync(cancellation) is { } obstacle)
+        if (settings is { NamesSandbox: false, Sandbox: not SandboxKind.None } && await Sandbox.ObstacleAsync(cancellation) is { } obstacle)
         {
             DiagnosticSink.Report(NodeCodes.CodeWithoutSandbox.Of($"The code runs without a sandbox here ({obstacle})."));
             settings = settings with { Sandbox = SandboxKind.None };
@@ -21,6 +21,7 @@ internal sealed class CodeRehearsal(CodeArchive code, CodeSite site) : IAsyncDis
         return settings with
         {
             Python = settings.Python ?? LocalTrainers.Interpreter(),
+            Rscript = settings.Rscript ?? (OperatingSystem.IsWindows() ? "Rscript.exe" : "Rscript"),
         };
     }
 

@@ -1,4 +1,5 @@
 using DemoFl.Hosting.Nodes;
+using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Node.Trainers;
@@ -14,6 +15,8 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
 {
     /// <summary>Bounds the processes and archives that a server can make a node hold.</summary>
     private const int MaxOpen = 8;
+
+    private const string OnlyForCode = "its dataset is only for jobs that bring their code; set code in the job";
 
     private readonly Lock _gate = new();
 
@@ -45,7 +48,7 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
         string? data = DataSettings.CodePathOf(host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed]);
         if (offer.Terms.CodeSha256 is "")
         {
-            return data is null ? null : throw Refusal("its dataset is only for jobs that bring their code; set code in the job");
+            return data is null ? null : throw Refusal(host.Name, OnlyForCode);
         }
 
         if (data is null)
@@ -53,7 +56,12 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
             throw Holdup.NoCode.ToException(host.Name, "the job brings its own code; to review and run it, offer the data as code:PATH");
         }
 
-        RequireEnforceable(offer, data);
+        if (host.Data.Code.Python is null)
+        {
+            throw Holdup.NoCode.ToException(host.Name, "the job brings training code; to review and run it, set --code-python");
+        }
+
+        RequireEnforceable(host, offer, data, handsOverTable: false);
         var run = _open.Find(open => KeyOf(open.Offer) == KeyOf(offer)) ?? Create(offer, data);
         _open.Remove(run);
         if (_open.Count == MaxOpen)
@@ -99,6 +107,57 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
         }
     }
 
+    /// <summary>Refuses a job whose code could evade a limit of the policy.</summary>
+    /// <param name="host">The node.</param>
+    /// <param name="offer">The job.</param>
+    /// <param name="data">The full path of the code's dataset; null if the code is the party's own.</param>
+    /// <param name="handsOverTable">Whether the node reads the data, so that the code gets only the allowed columns.</param>
+    /// <exception cref="NodeRefusedException">The policy has such a limit.</exception>
+    public static void RequireEnforceable(NodeHost host, JobOffer offer, string? data, bool handsOverTable)
+    {
+        const string Told = "its policy has a limit that cannot be enforced on a job's code";
+        bool couldOpenFile = !handsOverTable || (data is not null && host.Data.Code.Sandbox == SandboxKind.None);
+        var exposed = data is null ? [] : host.Data.ExposedBy(data);
+        string? key = host.Owner.Policy switch
+        {
+            { Columns: not null } when couldOpenFile => "columns",
+            { DataShare: not null } => "data-share",
+            { MaxEpsilon: not null } => "max-epsilon",
+            _ => exposed.Any(name => host.Owner.LevelOf(name) == ProtectionLevel.Dp) ? "level dp" : null,
+        };
+        if (key is not null)
+        {
+            string remedy = key == "columns" && handsOverTable ? "use the sandbox" : "offer this dataset from a node without it";
+            throw new Holdup(Told).ToException(host.Name, $"{Told}, {key}; {remedy}");
+        }
+
+        if (offer.Terms.Noise?.Unit == PrivacyUnit.Record)
+        {
+            throw Refusal(host.Name, "an epsilon per record cannot be enforced on a job's code");
+        }
+    }
+
+    /// <summary>The code that came with an announcement.</summary>
+    /// <exception cref="NodeRefusedException">It is invalid, has another hash, or is for another task.</exception>
+    public static CodeArchive ArchiveOf(string node, JobOffer offer)
+    {
+        try
+        {
+            var code = new CodeArchive(offer.Code.Span);
+            if (code.Hash != offer.Terms.CodeSha256)
+            {
+                throw Refusal(node, "the code that the server sent does not have the job's hash");
+            }
+
+            // The owner has approved site functions only for jobs that are approved one by one.
+            return code.HasFunctions == offer.Declaration.CallsFunctions() ? code : throw Refusal(node, "the code is not for the job's task");
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            throw CannotUnpack(node, e);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         Close((_, _) => true);
@@ -112,41 +171,21 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
         _closing.Add(run.DisposeAsync().AsTask());
     }
 
-    private void RequireEnforceable(JobOffer offer, string data)
-    {
-        const string Told = "its policy has a limit that cannot be enforced on a job's code";
-        string? key = host.Owner.Policy switch
-        {
-            { Columns: not null } => "columns",
-            { DataShare: not null } => "data-share",
-            { MaxEpsilon: not null } => "max-epsilon",
-            _ => host.Data.ExposedBy(data).Any(name => host.Owner.LevelOf(name) == ProtectionLevel.Dp) ? "level dp" : null,
-        };
-        if (key is not null)
-        {
-            throw new Holdup(Told).ToException(host.Name, $"{Told}, {key}; offer this dataset from a node without it");
-        }
-
-        if (offer.Terms.Noise?.Unit == PrivacyUnit.Record)
-        {
-            throw Refusal("an epsilon per record cannot be enforced on a job's code");
-        }
-    }
-
     private CodeRun Create(JobOffer offer, string data)
     {
+        var code = ArchiveOf(host.Name, offer);
         try
         {
-            var code = new CodeArchive(offer.Code.Span);
-            return code.Hash == offer.Terms.CodeSha256
-                ? new CodeRun(host, offer, code, data, logging.CreateLogger<ExternalTrainer>())
-                : throw Refusal("the code that the server sent does not have the job's hash");
+            return new CodeRun(host, offer, code, data, logging.CreateLogger<ExternalTrainer>());
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
-            throw new Holdup("it cannot unpack the job's code").ToException(host.Name, Refusals.Line(e).TrimEnd('.'));
+            throw CannotUnpack(host.Name, e);
         }
     }
 
-    private NodeRefusedException Refusal(string reason) => new Holdup(reason).ToException(host.Name, reason);
+    private static NodeRefusedException CannotUnpack(string node, Exception cause) =>
+        new Holdup("it cannot unpack the job's code").ToException(node, Refusals.Line(cause).TrimEnd('.'));
+
+    private static NodeRefusedException Refusal(string node, string reason) => new Holdup(reason).ToException(node, reason);
 }

@@ -12,6 +12,12 @@ internal sealed record CodeSettings
     /// <summary>The interpreter; null if none is named.</summary>
     public string? Python { get; init; }
 
+    /// <summary>The interpreter for site functions in R; null if none is named.</summary>
+    public string? Rscript { get; init; }
+
+    /// <summary>Whether the owner has opted in to code in any language.</summary>
+    public bool HasInterpreter => Python is not null || Rscript is not null;
+
     /// <summary>The command that starts a script in place of the interpreter, or empty.</summary>
     public string Launcher { get; init; } = "";
 

@@ -24,6 +24,9 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     /// <summary>Stands for one of <see cref="NodeHost.OwnTrainers"/>.</summary>
     public const string OwnTrainer = "trainer:in-process";
 
+    /// <summary>Stands for the data of a party whose <see cref="NodeHost.OwnFunctions"/> hold it, and that has no trainer.</summary>
+    public const string OwnFunctions = "trainer:functions";
+
     /// <summary>The names that the server may know.</summary>
     public IReadOnlyList<string> Listed { get; private init; } = [];
 
@@ -38,7 +41,8 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
 
     public CodeSettings Code { get; init; } = new();
 
-    public IEnumerable<string> CodePaths => Specs.Values.Select(CodePathOf).OfType<string>().Distinct();
+    /// <summary>The full paths of the datasets that are offered to jobs' code.</summary>
+    public IEnumerable<string> CodePaths => Specs.Values.Select(PathForCode).OfType<string>().Distinct();
 
     public bool TakesCode => CodePaths.Any();
 
@@ -50,6 +54,10 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         spec.StartsWith(CodePrefix, StringComparison.Ordinal) && spec.Length > CodePrefix.Length
             ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Tables.HomePath.Locate(spec[CodePrefix.Length..])))
             : null;
+
+    /// <summary>The same, or the full path of a table if the owner has named an interpreter. The node itself reads such a table.</summary>
+    public string? PathForCode(string spec) =>
+        Code.HasInterpreter && Datasets.IsTable(spec) ? Path.GetFullPath(Datasets.PlaceOf(spec)!) : CodePathOf(spec);
 
     /// <exception cref="CliException">There is no such path.</exception>
     public static string RequireCodeData(string path) =>
@@ -65,13 +73,16 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         $"{Links.RealPath(inner)}/".StartsWith($"{Links.RealPath(outer)}/", StringComparison.Ordinal);
 
     /// <summary><see cref="Code"/> for one path, with the owner's files and other datasets hidden.</summary>
-    public CodeSettings CodeFor(DataOwner owner, string data)
+    /// <param name="owner">The owner.</param>
+    /// <param name="data">The full path of the code's dataset.</param>
+    /// <param name="showsData">False for a table that the node hands over, whose file is then hidden too.</param>
+    public CodeSettings CodeFor(DataOwner owner, string data, bool showsData = true)
     {
         // A key may be a link, and a table's log need not exist yet.
         string[] keys = Directory.Exists(owner.Keys) ? Directory.GetFiles(owner.Keys, "*.key") : [];
         var logs = Specs.Values.Select(Datasets.PlaceOf).Where(Path.Exists).Select(table => OwnerTableSource.BookOf(table!, 1, 0));
         var sockets = Specs.Values.Where(IsTrainer).Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
-        var others = Specs.Values.Select(PathOf).Where(path => path is not null && !Encloses(path, data));
+        var others = Specs.Values.Select(PathOf).Where(path => path is not null && !(showsData && Encloses(path, data)));
         string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others];
         return Code with { Hidden = [.. Code.Hidden, .. own.OfType<string>().Select(Tables.HomePath.Locate)] };
     }

@@ -47,6 +47,12 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
                 continue;
             }
 
+            if (spec == DataSettings.OwnFunctions)
+            {
+                _datasets[name] = WithoutTrainer(name, findLog: null);
+                continue;
+            }
+
             _datasets[name] = DataSettings.IsTrainer(spec)
                 ? await OpenTrainersAsync(name, [spec, .. OtherTrainers], logging, cancellation)
                 : new LocalDataset(settings.SourceFor(owner, name)!, parties, _turns, isForOneJob);
@@ -98,17 +104,19 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
 
     private TrainerDataset OpenForCode(string name, string path)
     {
-        if (settings.Code.Python is null || parties.Count > 1 || settings.Partition.Parts > 1)
+        if (!settings.Code.HasInterpreter || parties.Count > 1 || settings.Partition.Parts > 1)
         {
-            throw new CliException("Data for a job's code needs `demofl node` with --code-python, and without --count or --parts.");
+            throw new CliException(
+                "Data for a job's code needs `demofl node` with --code-python or --code-rscript, and without --count or --parts."
+            );
         }
 
         DataSettings.RequireCodeData(path);
-        return new TrainerDataset([SpareJobs.Trainer], [owner.TrainerBookOf(parties[0], name)], line => owner.Notifier?.Say(line))
-        {
-            FindTableLog = File.Exists(path) ? () => LogBeside(path) : null,
-        };
+        return WithoutTrainer(name, File.Exists(path) ? () => LogBeside(path) : null);
     }
+
+    private TrainerDataset WithoutTrainer(string name, Func<TableLog>? findLog) =>
+        new([SpareJobs.Trainer], [owner.TrainerBookOf(parties[0], name)], line => owner.Notifier?.Say(line)) { FindTableLog = findLog };
 
     /// <summary>The log that studies on the same file use. The node does not read a file that it offers to code.</summary>
     private TableLog LogBeside(string table)

@@ -8,6 +8,7 @@ using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Storage;
 using DemoFl.V1;
 
 namespace DemoFl.Hosting.Nodes;
@@ -85,8 +86,7 @@ internal sealed class JobConsent(NodeHost host, string name)
         {
             var request = JobRequests.Of(job);
             var summary = request.Summary! with { Also = JobRequests.MissingLimits(job, host.Owner.Policy) };
-            request = request with { Summary = summary, Guarantee = new OwnerGuarantee(host, name, job).OfJob() };
-            Storing(() => RequireApproved(job, new ApprovalPlace(name, _jobs), OwnerRequest.OfJob(request), isOutdated: () => false));
+            RequireJob(job, request with { Summary = summary, Guarantee = new OwnerGuarantee(host, name, job).OfJob() });
         }
     }
 
@@ -124,15 +124,22 @@ internal sealed class JobConsent(NodeHost host, string name)
 
     /// <summary>Returns if the owner has approved this version of a job's code for its dataset.</summary>
     /// <exception cref="NodeRefusedException">The code is denied, or waits for the owner.</exception>
-    public void RequireCode(CodeRun run) =>
+    public void RequireCode(CodeRun run) => RequireCode(run.Offer, run.Store, run.Code, run.Request);
+
+    /// <inheritdoc cref="RequireCode(CodeRun)"/>
+    public void RequireCode(JobOffer job, CodeStore store, CodeArchive code, OwnerRequest request) =>
         Storing(() =>
         {
-            var store = run.Store with { Arrived = Notify };
-            store.Keep(run.Code);
-            RequireApproved(run.Offer, store.Place, run.Request, isOutdated: () => false);
+            store.Keep(code);
+            RequireApproved(job, (store with { Arrived = Notify }).Place, request, isOutdated: () => false);
 
-            void Notify(OwnerRequest asked) => host.Owner.Notifier?.Call(asked.Id, asked.Kind, asked.Title, asked.Author, run.Store.Data);
+            void Notify(OwnerRequest asked) => host.Owner.Notifier?.Call(asked.Id, asked.Kind, asked.Title, asked.Author, store.Data);
         });
+
+    /// <summary>Returns if the owner has approved this announcement of a job.</summary>
+    /// <exception cref="NodeRefusedException">The job is denied, or waits for the owner.</exception>
+    public void RequireJob(JobOffer job, JobRequest request) =>
+        Storing(() => RequireApproved(job, new ApprovalPlace(name, _jobs), OwnerRequest.OfJob(request), isOutdated: () => false));
 
     private bool NeedsApproval(JobOffer job)
     {

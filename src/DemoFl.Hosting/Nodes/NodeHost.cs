@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using DemoFl.Functions;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Policies;
 using DemoFl.Hosting.Runs;
@@ -60,6 +61,14 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
 
     /// <summary>The trainers that are objects of this process, by party. They take the place of the addresses.</summary>
     public IReadOnlyDictionary<string, Node.Trainers.IInProcessTrainer>? OwnTrainers { get; init; }
+
+    /// <summary>Makes a C# party's functions for a job without code, from the job's table, which is null without a schema.</summary>
+    public Func<TableValue?, ISiteFunctions>? OwnFunctions { get; init; }
+
+    /// <summary>
+    /// Set if the node's user owns the job, so that site functions need no approval. It receives the lines of their output and faults.
+    /// </summary>
+    public Action<string>? Rehearsal { get; init; }
 
     /// <summary>False in another program, which exports the meters and traces itself.</summary>
     public bool ExportsTelemetry { get; init; } = true;
@@ -131,6 +140,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Clock = Clock,
         };
         var keys = new List<IdentityKey>();
+        FunctionsJobs[] functions = [.. Enumerable.Range(0, Count).Select(party => new FunctionsJobs(this, datasets, party))];
         try
         {
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
@@ -146,7 +156,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
                 var trainer = Data.IsEmpty ? SpareJobs.Trainer : datasets.First.TrainerFor(party, default, MinRows, log: null);
                 var options = WithState(OptionsOf(party, keys[party], trainer, connections[0].Address, group, incarnation));
                 options = options with { Spares = spares };
-                IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : new PartyJobs(this, datasets, code, party);
+                IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : new PartyJobs(this, datasets, code, functions[party], party);
                 var jobs = new JobAttendance(options, connections, owner, Stays) { Announced = boundaries.Announce };
                 var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
                 parties.Add((node, jobs));
@@ -180,6 +190,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         }
         finally
         {
+            await Task.WhenAll(functions.Select(jobs => jobs.DisposeAsync().AsTask()));
             keys.ForEach(key => key.Dispose());
         }
     }
@@ -280,7 +291,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             CertificateNow = () => certificate.Current,
             Insecure = Insecure,
             Token = Token,
-            CanLead = party == 0 && Data.MayLead,
+            CanLead = party == 0 && (Data.MayLead || Rehearsal is not null),
             HasData = !Data.IsEmpty,
             Incarnation = incarnation,
             Policy = FloorsNow,

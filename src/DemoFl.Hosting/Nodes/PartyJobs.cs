@@ -10,7 +10,7 @@ using DemoFl.Storage;
 namespace DemoFl.Hosting.Nodes;
 
 /// <summary>Supplies one party of a <see cref="NodeHost"/> with datasets and approvals, and keeps its models.</summary>
-internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns codeRuns, int party) : IJobOwner
+internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns codeRuns, FunctionsJobs functions, int party) : IJobOwner
 {
     private readonly string _name = host.NameOf(party);
 
@@ -24,7 +24,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
     public bool KeepsModels => host.KeepsModels;
 
-    public bool TakesCode => host.Data.TakesCode;
+    public bool TakesCode => host.Data.TakesCode || host.OwnFunctions is not null;
 
     public OwnerPolicy? Policy => host.Owner.Policy;
 
@@ -40,20 +40,15 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
         var dataset = datasets.Find(offer.Dataset) ?? throw MissingDataset(offer.Dataset);
         var lastWriteAtOpening = dataset.LastWrite();
         var budget = host.Owner.Budget;
-        var view = ViewOf(dataset, offer);
+        var calls = FunctionsOf(offer);
+        var view = ViewOf(dataset, offer) with { Calls = calls };
         if (TaskRegistry.Answering(offer.Declaration)?.RefusalOf(view) is { } refusal)
         {
             throw new Holdup(refusal.Cause).ToException(_name, refusal.Text);
         }
 
-        var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
-        {
-            HasTwoSites = offer.HasTwoSites,
-            HasPrivateJobs = HasPrivateJobs,
-            NameOfSite = Consent.NameOf,
-            Purpose = offer.Brief.Purpose,
-        };
-        var code = codeRuns.Open(offer);
+        var log = LogOf(dataset, offer);
+        var code = calls is null ? codeRuns.Open(offer) : null;
         var trainer = code?.Trainer ?? dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
         var handlers = TaskRegistry.HandlersFor(AllowedTasks(offer, view), view);
         SpendingRule? spending = null;
@@ -61,7 +56,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
         {
             BeforeAnswer = BeforeAnswer,
             SitePlace = () => SitePlaceOf(dataset, offer, log),
-            HasCodeOf = later => codeRuns.Open(later) == code,
+            HasCodeOf = later => FunctionsOf(later) == calls && (calls is not null || codeRuns.Open(later) == code),
         };
 
         bool HasChanged() => dataset.LastWrite() != lastWriteAtOpening;
@@ -74,6 +69,12 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
         void BeforeAnswer(JobOffer current)
         {
+            if (calls is not null)
+            {
+                calls.Consent.RequireApproved();
+                return;
+            }
+
             code?.RequireApproved();
             Consent.RequireStillApproved(current, view);
 
@@ -91,15 +92,15 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
     public void RequireApproval(JobOffer offer)
     {
-        var dataset = datasets.Find(offer.Dataset)!;
-        var code = codeRuns.Open(offer);
-        if (code is not null)
+        if (FunctionsOf(offer) is { } calls)
         {
-            Consent.RequireCode(code);
+            calls.Consent.Require(Consent);
+        }
+        else
+        {
+            RequireCodeAndJob(offer);
         }
 
-        Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
-        code?.RequireStarted(offer);
         if (offer.IsRestricted)
         {
             NotePrivate(offer);
@@ -119,6 +120,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
     public void Close(Func<string, uint, bool> hasEnded)
     {
         codeRuns.Close(hasEnded);
+        functions.Close(hasEnded);
         try
         {
             Consent.Forget(hasEnded);
@@ -154,6 +156,45 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
     public void Tell(string message) => host.Tell(message);
 
     public void TellOfEnd(string message) => (host.RunEnded ?? Tell)(message);
+
+    private void RequireCodeAndJob(JobOffer offer)
+    {
+        var dataset = datasets.Find(offer.Dataset)!;
+        var code = codeRuns.Open(offer);
+        if (code is not null)
+        {
+            Consent.RequireCode(code);
+        }
+
+        Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
+        code?.RequireStarted(offer);
+    }
+
+    /// <summary>The job's site functions; null if it has none.</summary>
+    private FunctionsJob? FunctionsOf(JobOffer offer)
+    {
+        if (!offer.Declaration.CallsFunctions())
+        {
+            const string Reason = "it has only site functions for this dataset";
+            bool hasNothingElse = host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed] == DataSettings.OwnFunctions;
+            return hasNothingElse ? throw new Holdup(Reason).ToException(_name, Reason) : null;
+        }
+
+        var dataset = datasets.Find(offer.Dataset)!;
+        return functions.Open(offer, () => SitePlaceOf(dataset, offer, LogOf(dataset, offer)));
+    }
+
+    private PreparationLog LogOf(NodeDataset dataset, JobOffer offer)
+    {
+        var budget = host.Owner.Budget;
+        return new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
+        {
+            HasTwoSites = offer.HasTwoSites,
+            HasPrivateJobs = HasPrivateJobs,
+            NameOfSite = Consent.NameOf,
+            Purpose = offer.Brief.Purpose,
+        };
+    }
 
     private Node.NodeRefusedException MissingDataset(string? name)
     {

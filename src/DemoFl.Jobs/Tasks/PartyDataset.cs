@@ -45,6 +45,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <summary>The study plan that the job announced; null for none.</summary>
     public PlanOffer? Plan { get; init; }
 
+    /// <summary>Computes the calls of the announced job of site functions; null for any other job.</summary>
+    public ISiteCalls? Calls { get; init; }
+
     /// <summary>Sees the site's own figures, and decides on their release. For a table, see <see cref="SiteOwner.Of"/>.</summary>
     public SiteOwner Owner { get; init; } = new("");
 

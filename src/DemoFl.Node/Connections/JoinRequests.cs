@@ -41,7 +41,7 @@ internal static class JoinRequests
             .With(Capabilities.Checksums | Capabilities.Locks, !HasUndeclaredSecretSums(options))
             .With(Capabilities.Datasets, options.Jobs is not null)
             .With(Capabilities.TakesCode, owner is { TakesCode: true })
-            .With(Capabilities.WantsSettings, owner is { ApprovesJobs: true } or { KeepsModels: true })
+            .With(Capabilities.WantsSettings, owner is { ApprovesJobs: true } or { KeepsModels: true } or { TakesCode: true })
             .With(Capabilities.KeepsModel, owner is { KeepsModels: true });
     }
 

@@ -123,7 +123,8 @@ internal sealed class ServerSession : IDisposable
                 throw new Holdup(refusal.Told).ToException(options.Name, refusal.Reason);
             }
 
-            if (job.CodeSha256 is not "" && options is { HasData: true, Trainer: not Trainers.ExternalTrainer { Process: not null } })
+            bool trainsWithCode = job.CodeSha256 is not "" && !job.Declaration.CallsFunctions();
+            if (trainsWithCode && options is { HasData: true, Trainer: not Trainers.ExternalTrainer { Process: not null } })
             {
                 throw Holdup.NoCode.ToException(options.Name, "the job brings its own code, which only `demofl node` can run");
             }

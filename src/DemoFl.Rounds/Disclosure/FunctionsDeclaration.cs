@@ -26,4 +26,7 @@ internal static class FunctionsDeclaration
         NeedsApproval = true,
         HasFixedLevel = true,
     };
+
+    /// <summary>Whether a node answers these rounds from site functions, and so needs no trainer for the job's code.</summary>
+    public static bool CallsFunctions(this Declaration declared) => declared.Task == FunctionsRun.Task;
 }

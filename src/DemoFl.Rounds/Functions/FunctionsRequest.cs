@@ -43,7 +43,8 @@ internal sealed record FunctionsRequest
     {
         try
         {
-            return JsonSerializer.Deserialize(json, FunctionsJson.Default.FunctionsRequest);
+            var request = JsonSerializer.Deserialize(json, FunctionsJson.Default.FunctionsRequest);
+            return request?.IsWithinBounds() == true ? request : null;
         }
         catch (JsonException)
         {
@@ -52,6 +53,11 @@ internal sealed record FunctionsRequest
     }
 
     public string ToJson() => JsonSerializer.Serialize(this, FunctionsJson.Default.FunctionsRequest);
+
+    private bool IsWithinBounds() =>
+        this is { MaxCalls: > 0 and <= MostCalls, MaxNumbers: > 0, CallDeadline.TotalDays: > 0 and <= 1 }
+        && Array.TrueForAll(TextColumns, name => name is not null)
+        && Array.TrueForAll(Released, name => name is not null && FunctionCall.IsName(name));
 }
 
 [JsonSourceGenerationOptions(

@@ -18,9 +18,12 @@ internal sealed partial class CodeArchive
     public const int MaxLines = 50_000;
     public const string Script = "train.py";
     public const string Trainer = "trainer.py";
+    public const string PythonFunctions = "sites.py";
+    public const string RFunctions = "sites.R";
     public const string CacheFolder = "__pycache__";
 
     private const string RequirementsFile = "requirements.txt";
+    private const string PackagesFile = "packages.txt";
     private const int MaxNameLength = 200;
     private const int MaxRequirements = 200;
 
@@ -42,9 +45,11 @@ internal sealed partial class CodeArchive
             rest = ReadFile(rest);
         }
 
-        Entry = Array.Find([Script, Trainer], _files.ContainsKey)
-            ?? throw new InvalidDataException($"The code has neither {Script} nor {Trainer}. Give its main file one of these names.");
-        Requirements = RequirementsIn(_files.GetValueOrDefault(RequirementsFile, ""));
+        Entry = FindEntry();
+        Requirements =
+            Entry == RFunctions
+                ? RequirementsIn(PackagesFile, RPackage(), "'survival' or 'lme4>=1.1'")
+                : RequirementsIn(RequirementsFile, Requirement(), "'numpy' or 'torch>=2.1,<3'");
         Bytes = bytes.ToArray();
         Hash = Convert.ToHexStringLower(SHA256.HashData(bytes));
     }
@@ -57,8 +62,11 @@ internal sealed partial class CodeArchive
     /// <summary>The texts by their relative names, in order.</summary>
     public IReadOnlyDictionary<string, string> Files => _files;
 
-    /// <summary><see cref="Script"/> if there is one, or else <see cref="Trainer"/>.</summary>
+    /// <summary><see cref="Script"/> if there is one, or else <see cref="Trainer"/>, or else the file of the site functions.</summary>
     public string Entry { get; }
+
+    /// <summary>Whether it is site functions. No code is both that and training code, because their approvals cover other things.</summary>
+    public bool HasFunctions => Entry is PythonFunctions or RFunctions;
 
     /// <summary>The declared packages, such as <c>torch>=2.1</c>.</summary>
     public IReadOnlyList<string> Requirements { get; }
@@ -124,6 +132,22 @@ internal sealed partial class CodeArchive
         }
 
         return length == 0 ? [] : File.ReadAllBytes(path);
+    }
+
+    private string FindEntry()
+    {
+        string[] entries = Array.FindAll([Script, Trainer, PythonFunctions, RFunctions], _files.ContainsKey);
+        return entries switch
+        {
+            [] => throw new InvalidDataException(
+                $"The code has neither {Script} nor {Trainer}, and no site functions in {PythonFunctions} or {RFunctions}. "
+                    + "Give its main file one of these names."
+            ),
+            [PythonFunctions, RFunctions] => throw new InvalidDataException(
+                $"The code has both {PythonFunctions} and {RFunctions}, and a job runs one language. Put each into a folder of its own."
+            ),
+            _ => entries[0],
+        };
     }
 
     private ReadOnlySpan<byte> ReadFile(ReadOnlySpan<byte> bytes)
@@ -196,13 +220,13 @@ internal sealed partial class CodeArchive
         return text;
     }
 
-    private static string[] RequirementsIn(string text)
+    private string[] RequirementsIn(string file, Regex form, string examples)
     {
-        var lines = text.TrimStart('\uFEFF').Split('\n').Select(line => line.Split('#')[0].Trim());
+        var lines = _files.GetValueOrDefault(file, "").TrimStart('\uFEFF').Split('\n').Select(line => line.Split('#')[0].Trim());
         string[] wanted = [.. lines.Where(line => line is not "")];
-        if (wanted.Length > MaxRequirements || wanted.Any(line => line.Length > MaxNameLength || !Requirement().IsMatch(line)))
+        if (wanted.Length > MaxRequirements || wanted.Any(line => line.Length > MaxNameLength || !form.IsMatch(line)))
         {
-            throw Refusal(RequirementsFile, $"may only have up to {MaxRequirements} lines such as 'numpy' or 'torch>=2.1,<3'");
+            throw Refusal(file, $"may only have up to {MaxRequirements} lines such as {examples}");
         }
 
         return wanted;
@@ -223,4 +247,7 @@ internal sealed partial class CodeArchive
 
     [GeneratedRegex(@"\A[A-Za-z0-9][-_.A-Za-z0-9]*( *([<>=!~]=|[<>]) *[0-9]+(\.[0-9]+)*( *,|\z))*\z")]
     private static partial Regex Requirement();
+
+    [GeneratedRegex(@"\A[A-Za-z][.A-Za-z0-9]*( *>= *[0-9]+([-.][0-9]+)*)?\z")]
+    private static partial Regex RPackage();
 }

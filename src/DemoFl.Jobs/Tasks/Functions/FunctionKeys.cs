@@ -57,7 +57,7 @@ internal static class FunctionKeys
     public static FunctionsRequest RequestOf(JobValues values) =>
         new()
         {
-            Schema = values.HasSchema ? values.ReadSchema(values.Schema).ToJson() : null,
+            Schema = values.HasSchema ? values.ReadSchema(values.Schema).ToFileJson() : null,
             Where = values.TextOf(CohortKeys.Where),
             Derive = values.TextOf(CohortKeys.Derive),
             Complete = values.TextOf(CohortKeys.Complete),
@@ -68,6 +68,20 @@ internal static class FunctionKeys
             Released = NamesIn(values, Released),
             CallDeadline = values.Get(CallDeadline),
         };
+
+    /// <summary>The keys that a request stands for.</summary>
+    public static (string Key, string Text)[] TextsOf(FunctionsRequest request) =>
+        [
+            (CohortKeys.Where, request.Where ?? QueryKey.None),
+            (CohortKeys.Derive, request.Derive ?? QueryKey.None),
+            (CohortKeys.Complete, request.Complete ?? QueryKey.None),
+            (TextColumns.Key, ListOf(request.TextColumns)),
+            (TreeKeys.MinRows.Key, $"{request.MinRows}"),
+            (MaxCalls.Key, $"{request.MaxCalls}"),
+            (MaxNumbers.Key, $"{request.MaxNumbers}"),
+            (Released.Key, ListOf(request.Released)),
+            (CallDeadline.Key, DurationText.Show(request.CallDeadline)),
+        ];
 
     /// <summary>The error for keys that contradict each other, or null.</summary>
     public static string? Objection(JobValues values)
@@ -98,6 +112,8 @@ internal static class FunctionKeys
             ? $"call-deadline is {values.Texts[CallDeadline.Key]}, and a round would end before it. Lower it, or raise deadline-cap."
             : null;
     }
+
+    private static string ListOf(string[] names) => names is [] ? QueryKey.None : string.Join(',', names);
 
     private static string[] NamesIn(JobValues values, JobSetting<string> setting) =>
         [.. (values.TextOf(setting)?.Split(',', StringSplitOptions.TrimEntries) ?? []).Distinct().Order(StringComparer.Ordinal)];

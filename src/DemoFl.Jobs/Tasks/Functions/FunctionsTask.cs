@@ -31,10 +31,16 @@ internal sealed class FunctionsTask : QueryTask
 
     public override bool NeedsTables => false;
 
-    public override IEnumerable<PartyHandler> Handlers => [];
+    public override IEnumerable<PartyHandler> Handlers => [new(Name, Name, dataset => new FunctionsParty(dataset.Calls))];
 
     public override IReadOnlyList<NodeRequirement> Requirements { get; } =
     [new(Capabilities.SiteFunctions, "FUNCTIONS_UNKNOWN", "calls site functions") { IsOnlyForParties = true }];
+
+    public override DatasetRefusal? RefusalOf(PartyDataset dataset) =>
+        dataset.Calls is null ? new DatasetRefusal(FunctionsParty.NoFunctions, $"{FunctionsParty.NoFunctions}; use `demofl node`") : null;
+
+    public override IEnumerable<(string Key, string Text)> SettingsIn(string announcedPlan) =>
+        FunctionsRequest.Find(announcedPlan) is { } request ? FunctionKeys.TextsOf(request) : [];
 
     public override string? LevelObjection(JobValues values) =>
         values.IsPrivate || values.NamedLevel() is not null
@@ -48,6 +54,11 @@ internal sealed class FunctionsTask : QueryTask
     public override Job Create(JobValues values)
     {
         var request = FunctionKeys.RequestOf(values);
+        if (request.Schema is not null)
+        {
+            _ = new TableHandover(request);
+        }
+
         var begin = new SubjectState(ValueFormat.ToBytes([new TextValue(request.ToJson())]));
         var job = JobFactory.Make(values, new FunctionsRun(request.MaxCalls), begin, ResultLayout.MaxWords, request.MaxCalls, Name);
         return job with

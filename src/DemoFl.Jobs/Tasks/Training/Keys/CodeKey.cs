@@ -31,7 +31,23 @@ internal static class CodeKey
     public static bool IsSetIn(IReadOnlyDictionary<string, string> texts) => JobInput.NamedBy(texts).Any(n => n.Input == JobInput.Code);
 
     /// <summary>Reads the job's code; null if it has none.</summary>
-    public static CodeArchive? Of(JobValues values) => IsSetIn(values.Texts) ? CodeArchive.Load(values.Get(Setting)) : null;
+    /// <exception cref="InvalidDataException">The code breaks a rule, or is for another task.</exception>
+    public static CodeArchive? Of(JobValues values)
+    {
+        var code = IsSetIn(values.Texts) ? CodeArchive.Load(values.Get(Setting)) : null;
+        return (code?.HasFunctions, values.Task.IsDriven) switch
+        {
+            (false, true) => throw new InvalidDataException(
+                $"The code has {code!.Entry}, which makes it training code, and task is functions. "
+                    + $"Set code to a folder with {CodeArchive.PythonFunctions} or {CodeArchive.RFunctions}, and without that file."
+            ),
+            (true, false) => throw new InvalidDataException(
+                $"The code has site functions in {code!.Entry}, and task is {values.Task.Name}. "
+                    + $"Open the job from a driver, or name the training code {CodeArchive.Script} or {CodeArchive.Trainer}."
+            ),
+            _ => code,
+        };
+    }
 
     public static Job Apply(Job job, JobValues values) =>
         Of(values) is { } code

@@ -1,0 +1,166 @@
+using System.Collections.Immutable;
+using System.Text;
+using DemoFl.Functions;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Jobs;
+
+/// <summary>A site's cohort as a job's code gets it, with the facts for the owner.</summary>
+/// <param name="Value">The columns and rows.</param>
+/// <param name="Persons">The persons in the cohort.</param>
+/// <param name="AllPersons">The persons in the whole table.</param>
+/// <param name="Sketch">The cohort for the disclosure log.</param>
+internal sealed record HandedTable(TableValue Value, int Persons, int AllPersons, RowSetSketch Sketch);
+
+/// <summary>
+/// Reads a table for a job's code as a study does: through the schema, the owner's mapping and the cohort. The columns and their types
+/// follow from the request alone, so they are the same at every site. Immutable.
+/// </summary>
+internal sealed class TableHandover
+{
+    private const double MillisecondsADay = 86_400_000;
+
+    private readonly TableSchema _schema;
+    private readonly RowExpression? _filter;
+    private readonly RowExpression[] _required;
+
+    /// <summary>The schema's columns in its order, and then the derived ones.</summary>
+    private readonly RowExpression[] _columns;
+
+    /// <summary>The keys and the columns of free text that are handed over, by their names.</summary>
+    private readonly Dictionary<string, int> _texts = [];
+
+    /// <param name="request">A request with a schema.</param>
+    /// <exception cref="FormatException">The cohort or the text columns do not fit the schema.</exception>
+    /// <exception cref="InvalidDataException">The schema is invalid.</exception>
+    public TableHandover(FunctionsRequest request)
+    {
+        _schema = TableSchema.Parse(Encoding.UTF8.GetBytes(request.Schema!));
+        var scope = new ExpressionScope(_schema);
+        if (request.Derive is { } definitions)
+        {
+            scope.Define(definitions);
+        }
+
+        _filter = request.Where is { } where ? scope.Bind(where).RequireCondition() : null;
+        _required = request.Complete is { } list ? ListOf(list, scope) : [];
+        Array.ForEach(request.TextColumns, name => _texts[name] = TextFieldOf(name));
+        var fields = _schema.Fields.Where((field, index) => !IsText(index) || _texts.ContainsKey(field.Name));
+        _columns = [.. fields.Select(field => scope.BindGroup(field.Name)), .. scope.Derived];
+        if (_columns is [])
+        {
+            throw new FormatException("The schema has only keys and free text, which are withheld. Name some of them in text-columns.");
+        }
+    }
+
+    public string[] ColumnNames => Array.ConvertAll(_columns, column => column.Name);
+
+    /// <summary>Reads an analyst's sample. It keeps the rows that the filter would reject, because a sample may have no others.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public static TableValue ReadSample(FunctionsRequest request, string path)
+    {
+        var sample = Datasets.TableOf(path, DatasetLimits.None) with { KeepsBook = false };
+        return new TableHandover(request with { Where = null }).Read(sample, CancellationToken.None).Value;
+    }
+
+    /// <exception cref="NoAnswerException">The owner's policy withholds a column.</exception>
+    /// <exception cref="InvalidDataException">The file does not fit the schema; the message may quote it.</exception>
+    public HandedTable Read(OwnerTableSource source, CancellationToken cancellation)
+    {
+        ImmutableArray<int> fields = [.. _columns.SelectMany(column => column.Fields).Distinct().Order()];
+        using var rows = Open(source, fields);
+        rows.TrackPersons(source.Person);
+        var texts = _texts.Values.ToDictionary(field => field, _ => new List<string?>());
+        ulong salt = source.KeepsBook ? OwnerBook.Open(source.Book).Salt : 0;
+        var table = OwnerTable.Read(rows, fields, source.Path, salt, TakeIfOwn, cancellation);
+        int[] cohort = CohortOf(table);
+        var value = new TableValue(cohort.Length, Array.ConvertAll(_columns, ColumnOf));
+        int persons = table.Persons?.CountIn(cohort) ?? cohort.Length;
+        return new HandedTable(value, persons, table.Persons?.Count ?? table.Rows, table.SketchOf(fields, cohort));
+
+        // The table keeps only the hashes of texts, so they are taken while the reader is at their row.
+        bool TakeIfOwn(long row)
+        {
+            if (row % source.Parts != source.Part)
+            {
+                return false;
+            }
+
+            foreach (var (field, cells) in texts)
+            {
+                cells.Add(double.IsNaN(rows[field]) ? null : rows.TextOf(field));
+            }
+
+            return true;
+        }
+
+        ValueColumn ColumnOf(RowExpression column) =>
+            _texts.TryGetValue(column.Name, out int field)
+                ? new ValueColumn(column.Name, ColumnKind.Text) { Texts = Array.ConvertAll(cohort, row => texts[field][row]) }
+                : Typed(column, [.. cohort.Select(ReaderOf(column, table))]);
+    }
+
+    private static ValueColumn Typed(RowExpression column, double[] values) =>
+        column switch
+        {
+            { Type: FieldType.Category } => new(column.Name, ColumnKind.Category) { Numbers = values, Levels = [.. column.Levels] },
+            { Type: FieldType.Date, Column.Source.Type: "datetime" } => new(column.Name, ColumnKind.Timestamp)
+            {
+                Numbers = Array.ConvertAll(values, days => Math.Round(days * MillisecondsADay) / 1000),
+            },
+            { Type: FieldType.Date } => new(column.Name, ColumnKind.Date) { Numbers = values },
+            _ => new(column.Name, ColumnKind.Number) { Numbers = values },
+        };
+
+    private static Func<int, double> ReaderOf(RowExpression variable, OwnerTable table) =>
+        OwnerTable.ReaderOf(variable, field => table[field]);
+
+    /// <summary>A column's name may have characters that an expression would have to quote.</summary>
+    private static RowExpression[] ListOf(string list, ExpressionScope scope)
+    {
+        string[] names = list.Split(',', StringSplitOptions.TrimEntries);
+        return names.All(scope.Has) ? Array.ConvertAll(names, scope.Bind) : Array.ConvertAll(ExpressionParser.ParseList(list), scope.Bind);
+    }
+
+    /// <summary>Leaving out a withheld column would give the sites unlike tables, in which dropna() keeps unlike rows.</summary>
+    private SchemaRows Open(OwnerTableSource source, ImmutableArray<int> fields)
+    {
+        try
+        {
+            return source.Open(_schema, fields);
+        }
+        catch (NoAnswerException barred)
+        {
+            throw new NoAnswerException($"{barred.Message}; set \"exclude\": true for it in the schema", barred);
+        }
+    }
+
+    /// <summary>A row whose filter is unknown is left out.</summary>
+    private int[] CohortOf(OwnerTable table)
+    {
+        var passes = ReaderOf(_filter ?? RowExpression.One, table);
+        var required = Array.ConvertAll(_required, variable => ReaderOf(variable, table));
+        return Array.FindAll(table.All, row => passes(row) > 0 && !Array.Exists(required, at => double.IsNaN(at(row))));
+    }
+
+    private bool IsText(int field) => field == _schema.Identifier || _schema.Fields[field].Type == FieldType.Text;
+
+    private int TextFieldOf(string name)
+    {
+        foreach (var (index, field) in _schema.Fields.Index())
+        {
+            if (field.Name == name && IsText(index) && !field.IsExcluded)
+            {
+                return index;
+            }
+        }
+
+        throw new FormatException(
+            $"text-columns has '{Reporting.TextTable.Printable(name)}', which is neither the schema's key nor one of its columns of free "
+                + "text. Leave it out: the functions get all other columns that the schema does not exclude."
+        );
+    }
+}
