@@ -158,7 +158,7 @@ internal static class TrainerCodes
         "dice-input-ambiguous",
         Owner,
         "The loss does not tell `dice` how to read its input, and the output looks like probabilities or the target like one-hot masks. "
-            + "A `PyTorchTrainer` then withholds the score.",
+            + "The site then withholds the score. After a call outside `metrics=`, it withholds its accuracy and all named metrics.",
         "Give `dice` the argument `probabilities=` or `one_hot=`, with `functools.partial`."
     );
 

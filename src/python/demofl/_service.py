@@ -20,6 +20,7 @@ from ._hooks import (
     ClipsGradients, Evaluates, IgnoresWarnings, resolve_again, says_it_evaluates, standardizes, supports, takes_turns, trains,
 )
 from ._serving import transport as _transport
+from ._serving.doubts import without_doubtful_scores
 from ._serving.failures import ONLY_EVALUATES, NoExamples, NotFinite, is_ours, reason_of, step_of
 from ._serving.held_models import TRAINED
 from ._serving.ignored_keys import read_by
@@ -187,7 +188,7 @@ class TrainerService:
             try:
                 self._prepare(parameters, header, plan)
                 with self._states.watching(self._stateful):
-                    evaluation = self._trainer.evaluate(parameters, plan)
+                    evaluation = without_doubtful_scores(self._trainer.evaluate, parameters, plan)
                 if not isinstance(evaluation, Evaluation):
                     raise TypeError(f"evaluate() must return a demofl.Evaluation, not {type(evaluation).__name__}")
                 scores = evaluation.scores if plan.wants_scores else None
@@ -216,7 +217,7 @@ class TrainerService:
                     return self._checked({**summed.gradients, **lost}, summary), buffers
                 self._change.before(parameters, plan)
                 with self._states.watching(self._stateful):
-                    update = self._update(parameters, plan)
+                    update = without_doubtful_scores(self._update, parameters, plan)
                 if not isinstance(update, Update):
                     raise TypeError(f"train() must return a demofl.Update, not {type(update).__name__}")
                 buffers = _vectors.buffers_of(update.parameters, shapes)

@@ -21,6 +21,7 @@ from ._script.exchange import ArrayExchange, Exchange
 from ._script.trainer import Script as Script  # noqa: F401
 from ._script.trainer import ScriptError as ScriptError
 from ._serving.classes import given
+from ._serving.doubts import Doubts
 from ._serving.failures import ONLY_EVALUATES
 from ._serving.figures import Report, count_of, figures_of, update_of
 from ._serving.ignored_keys import read_by
@@ -173,8 +174,10 @@ def _train(model: Exchange, channel: Union[Channel, RankChannel], parameters: Pa
         with seeded(channel.for_seeding(plan)), model.training(parameters, plan), read_by("the script's loop", plan) as tracked:
             current.plan = tracked
             channel.begin_round()
-            yield current
-            report = channel.report_of(current._report, "training")
+            with Doubts().collecting() as doubts:
+                yield current
+            own = None if current._report is None else _without_doubtful_scores(current._report, doubts)
+            report = channel.report_of(own, "training")
             if current.cancelled:
                 raise TrainingCancelled(f"round {plan.round} is over")
             if report is None:
@@ -191,14 +194,18 @@ def _train(model: Exchange, channel: Union[Channel, RankChannel], parameters: Pa
 def _validate(
     model: Exchange, evaluate: Callable[[], Mapping[str, Any]], channel: Union[Channel, RankChannel], parameters: Parameters, plan: Plan,
 ) -> None:
-    with seeded(channel.for_seeding(plan)), model.evaluation(parameters, plan):
-        own = _evaluation(evaluate())
+    with seeded(channel.for_seeding(plan)), model.evaluation(parameters, plan), Doubts().collecting() as doubts:
+        own = _without_doubtful_scores(_evaluation(evaluate()), doubts)
         is_untrained = model.has_untrained_local()
     try:
         report = channel.report_of(own, "evaluation") or own
         channel.reply(dataclasses.replace(report.figures, untrained_local=is_untrained))
     except ScriptError as error:
         channel.reply(error)
+
+
+def _without_doubtful_scores(report: Report, doubts: Doubts) -> Report:
+    return Report(report.examples, doubts.withhold_from(report.figures))
 
 
 def _evaluation(result: Any) -> Report:

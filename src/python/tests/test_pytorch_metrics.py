@@ -84,18 +84,19 @@ def test_dice_reads_its_input_as_declared(kind, loss, options, warned):
 
 
 @pytest.mark.parametrize("kind", ["sigmoid", "one-hot"])
-def test_a_trainer_withholds_a_doubtful_dice_until_a_batch_rules_out_the_doubt(kind, warned):
+@pytest.mark.parametrize("metric", [pytorch.dice, lambda output, masks: pytorch.dice(output, masks)], ids=["plain", "wrapped"])
+def test_a_trainer_withholds_a_doubtful_dice_until_a_batch_rules_out_the_doubt(kind, metric, warned):
     output, masks, _ = segmented(kind)
-    options = {"metrics": {"dice": pytorch.dice}, "forward": lambda model, batch: batch}
+    options = {"metrics": {"dice": metric, "images": lambda output, masks: (len(masks), 1)}, "forward": lambda model, batch: batch}
     trainer = trainer_of(normed(), None, own_loss, holdout=data.TensorDataset(output, masks), **options)
 
     def measured():
-        return trainer.evaluate(pytorch.tensors_of(trainer.model), plan(batch_size=4)).metrics["dice"]
+        return trainer.evaluate(pytorch.tensors_of(trainer.model), plan(batch_size=4)).metrics
 
-    assert measured() == (0, 0) and "withholds" in warned()
+    assert measured() == {"dice": (0, 0), "images": (6, 2)} and "withholds" in warned()
     output[-1] = -1
     masks[-1] = 0
-    assert measured() == pytorch.dice(output, masks, probabilities=False, one_hot=False)
+    assert measured()["dice"] == pytorch.dice(output, masks, probabilities=False, one_hot=False)
 
 
 @pytest.mark.parametrize("kind, argument", [("sigmoid", "probabilities"), ("one-hot", "one_hot")])

@@ -14,6 +14,7 @@ from .._command.program import POLL_SECONDS
 from .._hooks import (
     DefersSaving, Enters, Evaluates, HasPartyState, client_object, inherits_state, resolve_again, says_it_evaluates, supports,
 )
+from .._serving.doubts import without_doubtful_scores
 from .._serving.job_states import has_local_tensors
 from .._serving.seeding import Seeded, seeded
 from .._user_code.state_file import dumps
@@ -36,7 +37,7 @@ class Call(NamedTuple):
 
     def on(self, trainer: Any) -> Any:
         with self.seeding(0):
-            return getattr(trainer, self.method)(self.parameters, self.plan)
+            return without_doubtful_scores(getattr(trainer, self.method), self.parameters, self.plan)
 
     def seeding(self, stream: int) -> Any:
         return seeded(dataclasses.replace(self.plan, seed=self.plan.seed ^ stream)) if self.seeds else contextlib.nullcontext()

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Dict, Optional, Set, Tuple
+import functools
+import sys
+from typing import Any, Callable, Dict, Optional, Tuple
 
 import torch
 
+from .._serving.doubts import Doubts
 from .._warnings import warn_without_raising
 from .outputs import Output, logits_of
 
@@ -32,71 +35,59 @@ def dice(output: Any, target: torch.Tensor, *, probabilities: Optional[bool] = N
 
     A :class:`PyTorchTrainer` takes both from PyTorch's BCE, cross-entropy and NLL losses. With another loss, give them as in
     ``functools.partial(dice, probabilities=True)``. An argument that nothing sets counts as False, with a warning if the values suggest
-    otherwise. The trainer then withholds the score.
+    otherwise. The site then withholds the score. Outside ``metrics=``, it withholds its accuracy and all named metrics of that round.
     """
-    return DiceTally(probabilities, one_hot).counts_of(logits_of(output), target)
+    scores = logits_of(output)
+    if scores.numel() != target.numel():
+        return _pooled(scores.argmax(dim=1), target, scores)
+    has_channels = scores.dim() > 1 and scores.shape[1] > 1 and scores.shape == target.shape
+    if one_hot and has_channels:
+        return _pooled(scores.argmax(dim=1), target.float().argmax(dim=1), scores)
+
+    # Logits in one line of the user's code say nothing about the input in another.
+    caller = sys._getframe(1)
+    line = f"{caller.f_code.co_filename}:{caller.f_lineno}"
+    if probabilities is None:
+        if not ((scores >= 0) & (scores <= 1)).all():
+            _confirm(line, "probabilities")
+        elif _resemble_probabilities(scores):
+            _doubt(line, "probabilities", "takes the output for logits, but all its values lie between 0 and 1, and count as positive")
+    if one_hot is None and has_channels:
+        if _resembles_one_hot(target):
+            _doubt(line, "one_hot", "takes each channel for a mask of its own, but the target looks one-hot, with a background")
+        else:
+            _confirm(line, "one_hot")
+    return _pooled((scores > (0.5 if probabilities else 0)).long(), target, scores)
 
 
-class DiceTally:
-    """The score of one pass over the data. It is withheld while an argument is unset, and the values so far speak against its default."""
+def with_declared_input(metric: Callable[..., Any], kind: Output, logits: Optional[Callable[[Any], torch.Tensor]]) -> Callable[..., Any]:
+    """For :func:`dice`, the loss and ``logits=`` declare the arguments that its owner has not set. Any other metric stays as it is."""
+    if getattr(metric, "func", metric) is not dice:
+        return metric
+    given = getattr(metric, "keywords", {})
+    arguments = {**_DECLARED.get(kind, {}), **given}
+    if logits is not None and "probabilities" not in given:
+        return functools.partial(_dice_of_logits, logits, arguments.get("one_hot"))
+    return functools.partial(dice, **arguments)
 
-    def __init__(
-        self, probabilities: Optional[bool] = None, one_hot: Optional[bool] = None, scores_of: Callable[[Any], torch.Tensor] = logits_of,
-    ) -> None:
-        self._probabilities = probabilities
-        self._one_hot = one_hot
-        self._scores_of = scores_of
-        self.restart()
 
-    @staticmethod
-    def of(metric: Callable[..., Any], kind: Output, logits: Optional[Callable[[Any], torch.Tensor]]) -> Optional[DiceTally]:
-        """None unless the metric is :func:`dice`. The loss and ``logits=`` declare the arguments that its owner has not set."""
-        if getattr(metric, "func", metric) is not dice:
-            return None
-        given = getattr(metric, "keywords", {})
-        declared = _DECLARED.get(kind, {})
-        arguments = {**declared, **given}
-        if logits is not None and "probabilities" not in given:
-            arguments.update(probabilities=False, scores_of=logits)
-        return DiceTally(**arguments)
+def _dice_of_logits(logits: Callable[[Any], torch.Tensor], one_hot: Optional[bool], output: Any, target: torch.Tensor) -> Tuple[int, int]:
+    return dice(logits(output), target, probabilities=False, one_hot=one_hot)
 
-    def restart(self) -> None:
-        self._total = (0, 0)
-        self._doubted: Set[str] = set()
-        self._confirmed: Set[str] = set()  # the arguments whose other value a batch has ruled out
 
-    def add(self, output: Any, target: torch.Tensor) -> Tuple[int, int]:
-        """The sum and the count of all batches so far; zeros if the score is withheld."""
-        overlap, size = self.counts_of(self._scores_of(output), target)
-        self._total = (self._total[0] + overlap, self._total[1] + size)
-        return (0, 0) if self._doubted - self._confirmed else self._total
+def _confirm(line: str, argument: str) -> None:
+    Doubts.current().confirmed.add((line, argument))
 
-    def counts_of(self, scores: torch.Tensor, target: torch.Tensor) -> Tuple[int, int]:
-        if scores.numel() != target.numel():
-            return _pooled(scores.argmax(dim=1), target, scores)
-        has_channels = scores.dim() > 1 and scores.shape[1] > 1 and scores.shape == target.shape
-        if self._one_hot and has_channels:
-            return _pooled(scores.argmax(dim=1), target.float().argmax(dim=1), scores)
-        if self._probabilities is None:
-            if not ((scores >= 0) & (scores <= 1)).all():
-                self._confirmed.add("probabilities")
-            elif _resemble_probabilities(scores):
-                self._doubt("probabilities", "takes the output for logits, but all its values lie between 0 and 1, and count as positive")
-        if self._one_hot is None and has_channels:
-            if _resembles_one_hot(target):
-                self._doubt("one_hot", "takes each channel for a mask of its own, but the target looks one-hot, with a background")
-            else:
-                self._confirmed.add("one_hot")
-        return _pooled((scores > (0.5 if self._probabilities else 0)).long(), target, scores)
 
-    def _doubt(self, argument: str, finding: str) -> None:
-        if argument in self._confirmed:
-            return
-        self._doubted.add(argument)
-        warn_without_raising(
-            "dice-input-ambiguous", argument,
-            f"dice {finding}. A PyTorchTrainer withholds such a score. Give it {argument}=True or {argument}=False, as in "
-            f"functools.partial(dice, {argument}=True).")
+def _doubt(line: str, argument: str, finding: str) -> None:
+    doubts = Doubts.current()
+    if (line, argument) in doubts.confirmed:
+        return
+    doubts.doubted.add((line, argument))
+    warn_without_raising(
+        "dice-input-ambiguous", argument,
+        f"dice {finding}. In a job, the site withholds such a score; outside metrics=, also its accuracy and other named metrics. "
+        f"Give dice {argument}=True or {argument}=False, as in functools.partial(dice, {argument}=True).")
 
 
 def _pooled(predicted: torch.Tensor, target: torch.Tensor, scores: torch.Tensor) -> Tuple[int, int]:

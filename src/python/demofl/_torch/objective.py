@@ -6,9 +6,10 @@ from typing import Any, Callable, Mapping, Optional, Tuple
 
 import torch
 
+from .._serving.doubts import Doubts
 from .._serving.summary import check_metric_names, sum_and_count
 from ..trainer import Evaluation
-from .dice import DiceTally
+from .dice import with_declared_input
 from .outputs import Output, field_of, logits_of, output_of
 
 Metric = Callable[[Any, Any], Tuple[Any, Any]]
@@ -40,7 +41,7 @@ class Objective:
         self.output = output_of(function)
         self.threshold = _THRESHOLDS.get(self.output)
         self._metrics = dict(metrics)
-        self._tallies = {name: DiceTally.of(metric, self.output, logits) for name, metric in metrics.items()}
+        self._tallies = {name: _Tally(name, with_declared_input(metric, self.output, logits)) for name, metric in metrics.items()}
         self.logits = logits
 
     def loss(self, output: Any, target: Any) -> torch.Tensor:
@@ -63,7 +64,10 @@ class Objective:
         """``total`` with one more batch. Accuracy counts as measured only if it was in every batch."""
         if size == 0:  # Poisson sampling draws empty batches
             return total
-        metrics = {name: self._metric_after(name, total, output, target) for name in self._metrics}
+        if total.evaluated == 0:
+            for tally in self._tallies.values():
+                tally.restart()
+        metrics = {name: tally.add(output, target) for name, tally in self._tallies.items()}
         if self._correct is None:
             right = right_answers(output, target, self.threshold)
             measured = right is not None and len(target) == size and (total.has_accuracy or total.evaluated == 0)
@@ -77,14 +81,25 @@ class Objective:
         loss_sum = total.loss_sum + loss.item() * (1 if self.is_summed else size)
         return Evaluation(loss_sum, correct, total.evaluated + size, metrics, measured)
 
-    def _metric_after(self, name: str, total: Evaluation, output: Any, target: Any) -> Tuple[float, float]:
-        if (tally := self._tallies[name]) is not None:
-            if total.evaluated == 0:
-                tally.restart()
-            return sum_and_count(name, tally.add(output, target))
-        earlier = total.metrics.get(name, (0.0, 0.0))
-        batch = sum_and_count(name, self._metrics[name](output, target))
-        return earlier[0] + batch[0], earlier[1] + batch[1]
+
+class _Tally:
+    """A named metric over one pass over the data."""
+
+    def __init__(self, name: str, metric: Metric) -> None:
+        self._name = name
+        self._metric = metric
+        self.restart()
+
+    def restart(self) -> None:
+        self._total = (0.0, 0.0)
+        self._doubts = Doubts()
+
+    def add(self, output: Any, target: Any) -> Tuple[float, float]:
+        """The sum and the count of all batches so far; zeros while the metric's input is in doubt."""
+        with self._doubts.collecting():
+            batch = sum_and_count(self._name, self._metric(output, target))
+        self._total = (self._total[0] + batch[0], self._total[1] + batch[1])
+        return (0.0, 0.0) if self._doubts.remain else self._total
 
 
 def right_answers(output: Any, target: Any, threshold: Optional[float] = None) -> Optional[int]:
