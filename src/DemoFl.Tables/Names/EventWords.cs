@@ -61,6 +61,14 @@ internal static class EventWords
             ?? Opposed(Negates(one, other) ? -1 : 1, Negates(other, one) ? -1 : 1);
     }
 
+    /// <summary>Whether a category clearly stands for the rows without any event, as "alive", "censored" and "no" do.</summary>
+    public static bool NamesNoEvent(string category)
+    {
+        string[] words = [.. NameWords.Of(category)];
+        int[] signs = [Vital.SignOf(words), Outcomes.SignOf(words), AnswerOf(category)];
+        return signs.Contains(-1) && !signs.Contains(1);
+    }
+
     /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR does.</summary>
     public static bool NamesCensoring(string column)
     {

@@ -158,15 +158,21 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         var codes = column.HasLevels
             ? Enumerable.Range(0, column.Levels.Length)
             : Enumerable.Range(0, 10).Where(code => !column.IsBelow(code) && !column.IsAbove(code));
-        double[] row = new double[schema.Fields.Length];
-        int censored = 0;
-        foreach (int code in codes)
+        int[] censored = [.. codes.Where(code => IsCensored(code))];
+        if (censored is [int only] && IsCensored(double.NaN))
         {
-            row[index] = code;
-            censored += Event.Evaluate(row) == 0 ? 1 : 0;
+            // With %in%, a blank is censored too. The blanks may then be the survivors, and the one other value a competing cause.
+            return column.HasLevels ? !EventWords.NamesNoEvent(column.Levels[only]) : only != 0;
         }
 
-        return censored > 1;
+        return censored.Length > 1;
+
+        bool IsCensored(double value)
+        {
+            double[] row = new double[schema.Fields.Length];
+            row[index] = value;
+            return Event.Evaluate(row) == 0;
+        }
     }
 
     /// <summary>The ranges of equal values in sorted times.</summary>
