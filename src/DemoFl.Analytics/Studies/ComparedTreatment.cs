@@ -73,31 +73,42 @@ internal sealed class ComparedTreatment
     /// <summary>The distinct values of the treatment and a variable in the rows that may pass the filter; null if unknown.</summary>
     private (double Arm, double Value)[]? PairsOf(RowExpression variable)
     {
-        var fields = _treatment.Fields.Union(variable.Fields);
-        ProbedExpression[] compared = [_rows.Probe(_treatment), _rows.Probe(variable)];
+        // A site refuses a treatment with other values than 0 and 1.
+        return FilteredRows(_treatment, variable)
+            ?.Select(row => (Arm: _treatment.Evaluate(row), Value: variable.Evaluate(row)))
+            .Where(pair => pair.Arm is 0 or 1 && !double.IsNaN(pair.Value))
+            .Distinct()
+            .ToArray();
+    }
+
+    /// <summary>The categories of a variable that may pass the filter; none if they are unknown.</summary>
+    private string[] KeptLevelsOf(RowExpression variable)
+    {
+        HashSet<double> kept = [.. (FilteredRows(variable) ?? []).Select(row => variable.Evaluate(row))];
+        return [.. variable.Levels.Where((_, level) => kept.Contains(level))];
+    }
+
+    /// <summary>The representative rows of these variables that may pass the filter; null if unknown.</summary>
+    private IEnumerable<double[]>? FilteredRows(params RowExpression[] variables)
+    {
+        int[] fields = [.. variables.SelectMany(variable => variable.Fields)];
+        ProbedExpression[] compared = [.. variables.Select(_rows.Probe)];
 
         // A condition that is left out only admits more rows.
         ProbedExpression[] filters = [];
-        foreach (var part in _rows.Conjuncts().Select(_rows.Probe).Where(part => fields.Overlaps(part.Expression.Fields)))
+        foreach (var part in _rows.Conjuncts().Select(_rows.Probe).Where(part => part.Expression.Fields.Overlaps(fields)))
         {
             filters = _rows.For([.. compared, .. filters, part]) is null ? filters : [.. filters, part];
         }
 
-        // A site refuses a treatment with other values than 0 and 1.
-        return _rows
-            .For([.. compared, .. filters])
-            ?.Where(row => Array.TrueForAll(filters, part => part.Expression.Evaluate(row) == 1))
-            .Select(row => (Arm: _treatment.Evaluate(row), Value: variable.Evaluate(row)))
-            .Where(pair => pair.Arm is 0 or 1 && !double.IsNaN(pair.Value))
-            .Distinct()
-            .ToArray();
+        return _rows.For([.. compared, .. filters])?.Where(row => Array.TrueForAll(filters, part => part.Expression.Evaluate(row) == 1));
     }
 
     /// <param name="cause">The fault.</param>
     /// <param name="groups">The variable that has more groups than the treatment, if any.</param>
     private ExpressionException Refusal(string cause, RowExpression? groups)
     {
-        if (groups is not { Levels: [var first, var second, _, ..] } || _rows.For(_rows.Probe(groups)) is null)
+        if (groups is not { Levels.Length: > 2 } || KeptLevelsOf(groups) is not [var first, var second, .. var further])
         {
             string others = groups is null ? "" : $", in place of '{groups.Name}'";
             return new(_treatment.Name, $"{cause}; write the same yes-or-no treatment in propensity and in {ComparingKey}{others}");
@@ -105,10 +116,16 @@ internal sealed class ComparedTreatment
 
         bool needsQuotes = groups.Column is not null && !groups.Source.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
         string name = needsQuotes ? $"`{groups.Source}`" : groups.Source;
+        string treatment = $"write the treatment as {name} == {Quoted(second)}";
+        if (further is [])
+        {
+            return new(_treatment.Name, $"{cause}; the question keeps only {Quoted(first)} and {Quoted(second)}, so {treatment}");
+        }
+
         return new(
             _treatment.Name,
             $"{cause}; ask one question for each pair of groups: for example, add {name} in [{Quoted(first)}, {Quoted(second)}] to where, "
-                + $"and write the treatment as {name} == {Quoted(second)}"
+                + $"and {treatment}"
         );
     }
 }

@@ -46,6 +46,24 @@ public sealed partial class WeightedComparisonTests : InMemoryFolderTests
     }
 
     [Theory]
+    [InlineData("therapy != 'drip'", "therapy")]
+    [InlineData("therapy %in% c('drip', 'tablet')", "therapy")]
+    [InlineData("code < 3 and therapy != 'tablet'", "therapy")]
+    [InlineData("therapy != 'drip'", "therapy == 'drip'")]
+    public async Task Ask_TheFilterKeepsTwoOfThreeArms_TheAdviceKeepsItAndFindsNoEffect(string filter, string treatment)
+    {
+        string question = $"regression | level=audited | formula=score ~ therapy | where={filter}";
+        string refusal = RefusalOf($"{question} | propensity={treatment} ~ frail");
+        Assert.DoesNotContain("to where", refusal, StringComparison.Ordinal);
+
+        string advised = refusal.Split("write the treatment as ")[1].TrimEnd('.');
+        var result = await Sites.AskAsync($"{question} | propensity={advised} ~ frail");
+
+        Assert.Equal(0, Assert.Single(result.Column("coefficients", "coefficient")[1..]), 1e-6);
+        Assert.Empty(result.Diagnostics);
+    }
+
+    [Theory]
     [InlineData("regression | formula=score ~ dose", "dose > 1", Merges)]
     [InlineData("regression | formula=score ~ I(dose > 1)", "dose > 3", Merges)]
     [InlineData("regression | formula=score ~ I(code == 0) + I(code == 2)", "code == 2", Merges)]
