@@ -50,7 +50,7 @@ public sealed class SecondJobTests : FolderTests
         var second = await RunAsync(service, JobOf(1), Four);
 
         // The nodes now know this set, and will not warn of it again.
-        Assert.Contains(second.Diagnostics, found => found.Is(TrainingCodes.JobsExposeSite));
+        Assert.Equal("dan", Assert.Single(second.Diagnostics, found => found.Is(TrainingCodes.JobsExposeSite)).Subject);
         await nodes.StopAsync();
 
         static RoundSummary Train(string name, ModelWeights weights, RoundPlan plan) =>

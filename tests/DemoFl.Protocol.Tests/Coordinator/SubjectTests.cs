@@ -269,6 +269,37 @@ public sealed class SubjectTests
         Assert.Equal(outcome is null, Reported<CoordinatorEvent.Aborted>().Reason.Contains("approved", StringComparison.Ordinal));
     }
 
+    /// <summary>The job has four parties and needs three. It either expects the fourth, or has only seen it.</summary>
+    [Theory]
+    [InlineData(4, false)]
+    [InlineData(3, true)]
+    public void Refusal_WhileAnotherPartyIsAway_EndsTheRunOnlyWithASecondRefusal(int minimumNodes, bool wasPresent)
+    {
+        var rules = Rules with { EndsWithoutWillingParties = true, MaxConsecutiveAborts = 20, MinimumNodes = minimumNodes };
+
+        // A resumed run begins without waiting for all of its parties.
+        var machine = new CoordinatorMachine(rules, new CoordinatorProgress(new Term(1), new Round(1), 0, Ask("sum", 1)), entropy: 1);
+        Gather(machine, wasPresent ? 4 : 3);
+        if (wasPresent)
+        {
+            Step(machine, new CoordinatorInput.NodeDeparted(Some.Node(3), Some.Incarnation(3)));
+            Refuse(party: 2, others: [0, 1]);
+        }
+
+        Assert.Equal(3, Opened().Participants.Length);
+        Refuse(party: 2, others: [0, 1]);
+        Assert.Equal(CoordinatorPhase.InRound, machine.Phase);
+
+        Refuse(party: 1, others: [0, 2]);
+        Assert.Equal("node-1, node-2 refused: it is not approved", _effects.OfType<CoordinatorEffect.Finish>().Single().Reason);
+
+        void Refuse(int party, int[] others)
+        {
+            Upload(machine, others);
+            Say(machine, party, new NodeMessage.Declined(machine.Round, "it is not approved"));
+        }
+    }
+
     [Theory]
     [InlineData(DeclineCause.Refused, false, true)]
     [InlineData(DeclineCause.Refused, true, false)]
