@@ -42,7 +42,7 @@ internal sealed class FixedParties
             return new Decline(DeclineCause.Refused, OtherParties);
         }
 
-        return _sites?.Refusal(round, IsFixed(round)) is { } reason ? new Decline(DeclineCause.ChangedSites, reason) : null;
+        return _sites?.Refusal(round, IsFixed(round));
     }
 
     /// <summary>The input for the party's round, or null. A prepared answer is held back until the set is stored.</summary>

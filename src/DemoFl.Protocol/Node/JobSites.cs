@@ -21,7 +21,7 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
     public void Invite(ValueList<NodeId> sites) => _invited = sites;
 
     /// <summary>The refusal of a round whose sites need the owner's approval, or null.</summary>
-    public string? Refusal(RoundOrder round, bool isFixed)
+    public Decline? Refusal(RoundOrder round, bool isFixed)
     {
         if (!record.AsksOwner)
         {
@@ -29,7 +29,12 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
         }
 
         var set = SetOf(round, isFixed)!;
-        return ChangeIn(set) is { } exposed ? record.Ask(set.Sites, exposed) : null;
+        if (ChangeIn(set) is { } exposed && record.Ask(set.Sites, exposed) is { } reason)
+        {
+            return new Decline(DeclineCause.ChangedSites, reason);
+        }
+
+        return null;
     }
 
     /// <summary>Warns before it records: a recorded set is known, and a crash in between must not silence the warning.</summary>
