@@ -23,17 +23,13 @@ public sealed class CoordinatorMachine
     private readonly Heartbeats _heartbeats;
     private readonly RunParties _parties;
     private readonly RunState _run;
+    private readonly PartyReadiness _readiness;
     private readonly OrderlyStop _stop;
     private readonly RoundPace _pace;
     private CoordinatorPhase _phase = CoordinatorPhase.Gathering;
     private TermOpening? _opening;
     private UnfinishedRound? _unfinished;
-    private CoordinatorEvent.WaitingForCandidates? _obstacle;
     private bool _hold;
-
-    /// <summary>When a new term begins, because parties that the next round needs are connected but still lack keys.</summary>
-    private TimeSpan? _rekeyAt;
-    private bool _hasRekeyed;
 
     /// <summary>
     /// Continues from <paramref name="progress"/>. <paramref name="entropy"/> seeds the draw of appointed leaders and should come
@@ -55,6 +51,7 @@ public sealed class CoordinatorMachine
         _heartbeats = new Heartbeats(rules.Care);
         _run = new RunState(rules, progress, _parties);
         _candidacy.Expect(_run.NextQuestion);
+        _readiness = new PartyReadiness(rules, _members, _candidacy, _leaders, _parties, _run);
         _stop = new OrderlyStop(_round);
         _pace = new RoundPace(rules, _members, isResumed: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
         View = new CoordinatorView(_members, _leaders, _round, _heartbeats);
@@ -115,7 +112,7 @@ public sealed class CoordinatorMachine
     /// <summary>Whether the run has nothing to ask until the host poses a question.</summary>
     internal bool AwaitsQuestion => _run.AwaitsQuestion && !_round.IsOpen && Phase != CoordinatorPhase.Finished;
 
-    private bool AwaitsParties => Phase == CoordinatorPhase.Awaiting && _obstacle is null;
+    private bool AwaitsParties => Phase == CoordinatorPhase.Awaiting && !_readiness.IsObstructed;
 
     /// <summary>Takes one input. <paramref name="now"/> is monotonic. Effects are appended in the order they must happen.</summary>
     public void Step(CoordinatorInput input, TimeSpan now, List<CoordinatorEffect> effects)
@@ -181,7 +178,7 @@ public sealed class CoordinatorMachine
 
         _round.Step(input, now, effects);
         Advance(input, now, effects);
-        _rekeyAt = AwaitsParties && LacksOnlyKeys() ? _rekeyAt ?? now + _rules.KeyDeadline : null;
+        _readiness.WatchKeys(AwaitsParties, now);
         _pace.Remind(_round, now, effects);
         _heartbeats.Watch(_leaders.Held, now);
     }
@@ -191,12 +188,10 @@ public sealed class CoordinatorMachine
     {
         CoordinatorEvent? lack = Phase switch
         {
-            CoordinatorPhase.Gathering when _run.Missing(IsAvailable) is [_, ..] away => new CoordinatorEvent.WaitingForParties(away),
+            CoordinatorPhase.Gathering when _run.Missing(_readiness.IsAvailable) is [_, ..] away =>
+                new CoordinatorEvent.WaitingForParties(away),
             CoordinatorPhase.Gathering => _gathering.Lack,
-            CoordinatorPhase.Awaiting when _obstacle is not null => _obstacle,
-            CoordinatorPhase.Awaiting when _run.Missing(IsEligible) is [_, ..] away => new CoordinatorEvent.WaitingForParties(away),
-            CoordinatorPhase.Awaiting => new CoordinatorEvent.WaitingForNodes(
-                _members.Unsorted.Count(member => IsEligible(member.Node)), _rules.MinimumNodes),
+            CoordinatorPhase.Awaiting => _readiness.DescribeWait(),
             CoordinatorPhase.Regrouping => _pace.Waiting(now),
             _ => null,
         };
@@ -213,7 +208,7 @@ public sealed class CoordinatorMachine
 
         // Between rounds: the waits for absent parties and their keys, and the pause after an abort.
         yield return _run.Deadline;
-        yield return _rekeyAt;
+        yield return _readiness.RekeyDeadline;
         yield return _run.Backoff.Deadline;
         if (AwaitsParties)
         {
@@ -301,8 +296,9 @@ public sealed class CoordinatorMachine
     private void Advance(CoordinatorInput input, TimeSpan now, List<CoordinatorEffect> effects)
     {
         EndRoundIfOver(now, effects);
+        bool hasEnoughNodes = !_readiness.IsObstructed && _gathering.IsEnough;
         if (Phase is not (CoordinatorPhase.Finished or CoordinatorPhase.InRound)
-            && _run.AbandonedBy(CountsAsPresent, _obstacle is null && _gathering.IsEnough, _members, now) is { } abandoned)
+            && _run.AbandonedBy(_readiness.CountsAsPresent, hasEnoughNodes, _members, now) is { } abandoned)
         {
             Finish(abandoned, effects);
             return;
@@ -331,13 +327,13 @@ public sealed class CoordinatorMachine
             case CoordinatorPhase.AwaitingCall when !_run.AwaitsQuestion:
             case CoordinatorPhase.BackingOff when _hold || !BacksOff(effects):
             case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null && !_leaders.IsIntact(_members):
-            case CoordinatorPhase.Regrouping when !_leaders.IsIntact(_members) || !_pace.Awaits(IsEligible, now) || _hold:
-            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (_obstacle is null && HasItsParties(now)):
-            case CoordinatorPhase.Awaiting when _obstacle is not null && (hasNews || _hold):
+            case CoordinatorPhase.Regrouping when !_leaders.IsIntact(_members) || !_pace.Awaits(_readiness.IsEligible, now) || _hold:
+            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (AwaitsParties && _readiness.AwaitParties(now) is null):
+            case CoordinatorPhase.Awaiting when _readiness.IsObstructed && (hasNews || _hold):
                 GoOn(now, effects);
                 break;
-            case CoordinatorPhase.Awaiting when input is CoordinatorInput.Tick && _rekeyAt <= now:
-                _hasRekeyed = true;
+            case CoordinatorPhase.Awaiting when input is CoordinatorInput.Tick && _readiness.RekeyDeadline <= now:
+                _readiness.BeginRekeying();
                 _leaders.Retire();
                 BeginTerm(now, effects);
                 break;
@@ -347,7 +343,7 @@ public sealed class CoordinatorMachine
     /// <summary>Has leaders elected, once enough nodes are there.</summary>
     private void BeginTerm(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        _obstacle = null;
+        _readiness.ClearObstacle();
         _candidacy.CountElection();
         _leaders.ReviewSeats(_members);
         _leaders.ReportLost(_members, effects);
@@ -386,8 +382,7 @@ public sealed class CoordinatorMachine
 
     private void OpenRound(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        var reported = _obstacle;
-        _obstacle = null;
+        var reported = _readiness.ClearObstacle();
         if (_hold)
         {
             effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Held(CommittedRounds)));
@@ -401,28 +396,21 @@ public sealed class CoordinatorMachine
             return;
         }
 
-        if (_run.Missing(IsEligible) is { IsEmpty: false } missing)
+        if (_readiness.AwaitParties(now) is { } wait)
         {
-            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForParties(missing)));
+            effects.Add(new CoordinatorEffect.Report(wait));
             Enter(CoordinatorPhase.Awaiting);
             return;
         }
 
-        if (_parties.DelaysRollCall(IsEligible, now))
-        {
-            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForNodes(_members.KeyedPartyCount, _rules.MinimumNodes)));
-            Enter(CoordinatorPhase.Awaiting);
-            return;
-        }
-
-        _hasRekeyed = false;
+        _readiness.EndRekeying();
         if (BacksOff(effects))
         {
             Enter(CoordinatorPhase.BackingOff);
             return;
         }
 
-        if (_pace.Awaits(IsEligible, now))
+        if (_pace.Awaits(_readiness.IsEligible, now))
         {
             effects.Add(new CoordinatorEffect.Report(_pace.Waiting(now)));
             Enter(CoordinatorPhase.Regrouping);
@@ -436,14 +424,9 @@ public sealed class CoordinatorMachine
             return;
         }
 
-        _obstacle = _candidacy.Obstacle(_leaders.Seated);
-        if (_obstacle is not null)
+        _readiness.FindObstacle(reported, effects);
+        if (_readiness.IsObstructed)
         {
-            if (_obstacle != reported)
-            {
-                effects.Add(new CoordinatorEffect.Report(_obstacle));
-            }
-
             Enter(CoordinatorPhase.Awaiting);
             return;
         }
@@ -456,7 +439,7 @@ public sealed class CoordinatorMachine
         }
 
         _run.ChooseSolver(_members, effects);
-        Member[] eligible = [.. _members.Everyone.Where(m => IsEligible(m.Node))];
+        Member[] eligible = [.. _members.Everyone.Where(m => _readiness.IsEligible(m.Node))];
         var request = _run.OpenNext(eligible, m => _candidacy.Objects(m, _leaders.Seated), effects);
         _round.Open(request, _run.NextQuestion!, _pace.Usual, now, effects);
         _pace.Open(_round.Spec!.Participants, now, isRoutine: _run.WithoutQuestion is null);
@@ -465,21 +448,6 @@ public sealed class CoordinatorMachine
 
     /// <summary>The pause also follows a reported recovery, since a trainer may pass its health check and fail in every round.</summary>
     private bool BacksOff(List<CoordinatorEffect> effects) => _run.AwaitsRecovery(_members, effects) || _run.Backoff.Deadline is not null;
-
-    /// <summary>Whether a node can take part in a round now.</summary>
-    private bool IsEligible(NodeId node) => _members.Find(node) is { HasData: true } && (_rules.EffectiveLeaders == 0 || _members.IsKeyed(node));
-
-    /// <summary>An owner whose list holds the run up counts as absent, so that the task's deadline for absent parties applies.</summary>
-    private bool IsAvailable(NodeId node) =>
-        _members.Find(node) is { HasData: true } party && (_obstacle is null || !_candidacy.Objects(party, _leaders.Seated));
-
-    /// <summary>A party for whose keys a term was begun is absent until it has them, so that such terms have an end.</summary>
-    private bool CountsAsPresent(NodeId node) => IsAvailable(node) && (!_hasRekeyed || IsEligible(node));
-
-    private bool HasItsParties(TimeSpan now) => _run.Missing(IsEligible).IsEmpty && !_parties.DelaysRollCall(IsEligible, now);
-
-    private bool LacksOnlyKeys() =>
-        _parties.IsFixed ? _run.Missing(IsAvailable).IsEmpty : _parties.NeedsRollCall && _members.KeyedPartyCount < _members.PartyCount;
 
     private void EndRoundIfOver(TimeSpan now, List<CoordinatorEffect> effects)
     {
@@ -512,8 +480,7 @@ public sealed class CoordinatorMachine
     /// <summary>Opens a round under the leaders that are there, or has others elected first.</summary>
     private void GoOn(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        int eligible = _rules.EffectiveLeaders == 0 ? _members.PartyCount : _members.KeyedPartyCount;
-        if (_leaders.IsIntact(_members) && _leaders.Reaches(_run.LastRound.Next) && eligible >= _rules.KMin)
+        if (_leaders.IsIntact(_members) && _leaders.Reaches(_run.LastRound.Next) && _readiness.EligibleCount >= _rules.KMin)
         {
             OpenRound(now, effects);
         }
