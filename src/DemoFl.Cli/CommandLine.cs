@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using DemoFl.Cli.Commands;
+using DemoFl.Cli.Commands.Drive;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Market;
 using DemoFl.Hosting.Processes;
@@ -29,6 +30,7 @@ internal static class CommandLine
         ("kit", KitCommand.Create),
         ("health", HealthCommand.Create),
         ("job", JobCommand.Create),
+        ("drive", DriveCommand.Create),
         ("plot", PlotCommand.Create),
         ("plan", PlanCommand.Create),
         ("data", DataCommand.Create),
@@ -60,7 +62,7 @@ internal static class CommandLine
         try
         {
             var root = RootFor(args);
-            var parsed = root.Read(args);
+            var parsed = root.Read(JobCall.WithFilesJoined(args));
             if (parsed.Errors.Count > 0)
             {
                 return Fail($"{string.Join(Environment.NewLine, parsed.Errors.Select(e => e.Message))}{Environment.NewLine}See {Path(parsed.CommandResult)} --help.", ExitCode.Usage);

@@ -10,6 +10,7 @@ internal static class DiagnosticCatalog
         TopicOf("Jobs and runs", typeof(GeneralCodes)),
         TopicOf("Tables and schemas", typeof(TableCodes)),
         TopicOf("Studies", typeof(StudyCodes)),
+        TopicOf("Site functions", typeof(FunctionCodes)),
         TopicOf("Training", typeof(TrainingCodes)),
         TopicOf("Trainers", typeof(TrainerCodes)),
         TopicOf("Evaluation", typeof(EvaluationCodes)),

@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Drivers;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Jobs;
@@ -41,6 +42,11 @@ public sealed class FederationClient
             string[] set = job.Overrides(start);
             var given = JobFile.Peek(job.File, set);
             var values = JobFile.Read(job.File, given.ContainsKey(ModelKeys.Start.Key) ? JobBundle.WithExternalModel(job.File, set) : set);
+            if (values.Task.IsDriven)
+            {
+                throw new CliException("task is functions, whose calls come from a driver. Open the job with FederationClient.OpenAsync.");
+            }
+
             JobPaths.Warn(job.File, set);
             string[] ofLocalRuns = [ModelKeys.Partition.Key, CommonKeys.Processes.Key];
             foreach (string key in ofLocalRuns.Where(key => job[key] is not null))
@@ -52,6 +58,34 @@ public sealed class FederationClient
             var queued = await client.SubmitAsync(values, name ?? Path.GetFileNameWithoutExtension(job.File) ?? values.Task.Name);
             return (int)queued.Number;
         }
+    }
+
+    /// <summary>Opens a job of site functions, or resumes one. Its first call waits until every owner has approved the job.</summary>
+    /// <param name="job">The job's keys, such as <c>sites</c>, <c>schema</c>, and <c>code</c> for functions in Python or R.</param>
+    /// <param name="options">The sample and other options; null for the defaults.</param>
+    /// <param name="progress">Receives warnings and the reasons for long waits, until the result is disposed of.</param>
+    /// <param name="cancellationToken">Ends the opening.</param>
+    public Task<Sites> OpenAsync(
+        JobOptions job,
+        SitesOptions? options = null,
+        IProgress<FederationProgress>? progress = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        job = job.Copy();
+        options = options?.Copy() ?? new SitesOptions();
+        var call = NewCall(SitesOptions.Names);
+        return Sites.OpenAsync(call, StartAsync, progress, cancellationToken);
+
+        Task<DriverSession> StartAsync() =>
+            options.Folder is null
+                ? DriverSession.OpenAsync(
+                    options.ToDriver(job, call),
+                    stop => Connect().Jobs(CommandContext.Current.Error, stop),
+                    call.Token
+                )
+                : throw new CliException("--folder keeps a rehearsal, and a service keeps its jobs itself. Leave it out.");
     }
 
     /// <summary>Reports a job's events from its first on, until it has succeeded. The call survives a restart or a failover.</summary>
@@ -108,13 +142,12 @@ public sealed class FederationClient
         CancellationToken cancellation
     )
     {
-        var call = new LibraryCall(FederationClientOptions.Names, _options.LoggerFactory)
-        {
-            IgnoredCodes = [.. _options.IgnoreWarnings],
-            FailsOnWarning = _options.FailOnWarning,
-        };
+        var call = NewCall(FederationClientOptions.Names);
         return call.RunAsync(() => work(call, Connect().Jobs(CommandContext.Current.Error, call.Token)), progress, cancellation);
     }
+
+    private LibraryCall NewCall(Storage.OptionNames names) =>
+        new(names, _options.LoggerFactory) { IgnoredCodes = [.. _options.IgnoreWarnings], FailsOnWarning = _options.FailOnWarning };
 
     private OperatorConnection Connect()
     {

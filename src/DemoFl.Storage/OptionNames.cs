@@ -3,9 +3,10 @@ using System.Text.RegularExpressions;
 namespace DemoFl.Storage;
 
 /// <summary>The C# names of the command's flags. A message has one wording, and a library call gives it with these names.</summary>
-internal sealed partial class OptionNames
+/// <param name="inherited">Names that apply unless they are set anew, or null.</param>
+internal sealed partial class OptionNames(OptionNames? inherited = null)
 {
-    private readonly Dictionary<string, string> _names = [];
+    private readonly Dictionary<string, string> _names = new(inherited?._names ?? []);
 
     public string this[string flag]
     {

@@ -57,6 +57,11 @@ internal sealed class PlanCommand
         var up = parsed.GetValue(_up)!.Value;
         var down = parsed.GetValue(_down) ?? up;
         var values = JobFile.Read(path, set);
+        if (values.Task.IsDriven)
+        {
+            throw new CliException(FunctionsTask.NeedsDriver);
+        }
+
         if (values.Task.HasFixedWidth(values))
         {
             throw new CliException(

@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using DemoFl.Functions;
 using DemoFl.Learning;
 using DemoFl.V1;
-using DemoFl.Wire;
 using Google.Protobuf;
 using Grpc.Core;
 

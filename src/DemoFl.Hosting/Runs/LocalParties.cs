@@ -41,7 +41,13 @@ internal static class LocalParties
     {
         JobPaths.Warn(path, set);
         LocalParty[] parties = [.. data.Concat(trainers.Select(trainer => DataSettings.TrainerPrefix + trainer)).Select(LocalParty.Parse)];
-        if (CodeKey.IsSetIn(PeekAtFile(path, set)))
+        var written = PeekAtFile(path, set);
+        if (TaskRegistry.Find(written.GetValueOrDefault(TaskRegistry.Key)) is { IsDriven: true })
+        {
+            throw new CliException(FunctionsTask.NeedsDriver);
+        }
+
+        if (CodeKey.IsSetIn(written))
         {
             parties = ForCode(parties);
         }

@@ -36,17 +36,23 @@ internal static class ValueFormat
         Write(writer, value);
     }
 
-    /// <summary>Encodes values one after the other, followed by further bytes.</summary>
-    public static byte[] ToBytes(IReadOnlyList<CallValue?> values, ReadOnlySpan<byte> suffix = default)
+    /// <summary>The number of bytes that the values take, without encoding them into memory.</summary>
+    public static long LengthOf(IReadOnlyList<CallValue?> values)
     {
-        // A first pass finds the length, so that a large result is never copied into a growing buffer.
         using var counter = new CountingStream();
         foreach (var value in values)
         {
             Write(counter, value);
         }
 
-        byte[] bytes = new byte[counter.Length + suffix.Length];
+        return counter.Length;
+    }
+
+    /// <summary>Encodes values one after the other, followed by further bytes.</summary>
+    public static byte[] ToBytes(IReadOnlyList<CallValue?> values, ReadOnlySpan<byte> suffix = default)
+    {
+        // A first pass finds the length, so that a large result is never copied into a growing buffer.
+        byte[] bytes = new byte[LengthOf(values) + suffix.Length];
         using var stream = new MemoryStream(bytes);
         foreach (var value in values)
         {

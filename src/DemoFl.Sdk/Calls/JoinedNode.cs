@@ -77,6 +77,7 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
             KeepsTrying = keepsTrying,
             Patience = options.ConnectTimeout,
             OwnTrainers = _trainers.ByParty,
+            OwnFunctions = Sites.FunctionsOf(party, call)?.For,
             ExportsTelemetry = false,
             Probe = Probe,
             RunEnded = Report,

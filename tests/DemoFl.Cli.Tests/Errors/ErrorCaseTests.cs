@@ -7,7 +7,7 @@ public sealed class ErrorCaseTests : FolderTests
     {
         CasesOfData.All, CasesOfTables.All, CasesOfQueries.All, CasesOfSchemas.All, CasesOfModels.All, CasesOfKeys.All, CasesOfRosters.All,
         CasesOfJobs.All, CasesOfPrivacy.All, CasesOfRuns.All, CasesOfNodes.All, CasesOfInstitutions.All,
-        CasesOfCode.All, CasesOfFormats.All, CasesOfStudies.All,
+        CasesOfCode.All, CasesOfFormats.All, CasesOfStudies.All, CasesOfDrivers.All,
     }.SelectMany(c => c).ToDictionary(StringComparer.Ordinal);
 
     public static TheoryData<string> Messages => [.. Listed];

@@ -6,12 +6,18 @@ namespace DemoFl.Cli.Tests.Golden;
 /// <summary>The commands' <c>--json</c> output has the fields, their order and their types that the files in Commands record.</summary>
 public sealed class GoldenCommandTests
 {
-    /// <summary>These download a dataset, compute for many seconds or depend on the machine or on timing.</summary>
+    /// <summary>
+    /// These download a dataset, compute for many seconds or depend on the machine or on timing. The commands of site functions need
+    /// approving owners, and the tests in Drivers compare their whole output.
+    /// </summary>
     private static readonly string[] Unscripted =
     [
         "demofl data get",
         "demofl demo",
         "demofl doctor",
+        "demofl drive",
+        "demofl job call",
+        "demofl job close",
         "demofl job resume",
         "demofl job stop",
         "demofl market demo",

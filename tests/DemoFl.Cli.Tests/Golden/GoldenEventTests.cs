@@ -86,7 +86,14 @@ public sealed class GoldenEventTests : IDisposable
     [Fact]
     public void Records_All_HaveGeneratedJson()
     {
-        JsonSerializerContext[] generated = [RunLineJson.Default, NodeLineJson.Default, LedgerLineJson.Default, ToolLineJson.Default];
+        JsonSerializerContext[] generated =
+        [
+            RunLineJson.Default,
+            NodeLineJson.Default,
+            LedgerLineJson.Default,
+            ToolLineJson.Default,
+            Commands.Drive.DriveLineJson.Default,
+        ];
         Assert.Empty(
             from type in generated.SelectMany(context => context.GetType().Assembly.GetTypes())
             where type.IsSealed && type.IsSubclassOf(typeof(EventLine))

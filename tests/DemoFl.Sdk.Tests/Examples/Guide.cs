@@ -64,6 +64,41 @@ internal static class Guide
         return result;
     }
 
+    public static async Task<SiteFunctions> RehearseAsync()
+    {
+        var functions = new SiteFunctions()
+            .Summed("moments", (table, arguments) =>
+            {
+                double[] x = table.Numbers(arguments.Get<string>("column"));
+                return new() { ["n"] = x.Length, ["sum"] = x.Sum() };
+            })
+            .Released("size", maxRows: 1, (table, _) => new() { ["rows"] = table.Rows });
+
+        string[] names = ["north", "east", "south"];
+        var parties = names.Select(name => functions.ToParty(name, $"{name}.csv"));
+        await using var sites = await Sites.RehearseAsync(parties, new JobOptions { ["schema"] = "schema.json" });
+        var total = await sites.SumAsync("moments", new() { ["column"] = "age" });
+        var sizes = await sites.ReleaseAsync("size");
+        await sites.CloseAsync();
+        Console.WriteLine($"mean age {total.Get<double>("sum") / total.Get<long>("n")}");
+        Console.WriteLine(string.Join(", ", sizes.Texts("site").Zip(sizes.Numbers("rows"))));
+        return functions;
+    }
+
+    public static async Task<NamedValues> OpenAsync(FederationClient client, SiteFunctions functions)
+    {
+        var job = new JobOptions
+        {
+            ["schema"] = "schema.json",
+            ["sites"] = "north,east,south",
+            ["max-calls"] = 20,
+        };
+        await using var sites = await client.OpenAsync(job, new() { Functions = functions });
+        var total = await sites.SumAsync("moments", new() { ["column"] = "age" });
+        await sites.CloseAsync();
+        return total;
+    }
+
     public static async Task<IHost> HostAsync(string[] args, Party party)
     {
         static void Strict(BinderOptions binder) => binder.ErrorOnUnknownConfiguration = true;

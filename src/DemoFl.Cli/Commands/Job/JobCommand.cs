@@ -24,6 +24,8 @@ internal static class JobCommand
         JobResume.Create(),
         JobRetry.Create(),
         JobDelete.Create(),
+        JobCall.Create(),
+        JobClose.Create(),
     };
 
     public static Option<bool> Wait() =>

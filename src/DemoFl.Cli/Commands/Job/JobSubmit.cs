@@ -2,6 +2,7 @@ using System.CommandLine;
 using DemoFl.Analytics.Plans;
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Code;
+using DemoFl.Hosting.Drivers;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 
@@ -46,7 +47,6 @@ internal sealed class JobSubmit
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
         string[] set = parsed.GetValue(_set)!;
-        var settings = _code.Read(parsed, parsed.GetValue(_sampleData) is not null, _sampleData.Name);
         if (parsed.GetValue(_sampleData) is not { } sample)
         {
             return await SubmitAsync(parsed, set, cancellation);
@@ -54,6 +54,12 @@ internal sealed class JobSubmit
 
         string? path = parsed.GetValue(_jobPath)?.FullName;
         var given = JobFile.Peek(path, set);
+        var settings = _code.Read(parsed, runsCode: true, _sampleData.Name);
+        if (given.GetValueOrDefault(TaskRegistry.Key) == Functions.FunctionsRun.Task)
+        {
+            throw new CliException("--sample-data writes a start model, and task is functions. Give a sample to each call instead.");
+        }
+
         if (!CodeKey.IsSetIn(given) || given.ContainsKey(ModelKeys.Start.Key))
         {
             throw new CliException("--sample-data lets a job's code write the start model. Set code in the job, and leave start out.");
@@ -81,12 +87,34 @@ internal sealed class JobSubmit
         var values = JobFile.Read(file?.FullName, parsed.GetValue(_forTrainers) ? JobBundle.WithExternalModel(file?.FullName, set) : set);
         Hosting.Runs.JobPaths.Warn(file?.FullName, set);
         string name = parsed.GetValue(_name) ?? (file is null ? "job" : Path.GetFileNameWithoutExtension(file.Name));
+        bool runsCode = parsed.GetValue(_sampleData) is not null || (values.Task.IsDriven && CodeKey.IsSetIn(values.Texts));
+        var settings = _code.Read(parsed, runsCode, _sampleData.Name);
         var client = _server.Connect(parsed, cancellation);
+        if (values.Task.IsDriven)
+        {
+            return await OpenAsync(parsed, values, new DriverOptions(null, []) { Name = name, Code = settings }, client, cancellation);
+        }
+
         var job = await client.SubmitAsync(values, name);
 
         // A command that waits gets these warnings from the server.
         DiagnosticSink.Report(parsed.GetValue(_wait) ? [] : FlawsOf(values));
         return await new JobOutput(parsed, client, parsed.GetValue(_json)).SubmittedAsync(job, parsed.GetValue(_wait));
+    }
+
+    private async Task<int> OpenAsync(ParseResult parsed, JobValues values, DriverOptions options, JobClient client, CancellationToken stop)
+    {
+        if (parsed.GetValue(_wait))
+        {
+            throw new CliException("task is functions, so the job waits for your calls. Leave --wait out, and then use `demofl job call`.");
+        }
+
+        var job = await DriverSession.SubmitAsync(values, options, client, stop);
+        string advice =
+            $"Job {job.Number} is open. Call a function with `demofl job call {job.Number} FUNCTION`, "
+            + $"and end the job with `demofl job close {job.Number}`.";
+        await parsed.InvocationConfiguration.Output.WriteLineAsync(parsed.GetValue(_json) ? JobText.JsonOf(job) : advice);
+        return ExitCode.Success;
     }
 
     private static Diagnostic[] FlawsOf(JobValues values)

@@ -12,8 +12,8 @@ namespace DemoFl.Jobs;
 internal sealed class FunctionsTask : QueryTask
 {
     public const string NeedsDriver =
-        "task is functions, whose calls come from a driver. Open the job from Python, R or C#, or submit it to a server that runs with "
-        + "--service.";
+        "task is functions, whose calls come from a driver. Open or rehearse the job from Python, R or C#, or submit it to a server that "
+        + "runs with --service and use `demofl job call`.";
 
     public override string Name => FunctionsRun.Task;
 

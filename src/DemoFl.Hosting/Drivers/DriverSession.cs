@@ -1,0 +1,256 @@
+using DemoFl.Functions;
+using DemoFl.Hosting.Runs;
+using DemoFl.Jobs;
+using DemoFl.V1;
+
+namespace DemoFl.Hosting.Drivers;
+
+/// <summary>
+/// An analyst's open job of site functions, for the commands and the C# API alike. It learns each call's layout on the sample, makes the
+/// call, and reports the job's diagnostics. One request at a time. Disposing of it leaves the job open.
+/// </summary>
+internal sealed class DriverSession : IAsyncDisposable
+{
+    private const string WaitsForSites = "waits for the sites";
+
+    private readonly DriverOptions _options;
+    private readonly Func<CancellationToken, JobClient> _connect;
+    private readonly CancellationTokenSource _stop;
+
+    /// <summary>The reason for which no call can be answered, which the server would only report as a wait.</summary>
+    private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Rehearsal? _rehearsal;
+    private SampleFunctions _sample = new();
+    private DrivenJob? _job;
+    private Task _following = Task.CompletedTask;
+
+    private DriverSession(DriverOptions options, Func<CancellationToken, JobClient> connect, CancellationToken stop)
+    {
+        _options = options;
+        _connect = connect;
+        _stop = CancellationTokenSource.CreateLinkedTokenSource(stop);
+    }
+
+    /// <summary>The job as the server last described it.</summary>
+    public JobEntry Job => _job!.Job;
+
+    /// <inheritdoc cref="SampleFunctions.Marks"/>
+    public IReadOnlyList<MarkedFunction>? Functions => _sample.Marks;
+
+    /// <summary>Opens a job on a service, or attaches to the one that the options name.</summary>
+    /// <param name="options">The job.</param>
+    /// <param name="connect">Makes a client whose calls end with the token.</param>
+    /// <param name="stop">Ends the session, but never the job.</param>
+    /// <exception cref="CliException">The job is refused, or differs from the one to resume.</exception>
+    public static async Task<DriverSession> OpenAsync(
+        DriverOptions options,
+        Func<CancellationToken, JobClient> connect,
+        CancellationToken stop
+    )
+    {
+        var session = new DriverSession(options, connect, stop);
+        await session.StartAsync(session.AttachAsync);
+        return session;
+    }
+
+    /// <summary>The same with a service and nodes in this process, which end with the session. It returns once all sites are ready.</summary>
+    public static async Task<DriverSession> RehearseAsync(DriverOptions options, RehearsalOptions sites, CancellationToken stop)
+    {
+        var rehearsal = await Rehearsal.StartAsync(options, sites, stop);
+        var session = new DriverSession(rehearsal.Options, rehearsal.Connect, stop) { _rehearsal = rehearsal };
+        await session.StartAsync(async () =>
+        {
+            await session.AttachAsync();
+            await using var progress = new ProgressTimer("waits for the sites to read their data and start", options.Progress);
+            await session.UnlessFailedAsync(rehearsal.StartSitesAsync(session.Job, failure => session._failure.TrySetResult(failure)));
+        });
+        return session;
+    }
+
+    /// <summary>Submits a new job with its released functions filled in, and does not attach to it.</summary>
+    public static async Task<JobEntry> SubmitAsync(
+        JobValues values,
+        DriverOptions options,
+        JobClient client,
+        CancellationToken cancellation
+    )
+    {
+        await using var sample = await SampleFunctions.StartAsync(values, CodeKey.Of(values), options, cancellation);
+        return await client.SubmitAsync(DrivenKeys.WithReleased(values, sample.Marks), NameOf(options));
+    }
+
+    /// <summary>Whether the job is still open after a call has thrown this, and the message is all that the analyst needs.</summary>
+    public static bool IsFailedCall(Exception e) => e is CallFailedException or SampleFailedException or InvalidDataException;
+
+    public bool IsReleased(string function) => DrivenKeys.ReleasedIn(Job.Settings).Contains(function);
+
+    /// <inheritdoc cref="DrivenJob.CallAsync"/>
+    /// <exception cref="SampleFailedException">The function fails on the sample. Nothing was sent.</exception>
+    public async Task<CallResult> CallAsync(DriverRequest request, CancellationToken cancel)
+    {
+        await using var progress = new ProgressTimer("runs on the sample", _options.Progress);
+        var call = new CallRequest(request.Function, request.Arguments, await LayoutAsync(request, cancel))
+        {
+            SiteArguments = request.SiteArguments,
+        };
+        cancel.ThrowIfCancellationRequested();
+        progress.Set(WaitsForSites);
+        _job!.OnProgress = progress.Set;
+        var calling = _job.CallAsync(call, cancel);
+        await UnlessFailedAsync(calling);
+        var result = await calling;
+        DiagnosticSink.Report(result.Record.Imprecise.Select(name => ImpreciseTotal(request.Function, name)));
+        if (!result.IsStored && _following.IsCompleted)
+        {
+            // The call has resumed a job that had ended.
+            _following = FollowAsync();
+        }
+
+        return result;
+    }
+
+    /// <inheritdoc cref="DrivenJob.SkipStoredAsync"/>
+    public async Task SkipStoredAsync(CancellationToken cancel)
+    {
+        await using var progress = new ProgressTimer(WaitsForSites, _options.Progress);
+        _job!.OnProgress = progress.Set;
+        await UnlessFailedAsync(_job.SkipStoredAsync(cancel));
+    }
+
+    /// <inheritdoc cref="DrivenJob.CloseAsync"/>
+    public async Task CloseAsync()
+    {
+        await using var progress = new ProgressTimer("waits for the job to end", _options.Progress);
+        _job!.OnProgress = progress.Set;
+        await _job.CloseAsync();
+        if (Job.State == JobState.Succeeded)
+        {
+            // Its last events may be diagnostics.
+            await _following;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _following;
+        if (_job is not null)
+        {
+            await _job.DisposeAsync();
+        }
+
+        await Task.WhenAll(_sample.DisposeAsync().AsTask(), _rehearsal?.DisposeAsync().AsTask() ?? Task.CompletedTask);
+        _stop.Dispose();
+    }
+
+    private static string NameOf(DriverOptions options) =>
+        options.Name ?? Path.GetFileNameWithoutExtension(options.File) ?? FunctionsRun.Task;
+
+    private static Diagnostic ImpreciseTotal(string function, string name) =>
+        FunctionCodes.TotalImprecise.Of(
+            $"{function}: {name}",
+            $"In the result of {function}, {TextTable.Printable(SummedLayout.Quote(name))} has totals so close to zero that rounding at "
+                + "the sites may have changed them by more than 1e-9 of their value. Scale them up in the function."
+        );
+
+    private async Task StartAsync(Func<Task> start)
+    {
+        try
+        {
+            await start();
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
+        }
+    }
+
+    private async Task AttachAsync()
+    {
+        JobPaths.Warn(_options.File, _options.Set);
+        if (_options.Number is { } number)
+        {
+            _job = await DrivenJob.AttachAsync(_connect, number, _stop.Token);
+            DrivenKeys.WithReleased(await LoadAsync(DrivenKeys.Of(Job, _options)), _sample.Marks);
+        }
+        else
+        {
+            var values = DrivenKeys.WithReleased(await LoadAsync(_options.Read([])), _sample.Marks);
+            var submitted = await _connect(_stop.Token).SubmitAsync(values, NameOf(_options));
+            _job = await DrivenJob.AttachAsync(_connect, submitted.Number, _stop.Token);
+        }
+
+        _following = FollowAsync();
+    }
+
+    private async Task<JobValues> LoadAsync(JobValues values)
+    {
+        // Only the analyst's own files run here, and never those that a server names.
+        var code = CodeKey.IsSetIn(_options.GivenKeys()) ? CodeKey.Of(values) : null;
+        _sample = await SampleFunctions.StartAsync(values, code, _options, _stop.Token);
+        if (_rehearsal is not null && _sample.Marks is null)
+        {
+            throw new CliException($"The rehearsal cannot start: {_sample.Obstacle}.");
+        }
+
+        return values;
+    }
+
+    private async Task<ResultLayout> LayoutAsync(DriverRequest request, CancellationToken cancel)
+    {
+        string function = request.Function;
+        if (ValueFormat.LengthOf([request.Arguments, request.SiteArguments]) > FunctionCall.MaxBytes)
+        {
+            throw DriverRequest.TooLarge();
+        }
+
+        var mark = Functions?.FirstOrDefault(known => known.Name == function);
+        if (Functions is not null && mark is null)
+        {
+            string known = string.Join(", ", Functions.Select(other => other.Name));
+            string text = $"The job has no site function '{TextTable.Printable(function)}'. Mark it, or call one of these: {known}.";
+            throw new SampleFailedException(CallFault.UnknownFunction, text);
+        }
+
+        bool isReleased = IsReleased(function);
+        if (!isReleased && (request.SiteArguments is not null || request.MaxRows is not null || request.Returns is TableValue))
+        {
+            throw new InvalidDataException(
+                $"{function} is not among the job's released functions, so it takes no arguments by site, and returns no table."
+            );
+        }
+
+        int maxRows = request.MaxRows ?? mark?.MaxRows ?? ReleasedLayout.DefaultMaxRows;
+        return request.Returns switch
+        {
+            null => await _sample.LayoutAsync(request, isReleased, maxRows, cancel),
+            not TableValue when isReleased => throw new InvalidDataException($"{function} is released, so `returns` must be a table."),
+            var example => ResultLayout.Of(example, maxRows),
+        };
+    }
+
+    private async Task UnlessFailedAsync(Task request)
+    {
+        if (await Task.WhenAny(request, _failure.Task) != request)
+        {
+            await Task.FromException(await _failure.Task);
+        }
+
+        await request;
+    }
+
+    private async Task FollowAsync()
+    {
+        try
+        {
+            // A rehearsal's nodes give the cause of a refusal themselves, which the server does not learn.
+            await _connect(_stop.Token)
+                .FollowAsync(Job.Number, endsAtRefusal: _rehearsal is null, (line, _) => DiagnosticSink.Report(EventDiagnostics.Of(line)));
+        }
+        catch (Exception e)
+        {
+            _failure.TrySetResult(e);
+        }
+    }
+}

@@ -1,0 +1,199 @@
+using System.Collections.Concurrent;
+using DemoFl.Functions;
+using DemoFl.Hosting.Code;
+using DemoFl.Jobs;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Drivers;
+
+/// <summary>
+/// A job's functions on the analyst's machine, with sample rows in place of a site's. They give each call its layout, and show a mistake
+/// before anything is sent or charged. One call at a time.
+/// </summary>
+internal sealed class SampleFunctions : IAsyncDisposable
+{
+    private const int OutputLines = 20;
+
+    /// <summary>The code's last lines in the current call. They are shown only with a failure, because the rows are not real.</summary>
+    private readonly ConcurrentQueue<string> _output = new();
+    private ISiteFunctions? _functions;
+    private string? _folder;
+    private bool _hasRows;
+    private TimeSpan _deadline;
+
+    /// <summary>The marked functions; null if this machine cannot run them.</summary>
+    public IReadOnlyList<MarkedFunction>? Marks { get; private set; }
+
+    /// <summary>The reason for which there are no <see cref="Marks"/>, without a full stop.</summary>
+    public string Obstacle { get; private set; } = "neither the job's code nor its functions were given";
+
+    /// <summary>Loads the functions. A missing interpreter or package only leaves an <see cref="Obstacle"/>.</summary>
+    /// <param name="values">The job. If there are functions, its schema is a file of this machine.</param>
+    /// <param name="code">The analyst's own copy of the code, or null.</param>
+    /// <param name="options">The sample, the interpreters, and any C# functions.</param>
+    /// <param name="cancellation">Ends the start.</param>
+    /// <exception cref="CliException">The code fails as it is loaded, or an option has no use.</exception>
+    public static async Task<SampleFunctions> StartAsync(
+        JobValues values,
+        CodeArchive? code,
+        DriverOptions options,
+        CancellationToken cancellation
+    )
+    {
+        var sample = new SampleFunctions();
+        if (code is not null && options.Functions is not null)
+        {
+            throw new CliException("code is set, and C# functions are given too. A job has only one of them, so leave the other out.");
+        }
+
+        if (code is null && options.Functions is null)
+        {
+            return options.Sample is null ? sample : throw new CliException("--sample needs functions to run on it. Set code in the job.");
+        }
+
+        try
+        {
+            await sample.LoadAsync(FunctionKeys.RequestOf(values), code, options, cancellation);
+            return sample;
+        }
+        catch
+        {
+            await sample.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Runs a function on the sample, and returns the layout of its result.</summary>
+    /// <exception cref="SampleFailedException">The function fails.</exception>
+    /// <exception cref="InvalidDataException">It cannot run here, or no site function can have its result.</exception>
+    public async Task<ResultLayout> LayoutAsync(DriverRequest request, bool isReleased, int maxRows, CancellationToken cancel)
+    {
+        const string StateIt = "state an example of the result as `returns`";
+        if (_functions is null)
+        {
+            throw new InvalidDataException($"{request.Function} cannot run on this machine: {Obstacle}. Fix that, or {StateIt}.");
+        }
+
+        if (!_hasRows)
+        {
+            throw new InvalidDataException(
+                $"The job has no schema to draw rows from, so the shape of {request.Function}'s result is unknown. Give a file or folder "
+                    + $"like a site's as `sample`, or {StateIt}."
+            );
+        }
+
+        _output.Clear();
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(_deadline);
+        try
+        {
+            var result = await _functions.CallAsync(request.Function, isReleased, ArgumentsOf(request), labels: null, deadline.Token);
+            return ResultLayout.Of(result, maxRows);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw Failure(request.Function, CallFault.Timeout, CallFault.Timeout.Text);
+        }
+        catch (CallFaultException e)
+        {
+            throw Failure(request.Function, e.Fault, e.Detail);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_functions is IAsyncDisposable process)
+        {
+            await process.DisposeAsync();
+        }
+
+        if (_folder is not null)
+        {
+            CodeSite.Remove(_folder);
+        }
+    }
+
+    /// <summary>The first site by name stands for all, whose columns must be the same.</summary>
+    private static MapValue ArgumentsOf(DriverRequest request)
+    {
+        var first = request.SiteArguments?.Items.OrderBy(site => site.Key, StringComparer.Ordinal).FirstOrDefault().Value as MapValue;
+        var arguments = new MapValue();
+        foreach (var (name, value) in request.Arguments.Items.Concat(first?.Items ?? []))
+        {
+            arguments.Items[name] = value;
+        }
+
+        return arguments;
+    }
+
+    private async Task LoadAsync(FunctionsRequest request, CodeArchive? code, DriverOptions options, CancellationToken cancellation)
+    {
+        _deadline = request.CallDeadline;
+        string? path = options.Sample;
+        if (path is null && request.Schema is not null)
+        {
+            _folder = Directory.CreateTempSubdirectory("demofl.").FullName;
+            path = Path.Combine(_folder, "sample.csv");
+            request = DrawnRows.Write(request, path);
+        }
+
+        if (options.Functions is { } own)
+        {
+            if (request.Schema is null && path is not null)
+            {
+                throw new CliException("--sample is a table for C# functions, and the job has no schema to read it by. Set schema.");
+            }
+
+            _functions = own.For(path is null ? null : TableHandover.ReadSample(request, path));
+            _hasRows = true;
+            Marks = own.Marks;
+            return;
+        }
+
+        _hasRows = path is not null;
+        try
+        {
+            var site = await SampleSite.StartAsync(code!, options.Code, request, path, Note, cancellation);
+            _functions = site;
+            Marks = site.Functions;
+        }
+        catch (CodeException e) when (options.Sample is null)
+        {
+            Obstacle = e.Message;
+        }
+        catch (CallFaultException e)
+        {
+            throw new CliException($"The job's code fails as it is loaded, so nothing was sent. Correct it.\n{Quote(e.Detail)}");
+        }
+    }
+
+    private void Note(string line)
+    {
+        _output.Enqueue(line);
+        if (_output.Count > OutputLines)
+        {
+            _output.TryDequeue(out _);
+        }
+    }
+
+    private string Quote(string detail) =>
+        string.Join('\n', _output.Concat(detail.TrimEnd().Split('\n')).Select(line => TextTable.Printable(line.TrimEnd('\r'))));
+
+    private SampleFailedException Failure(string function, CallFault fault, string detail)
+    {
+        string rows = _folder is null ? "the sample" : "rows drawn from the schema";
+        string advice = "Correct the function or its arguments.";
+        if (fault == CallFault.Exception && _folder is not null)
+        {
+            advice += " If it only needs more realistic rows, give your own as `sample`, or state an example of the result as `returns`.";
+        }
+
+        return new SampleFailedException(fault, $"{function} failed on {rows}, so nothing was sent or charged.\n{Quote(detail)}\n{advice}");
+    }
+}
+
+/// <summary>A function has failed on the analyst's own rows. The message has its traceback.</summary>
+internal sealed class SampleFailedException(CallFault fault, string message) : Exception(message)
+{
+    public CallFault Fault => fault;
+}

@@ -1,0 +1,155 @@
+using System.Globalization;
+using DemoFl.Functions;
+using DemoFl.Hosting.Drivers;
+using DemoFl.Hosting.Nodes;
+
+namespace DemoFl.Sdk;
+
+/// <summary>
+/// The functions that a driver can call at a C# party. Each takes the call's arguments, and before them the party's table if it has one.
+/// Immutable: each method returns a new collection. Parties that share a collection call its functions at the same time, on threads that
+/// may block. A result must not depend on earlier calls.
+/// </summary>
+public sealed class SiteFunctions
+{
+    private readonly Function[] _functions;
+
+    /// <summary>A collection without functions.</summary>
+    public SiteFunctions()
+        : this([]) { }
+
+    private SiteFunctions(Function[] functions) => _functions = functions;
+
+    /// <summary>Adds a function of the party's table whose arrays are summed over the sites. Only the totals are revealed.</summary>
+    /// <exception cref="ArgumentException">The name is invalid, or taken.</exception>
+    public SiteFunctions Summed(string name, Func<SiteTable, NamedValues, NamedValues> function) =>
+        With(new MarkedFunction(name, IsReleased: false, MaxRows: 0), OfTable(function));
+
+    /// <summary>Adds a summed function that has its own data.</summary>
+    /// <exception cref="ArgumentException">The name is invalid, or taken.</exception>
+    public SiteFunctions Summed(string name, Func<NamedValues, NamedValues> function) =>
+        With(new MarkedFunction(name, IsReleased: false, MaxRows: 0), OfOwnData(function));
+
+    /// <summary>
+    /// Adds a function of the party's table whose result is revealed for each site. It returns the columns of a table with at most
+    /// <paramref name="maxRows"/> rows: vectors of numbers or short texts, or single values for one row.
+    /// </summary>
+    /// <exception cref="ArgumentException">The name is invalid, or taken.</exception>
+    public SiteFunctions Released(string name, int maxRows, Func<SiteTable, NamedValues, NamedValues> function) =>
+        With(new MarkedFunction(name, IsReleased: true, maxRows), OfTable(function));
+
+    /// <summary>Adds a released function that has its own data.</summary>
+    /// <exception cref="ArgumentException">The name is invalid, or taken.</exception>
+    public SiteFunctions Released(string name, int maxRows, Func<NamedValues, NamedValues> function) =>
+        With(new MarkedFunction(name, IsReleased: true, maxRows), OfOwnData(function));
+
+    /// <summary>A party that serves these functions, in <see cref="Federation.JoinAsync"/> or in a rehearsal.</summary>
+    /// <param name="name">The node's name.</param>
+    /// <param name="table">Its CSV, Excel, Parquet or SQL table, which also serves studies; null if the functions have their own data.</param>
+    public Party ToParty(string name, string? table = null) =>
+        new FunctionParty(name, table is null ? DataSettings.OwnFunctions : Party.FromTable(name, table).Data, this);
+
+    /// <summary>The functions as hosts take them. They run in the culture of the program that has made the call.</summary>
+    internal OwnFunctions ToOwn(CultureInfo culture) =>
+        new([.. _functions.Select(function => function.Mark)], table => new Bound(_functions, table, culture));
+
+    private static Func<TableValue?, NamedValues, NamedValues> OfTable(Func<SiteTable, NamedValues, NamedValues> function)
+    {
+        ArgumentNullException.ThrowIfNull(function);
+        const string NoTable = "The function takes a table. Give the job a schema, and the party a table.";
+        return (table, arguments) => function(new SiteTable(table ?? throw new InvalidOperationException(NoTable)), arguments);
+    }
+
+    private static Func<TableValue?, NamedValues, NamedValues> OfOwnData(Func<NamedValues, NamedValues> function)
+    {
+        ArgumentNullException.ThrowIfNull(function);
+        return (_, arguments) => function(arguments);
+    }
+
+    private SiteFunctions With(MarkedFunction mark, Func<TableValue?, NamedValues, NamedValues> body)
+    {
+        ArgumentNullException.ThrowIfNull(mark.Name, "name");
+        if (!FunctionCall.IsName(mark.Name) || Array.Exists(_functions, other => other.Mark.Name == mark.Name))
+        {
+            throw new ArgumentException($"'{mark.Name}' is taken, or is no name of up to 64 ASCII letters, digits, dots and underscores.");
+        }
+
+        if (mark.IsReleased)
+        {
+            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(mark.MaxRows, "maxRows");
+        }
+
+        return new SiteFunctions([.. _functions, new Function(mark, body)]);
+    }
+
+    private sealed record Function(MarkedFunction Mark, Func<TableValue?, NamedValues, NamedValues> Body);
+
+    private sealed class Bound(Function[] functions, TableValue? table, CultureInfo culture) : ISiteFunctions
+    {
+        /// <summary>A thread cannot be ended, so the next call waits for one that was abandoned.</summary>
+        private Task _running = Task.CompletedTask;
+
+        public async Task<CallValue?> CallAsync(
+            string function,
+            bool isReleased,
+            MapValue arguments,
+            MapValue? labels,
+            CancellationToken cancellation
+        )
+        {
+            var found = Array.Find(functions, known => known.Mark.Name == function && known.Mark.IsReleased == isReleased)
+                ?? throw new CallFaultException(CallFault.UnknownFunction, $"there is no function {function} of this kind");
+            await _running.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellation.ThrowIfCancellationRequested();
+            var running = Task.Factory.StartNew(
+                () => Run(found, arguments),
+                cancellation,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
+            _running = running;
+            return await running.WaitAsync(cancellation);
+        }
+
+        private static TableValue Released(NamedValues columns, int maxRows)
+        {
+            try
+            {
+                return SiteTable.Of(columns) is var released && released.Rows <= maxRows
+                    ? released
+                    : throw new CallFaultException(CallFault.TooManyRows, $"the table has {released.Rows} rows, and maxRows is {maxRows}");
+            }
+            catch (InvalidDataException e)
+            {
+                throw new CallFaultException(CallFault.BadResult, e.Message);
+            }
+        }
+
+        private CallValue Run(Function function, MapValue arguments)
+        {
+            CultureInfo.CurrentCulture = culture;
+            NamedValues? result;
+            try
+            {
+                result = function.Body(table, new NamedValues(arguments));
+            }
+            catch (Exception e)
+            {
+                throw new CallFaultException(CallFault.Exception, e.ToString());
+            }
+
+            if (result is null)
+            {
+                throw new CallFaultException(CallFault.BadResult, "the function has returned null");
+            }
+
+            return function.Mark.IsReleased ? Released(result, function.Mark.MaxRows) : result.Snapshot();
+        }
+    }
+}
+
+/// <summary>A party that serves site functions.</summary>
+internal sealed class FunctionParty(string name, string data, SiteFunctions functions) : Party(name, data)
+{
+    public SiteFunctions Functions => functions;
+}

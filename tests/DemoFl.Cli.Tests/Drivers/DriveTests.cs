@@ -1,0 +1,190 @@
+using System.Diagnostics;
+using DemoFl.Cli.Tests.Errors;
+using DemoFl.Cli.Tests.Hosts;
+using DemoFl.Functions;
+
+namespace DemoFl.Cli.Tests.Drivers;
+
+/// <summary><c>demofl drive</c> rehearses functions in Python.</summary>
+public sealed class DriveTests : FolderTests
+{
+    private const string TableCode = """
+        import demofl
+
+        @demofl.summed
+        def moments(table, power):
+            return {"n": len(table), "sum": float((table["age"] ** power).sum()), "arms": table["arm"].value_counts(sort=False)}
+
+        @demofl.summed
+        def broken(table):
+            print("about to fail")
+            return table["weight"].sum()
+
+        @demofl.summed
+        def unlike(table):
+            return float("nan") if table["age"].iloc[0] == 50 else 1.0
+
+        @demofl.summed
+        def tiny(table):
+            return 1e-45
+
+        @demofl.released(max_rows=1)
+        def first(table, add):
+            return {"age": table["age"].iloc[0] + add}
+        """;
+
+    private const string FileCode = """
+        import os, pathlib, threading
+        import demofl
+
+        @demofl.summed
+        def size(path):
+            print("pid", os.getpid(), flush=True)
+            return len(pathlib.Path(path).read_text())
+
+        @demofl.summed
+        def hang(path):
+            print("hanging", flush=True)
+            threading.Event().wait()
+        """;
+
+    private static readonly MapValue OneInteger = new() { [""] = ArrayValue.Of(0L) };
+
+    private string[] Tables =>
+        [
+            $"--set=schema={Folder.Write("schema.json", SampleJobs.Schema)}",
+            "--set=min-rows=1",
+            $"--party=north={Folder.Write("north.csv", "age,days,arm,died\n20,1,a,true\n30,2,a,false\n")}",
+            $"--party=east={Folder.Write("east.csv", "age,days,arm,died\n40,1,a,true\n")}",
+            $"--party=south={Folder.Write("south.csv", "age,days,arm,died\n50,1,b,true\n60,2,a,false\n")}",
+        ];
+
+    private string[] Files => [.. Enumerable.Range(1, 3).Select(site => $"--party={Folder.Write($"{site}.txt", new string('x', site))}")];
+
+    [PythonFact("numpy", "pandas")]
+    public async Task Rehearsal_OfTables_AnswersAndExplainsEachCall()
+    {
+        await using var driver = Start(TableCode, Tables);
+        Assert.StartsWith("""{"event":"opened","job":1,"functions":[{"name":""", await driver.NextAsync(), StringComparison.Ordinal);
+        await driver.EventAsync("""{"name":"first","kind":"released"}""");
+
+        var square = new MapValue { ["power"] = ArrayValue.Of(2L) };
+        Assert.Equal("""{"event":"answered","position":0,"isStored":false}""", await driver.CallAsync("moments", square));
+        Assert.Equal("""{"n":5,"sum":9000.0,"arms":{"values":[4,1],"labels":[["a","b"]]}}""", driver.ReplyJson);
+
+        var onSample = JsonNode.Parse(await driver.CallAsync("broken"))!.AsObject();
+        Assert.Matches(
+            "(?s)^broken failed on rows drawn from the schema.*about to fail.*sites.py.*KeyError.*`sample`",
+            onSample.Text("message")
+        );
+        Assert.Equal("""[{"site":"","kind":"exception"}]""", onSample["faults"]!.ToJsonString());
+        Assert.EndsWith("""[{"site":"south","kind":"not-finite"}]}""", await driver.CallAsync("unlike"), StringComparison.Ordinal);
+        Assert.Contains("unknown-function", await driver.CallAsync("absent"), StringComparison.Ordinal);
+
+        var bySite = new MapValue
+        {
+            ["north"] = Adding(1),
+            ["east"] = Adding(2),
+            ["south"] = Adding(3),
+        };
+        Assert.Equal("""{"event":"answered","position":1,"isStored":false}""", await driver.CallAsync("first", bySite: bySite));
+        Assert.Equal("""{"site":["east","north","south"],"age":[42.0,21.0,53.0]}""", driver.ReplyJson);
+        Assert.DoesNotContain(driver.Messages.All, line => line.StartsWith("Warning", StringComparison.Ordinal));
+
+        await driver.CallAsync("tiny");
+        Assert.Contains(driver.Messages.All, line => line.Contains("total-imprecise", StringComparison.Ordinal));
+        driver.Send("""{"op":"close"}""");
+        Assert.Equal("""{"event":"closed"}""", await driver.NextAsync());
+        Assert.Equal(ExitCode.Success, (await driver.EndAsync()).ExitCode);
+
+        static MapValue Adding(double number) => new() { ["add"] = ArrayValue.Of(number) };
+    }
+
+    [PythonFact("numpy")]
+    public async Task Rehearsal_InAKeptFolder_CancelsAndResumes()
+    {
+        string[] kept = [.. Files, "--folder", Folder["kept"]];
+        int[] processes;
+        await using (var first = Start(FileCode, kept))
+        {
+            await first.NextAsync();
+            Assert.Contains("no schema to draw rows from", await first.CallAsync("size"), StringComparison.Ordinal);
+            await first.CallAsync("size", returns: OneInteger);
+            Assert.Equal("6", first.ReplyJson);
+
+            var hanging = first.CallAsync("hang", returns: OneInteger);
+            await first.EventAsync("""{"event":"progress","text":"waits for the result of node-001, node-002, node-003","seconds":""");
+            first.Send("""{"op":"cancel"}""");
+            Assert.Equal("""{"event":"cancelled"}""", await hanging);
+            Assert.Equal("""{"event":"answered","position":1,"isStored":false}""", await first.CallAsync("size", returns: OneInteger));
+            processes =
+            [
+                .. first.Messages.All.Select(line => line.Split(": pid ")).Where(p => p.Length == 2).Select(p => int.Parse(p[1], null)),
+            ];
+        }
+
+        Assert.True(processes.Distinct().Count() >= 3);
+        Assert.All(processes, id => Assert.Throws<ArgumentException>(() => Process.GetProcessById(id)));
+
+        await using (var other = Start(FileCode, [.. kept, "--sample", Folder["1.txt"]]))
+        {
+            Assert.Contains("\"job\":2", await other.NextAsync(), StringComparison.Ordinal);
+            Assert.Equal("""{"event":"answered","position":0,"isStored":false}""", await other.CallAsync("size"));
+        }
+
+        await using var resumed = Start(FileCode, [.. kept, "--sample", Folder["1.txt"], "--job=1"]);
+        await resumed.NextAsync();
+        Assert.Equal("""{"event":"answered","position":0,"isStored":true}""", await resumed.CallAsync("size"));
+        Assert.Equal("""{"event":"answered","position":1,"isStored":true}""", await resumed.CallAsync("size"));
+        Assert.Equal("""{"event":"answered","position":2,"isStored":false}""", await resumed.CallAsync("size"));
+        resumed.Send("call size");
+        var (exitCode, error) = await resumed.EndAsync();
+        ErrorTable.AssertSays(
+            "A line of input is no request. Send a JSON object whose op is call, cancel or close.",
+            exitCode,
+            error.Split('\n')[^1]
+        );
+    }
+
+    [PythonFact("numpy", "pandas")]
+    public async Task Rehearsal_TableThatDoesNotFit_EndsWithTheCause()
+    {
+        string[] tables = Tables;
+        Folder.Write("east.csv", "age,days,arm,died\n40,1,placebo,true\n");
+        await using var driver = Start(TableCode, tables);
+        await driver.NextAsync();
+        driver.Write();
+        driver.Send("""{"op":"call","function":"tiny"}""");
+        var (exitCode, error) = await driver.EndAsync();
+        Assert.NotEqual(ExitCode.Success, exitCode);
+        Assert.Matches("east.*placebo", error);
+    }
+
+    [PythonFact("numpy")]
+    public async Task Open_CodeWithAMistake_SendsNothing()
+    {
+        await SaysAsync("def broken(:", [], "The job's code fails as it is loaded, so nothing was sent. Correct it. {traceback}");
+        await SaysAsync("", [], "The job has no site function. Mark each function that the driver calls as summed or released.");
+        await SaysAsync(
+            FileCode,
+            ["--set=released=size"],
+            "released is {names}, but the functions that are marked as released are: {names}. Leave the key out, and it is filled in."
+        );
+
+        async Task SaysAsync(string code, string[] more, string message)
+        {
+            // No server listens there, so a submission would fail otherwise.
+            await using var driver = Start(code, ["--server=http://127.0.0.1:0", .. more]);
+            var (exitCode, error) = await driver.EndAsync();
+            ErrorTable.AssertSays(message, exitCode, error.Replace('\n', ' '));
+        }
+    }
+
+    private RunningDriver Start(string code, string[] arguments)
+    {
+        Directory.CreateDirectory(Folder["code"]);
+        Folder.Write("code/sites.py", code);
+        TestContext.Set("PYTHONPATH", Interpreter.Package);
+        return new RunningDriver([$"--set=code={Folder["code"]}", "--code-python", Interpreter.Path, "--sandbox=none", .. arguments]);
+    }
+}
