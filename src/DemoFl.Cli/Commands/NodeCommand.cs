@@ -143,6 +143,7 @@ internal sealed class NodeCommand
         command.Add(NodePolicyCommand.Create());
         command.Add(NodeApproveCommand.Create());
         command.Add(NodeLogCommand.Create());
+        command.Add(NodeCallsCommand.Create());
         command.Add(NodeStewardCommand.Create());
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;

@@ -145,6 +145,15 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             });
         }
 
+        if (data?.Code.Rscript is { } rscript)
+        {
+            await CheckAsync("code", "until then, jobs with site functions in R fail here.", async () =>
+            {
+                await RInstallation.TryRunnerAsync(data.Code, cancellation);
+                return Finding.Ok("code", $"{rscript} starts {(data.MayLead ? "in" : "without")} a sandbox");
+            });
+        }
+
         if (isNode)
         {
             CheckPolicyServers(owner, roster);

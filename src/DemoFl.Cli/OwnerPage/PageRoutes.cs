@@ -78,7 +78,11 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
             ("GET", "/api/state") => http.Response.WriteAsJsonAsync(StateFor(steward, http.Request.Query["open"]), Json.NodeView),
             ("POST", "/api/decisions") => DecideAsync(http, steward),
             ("GET", "/api/decisions") => WriteAsync([_log.Decisions()]),
-            ("GET", "/api/sent") => WriteAsync([.. datasets.Select(dataset => dataset.Questions()).OfType<Panel>(), _log.Transmissions()]),
+            ("GET", "/api/sent") => WriteAsync([
+                .. datasets.Select(dataset => dataset.Questions()).OfType<Panel>(),
+                .. CallPanels.Of(node.Host),
+                _log.Transmissions(),
+            ]),
             ("GET", "/api/data") => WriteAsync([.. datasets.SelectMany(dataset => dataset.Overview())]),
             ("GET", "/api/diagnostics") => WriteAsync([new DiagnosticPanel(_sink).Read(), .. CodePanel.Of(node.Host)]),
             ("GET", "/api/code") when Requests(problems: []).Find(shown => shown.Digest == http.Request.Query["open"]) is { } open =>

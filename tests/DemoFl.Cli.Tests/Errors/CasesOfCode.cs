@@ -8,7 +8,20 @@ internal static class CasesOfCode
     public static readonly Dictionary<string, Func<TemporaryFolder, string[]>> All = new(StringComparer.Ordinal)
     {
         ["There is no folder {folder}. Set code to the folder of the training code."] = f => Submit(f, f["absent"]),
-        ["The code has neither train.py nor trainer.py. Give its main file one of these names."] = f => Submit(f, f.Path),
+        [
+            "The code has neither train.py nor trainer.py, and no site functions in sites.py or sites.R. "
+                + "Give its main file one of these names."
+        ] = f => Submit(f, f.Path),
+        ["The code has both sites.py and sites.R, and a job runs one language. Put each into a folder of its own."] = f =>
+            Submit(f, CodeInBothLanguages(f)),
+        [
+            "The code has {file}, which makes it training code, and task is functions. "
+                + "Set code to a folder with sites.py or sites.R, and without that file."
+        ] = f => ["job", "submit", "--server=http://127.0.0.1:0", "--set=task=functions", $"--set=code={CodeWith(f, "train.py")}"],
+        [
+            "The code has site functions in {file}, and task is {task}. "
+                + "Open the job from a driver, or name the training code train.py or trainer.py."
+        ] = f => Submit(f, CodeWith(f, "sites.py")),
         ["The code is neither a folder nor an intact archive of one. Set code to the folder of the training code."] = f =>
             Submit(f, f.Write("train.py", "pass")),
         ["The code has more than 1 MiB, {n} files or {n} lines. List data and results in its .gitignore."] = f =>
@@ -23,7 +36,7 @@ internal static class CasesOfCode
             [.. Submit(f, CodeWith(f, "train.py")), "--code-env", "TOKEN secret"],
         ["--code-env names {name}, which DemoFl reserves for itself. Leave it out."] = f =>
             [.. Submit(f, CodeWith(f, "train.py")), "--code-env", "DEMOFL_DATA=other"],
-        ["Data for a job's code needs `demofl node` with --code-python, and without --count or --parts."] = f =>
+        ["Data for a job's code needs `demofl node` with --code-python or --code-rscript, and without --count or --parts."] = f =>
             [.. NodeLine(f), $"--dataset=a=code:{f.Path}"],
         ["There is no {path}. Name the file or folder that the job's code reads."] = f =>
             [.. NodeLine(f), $"--dataset=a=code:{f["absent"]}", "--code-python=python3"],
@@ -34,6 +47,12 @@ internal static class CasesOfCode
     /// <summary>Each case fails before the command connects.</summary>
     private static string[] Submit(TemporaryFolder f, string code) =>
         ["job", "submit", "--server=http://127.0.0.1:0", $"--set=code={code}", "--sample-data", f.Path];
+
+    private static string CodeInBothLanguages(TemporaryFolder f)
+    {
+        f.Write("sites.py", "");
+        return CodeWith(f, "sites.R");
+    }
 
     private static string CodeWith(TemporaryFolder f, string name, string text = "") => Path.GetDirectoryName(f.Write(name, text))!;
 }

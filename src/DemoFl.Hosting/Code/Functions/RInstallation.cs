@@ -9,6 +9,8 @@ namespace DemoFl.Hosting.Code;
 /// <param name="Libraries">The folders of its packages.</param>
 internal sealed record RInstallation(string Executable, string[] Folders, string[] Libraries)
 {
+    private const string CannotRun = "its R cannot run a job's code";
+
     /// <summary>Debian's R has links to this folder in its home.</summary>
     private const string Configuration = "/etc/R";
 
@@ -52,7 +54,7 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
         if (await process.Exit.WaitAsync(cancellation) != 0 || ValuesOf("home") is not [var home])
         {
             throw new CodeException(
-                "its R cannot run a job's code",
+                CannotRun,
                 $"{settings.Rscript} cannot run a job's code ({process.LastLine}); install R, or set --code-rscript to its Rscript"
             );
         }
@@ -77,6 +79,21 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
 
         string[] ValuesOf(string key) =>
             [.. lines.Where(line => line.StartsWith($"{key} ", StringComparison.Ordinal)).Select(line => line[(key.Length + 1)..])];
+    }
+
+    /// <summary>Starts the runner with empty code and no data, as a job would.</summary>
+    /// <exception cref="CodeException">R or the sandbox fails.</exception>
+    public static async Task TryRunnerAsync(CodeSettings settings, CancellationToken cancellation)
+    {
+        await using var process = new FunctionsProcess(new CodeArchive("demofl code 1\n0 sites.R\n\n"u8), settings);
+        try
+        {
+            await process.StartAsync(cancellation);
+        }
+        catch (Functions.CallFaultException failure)
+        {
+            throw new CodeException(CannotRun, $"{settings.Rscript} cannot run a job's code ({failure.Detail}); try --sandbox-folder");
+        }
     }
 
     /// <summary>An R in PREFIX/lib/R, such as conda's, uses the libraries and programs of that prefix.</summary>

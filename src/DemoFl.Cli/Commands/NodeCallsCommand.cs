@@ -1,0 +1,90 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary><c>demofl node calls</c>: every call of a site function that a node has computed, and the tables that it has released.</summary>
+internal sealed class NodeCallsCommand
+{
+    private readonly Argument<uint?> _job = new("JOB")
+    {
+        Description = "The job's number; all jobs by default.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private readonly Option<string?> _name = new("--name") { Description = "The node's name, if the folder has several nodes." };
+    private readonly Option<DirectoryInfo> _state = NodeOwner.StateOption();
+    private readonly Option<bool> _json = Facts.JsonOption();
+
+    public static Command Create() => new NodeCallsCommand().Build();
+
+    private Command Build()
+    {
+        var command = new Command(
+            "calls",
+            """
+            List the calls of site functions that a node has computed, with the tables that it has released and the details of each
+            job's last fault. The output describes your data, so read it before you pass it on.
+
+            Examples:
+              demofl node calls --keys north
+              demofl node calls 7 --keys north --json
+            """
+        )
+        {
+            _job,
+            _name,
+            _state,
+            _json,
+        };
+        command.SetAction(Run);
+        return command;
+    }
+
+    private int Run(ParseResult parsed)
+    {
+        string state = parsed.GetValue(_state)!.FullName;
+        string? name = parsed.GetValue(_name);
+        uint? number = parsed.GetValue(_job);
+        var jobs = Array.FindAll(CallHistory.In(state, node => node == (name ?? node)), job => job.Job.Number == (number ?? job.Job.Number));
+        var json = new JsonObject { ["jobs"] = new JsonArray([.. parsed.GetValue(_json) ? jobs.Select(job => job.ToJson()) : []]) };
+        Facts.Write(parsed, _json, json, output =>
+        {
+            Array.ForEach(jobs, job => Write(job, output));
+            if (jobs is [])
+            {
+                output.WriteLine($"No such calls are recorded in {state}. If the node has another state folder, name it with --state.");
+            }
+        });
+        return ExitCode.Success;
+    }
+
+    private static void Write(CallHistory job, TextWriter output)
+    {
+        output.WriteLine(job.Title);
+        Array.ForEach(job.Summary, output.WriteLine);
+        WriteTable([CallHistory.Headings, .. job.Calls.Select(CallHistory.CellsOf)], output);
+        foreach (var call in job.Calls)
+        {
+            if (job.Log.ReadTable(call) is { } table)
+            {
+                output.WriteLine($"Call {call.Number} of {call.Function} released this table:");
+                WriteTable([.. CallHistory.CellsOf(table)], output);
+            }
+        }
+
+        if (job.Failure is [_, ..] failure)
+        {
+            output.WriteLine("The last fault:");
+            Array.ForEach(failure, line => output.WriteLine($"  {TextTable.Printable(line)}"));
+            output.WriteLine();
+        }
+    }
+
+    private static void WriteTable(string[][] rows, TextWriter output)
+    {
+        var table = new TextTable(rows[0]);
+        Array.ForEach(rows[1..], row => table.Add(row));
+        table.Write(output);
+        output.WriteLine();
+    }
+}

@@ -1,0 +1,141 @@
+using DemoFl.Functions;
+using DemoFl.Hosting.Code;
+using DemoFl.Protocol;
+using Microsoft.Extensions.Time.Testing;
+using static DemoFl.Cli.Tests.Code.FunctionsFederation;
+
+namespace DemoFl.Cli.Tests.Code;
+
+/// <summary>Charging, storing and repeating calls. A new account stands for a restarted node.</summary>
+public sealed class CallAccountTests : FolderTests
+{
+    private static readonly FunctionCall First = FunctionCall.Of(0, Summed("f"));
+    private static readonly FunctionCall Second = FunctionCall.Of(1, Summed("f"));
+
+    private CallLog Log => new(Folder["calls", "north", "job"]);
+
+    private string Result => Folder["calls", "north", "open", "result"];
+
+    private CallAccount Restarted => new(Log, Result);
+
+    [Fact]
+    public void Call_RepeatedAfterRestarts_IsChargedOnceAndGivesTheSameValues()
+    {
+        Begin().Charge(First, new MapValue());
+        Assert.Null(Restarted.StoredResultOf(First));
+        Restarted.Charge(First, new MapValue());
+        Restarted.Store(Number(0.25));
+
+        Assert.Equal(0.25, NumberIn(Restarted.StoredResultOf(First)));
+        Assert.Null(Restarted.StoredResultOf(Second));
+        Assert.Equal((1, 1L), (Restarted.Calls, Restarted.Numbers));
+        Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(Result) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
+    }
+
+    [Fact]
+    public void Call_RepeatedAfterAFaultOrWithoutItsStoredResult_IsChargedAnew()
+    {
+        Begin().Charge(First, new MapValue());
+        Restarted.Fail(CallFault.NotFinite);
+        Restarted.Charge(First, new MapValue());
+        Restarted.Store(Number(1));
+        File.Delete(Result);
+        Restarted.Charge(First, new MapValue());
+
+        Assert.Equal(["not-finite", "answered", null], Log.ReadCalls(out _).Select(call => call.Outcome));
+    }
+
+    [Fact]
+    public void Call_ChargedAfterAnother_NeverGetsThatOnesResult()
+    {
+        Begin().Charge(First, new MapValue());
+        Restarted.Store(Number(1));
+        Restarted.Charge(Second, new MapValue());
+
+        Assert.Null(Restarted.StoredResultOf(Second));
+    }
+
+    [Theory]
+    [InlineData(1, 100)]
+    [InlineData(100, 1)]
+    public void Charge_BeyondALimit_IsAFaultAndIsNotCounted(int calls, int numbers)
+    {
+        Begin(calls, numbers).Charge(First, new MapValue());
+
+        Assert.Equal(CallFault.Limit, Assert.Throws<CallFaultException>(() => Restarted.Charge(Second, new MapValue())).Fault);
+        Assert.Equal(1, Restarted.Calls);
+    }
+
+    [Fact]
+    public void Log_CutLastLineOrLostFirstLine_IsContinuedOrRefused()
+    {
+        Begin().Charge(First, new MapValue());
+        File.AppendAllText(Log.CallsPath, new string('{', 1000));
+        Restarted.Charge(Second, new MapValue { ["beta"] = ArrayValue.Vector(new[] { 1.5, 2 }) });
+        Assert.Equal(["", "beta = [1.5, 2]"], Log.ReadCalls(out _).Select(call => call.Arguments));
+
+        File.WriteAllLines(Log.CallsPath, File.ReadAllLines(Log.CallsPath)[1..]);
+        Assert.Throws<InvalidDataException>(() => Restarted);
+    }
+
+    [Fact]
+    public async Task Computation_WhoseRoundEnds_ServesTheNextRoundUntilAnotherCallOrAMinute()
+    {
+        var clock = new FakeTimeProvider();
+        var running = new RunningCall(Task.CompletedTask, clock);
+        var starts = System.Threading.Channels.Channel.CreateUnbounded<CancellationToken>();
+        var result = new TaskCompletionSource<CallValue>();
+
+        var first = await StartAndLeaveAsync(First.Hash);
+        var second = await StartAndLeaveAsync(Second.Hash);
+        Assert.True(first.IsCancellationRequested);
+        clock.Advance(RunningCall.Patience - TimeSpan.FromSeconds(1));
+        Assert.False(second.IsCancellationRequested);
+        clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(second.IsCancellationRequested);
+
+        await StartAndLeaveAsync(Second.Hash);
+        var repeated = running.AwaitAsync(Second.Hash, _ => throw new InvalidOperationException("It is computed twice."), default);
+        clock.Advance(TimeSpan.FromHours(1));
+        result.SetResult(Number(3));
+        Assert.Equal(3, NumberIn(await repeated));
+
+        async Task<CancellationToken> StartAndLeaveAsync(Hash256 call)
+        {
+            using var round = new CancellationTokenSource();
+            var waiting = running.AwaitAsync(call, Compute, round.Token);
+            var stop = await starts.Reader.ReadAsync().AsTask().WaitAsync(Timeouts.Hang);
+            await round.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
+            return stop;
+        }
+
+        Task<CallValue> Compute(CancellationToken stop)
+        {
+            starts.Writer.TryWrite(stop);
+            return result.Task.WaitAsync(stop);
+        }
+    }
+
+    private CallAccount Begin(int calls = 10, int numbers = 10)
+    {
+        var account = Restarted;
+        account.Begin(
+            new LoggedJob
+            {
+                Run = "",
+                Number = 1,
+                Name = "",
+                Author = "",
+                Purpose = "",
+                Dataset = "",
+                Code = "",
+                MaxCalls = calls,
+                MaxNumbers = numbers,
+                Data = "",
+                Time = default,
+            }
+        );
+        return account;
+    }
+}

@@ -1,0 +1,97 @@
+using DemoFl.Functions;
+using DemoFl.Hosting.Code;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Jobs;
+using DemoFl.Node;
+using DemoFl.Node.Owner;
+using DemoFl.Node.Standby;
+using DemoFl.Protocol;
+using DemoFl.Storage;
+
+namespace DemoFl.Cli.Tests.Code;
+
+/// <summary>The announcements that a node refuses before it asks its owner, and what it tells the owner about sites.</summary>
+public sealed class FunctionsRefusalTests : CodeFolderTests
+{
+    [Theory]
+    [InlineData("epsilon", "max-epsilon")]
+    [InlineData("by-site", "(by-site)")]
+    [InlineData("no sandbox", "columns; use the sandbox")]
+    [InlineData("no interpreter", "name an interpreter")]
+    [InlineData("only R", "set --code-python")]
+    [InlineData("file", "does not offer this dataset as a table")]
+    [InlineData("no schema", "the job has no schema")]
+    [InlineData("no code", "no functions of its own")]
+    [InlineData("training code", "not for the job's task")]
+    [InlineData("dropouts", "fixed set of parties")]
+    [InlineData("plain", "exact secure sums")]
+    public async Task Open_JobThatDoesNotFitTheNode_IsRefused(string obstacle, string words)
+    {
+        var policy = new OwnerPolicy
+        {
+            MaxEpsilon = obstacle == "epsilon" ? 1 : null,
+            BySite = obstacle == "by-site" ? false : null,
+            Columns = obstacle == "no sandbox" ? ["x"] : null,
+        };
+        var settings = new CodeSettings
+        {
+            Python = obstacle is "no interpreter" or "only R" ? null : "python3",
+            Rscript = obstacle == "only R" ? "Rscript" : null,
+            Sandbox = obstacle == "no sandbox" ? SandboxKind.None : SandboxKind.Bubblewrap,
+        };
+        string spec = (obstacle == "file" ? "code:" : "") + Write("t.csv", "x\n1\n");
+        var data = new DataSettings(new Dictionary<string, string> { [""] = spec }, new(), 1) { Code = settings };
+        using var owner = new DataOwner(policy, Folder["state"]);
+        await using var jobs = new FunctionsJobs(new NodeHost([], "north", owner, data, null!, null!), datasets: null!, party: 0);
+
+        var refusal = Assert.Throws<NodeRefusedException>(() => jobs.Open(OfferWith(obstacle), () => null));
+        Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a b c", false, "the same as in an earlier job")]
+    [InlineData("a b c", true, "lacks d and e,")]
+    [InlineData("a b c f", false, "by f,")]
+    [InlineData("a f g", false, "enough to hide each other")]
+    public void Compare_SitesAgainstEarlierSums_NamesThoseThatAreExposed(string sites, bool releases, string words)
+    {
+        string[][] earlier = [["a", "b", "c"], ["a", "b", "c", "d", "e"]];
+        Assert.Contains(words, SiteComparison.Compare(sites.Split(' '), earlier, kMin: 3, releases), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Digest_OfAFolder_FollowsItsFilesButNotTheNodesOwn()
+    {
+        var data = new SiteData
+        {
+            Source = () => throw new InvalidOperationException(),
+            LastWrite = () => null,
+            Offered = Path.GetDirectoryName(Write("data/t.csv", "1")),
+            Hidden = [Folder["data", "state"], Folder.Path],
+        };
+        string before = data.Digest(default);
+        Write("data/t.csv.book.questions", "1");
+        Write("data/state/log", "1");
+        Assert.Equal(before, data.Digest(default));
+
+        Write("data/t.csv", "12");
+        Assert.NotEqual(before, data.Digest(default));
+    }
+
+    private JobOffer OfferWith(string obstacle)
+    {
+        string schema = obstacle == "no schema" ? "none" : Write("schema.json", """{"fields": [{"name": "x", "type": "number"}]}""");
+        var job = JobFactory.Make(JobFile.Read(null, ["task=functions", $"schema={schema}", "released=f"]));
+        Write(obstacle == "training code" ? "code/train.py" : "code/sites.py", "");
+        var code = CodeArchive.Load(Folder["code"]);
+        var layout = obstacle == "plain" ? Layout.Plain : Layout.Masked;
+        var terms = new JobTerms("", default, 0, new ParameterLayout([new TensorShape("w", [1])]), layout, 3, 3)
+        {
+            Subject = FunctionsRun.Task,
+            Plan = job.Description.Plan,
+            HasFixedParties = obstacle != "dropouts",
+            CodeSha256 = obstacle == "no code" ? "" : code.Hash,
+        };
+        return new JobOffer(default, terms, new V1.JobBrief(), default) { Code = code.Bytes };
+    }
+}
