@@ -1,0 +1,74 @@
+skip_without_program()
+withr::local_dir(withr::local_tempdir())
+parties <- trial_sites()
+pooled <- pooled_rows(parties)
+
+dir.create("method")
+writeLines(con = "method/sites.R", '
+  newton <- summed(function(table, beta) {
+    x <- model.matrix(~ arm + age, table)
+    p <- plogis(drop(x %*% beta))
+    list(score = colSums(x * (table$died - p)), information = crossprod(x, x * p * (1 - p)))
+  })
+  total <- summed(function(table, column) sum(table[[column]]))
+  arms <- summed(function(table) table(table$arm, table$died))
+  slope <- released(function(table, covariate) list(covariate = covariate, estimate = coef(lm(table$days ~ table[[covariate]]))[[2]]))
+  random <- summed(function(table) runif(1))
+  waits <- summed(function(table, file) {
+    while (!file.exists(file)) Sys.sleep(0.05)
+    1
+  })
+')
+
+open_method <- function(...) {
+  open_sites("method", parties, schema = trial_schema, folder = "kept", options = list(sandbox = "none"), ...)
+}
+sites <- open_method()
+drawn <- sites$random()
+
+test_that("Newton's method on summed results equals glm", {
+  beta <- numeric(3)
+  for (step in 1:6) {
+    total <- sites$newton(beta = beta)
+    beta <- beta + solve(total$information, total$score)
+  }
+  reference <- glm(died ~ arm + age, binomial, pooled, epsilon = 1e-14)
+  expect_equal(beta, coef(reference), tolerance = 1e-7)
+  expect_equal(solve(total$information), vcov(reference), tolerance = 1e-7)
+})
+
+test_that("a table of counts keeps its labels", {
+  expect_identical(sites$arms(), matrix(table(pooled$arm, pooled$died), 2, dimnames = list(c("placebo", "drug"), c("0", "1"))))
+})
+
+test_that("a released function gets each site's own arguments", {
+  covariates <- c(east = "score", north = "age", south = "age")
+  slopes <- call_sites(sites, "slope", by_site = lapply(covariates, function(name) list(covariate = name)))
+  expect_setequal(as.character(slopes$site), names(parties))
+  own_slope <- function(site) coef(lm(reformulate(covariates[[site]], "days"), parties[[site]]))[[2]]
+  expect_same(slopes$estimate, vapply(as.character(slopes$site), own_slope, 0))
+})
+
+test_that("NA fails the call and names the sites, and the job stays open", {
+  error <- expect_error(call_sites(sites, "total", list(column = "score"), returns = 0), class = "demofl_site_error")
+  expect_equal(unique(error$faults$kind), "not-finite")
+  expect_true(all(error$faults$site %in% names(parties)))
+  expect_error(sites$total("age"), "needs its name")
+  expect_error(sites$totl, "no site function 'totl'")
+  expect_equal(sites$total(column = "age"), sum(pooled$age))
+})
+
+test_that("an interrupt cancels a call, whose answer no later call gets", {
+  signal <- file.path(getwd(), "signal")
+  interrupt_at("After", call_sites(sites, "waits", list(file = signal), returns = 0))
+  file.create(signal)
+  expect_equal(sites$total(column = "days"), sum(pooled$days))
+})
+
+test_that("a detached job is resumed with its stored totals, and then closed", {
+  expect_message(detach_sites(sites), "add job = 1 to open_sites")
+  resumed <- open_method(job = sites$job)
+  expect_identical(resumed$random(), drawn)
+  close(resumed)
+  expect_error(resumed$random(), "closed")
+})
