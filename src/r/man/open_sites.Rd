@@ -39,7 +39,7 @@ detach_sites(sites)
 }
 \details{
 A call that fails at a site raises an error of class \code{demofl_site_error}, whose \code{faults} are a data frame of each \code{site} and
-\code{kind} of fault. An interrupt cancels the call. In both cases the job stays open.
+\code{kind} of fault. An interrupt cancels the call. In both cases the job stays open. A fault on the sample rows has the site \code{""}.
 }
 \value{
 A summed function's call returns the total over all sites, in the form of one site's result. A released function's call returns a data frame
