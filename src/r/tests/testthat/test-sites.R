@@ -2,9 +2,10 @@ skip_without_program()
 withr::local_dir(withr::local_tempdir())
 parties <- trial_sites()
 pooled <- pooled_rows(parties)
+schema <- trial_schema
 
 dir.create("method")
-writeLines(con = "method/sites.R", '
+writeLines(con = "method/sites.R", "
   newton <- summed(function(table, beta) {
     x <- model.matrix(~ arm + age, table)
     p <- plogis(drop(x %*% beta))
@@ -18,10 +19,10 @@ writeLines(con = "method/sites.R", '
     while (!file.exists(file)) Sys.sleep(0.05)
     1
   })
-')
+")
 
 open_method <- function(...) {
-  open_sites("method", parties, schema = trial_schema, folder = "kept", options = list(sandbox = "none"), ...)
+  open_sites("method", parties, schema = schema, folder = "kept", options = list(sandbox = "none"), ...)
 }
 sites <- open_method()
 drawn <- sites$random()
