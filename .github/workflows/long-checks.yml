@@ -37,6 +37,7 @@ jobs:
           - scripts/differential claims --seed $SEED
           - scripts/differential evaluation --first $FIRST
           - scripts/differential code
+          - scripts/differential function-service cluster-chaos failover large
           - scripts/differential tables --first $FIRST
           - scripts/differential ledgers --first $FIRST
           - scripts/differential sales --first $FIRST

@@ -47,6 +47,7 @@ class Link(contextlib.ExitStack):
         super().__init__()
         self.uploaded = 0
         self.before_upload = lambda: None
+        self.on_upload = lambda chunk: None
         self._server_port = server_port
         self._lock = threading.Lock()
         self._listener = self.enter_context(socket.create_server(("127.0.0.1", 0)))
@@ -70,6 +71,7 @@ class Link(contextlib.ExitStack):
                     self.before_upload()
                     with self._lock:
                         self.uploaded += len(chunk)
+                        self.on_upload(chunk)
                 target.sendall(chunk)
         with contextlib.suppress(OSError):
             target.shutdown(socket.SHUT_RDWR)
@@ -84,6 +86,7 @@ class Federation(contextlib.ExitStack):
         self.analyst = None
         self._arguments = {}
         self._address = None
+        self._token = None
         self._trust = []
         self._tls = []
 
@@ -97,10 +100,12 @@ class Federation(contextlib.ExitStack):
         if self._trust:
             self._certify_server("server")
             key = ["--key=keys/server.key"]
-        self._start("server", "server", "--service", "--port=0", "--folder=server", *self._trust, *key)
+        port = self.enter_context(Ports()).reserve()
+        self._start("server", "server", "--service", f"--port={port}", "--folder=server", *self._trust, *key)
         listening = wait_for(lambda: of_kind(self.processes["server"].events, "listening"), "the server")
         self._address = listening[0]["address"]
-        self.analyst = demofl.connect(self._address, token_file="server/admin.token")
+        self._token = pathlib.Path("server/admin.token")
+        self.analyst = demofl.connect(self._address, token_file=self._token)
 
     def start_cluster(self, names):
         """As in docs/reference/admission.md."""
@@ -122,10 +127,19 @@ class Federation(contextlib.ExitStack):
         token = pathlib.Path(names[0], "admin.token")
         wait_for(token.exists, "the admin token")
         ask("status", f"--server={self._address}", *self._tls, f"--token-file={token}", f"--wait-for-server={SECONDS}s")
+        self._token = token
         self.analyst = demofl.connect(addresses, token_file=token, tls_ca="ca/ca.crt")
 
+    @property
+    def port(self):
+        return urllib.parse.urlsplit(self._address).port
+
+    def operate(self, *words):
+        """Runs an operator's command, and returns the objects that it printed."""
+        return ask(*words, f"--server={self._address}", *self._tls, f"--token-file={self._token}", f"--wait-for-server={SECONDS}s")
+
     def new_link(self):
-        return self.enter_context(Link(urllib.parse.urlsplit(self._address).port))
+        return self.enter_context(Link(self.port))
 
     def start_node(self, name, *options, link=None):
         address = link.address if link else self._address

@@ -121,6 +121,10 @@ class Process:
         return self._process.poll()
 
     @property
+    def pid(self):
+        return self._process.pid
+
+    @property
     def events(self):
         return read_events(self._output)
 
