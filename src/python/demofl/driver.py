@@ -152,7 +152,7 @@ class Sites:
             For a released function: the most rows that one site may return in this call.
         """
         if self._drive.has_ended:
-            raise Error(f"This connection to job {self.job} has ended. Open the job again with job={self.job}, or open a new one.", 2)
+            raise Error(f"This connection to job {self.job} has ended. Open a new job, or resume one that is still open with job=.", 2)
         try:
             reply = self._drive.call(name, self._request(name, {} if arguments is None else arguments, by_site, returns, max_rows))
         except Unsendable as error:

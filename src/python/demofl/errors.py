@@ -41,7 +41,7 @@ class SiteFault(NamedTuple):
     """A site that could not answer a call, from :attr:`SiteFunctionError.faults`."""
 
     site: str
-    """The site's name."""
+    """The site's name; empty if the function has already failed on the sample, and no site was asked."""
 
     kind: str
     """A stable name, such as ``exception``, ``layout`` or ``not-finite``. The guide to site functions explains each."""
@@ -51,7 +51,7 @@ class SiteFunctionError(Error):
     """A call of a site function has failed, and has revealed no result. The job is still open for further calls."""
 
     faults: List[SiteFault]
-    """The sites that could not answer. It is empty if the call failed before it reached a site, as on the sample rows."""
+    """The sites that could not answer. It is empty if the call itself is invalid, as with too large arguments."""
 
     def __init__(self, message: str, faults: Sequence[SiteFault] = ()) -> None:
         super().__init__(message)

@@ -75,7 +75,7 @@ def test_dates_count_days_from_1970():
     (None, "returned None"),
     ({"": 1}, "empty key"),
     ({1: 1}, "keys must be texts"),
-    ({"a": {"b": 1}}, "A dict cannot"),
+    ({"a": {"b": 1}}, "A dict is no array"),
     ([2**63, -1], "beyond 64 bits"),
     (np.uint64([2**63]), "beyond 64 bits"),
     (np.array([1j]), "complex128"),

@@ -20,6 +20,7 @@ from .history import Watcher
 from .program import POLL_SECONDS, Event, Process
 
 _DETACH_SECONDS = 10
+_CHANGE_SECONDS = 5
 _REPEAT_SECONDS = 60
 
 
@@ -168,5 +169,8 @@ class Drive:
 
 
 def _is_news(progress: Event, shown: Event) -> bool:
-    """An approval can take days, so an unchanged state is repeated only once a minute."""
-    return bool(progress["text"] != shown.get("text") or progress["seconds"] >= shown["seconds"] + _REPEAT_SECONDS)
+    """Skips states that pass quickly; the program repeats one that lasts. An approval can take days, so repeats are rare."""
+    if not shown:
+        return True
+    pause = _REPEAT_SECONDS if progress["text"] == shown["text"] else _CHANGE_SECONDS
+    return bool(progress["seconds"] >= shown["seconds"] + pause)

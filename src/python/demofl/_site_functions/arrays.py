@@ -46,7 +46,7 @@ def elements_of(value: Any) -> np.ndarray:
         return _nested_elements(value)
     if isinstance(value, NUMBERS):
         return _object_elements(np.array(value, object))
-    raise Unsendable(f"A {type(value).__name__} cannot be sent as an array. Convert it to a number, a NumPy array or a pandas object.")
+    raise Unsendable(f"A {type(value).__name__} is no array. Convert it to a number, a NumPy array or a pandas object.")
 
 
 def _numpy_elements(values: np.ndarray) -> np.ndarray:
@@ -70,7 +70,7 @@ def _numpy_elements(values: np.ndarray) -> np.ndarray:
         return values.astype(object)
     if kind in "OT":
         return _object_elements(values.astype(object, copy=False))
-    raise Unsendable(f"An array of {values.dtype} cannot be sent. Convert it to real numbers, such as days, or to text.")
+    raise Unsendable(f"It has the type {values.dtype}. Convert it to real numbers, such as days, or to text.")
 
 
 def _object_elements(values: np.ndarray) -> np.ndarray:
@@ -125,7 +125,7 @@ def _matrix_of(frame: Any) -> np.ndarray:
 def _labels_of(index: Any) -> np.ndarray:
     """Labels that are neither all numbers nor all texts, such as the intervals of ``pandas.cut``, become texts."""
     if index.nlevels > 1:
-        raise Unsendable("A MultiIndex cannot be sent. Move a level to the columns with unstack(), or join the levels into one label.")
+        raise Unsendable("It has a MultiIndex. Move a level to the columns with unstack(), or join the levels into one label.")
     try:
         return elements_of(index)
     except Unsendable:

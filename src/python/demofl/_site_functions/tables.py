@@ -98,7 +98,7 @@ def _is_text(cells: Any) -> bool:
 
 def _name_of(name: Any) -> str:
     if isinstance(name, tuple):
-        raise Unsendable("A MultiIndex cannot be sent. Join its levels into one name for each column.")
+        raise Unsendable("It has a MultiIndex. Join its levels into one name for each column.")
     return str(name)
 
 
