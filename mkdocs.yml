@@ -61,6 +61,9 @@ nav:
       - guides/validation.md
       - guides/sites.md
       - guides/r.md
+  - Your own method:
+      - start/tutorial-functions.md
+      - guides/site-functions.md
   - Ledger and market:
       - guides/ledger.md
       - guides/market.md

@@ -112,7 +112,9 @@ class Page:
 
     def _uses(self, program: Block) -> bool:
         file = Path(program.file_name)
-        use = re.compile(rf"{re.escape(file.name)}|(from|import) [\w.]*\b{file.stem}\b|\b{file.stem}:\w")
+        # A job names its site functions by their folder.
+        name = f'"{file.parent}"' if file.stem == "sites" and file.parent.name else file.name
+        use = re.compile(rf"{re.escape(name)}|(from|import) [\w.]*\b{file.stem}\b|\b{file.stem}:\w")
         runnable = [block for block in self.blocks if block.kind is not Kind.LISTED or "needs" in block.markers]
         return any(use.search(block.text) for block in runnable if block is not program)
 
