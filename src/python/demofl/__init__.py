@@ -58,7 +58,7 @@ _EXPORTS = {
     "trainer": ("Evaluation", "GradientSum", "Job", "JobRefused", "Plan", "Trainer", "TrainingCancelled", "Update"),
 }
 _MODULE_OF = {name: module for module, names in _EXPORTS.items() for name in names}
-_MODULES = (*_EXPORTS, "arrays", "client", "safetensors", "scaling", "trees")
+_MODULES = (*_EXPORTS, "arrays", "client", "flower", "safetensors", "scaling", "trees")
 _FRAMEWORK_MODULES = ("lightning", "pytorch", "scikit", "tracking")
 
 

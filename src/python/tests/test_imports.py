@@ -52,6 +52,14 @@ def test_importing_the_package_gives_its_modules_and_loads_no_framework():
     assert output_of("-c", code) == "False False\n"
 
 
+def test_every_public_module_is_an_attribute_of_the_package():
+    modules = {name[:-3] for name in os.listdir(demofl.__path__[0]) if name[0] != "_" and name.endswith(".py")}
+
+    listed = output_of("-c", "import demofl; print(*dir(demofl))").split()
+
+    assert modules - set(listed) == {"lightning", "pytorch", "scikit", "tracking"}  # these would load their frameworks
+
+
 def test_the_examples_start_an_assembly_with_dotnet_as_the_package_does(monkeypatch):
     monkeypatch.setenv("DEMOFL", "build/demofl.dll")
     monkeypatch.chdir(os.path.join(os.path.dirname(__file__), "..", "examples"))

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import argparse
 import collections
+import contextlib
+import io
 import math
 import shutil
 import sys
@@ -32,7 +34,8 @@ def check(sites: demofl.Sites, seed: int, count: int) -> str:
     is_ordinary = all(1e-6 <= np.abs(array).min() and np.abs(array).max() <= 1e12 for array in floats.values())
     earlier = len(sites.diagnostics)
     try:
-        totals = sites.drawn(seed=seed, sites=count)
+        with contextlib.redirect_stderr(io.StringIO()):  # each site explains its overflow
+            totals = sites.drawn(seed=seed, sites=count)
     except demofl.SiteFunctionError as error:
         _check_refusal(error, too_large)
         return "refused"
