@@ -31,6 +31,9 @@ public sealed partial class JobValues
     /// <summary>Whether the job has a schema.</summary>
     public bool HasSchema => Schema != NoSchema;
 
+    /// <summary>Whether the schema is for a built-in task, and not one that only hands a table over to training code.</summary>
+    internal bool PreparesTable => HasSchema && !CodeTable.IsIn(this);
+
     /// <summary>The loss function for tabular data; null for the target's default.</summary>
     public Learning.LossKind? Loss => Get(TableKeys.Loss);
 

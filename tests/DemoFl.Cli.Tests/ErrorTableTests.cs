@@ -37,6 +37,9 @@ public sealed class ErrorTableTests
         // Of a roster that its organiser has signed with another program.
         "' is too short.", "A person has an unknown role",
 
+        // A node's own output about a job's code or its record of calls; the node goes on.
+        "The reply is no regular file", "The job's table is malformed", "is missing. Stop the node, and restore the file",
+
         // Needs an account without a home folder.
         "has no folder for profiles",
 

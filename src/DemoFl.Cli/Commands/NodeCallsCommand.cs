@@ -12,7 +12,7 @@ internal sealed class NodeCallsCommand
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string?> _name = new("--name") { Description = "The node's name, if the folder has several nodes." };
-    private readonly Option<DirectoryInfo> _state = NodeOwner.StateOption();
+    private readonly StateFolderOptions _state = new();
     private readonly Option<bool> _json = Facts.JsonOption();
 
     public static Command Create() => new NodeCallsCommand().Build();
@@ -26,14 +26,15 @@ internal sealed class NodeCallsCommand
             job's last fault. The output describes your data, so read it before you pass it on.
 
             Examples:
-              demofl node calls --keys north
+              demofl node calls --config node.yaml
               demofl node calls 7 --keys north --json
             """
         )
         {
             _job,
             _name,
-            _state,
+            _state.Folder,
+            _state.Config,
             _json,
         };
         command.SetAction(Run);
@@ -42,10 +43,12 @@ internal sealed class NodeCallsCommand
 
     private int Run(ParseResult parsed)
     {
-        string state = parsed.GetValue(_state)!.FullName;
+        string state = _state.Read(parsed);
         string? name = parsed.GetValue(_name);
         uint? number = parsed.GetValue(_job);
-        var jobs = Array.FindAll(CallHistory.In(state, node => node == (name ?? node)), job => job.Job.Number == (number ?? job.Job.Number));
+        var jobs = Array.FindAll(CallHistory.In(state, node => node == (name ?? node)), job =>
+            job.Job.Number == (number ?? job.Job.Number)
+        );
         var json = new JsonObject { ["jobs"] = new JsonArray([.. parsed.GetValue(_json) ? jobs.Select(job => job.ToJson()) : []]) };
         Facts.Write(parsed, _json, json, output =>
         {

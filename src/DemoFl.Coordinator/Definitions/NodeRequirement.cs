@@ -28,6 +28,12 @@ internal sealed record NodeRequirement(Capabilities Needs, string Cause, string 
             yield return new(Capabilities.KnowsCode, "CODE_UNKNOWN", "brings its own code") { IsOnlyForParties = true };
         }
 
+        // An earlier node would ignore the schema and the filter, and give the code its whole file.
+        if (job.Description is { Code: not null, Plan: not "" } && definition.Declaration.TrainsWeights)
+        {
+            yield return new(Capabilities.SiteFunctions, "HANDOVER_UNKNOWN", "gives its code a table") { IsOnlyForParties = true };
+        }
+
         if (definition.FeatureBeyondAveraging is { } feature)
         {
             yield return new(Capabilities.Subjects, "SUBJECT_UNKNOWN", feature);

@@ -32,12 +32,16 @@ internal sealed class CodeRehearsal(CodeArchive code, CodeSite site) : IAsyncDis
         CodeSettings settings,
         string data,
         string start,
+        Jobs.CodeTable? table,
         CancellationToken cancellation
     )
     {
         var site = new CodeSite(await CompleteAsync(settings, cancellation), data, Path.GetDirectoryName(start)!)
         {
             StartFile = start,
+
+            // A sample may have only rows that the filter would reject.
+            Table = table is null ? null : reading => (table with { Where = null }).ReadOwn(data, reading),
             Rehearsal = line => LocalTrainers.Show(line, "code", CommandContext.Current.Error, found => DiagnosticSink.Report(found)),
         };
         var failure = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);

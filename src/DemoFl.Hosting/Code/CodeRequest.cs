@@ -31,7 +31,11 @@ internal static class CodeRequest
                 Answers = "The analyst, the server's users and the other sites get the model.",
                 Also = "Approval covers every job with this code. Its hyperparameters and start file are input that nobody reviews.",
             };
-        return new OwnerRequest(RequestKind.Code, code.Hash, $"{(code.HasFunctions ? "Site functions" : "Training code")} {code.Hash[..12]}")
+        return new OwnerRequest(
+            RequestKind.Code,
+            code.Hash,
+            $"{(code.HasFunctions ? "Site functions" : "Training code")} {code.Hash[..12]}"
+        )
         {
             // An approval that was given for a sandbox does not hold without one.
             Version = $"{sandbox}",

@@ -36,11 +36,17 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         Offer = offer;
         Code = code;
         Store = new CodeStore(host.Owner.State, data);
+        var table = TrainingTable.IsIn(offer) ? new TrainingTable(host, offer) : null;
         var request = CodeRequest.Of(code, offer.Brief, host.Data.Code.Sandbox);
+        request = table?.AddTo(request) ?? request;
         Request = offer.HasTwoSites ? request with { Summary = Privacy.TwoSites.AddTo(request.Summary!) } : request;
         Folder = new CodeJobFolder(Store, host.Name, offer.Run, code.Hash);
-        _site = new CodeSite(host.Data.CodeFor(host.Owner, data), data, Folder.FullName) { Threads = host.Data.Threads };
-        _site.EarlierState = Folder.StateOf(offer.Terms.StartSha256);
+        _site = new CodeSite(host.Data.CodeFor(host.Owner, data, showsData: table is null), data, Folder.FullName)
+        {
+            Threads = host.Data.Threads,
+            Table = table is null ? null : table.Read,
+            EarlierState = StateOfStart(),
+        };
         Trainer = new ExternalTrainer(host.Name, TrainerAddress.Parse(_site.Address), logger, host.Clock) { Process = this };
     }
 
@@ -147,6 +153,22 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         Trainer.Dispose();
         _site.Dispose();
         _stop.Dispose();
+    }
+
+    /// <summary>Under the policy's <c>columns</c> there is none, because an earlier job may have stored a withheld column in it.</summary>
+    private string? StateOfStart()
+    {
+        string model = Offer.Terms.StartSha256;
+        string? state = Folder.StateOf(model);
+        if (state is null || _host.Owner.Policy?.Columns is null)
+        {
+            return state;
+        }
+
+        const string Text =
+            "Under the policy's columns, code gets no earlier job's state. Any local tensors start from their initial values.";
+        DiagnosticSink.Report(TrainerCodes.LocalTensorsReset.Of(model, Text).ForOwner());
+        return null;
     }
 
     /// <summary>Starts the process unless it runs. The result is null once it listens, or else the failure.</summary>

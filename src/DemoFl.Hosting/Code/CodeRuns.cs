@@ -16,6 +16,8 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
     /// <summary>Bounds the processes and archives that a server can make a node hold.</summary>
     private const int MaxOpen = 8;
 
+    public const string NoTable = "the job has a schema, and its owner does not offer this dataset as a table; leave schema out";
+
     private const string OnlyForCode = "its dataset is only for jobs that bring their code; set code in the job";
 
     private readonly Lock _gate = new();
@@ -45,23 +47,27 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
 
     private CodeRun? FindOrCreate(JobOffer offer)
     {
-        string? data = DataSettings.CodePathOf(host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed]);
+        string spec = host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed];
         if (offer.Terms.CodeSha256 is "")
         {
-            return data is null ? null : throw Refusal(host.Name, OnlyForCode);
+            return DataSettings.CodePathOf(spec) is null ? null : throw Refusal(host.Name, OnlyForCode);
         }
 
-        if (data is null)
+        bool asksForTable = TrainingTable.IsIn(offer);
+        string? data = asksForTable ? host.Data.PathForCode(spec) : DataSettings.CodePathOf(spec);
+        if (data is null || host.Data.Code.Python is null || host.Count > 1)
         {
-            throw Holdup.NoCode.ToException(host.Name, "the job brings its own code; to review and run it, offer the data as code:PATH");
+            string offered = asksForTable ? "a table, without --count" : "the data as code:PATH";
+            string remedy = $"the job brings its own code; to review and run it, set --code-python and offer {offered}";
+            throw Holdup.NoCode.ToException(host.Name, remedy);
         }
 
-        if (host.Data.Code.Python is null)
+        if (asksForTable && !Datasets.IsTable(spec))
         {
-            throw Holdup.NoCode.ToException(host.Name, "the job brings training code; to review and run it, set --code-python");
+            throw Refusal(host.Name, NoTable);
         }
 
-        RequireEnforceable(host, offer, data, handsOverTable: false);
+        RequireEnforceable(host, offer, data, asksForTable);
         var run = _open.Find(open => KeyOf(open.Offer) == KeyOf(offer)) ?? Create(offer, data);
         _open.Remove(run);
         if (_open.Count == MaxOpen)
@@ -73,8 +79,8 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
         run.Folder.PruneOthers(_open.Select(open => open.Folder));
         return run;
 
-        static (RunId, uint, string?, string, string) KeyOf(JobOffer job) =>
-            (job.Run, job.Brief.Number, job.Dataset, job.Terms.CodeSha256, job.Terms.StartSha256);
+        static (RunId, uint, string?, string, string, string) KeyOf(JobOffer job) =>
+            (job.Run, job.Brief.Number, job.Dataset, job.Terms.CodeSha256, job.Terms.StartSha256, job.Terms.Plan);
     }
 
     /// <summary>Ends the processes of the jobs that have ended, given by run id and job number.</summary>
@@ -150,7 +156,9 @@ internal sealed class CodeRuns(NodeHost host, ILoggerFactory logging) : IAsyncDi
             }
 
             // The owner has approved site functions only for jobs that are approved one by one.
-            return code.HasFunctions == offer.Declaration.CallsFunctions() ? code : throw Refusal(node, "the code is not for the job's task");
+            return code.HasFunctions == offer.Declaration.CallsFunctions()
+                ? code
+                : throw Refusal(node, "the code is not for the job's task");
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Functions;
 using DemoFl.Hosting.Processes;
 using DemoFl.Storage;
 
@@ -40,6 +41,9 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <summary>The path to which the code's start model is saved, or null.</summary>
     public string? StartFile { get; init; }
 
+    /// <summary>Reads the table that the code gets in place of the data's file, which is then hidden; null to show the file.</summary>
+    public Func<CancellationToken, TableValue>? Table { get; init; }
+
     /// <summary>The state folder of an earlier job whose local tensors this one continues, or null.</summary>
     public string? EarlierState { get; set; }
 
@@ -78,9 +82,11 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
         string files = Renew(Path.Combine(folder, "code"));
         code.Unpack(files);
         string state = Directory.CreateDirectory(Path.Combine(folder, StateName)).FullName;
+        string shownData = sandbox is null ? data : DataInSandbox;
         var variables = new Dictionary<string, string?>
         {
-            ["DEMOFL_DATA"] = sandbox is null ? data : DataInSandbox,
+            ["DEMOFL_DATA"] = Table is null ? shownData : null,
+            ["DEMOFL_TABLE"] = Table is null ? null : ReadOnly(WriteTable(Table(cancellation)), "/job/table"),
             ["DEMOFL_STATE"] = Writable(state, "/job/state"),
             ["DEMOFL_WINDOWS"] = WindowFolder is null ? null : Writable(WindowFolder, "/job/windows"),
             ["DEMOFL_REHEARSAL"] = Rehearsal is null ? null : ShowStatesOfModels(),
@@ -181,6 +187,14 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <summary>A file keeps its extension, by which readers choose a format.</summary>
     private string DataInSandbox => Directory.Exists(data) ? "/job/data" : $"/job/data{Path.GetExtension(data)}";
 
+    private string WriteTable(TableValue table)
+    {
+        string path = Path.Combine(_private, "table");
+        using var file = File.Create(path);
+        ValueFormat.Write(file, table);
+        return path;
+    }
+
     private async Task<Sandbox?> OpenSandboxAsync(PythonInstallation python, CancellationToken cancellation)
     {
         if (settings.Sandbox == SandboxKind.None)
@@ -188,8 +202,13 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
             return null;
         }
 
-        var sandbox = new Sandbox(settings.Hidden, searched: [data, .. settings.Folders], shown: [.. python.Folders, .. settings.Folders]);
-        sandbox.Show(data, DataInSandbox);
+        string[] hidden = Table is null ? [.. settings.Hidden] : [.. settings.Hidden, data];
+        var sandbox = new Sandbox(hidden, searched: [data, .. settings.Folders], shown: [.. python.Folders, .. settings.Folders]);
+        if (Table is null)
+        {
+            sandbox.Show(data, DataInSandbox);
+        }
+
         sandbox.AddNames(_private);
         sandbox.AddDevices(NvidiaGpu.WithDriver(settings.Devices));
         sandbox.Variables = settings.Variables;

@@ -27,7 +27,11 @@ internal static class JobRequests
         }
 
         // The filter that the node enforces, whatever the server's description says.
-        if (offer.Terms.Filter is not null || offer.Declaration.TrainsWeights)
+        if (Code.TrainingTable.IsIn(offer))
+        {
+            texts[CohortKeys.Where] = CodeTable.Parse(offer.Terms.Plan).Where ?? QueryKey.None;
+        }
+        else if (offer.Terms.Filter is not null || offer.Declaration.TrainsWeights)
         {
             texts[CohortKeys.Where] = offer.Terms.Filter ?? QueryKey.None;
         }

@@ -38,7 +38,7 @@ internal static class JobFileFacts
                 Epochs = job.Epochs,
                 PartiesMayVary = cost is null && !PartyLossKey.Waits(job),
                 Protection = job.Level() == ProtectionLevel.Audited ? Protection.Audited : facts.Protection,
-                Standardizes = job.Standardize || (job.HasSchema && cost is null),
+                Standardizes = job.Standardize || (job.PreparesTable && cost is null),
             }
             : facts;
     }

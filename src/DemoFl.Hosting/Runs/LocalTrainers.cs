@@ -19,6 +19,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
     private readonly TaskCompletionSource<CliException> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _reporter;
     private RehearsedStates? _states;
+    private CodeTable? _table;
 
     /// <summary>Completes when a trainer raises an exception, or its process ends.</summary>
     public Task<CliException> Failure => _failure.Task;
@@ -42,6 +43,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
         RunPlace.MakePrivate(options.Folder);
         var settings = await CodeRehearsal.CompleteAsync(options.Code with { Hidden = [options.Folder] }, cancellation);
         _states = new RehearsedStates(job, options, code);
+        _table = CodeTable.Of(options.Resume ? job.WithInputsIn(options.Folder) : job);
         var ready = Task.WhenAll(options.Parties.Select((party, i) => Start(party, code, settings, _states, i == 0 ? start : null)));
         return await Task.WhenAny(ready, Failure).WaitAsync(cancellation) == ready ? await ready : throw await Failure;
     }
@@ -122,6 +124,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
         {
             Threads = Math.Max(1, Environment.ProcessorCount / options.Parties.Count),
             StartFile = start,
+            Table = _table is { } table ? reading => table.ReadOwn(RehearsedStates.DataOf(party), reading) : null,
             EarlierState = states.OfStart(party),
             StatesOfModels = states.OfModels(party),
             Rehearsal = OnLine,

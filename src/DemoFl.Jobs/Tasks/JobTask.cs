@@ -162,7 +162,7 @@ internal abstract class JobTask
 
     /// <summary>Valid settings that are unlikely to do what the user expects. A query's result has its own warnings.</summary>
     public virtual IEnumerable<Diagnostic> Diagnostics(JobValues values) =>
-        HasModel && values.HasSchema ? OpenQuestions.WarningsForModel(values.ReadSchema(values.Schema), values.IsPrivate) : [];
+        HasModel && values.PreparesTable ? OpenQuestions.WarningsForModel(values.ReadSchema(values.Schema), values.IsPrivate) : [];
 
     /// <summary>The keys, apart from inputs, that make the server open a path or an address; each with its path, if it has one.</summary>
     public virtual IEnumerable<(string Key, string? Path)> ServerResources(JobValues values) => [];

@@ -30,6 +30,7 @@ if _typing.TYPE_CHECKING:
     from .diagnostics import Diagnostic
     from .errors import Error, FailedOnWarning, RunWarning, SiteFault, SiteFunctionError
     from .scores import Scores
+    from .site_table import table
     from .serving import AddressError, Server, serve, start
     from .strategy import Round, Strategy
     from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
@@ -39,7 +40,7 @@ __all__ = [
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob",
     "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy", "Trainer",
     "TrainingCancelled", "Update", "connect", "describe", "join", "partition", "released", "run", "scaling", "serve", "start", "summed",
-    "trees",
+    "table", "trees",
 ]
 
 _EXPORTS = {
@@ -53,6 +54,7 @@ _EXPORTS = {
     "diagnostics": ("Diagnostic",),
     "errors": ("Error", "FailedOnWarning", "RunWarning", "SiteFault", "SiteFunctionError"),
     "scores": ("Scores",),
+    "site_table": ("table",),
     "serving": ("AddressError", "Server", "serve", "start"),
     "strategy": ("Round", "Strategy"),
     "trainer": ("Evaluation", "GradientSum", "Job", "JobRefused", "Plan", "Trainer", "TrainingCancelled", "Update"),

@@ -22,6 +22,17 @@ public sealed class JobCodeTests : CodeFolderTests
                 return demofl.Update({"w": parameters["w"] + int(open(os.environ["DEMOFL_DATA"]).read())}, 1, 0, 0, 1)
         """;
 
+    private const string TableTrainer = """
+        import os, demofl
+        table = demofl.table()
+        assert list(table.columns) == ["x"] and "DEMOFL_DATA" not in os.environ and not os.path.exists("/job/data.csv")
+        class trainer:
+            def describe(self, job): return {"w": (1,)}
+            def train(self, parameters, plan): return demofl.Update({"w": parameters["w"] + float(table["x"].mean())}, 1, 0, 0, 1)
+        """;
+
+    private const string TableSchema = """{"fields": [{"name": "x", "type": "number"}]}""";
+
     private NodeHost _alice = null!;
 
     private ShownRequest[] Requests => ShownRequest.In(Folder["state"], new ApprovalPlaces(Folder["state"]).All());
@@ -47,6 +58,44 @@ public sealed class JobCodeTests : CodeFolderTests
         await UntilDaemonsAsync(0);
         var (log, _) = await NodeLogCommand.Create().RunAsync("--state", Folder["state"], "--name", "alice");
         Assert.Contains($"started the code {code.Hash}", log, StringComparison.Ordinal);
+    }
+
+    [SandboxFact]
+    public async Task Job_WithASchemaUnderAPolicyOfColumns_TrainsOnTheHandedTableAndAsksAgainForAnotherFilter()
+    {
+        Pack(TableTrainer);
+        await using var federation = await StandingFederation.StartAsync(Folder);
+        var policy = new OwnerPolicy { Columns = ["x", "y"] };
+        Array.ForEach(StandingFederation.Names, name => Start(federation, name, policy, WriteTable(name)));
+        string keys = $"schema={Write("table.json", TableSchema)} where=x>10";
+        var job = RunAsync(federation, 1, keys);
+        await federation.UntilAsync(presence => presence.HoldsOf(1).Count == 3);
+        Assert.Equal("The rows where x>10; columns x", Requests[0].Text.Summary.Single(line => line.Label == "Data").Text);
+        Array.ForEach(Requests, request => Approve(request));
+
+        byte[] model = await File.ReadAllBytesAsync(Path.Combine((await job)!, "model.safetensors"));
+        Assert.Equal(2 * 15.5, BitConverter.ToSingle(model.AsSpan(^4)), 1e-4);
+        job = RunAsync(federation, 2, $"{keys}0");
+        await federation.HoldAsync(2, HoldKind.Approval);
+        Array.ForEach(Requests, request => Approve(request));
+        Assert.Contains("fewer than 10 persons", await federation.HoldAsync(2, HoldKind.Refused), StringComparison.Ordinal);
+        federation.Suspend();
+        await job;
+    }
+
+    [SandboxFact]
+    public async Task Rehearsal_WithASchema_TrainsOnTheHandedTables()
+    {
+        Pack(TableTrainer);
+        string[] keys = [$"code={Folder["code"]}", $"schema={Write("table.json", TableSchema)}", "where=x>10", "rounds=2"];
+        keys = [.. keys, $"start={WriteStart()}"];
+        string[] parties = [.. StandingFederation.Names.Select(name => $"--party={WriteTable(name)}")];
+        await RunCommand
+            .Create()
+            .RunAsync([.. keys.Select(key => $"--set={key}"), .. parties, "--code-python", Settings.Python!, "--folder", Folder["run"]]);
+
+        byte[] model = await File.ReadAllBytesAsync(Directory.GetFiles(Folder["run", "checkpoints"], "*.safetensors").Max()!);
+        Assert.Equal(2 * 15.5, BitConverter.ToSingle(model.AsSpan(^4)), 1e-4);
     }
 
     [SandboxFact]
@@ -218,12 +267,17 @@ public sealed class JobCodeTests : CodeFolderTests
         }
     }
 
-    private Task<string?> RunAsync(StandingFederation federation, uint number)
+    private Task<string?> RunAsync(StandingFederation federation, uint number, string keys = "schema=none") =>
+        federation.RunAsync(number, $"{keys} code={Folder["code"]} start={WriteStart()} rounds=2");
+
+    private string WriteStart()
     {
         var header = """{"w":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}"""u8;
-        string start = Folder.Write("start.safetensors", [.. BitConverter.GetBytes((long)header.Length), .. header, 0, 0, 0, 0]);
-        return federation.RunAsync(number, $"schema=none code={Folder["code"]} start={start} rounds=2");
+        return Folder.Write("start.safetensors", [.. BitConverter.GetBytes((long)header.Length), .. header, 0, 0, 0, 0]);
     }
+
+    private string WriteTable(string site) =>
+        Write($"{site}.csv", "x,secret,y\n" + string.Concat(Enumerable.Range(1, 20).Select(x => $"{x},7,0\n")));
 
     private async Task<string> HoldAsync(StandingFederation federation, uint number, HoldKind kind)
     {

@@ -74,7 +74,7 @@ public sealed class SandboxTests : CodeFolderTests
         var code = Pack("open('settings.yaml')");
 
         var failure = await Assert.ThrowsAsync<CliException>(() =>
-            CodeRehearsal.SaveStartAsync(code, Settings, Write("rows.txt", ""), Folder["job/start"], default)
+            CodeRehearsal.SaveStartAsync(code, Settings, Write("rows.txt", ""), Folder["job/start"], table: null, default)
         );
 
         Assert.EndsWith($"Left out of the code: settings.yaml (ignored by {rules}).", failure.Message, StringComparison.Ordinal);

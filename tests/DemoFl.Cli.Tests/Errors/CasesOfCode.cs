@@ -28,6 +28,9 @@ internal static class CasesOfCode
             Submit(f, CodeWith(f, "rows.csv", new string('\n', 50_000))),
         ["The code's file '{name}' {flaw}. Change it, move it out of the folder, or list it in .gitignore."] = f =>
             Submit(f, CodeWith(f, "model.pkl")),
+        ["{key} is set, but the job's code defines its own loss. Leave it out."] = f => WithTable(f, "loss=huber"),
+        ["level is {level}, which does not cover what a job's code does with its table. Leave level out."] = f =>
+            WithTable(f, "level=strict"),
         ["The code cannot write the start model: {reason}."] = f =>
             [.. Submit(f, CodeWith(f, "train.py")), "--sandbox=none", "--code-python", f["absent"]],
         ["--sample-data lets a job's code write the start model. Set code in the job, and leave start out."] = f => Submit(f, "none"),
@@ -47,6 +50,9 @@ internal static class CasesOfCode
     /// <summary>Each case fails before the command connects.</summary>
     private static string[] Submit(TemporaryFolder f, string code) =>
         ["job", "submit", "--server=http://127.0.0.1:0", $"--set=code={code}", "--sample-data", f.Path];
+
+    private static string[] WithTable(TemporaryFolder f, string key) =>
+        [.. Submit(f, CodeWith(f, "train.py")), $"--set=schema={f["schema.json"]}", $"--set={key}"];
 
     private static string CodeInBothLanguages(TemporaryFolder f)
     {

@@ -71,7 +71,8 @@ internal sealed class JobSubmit
         {
             string start = Hosting.Runs.LocalParties.StartIn(scratch);
             set = [.. set, $"{ModelKeys.Start.Key}={start}"];
-            await CodeRehearsal.SaveStartAsync(CodeKey.Of(JobFile.Read(path, set))!, settings, data, start, cancellation);
+            var job = JobFile.Read(path, set);
+            await CodeRehearsal.SaveStartAsync(CodeKey.Of(job)!, settings, data, start, CodeTable.Of(job), cancellation);
             return await SubmitAsync(parsed, set, cancellation);
         }
         finally

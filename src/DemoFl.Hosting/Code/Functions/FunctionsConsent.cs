@@ -1,7 +1,6 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.Learning;
 using DemoFl.Node;
-using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 

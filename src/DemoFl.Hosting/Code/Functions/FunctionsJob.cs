@@ -128,7 +128,13 @@ internal sealed class FunctionsJob : ISiteCalls, IAsyncDisposable
         }
     }
 
-    private async Task<CallValue> ComputeAsync(CallAccount account, FunctionCall call, MapValue arguments, int sites, CancellationToken stop)
+    private async Task<CallValue> ComputeAsync(
+        CallAccount account,
+        FunctionCall call,
+        MapValue arguments,
+        int sites,
+        CancellationToken stop
+    )
     {
         try
         {
@@ -199,13 +205,9 @@ internal sealed class FunctionsJob : ISiteCalls, IAsyncDisposable
         }
 
         string digest = account.Job?.Data ?? _job.Data.Digest(cancellation);
-
-        // An empty cohort is refused in the same words. Its zeros would hide nobody, and a difference would tell if a person is here.
         if (_job.Data.Table?.Persons < _job.MinRows)
         {
-            throw new NoAnswerException(
-                $"its cohort has no rows, or fewer than {_job.MinRows} persons; widen the cohort, or leave this site out"
-            );
+            throw new NoAnswerException(TableHandover.TooFew(_job.MinRows));
         }
 
         if (account.Job is null)

@@ -29,7 +29,8 @@ internal sealed class FunctionsJobs(NodeHost host, DatasetCatalog datasets, int 
     public FunctionsJob Open(JobOffer offer, Func<OwnerTableSource?> sitePlace)
     {
         using var scope = _gate.EnterScope();
-        var request = FunctionsRequest.Find(offer.Terms.Plan) ?? throw Refusal("the job is invalid, or of a later release; upgrade the node");
+        var request = FunctionsRequest.Find(offer.Terms.Plan)
+            ?? throw Refusal("the job is invalid, or of a later release; upgrade the node");
         RequireAcceptable(offer, request);
         var open = _open.Find(known => IsSame(known.Terms.Offer));
         _open.Remove(open);
@@ -106,14 +107,15 @@ internal sealed class FunctionsJobs(NodeHost host, DatasetCatalog datasets, int 
 
         if (hasCode && host.Data.PathForCode(spec) is null)
         {
-            const string Remedy = "the job brings site functions; to review and run them, name an interpreter with --code-python or "
+            const string Remedy =
+                "the job brings site functions; to review and run them, name an interpreter with --code-python or "
                 + "--code-rscript, and offer a table or code:PATH";
             throw Holdup.NoCode.ToException(_name, Remedy);
         }
 
         if (request.Schema is not null && !Datasets.IsTable(spec))
         {
-            throw Refusal("the job has a schema, and its owner does not offer this dataset as a table; leave schema out");
+            throw Refusal(CodeRuns.NoTable);
         }
 
         if (request.Schema is null && hasCode && Datasets.IsTable(spec))

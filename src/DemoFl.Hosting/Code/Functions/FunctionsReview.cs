@@ -14,6 +14,8 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
     private const string Unprotected =
         "Small counts are not suppressed, and nobody reviews the arguments. With enough calls, the analyst can single out one person.";
 
+    private const string Advice = "Approve if you trust the analyst, and the limits fit the purpose.";
+
     private volatile Survey? _survey;
 
     private FunctionsRequest Request => job.Request;
@@ -30,9 +32,9 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
         _survey = null;
         var request = JobRequests.Of(offer);
         string[] columns = job.Data.Handover?.ColumnNames ?? [];
-        string copying = Request.MaxNumbers >= survey.Values ? " The limits would allow copying your whole cohort." : "";
-        var finding = request.Summary!.Worst with { Text = Unprotected + copying };
-        string pair = offer.HasTwoSites ? " With the totals, the other site can compute yours." : "";
+        string copying = Request.MaxNumbers >= survey.Values ? " The limits allow copying your cohort." : "";
+        var finding = new RequestFinding(Risk.High, Unprotected + copying, Advice);
+        string pair = offer.HasTwoSites ? " Two sites can compute each other's totals." : "";
         return request with
         {
             Columns = columns,
@@ -44,7 +46,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
 
     private string AnswersOf(JobOffer offer, Survey survey)
     {
-        string readers = offer.IsRestricted ? "The job's readers and administrators" : "The server's users";
+        string readers = offer.IsRestricted ? "Its readers and administrators" : "The server's users";
         string size = survey.Values is { } values ? $", against {values:N0} values in your cohort" : "";
         string limits = $"at most {Request.MaxCalls:N0} calls and {Request.MaxNumbers:N0} numbers{size}";
         return Request.Released is []
@@ -97,10 +99,16 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
                 return survey;
             }
 
-            string few = table.Persons < job.MinRows ? $", which is fewer than {job.MinRows}, so your node will refuse the job" : "";
+            string persons = $"{table.Persons:N0} of your {table.AllPersons:N0} persons";
+            if (table.Persons < job.MinRows)
+            {
+                survey.Remarks.Add($"The cohort has fewer than {job.MinRows} persons. If you approve, the job fails with that reason.");
+                return survey with { Persons = $"{persons}, too few for this job" };
+            }
+
             return survey with
             {
-                Persons = $"{table.Persons:N0} of your {table.AllPersons:N0} persons{few}",
+                Persons = persons,
                 Values = (long)table.Value.Rows * table.Value.Columns.Count,
             };
         }

@@ -37,17 +37,21 @@ internal sealed class TableHandover
     /// <exception cref="FormatException">The cohort or the text columns do not fit the schema.</exception>
     /// <exception cref="InvalidDataException">The schema is invalid.</exception>
     public TableHandover(FunctionsRequest request)
+        : this(request.Schema!, request.Where, request.Derive, request.Complete, request.TextColumns) { }
+
+    /// <summary>Takes the schema's text and the job keys of the same names, with null for those that are not set.</summary>
+    public TableHandover(string schema, string? where, string? derive, string? complete, string[] textColumns)
     {
-        _schema = TableSchema.Parse(Encoding.UTF8.GetBytes(request.Schema!));
+        _schema = TableSchema.Parse(Encoding.UTF8.GetBytes(schema));
         var scope = new ExpressionScope(_schema);
-        if (request.Derive is { } definitions)
+        if (derive is not null)
         {
-            scope.Define(definitions);
+            scope.Define(derive);
         }
 
-        _filter = request.Where is { } where ? scope.Bind(where).RequireCondition() : null;
-        _required = request.Complete is { } list ? ListOf(list, scope) : [];
-        Array.ForEach(request.TextColumns, name => _texts[name] = TextFieldOf(name));
+        _filter = where is null ? null : scope.Bind(where).RequireCondition();
+        _required = complete is null ? [] : ListOf(complete, scope);
+        Array.ForEach(textColumns, name => _texts[name] = TextFieldOf(name));
         var fields = _schema.Fields.Where((field, index) => !IsText(index) || _texts.ContainsKey(field.Name));
         _columns = [.. fields.Select(field => scope.BindGroup(field.Name)), .. scope.Derived];
         if (_columns is [])
@@ -57,6 +61,13 @@ internal sealed class TableHandover
     }
 
     public string[] ColumnNames => Array.ConvertAll(_columns, column => column.Name);
+
+    /// <summary>
+    /// The refusal of a small cohort. An empty one gets the same words: its zeros would hide no other site, and other words would tell
+    /// whether one person is there.
+    /// </summary>
+    public static string TooFew(int minRows) =>
+        $"its cohort has no rows, or fewer than {minRows} persons; widen the cohort, or leave this site out";
 
     /// <summary>Reads an analyst's sample. It keeps the rows that the filter would reject, because a sample may have no others.</summary>
     /// <inheritdoc cref="Read" path="/exception"/>

@@ -12,7 +12,7 @@ internal static class ModelSizeLimit
     {
         // Private rounds and table preparation send the model as a task's content.
         var (limit, kind) =
-            !job.IsLedger && (job.IsPrivate || job.HasSchema)
+            !job.IsLedger && (job.IsPrivate || job.PreparesTable)
                 ? (WireLimits.MaxContentBytes / sizeof(float), "with an epsilon or a schema")
                 : (RoundSpec.MaxDimension, "for any job");
         if (model.Length > limit)

@@ -9,7 +9,8 @@ internal static class TrainingOrigin
 {
     public static ModelOrigin Of(JobValues values, V1.JobEntry job)
     {
-        string[] columns = JobInput.Schema.CopyIn(job.Folder) is { } schema ? TableTask.Read(schema).ColumnNames : [];
+        string? schema = CodeTable.IsIn(values) ? null : JobInput.Schema.CopyIn(job.Folder);
+        string[] columns = schema is null ? [] : TableTask.Read(schema).ColumnNames;
         var startFile = job.Inputs.FirstOrDefault(input => input.Name == JobInput.Start.Name);
         string start = startFile?.Sha256 ?? $"{values.Model} {values.Seed} {string.Join(',', columns)}";
         string? path = JobInput.Start.CopyIn(job.Folder);

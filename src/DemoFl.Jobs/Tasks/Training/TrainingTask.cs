@@ -60,9 +60,11 @@ internal class TrainingTask : JobTask
             return objection;
         }
 
-        if (values.NamedLevel() is { } level and not ProtectionLevel.Dp && !values.HasSchema)
+        if (values.NamedLevel() is { } level and not ProtectionLevel.Dp && !values.PreparesTable)
         {
-            return $"level is {level.Name()}, which in training covers the preparation of tables. Set schema, or leave level out.";
+            return values.HasSchema
+                ? $"level is {level.Name()}, which does not cover what a job's code does with its table. Leave level out."
+                : $"level is {level.Name()}, which in training covers the preparation of tables. Set schema, or leave level out.";
         }
 
         return null;

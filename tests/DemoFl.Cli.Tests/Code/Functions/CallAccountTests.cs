@@ -79,6 +79,17 @@ public sealed class CallAccountTests : FolderTests
     }
 
     [Fact]
+    public async Task Command_DamagedLog_SaysSo()
+    {
+        Begin();
+        await File.WriteAllTextAsync(Log.CallsPath, "{}\n");
+
+        string message = $"{Log.CallsPath} is damaged. Stop the node, and restore the file from a backup.";
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => NodeCallsCommand.Create().RunAsync("--state", Folder.Path));
+        Assert.Equal((message, ExitCode.Usage), (refusal.Message, Refusals.CodeOf(refusal)));
+    }
+
+    [Fact]
     public async Task Computation_WhoseRoundEnds_ServesTheNextRoundUntilAnotherCallOrAMinute()
     {
         var clock = new FakeTimeProvider();

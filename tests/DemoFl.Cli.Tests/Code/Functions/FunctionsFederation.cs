@@ -53,7 +53,10 @@ internal sealed class FunctionsFederation : INodeObserver, IAsyncDisposable
         var federation = new FunctionsFederation(folder);
         foreach (var (index, name) in Names.Index())
         {
-            folder.Write($"{name}.csv", "id,age,secret\n" + string.Concat(Enumerable.Range(1, 20).Select(i => $"p{i},{i * (index + 1)},7\n")));
+            folder.Write(
+                $"{name}.csv",
+                "id,age,secret\n" + string.Concat(Enumerable.Range(1, 20).Select(i => $"p{i},{i * (index + 1)},7\n"))
+            );
         }
 
         folder.Write("schema.json", Schema);

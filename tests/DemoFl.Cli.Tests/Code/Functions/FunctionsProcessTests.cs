@@ -48,7 +48,8 @@ public sealed class FunctionsProcessTests : CodeFolderTests
     [RSandboxFact]
     public async Task R_WithoutPython_GetsTheTableAndChecksItsPackages()
     {
-        const string Sites = "total <- summed(function(table) sum(table$age) + stats::pnorm(0))\nfail <- summed(function(table) stop('no'))";
+        const string Sites =
+            "total <- summed(function(table) sum(table$age) + stats::pnorm(0))\nfail <- summed(function(table) stop('no'))";
         var settings = new CodeSettings { Rscript = "Rscript" };
         var table = new TableValue(2, [new ValueColumn("age", ColumnKind.Number) { Numbers = [40, 2] }]);
         Write("code/packages.txt", "stats >= 3.5\ndemofl\nutils\n");
@@ -59,7 +60,10 @@ public sealed class FunctionsProcessTests : CodeFolderTests
 
         Write("code/packages.txt", "stats>=99\nutils\nabsentPackage\n");
         await using var lacking = new FunctionsProcess(CodeOf("sites.R", Sites), settings);
-        Assert.Equal("its R lacks stats>=99; absentPackage", (await Assert.ThrowsAsync<CodeException>(() => lacking.StartAsync(default))).Told);
+        Assert.Equal(
+            "its R lacks stats>=99; absentPackage",
+            (await Assert.ThrowsAsync<CodeException>(() => lacking.StartAsync(default))).Told
+        );
     }
 
     private static Task<CallFaultException> FaultAsync(FunctionsProcess process, string function, bool isReleased = false) =>

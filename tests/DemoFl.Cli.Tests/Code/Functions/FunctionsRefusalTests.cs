@@ -49,13 +49,33 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
     }
 
     [Theory]
+    [InlineData(Layout.Masked, 3, 64, null)]
+    [InlineData(Layout.Plain, 3, 64, "has no leaders")]
+    [InlineData(Layout.Masked, 2, 64, "lets parties drop out")]
+    [InlineData(Layout.Masked, 3, 32, "words of 64 bits")]
+    public void Objection_RoundThatIsNoExactSecureSumOfAll_IsRefused(Layout layout, int kMin, int ringBits, string? words) =>
+        Assert.Matches(words ?? "^$", new FunctionsParty(calls: null).Objection(OrderOf(layout, kMin, ringBits)) ?? "");
+
+    [Fact]
+    public async Task Answer_RoundWhoseLengthIsNotItsCalls_IsRefusedBeforeAnyComputation()
+    {
+        var call = new UnfitCall();
+        var answer = new FunctionsParty(call).AnswerAsync(OrderOf(Layout.Masked, kMin: 3, ringBits: 64), call, default);
+        Assert.Contains("length", (await Assert.ThrowsAsync<NoAnswerException>(() => answer)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("a b c", false, "the same as in an earlier job")]
     [InlineData("a b c", true, "lacks d and e,")]
     [InlineData("a b c f", false, "by f,")]
     [InlineData("a f g", false, "enough to hide each other")]
     public void Compare_SitesAgainstEarlierSums_NamesThoseThatAreExposed(string sites, bool releases, string words)
     {
-        string[][] earlier = [["a", "b", "c"], ["a", "b", "c", "d", "e"]];
+        string[][] earlier =
+        [
+            ["a", "b", "c"],
+            ["a", "b", "c", "d", "e"],
+        ];
         Assert.Contains(words, SiteComparison.Compare(sites.Split(' '), earlier, kMin: 3, releases), StringComparison.Ordinal);
     }
 
@@ -78,6 +98,13 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
         Assert.NotEqual(before, data.Digest(default));
     }
 
+    private static SubjectOrder OrderOf(Layout layout, int kMin, int ringBits)
+    {
+        var parties = Enumerable.Range(0, 3).Select(party => new NodeId(Hash256.Of([(byte)party]))).OrderBy(party => party.Value);
+        var terms = new SubjectTerms(FunctionsRun.Task, default, Length: 1, ringBits);
+        return new SubjectOrder(default, new Round(1), terms, layout, [.. parties], kMin, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2));
+    }
+
     private JobOffer OfferWith(string obstacle)
     {
         string schema = obstacle == "no schema" ? "none" : Write("schema.json", """{"fields": [{"name": "x", "type": "number"}]}""");
@@ -93,5 +120,20 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
             CodeSha256 = obstacle == "no code" ? "" : code.Hash,
         };
         return new JobOffer(default, terms, new V1.JobBrief(), default) { Code = code.Bytes };
+    }
+
+    /// <summary>A call of one float, which takes more than one word.</summary>
+    private sealed class UnfitCall : INodeContent, ISiteCalls
+    {
+        public IPartyNode Node => null!;
+
+        public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) =>
+            Task.FromResult(FunctionCall.Of(0, FunctionsFederation.Summed("f")).Content.Bytes);
+
+        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
+            throw new NotSupportedException();
+
+        public Task<CallValue> ResultOfAsync(FunctionCall call, RoundOrder order, CancellationToken cancellation) =>
+            throw new NotSupportedException();
     }
 }

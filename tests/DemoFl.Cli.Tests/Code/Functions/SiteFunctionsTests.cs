@@ -22,13 +22,16 @@ public sealed class SiteFunctionsTests : CodeFolderTests
     public async Task Job_Approved_SumsReleasesAndLogsEveryCall()
     {
         await using var federation = await StartWithFunctionsAsync();
-        var job = await federation.OpenAsync("released=oldest", "max-calls=4", "purpose=ages");
+        var job = await federation.OpenAsync("released=oldest", "max-calls=4", $"purpose={string.Join(' ', Enumerable.Range(0, 40))}");
         var first = job.CallAsync(Summed("total"), default);
         var screen = (await federation.PendingAsync(3))[0].Text.Summary.ToDictionary(line => line.Label, line => line.Text);
         Assert.Equal(0, _computed);
         Assert.Equal("20 of your 20 persons; columns age and secret", screen["Data"]);
-        Assert.Matches("^Your site's own tables from oldest leave unmasked.* 4 calls and 1,000,000 numbers, against 40 ", screen["Answers"]);
-        Assert.Contains("single out one person. The limits would allow copying", screen["Finding"], StringComparison.Ordinal);
+        Assert.Matches(
+            "^Your site's own tables from oldest leave unmasked.* 4 calls and 1,000,000 numbers, against 40 ",
+            screen["Answers"]
+        );
+        Assert.Contains("single out one person. The limits allow copying", screen["Finding"], StringComparison.Ordinal);
         Assert.InRange(screen.Sum(line => 1 + line.Value.Split(' ').Length), 0, 150);
 
         await federation.ApproveAsync();
@@ -45,7 +48,13 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         Assert.Matches(@"(?s)4 of 4 calls.*raise +summed +1 +exception.*Call 2 of oldest released this table:\s+age\s+60", text);
         var panels = CallPanels.Of(federation.Hosts["south"]);
         Assert.Equal(["function", "total", "raise", "oldest", "total"], panels[0].Entries[0].Table!.Select(row => row[2]));
-        Assert.Equal([["age"], ["60"]], panels[1].Entries[0].Table);
+        Assert.Equal(
+            [
+                ["age"],
+                ["60"],
+            ],
+            panels[1].Entries[0].Table
+        );
         var entry = Assert.Single(QuestionLog.Read(Folder["south.csv.book"]));
         Assert.Equal("site functions: at most 4 calls and 1,000,000 numbers; released: oldest", entry.Text);
         Assert.Equal(FitKind.Fixed, Assert.Single(LoggedFit.Read(Folder["south.csv.book"])).Kind);

@@ -47,7 +47,13 @@ public sealed class TableHandoverTests : FolderTests
     {
         var texts = Read("where=age > 60", "text-columns=patient_id,note").Value.Columns.Where(column => column.Kind == ColumnKind.Text);
 
-        Assert.Equal([["007", "007", "c"], ["a, b", null, "d"]], texts.Select(column => column.Texts));
+        Assert.Equal(
+            [
+                ["007", "007", "c"],
+                ["a, b", null, "d"],
+            ],
+            texts.Select(column => column.Texts)
+        );
     }
 
     [Fact]
@@ -64,7 +70,11 @@ public sealed class TableHandoverTests : FolderTests
     [InlineData(Schema, "text-columns=age", "neither the schema's key nor")]
     [InlineData("""{"fields": [{"name": "note", "type": "string"}]}""", "min-rows=10", "only keys and free text")]
     public void Create_KeysThatDoNotFitTheSchema_AreRefusedAtSubmission(string schema, string key, string words) =>
-        Assert.Contains(words, Assert.ThrowsAny<FormatException>(() => JobFactory.Make(JobOf(schema, key))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            words,
+            Assert.ThrowsAny<FormatException>(() => JobFactory.Make(JobOf(schema, key))).Message,
+            StringComparison.Ordinal
+        );
 
     private static FunctionsRequest RequestOf(JobValues job) => FunctionsRequest.Find(JobFactory.Make(job).Description.Plan)!;
 

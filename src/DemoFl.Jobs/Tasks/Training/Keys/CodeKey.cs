@@ -49,16 +49,30 @@ internal static class CodeKey
         };
     }
 
-    public static Job Apply(Job job, JobValues values) =>
-        Of(values) is { } code
-            ? job with
-            {
-                Text = $"{job.Text} code-sha256={code.Hash}",
-                Description = job.Description with { Code = code },
-            }
-            : job;
+    public static Job Apply(Job job, JobValues values)
+    {
+        if (Of(values) is not { } code)
+        {
+            return job;
+        }
 
-    private static bool Trains(IReadOnlyDictionary<string, string> texts) =>
+        job = job with { Text = $"{job.Text} code-sha256={code.Hash}", Description = job.Description with { Code = code } };
+        if (CodeTable.Of(values) is not { } table)
+        {
+            return job;
+        }
+
+        table.Bind();
+        string terms = table.ToJson();
+        return job with
+        {
+            Text = $"{job.Text} table-sha256={Hash256.Of(System.Text.Encoding.UTF8.GetBytes(terms))}",
+            Description = job.Description with { Plan = terms },
+        };
+    }
+
+    /// <summary>Whether a job trains with its own code.</summary>
+    public static bool Trains(IReadOnlyDictionary<string, string> texts) =>
         IsSetIn(texts) && texts.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name) == TaskRegistry.Default.Name;
 
     private static string? Objection(JobValues values) =>

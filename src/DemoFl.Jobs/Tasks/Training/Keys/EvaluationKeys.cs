@@ -134,7 +134,7 @@ internal static class EvaluationKeys
             EvaluateEvery = v.EvaluateEvery,
 
             // A job with a schema ends with an evaluation of its own.
-            PartiesEvaluate = v.Rule.IsMean && (v.Metrics.Count > 0 || (!serverEvaluates && (!v.HasSchema || v.Patience > 0))),
+            PartiesEvaluate = v.Rule.IsMean && (v.Metrics.Count > 0 || (!serverEvaluates && (!v.PreparesTable || v.Patience > 0))),
             Patience = v.Patience,
             BestBy = v.BestBy == Accuracy ? null : MetricOf(v.BestBy),
             Minimises = v.BestBy.StartsWith(Lowest, StringComparison.Ordinal) || IsErrorName(v.BestBy),

@@ -51,11 +51,11 @@ internal static class TableKeys
             new(["model", "standardize"], "standardize requires a built-in model, to which it adds an input layer", Standardized),
             new(
                 ["schema", "model", "standardize"],
-                "schema requires a built-in model, and excludes standardize because it scales the columns itself",
+                "schema requires a built-in model or code, and excludes standardize because it scales the columns itself",
                 WithSchema
             ),
             new(["schema", "loss", "class-weights"], "loss and class-weights require a schema, which defines the target", Learned),
-            new([CohortKeys.Where, "schema", "model"], "where requires a schema, and excludes model external", Filtered),
+            new([CohortKeys.Where, "schema", "model"], "where requires a schema, and a built-in model or code", Filtered),
         ],
     };
 
@@ -87,7 +87,7 @@ internal static class TableKeys
 
         if (v.Model == TrainingPlan.ExternalModel)
         {
-            return "schema is set, but model external defines its own inputs. Leave schema out.";
+            return CodeTable.IsIn(v) ? OfCode(v) : "schema is set, but model external defines its own inputs. Leave schema out.";
         }
 
         if (Models.IsPrepared(v.Model))
@@ -103,6 +103,11 @@ internal static class TableKeys
         return null;
     }
 
+    private static string? OfCode(JobValues v) =>
+        v.FirstChanged([Loss.Key, ClassWeights.Key]) is { } key
+            ? $"{key} is set, but the job's code defines its own loss. Leave it out."
+            : null;
+
     private static string? Filtered(JobValues v)
     {
         if (v.TextOf(CohortKeys.Where) is null || v.Task is not TrainingTask)
@@ -110,7 +115,7 @@ internal static class TableKeys
             return null;
         }
 
-        if (v.Model == TrainingPlan.ExternalModel)
+        if (v.Model == TrainingPlan.ExternalModel && !CodeTable.IsIn(v))
         {
             return "where is set, but with model external the trainer reads the data. Filter the rows there.";
         }
