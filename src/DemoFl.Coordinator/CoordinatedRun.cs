@@ -41,7 +41,7 @@ public sealed class CoordinatedRun : IDisposable
     )
     {
         // A call is not stored before its answer, so a round that was closing is repeated when the driver sends the call again.
-        _calls = job.Submission.Calls is { } desk ? new CallFeed(desk, Sessions) : null;
+        _calls = job.Submission.Calls is { } desk ? new CallFeed(desk, job.Description, Sessions) : null;
         var coordinator = new CoordinatorProgress(
             progress.LastTerm,
             progress.LastRound,
@@ -74,7 +74,7 @@ public sealed class CoordinatedRun : IDisposable
             clock,
             loggers.CreateLogger<CoordinatorLoop>()
         );
-        _calls?.Begin(progress.Model!, job.Description.IdleDeadline, Loop.PostAsync);
+        _calls?.Begin(progress.Model!, Loop.PostAsync);
     }
 
     /// <summary>Sessions of the nodes that have joined.</summary>

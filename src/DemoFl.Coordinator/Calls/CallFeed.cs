@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Functions;
@@ -8,8 +9,10 @@ namespace DemoFl.Coordinator.Calls;
 /// Turns the calls at a <see cref="CallDesk"/> into the inputs of one turn's state machine, and the ends of their rounds into outcomes.
 /// The coordinator's loop calls it, except where a member says otherwise.
 /// </summary>
-internal sealed class CallFeed(CallDesk desk, SessionTable sessions)
+internal sealed class CallFeed(CallDesk desk, JobDescription job, SessionTable sessions)
 {
+    private readonly Hash256 _terms = CallBroadcast.TermsOf(job.Code?.Hash ?? "", job.Plan, job.Dataset);
+
     /// <summary>The faults in the posed call's rounds, by the sites' names.</summary>
     private readonly Dictionary<string, string> _faults = [];
 
@@ -27,10 +30,10 @@ internal sealed class CallFeed(CallDesk desk, SessionTable sessions)
     /// <summary>The call of the newest round, or null. Any thread may read it.</summary>
     public AskedCall? Asked => _asked;
 
-    public void Begin(ModelSnapshot state, TimeSpan idleDeadline, Func<CoordinatorInput, ValueTask> post)
+    public void Begin(ModelSnapshot state, Func<CoordinatorInput, ValueTask> post)
     {
         _wake = () => _ = post(new CoordinatorInput.Tick()).AsTask();
-        desk.BeginTurn(StoredCall.In(state.Blob), idleDeadline, _wake);
+        desk.BeginTurn(StoredCall.In(state.Blob), job.IdleDeadline, _wake);
     }
 
     public void End() => desk.EndTurn(_wake);
@@ -58,10 +61,10 @@ internal sealed class CallFeed(CallDesk desk, SessionTable sessions)
         _isWithdrawn = false;
         _asked = null;
         _posed = desk.Pose();
-        _content = _posed is null ? null : new ModelSnapshot(_posed.Call.Content);
+        _content = _posed is null ? null : new ModelSnapshot(CallBroadcast.Of(_terms, _posed.Call));
         if (_posed is not null)
         {
-            return new CoordinatorInput.QuestionPosed(FunctionsRun.StepFor(_posed.Call));
+            return new CoordinatorInput.QuestionPosed(FunctionsRun.StepFor(_posed.Call, _content!.Hash));
         }
 
         return desk.IsClosing ? new CoordinatorInput.QuestionPosed(new NextStep.End(true, "closed by its driver")) : null;
@@ -74,6 +77,7 @@ internal sealed class CallFeed(CallDesk desk, SessionTable sessions)
             case CoordinatorEvent.RoundStarted { Spec.Participants: var parties }:
                 _sites = new(parties.Select(party => KeyValuePair.Create(party, sessions.Find(party)?.Credentials.Name ?? NameOf(party))));
                 _asked = new AskedCall(_posed!.Call, _posed.Previous?.Link, [.. _sites.Values]);
+                _posed.Computing = _asked.Sites;
                 break;
             case CoordinatorEvent.Refused { Cause: DeclineCause.CallFailed } refused:
                 _faults[NameOf(refused.Node)] = CallFault.Named(refused.Reason).Code;
@@ -93,7 +97,9 @@ internal sealed class CallFeed(CallDesk desk, SessionTable sessions)
             return null;
         }
 
-        _posed.Computing = [.. _sites.Where(site => view.Of(site.Key).Part == NodePart.Training).Select(site => site.Value)];
+        // Between a roll call and its upload, a party that has its result counts as training again.
+        var training = _sites.Where(site => view.Of(site.Key).Part == NodePart.Training).Select(site => site.Value);
+        _posed.Computing = [.. training.Intersect(_posed.Computing)];
         _isWithdrawn = _posed.IsCancelled;
         return _isWithdrawn ? new CoordinatorInput.QuestionWithdrawn() : null;
     }

@@ -128,7 +128,7 @@ internal sealed class Rehearsal : IAsyncDisposable
             AdminToken = AdminToken.LoadOrCreate(TokenFile),
             Folder = _folder,
         };
-        _server = await JobServer.StartAsync(settings, new JobDesk(), _sites.Logging);
+        _server = await JobServer.StartAsync(settings, new JobDesk(), _sites.Logging, CommandContext.Current.Clock);
     }
 
     private static async Task ReportAsync(Task host, Action<Exception> failed)

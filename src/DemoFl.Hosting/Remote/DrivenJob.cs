@@ -26,6 +26,9 @@ internal sealed class DrivenJob : IAsyncDisposable
     /// <summary>Whether the job had failed or was stopped before this driver came, so that its first new call resumes it.</summary>
     private bool _mayResume;
 
+    /// <summary>Null unless the driver has skipped the stored calls. Two such drivers at one position must not share a total.</summary>
+    private string? _nonce;
+
     private DrivenJob(Func<CancellationToken, JobClient> connect, uint number, CancellationToken stop)
     {
         _connect = connect;
@@ -73,7 +76,7 @@ internal sealed class DrivenJob : IAsyncDisposable
     /// <exception cref="CliException">The job has ended, another driver has taken over, or the service is gone.</exception>
     public async Task<CallResult> CallAsync(CallRequest request, CancellationToken cancel)
     {
-        var call = FunctionCall.Of(Position, request);
+        var call = FunctionCall.Of(Position, request with { Nonce = _nonce });
         var (reply, answer) = await AskAsync(calls => calls.CallAsync(call, _previous, cancel));
         if (reply.Job is { State: JobState.Failed or JobState.Stopped } && _mayResume)
         {
@@ -105,6 +108,7 @@ internal sealed class DrivenJob : IAsyncDisposable
     {
         var reply = await AskAsync(calls => calls.AskAsync(new DriverFrame { FindLast = true }, cancel));
         RequireOpen(reply, cancel);
+        _nonce = _driver.ToBase64();
         Position = (int)reply.Last.Calls;
         _previous = reply.Last.Sha256;
     }

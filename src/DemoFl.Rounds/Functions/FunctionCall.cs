@@ -5,7 +5,7 @@ namespace DemoFl.Functions;
 
 /// <summary>
 /// One call as the sites receive it: a header with its position, function and layout, then the arguments, then those of single sites. Its
-/// hash is the round's content, and identifies the call wherever it is repeated. Immutable.
+/// hash identifies the call wherever it is repeated. Immutable.
 /// </summary>
 internal sealed class FunctionCall
 {
@@ -66,6 +66,7 @@ internal sealed class FunctionCall
             ["position"] = ArrayValue.Of(position),
             ["function"] = new TextValue(request.Function),
             ["layout"] = request.Layout.ToValue(),
+            ["nonce"] = request.Nonce is null ? null : new TextValue(request.Nonce),
         };
         return new FunctionCall(new Blob(ValueFormat.ToBytes([header, request.Arguments, request.SiteArguments])));
     }
@@ -109,4 +110,7 @@ internal sealed record CallRequest(string Function, MapValue Arguments, ResultLa
 {
     /// <summary>For a released function: a map from each site's name to its further arguments. Otherwise null.</summary>
     public MapValue? SiteArguments { get; init; }
+
+    /// <summary>Makes the call differ from every other, even at the same position. Null for a call that a resumed program repeats.</summary>
+    public string? Nonce { get; init; }
 }

@@ -19,10 +19,10 @@ internal sealed class FunctionsRun(int maxCalls) : IRoundSubject
 
     public string Name => Task;
 
-    /// <summary>The round of a call. A fault in a site's function fails only that call.</summary>
-    public static NextStep StepFor(FunctionCall call) =>
+    /// <summary>The round of a call, with the hash of its <see cref="CallBroadcast"/>. A fault in a function fails only that call.</summary>
+    public static NextStep StepFor(FunctionCall call, Hash256 content) =>
         new NextStep.Ask(
-            new SubjectQuestion(new SubjectTerms(Task, call.Hash, call.Layout.Words))
+            new SubjectQuestion(new SubjectTerms(Task, content, call.Layout.Words))
             {
                 TakesAll = true,
                 HasPlaceForEachParty = call.Layout.IsReleased,

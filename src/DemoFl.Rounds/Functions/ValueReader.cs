@@ -35,19 +35,22 @@ internal sealed class ValueReader(Stream stream, long length)
 
     private static InvalidDataException Malformed(string flaw) => new($"The value is malformed: {flaw}.");
 
+    private static InvalidDataException TooManyParts() =>
+        Malformed($"it is nested more than {MaxDepth} deep, or has more than {MaxValues} parts; use arrays");
+
     private CallValue? Read(int depth)
     {
         _values++;
         if (depth > MaxDepth || _values > MaxValues)
         {
-            throw Malformed($"it is nested more than {MaxDepth} deep, or has more than {MaxValues} parts; use arrays");
+            throw TooManyParts();
         }
 
         return (Tag)ReadInteger() switch
         {
             Tag.Null => null,
             Tag.Text => new TextValue(ReadName()),
-            Tag.List => new ListValue(Repeat(ReadCount(), () => Read(depth + 1))),
+            Tag.List => new ListValue(Repeat(ReadCountOfValues(), () => Read(depth + 1))),
             Tag.Map => ReadMap(depth),
             Tag.Array => ReadArray(depth),
             Tag.Table => ReadTable(),
@@ -103,16 +106,16 @@ internal sealed class ValueReader(Stream stream, long length)
     private TableValue ReadTable()
     {
         int rows = ReadCount();
-        return new TableValue(rows, Repeat(ReadCount(), () => ReadColumn(rows)));
+        return new TableValue(rows, Repeat(ReadCountOfValues(), () => ReadColumn(rows)));
     }
 
     private ValueColumn ReadColumn(int rows)
     {
         _values++;
         var column = new ValueColumn(ReadName(), (ColumnKind)ReadInteger());
-        if (!Enum.IsDefined(column.Kind) || _values > MaxValues)
+        if (!Enum.IsDefined(column.Kind))
         {
-            throw Malformed($"a column's kind is unknown, or there are more than {MaxValues} columns");
+            throw Malformed("a column's kind is unknown");
         }
 
         if (column.Kind == ColumnKind.Text)
@@ -144,6 +147,9 @@ internal sealed class ValueReader(Stream stream, long length)
         int bytes = ReadInteger();
         return bytes == Missing ? null : Encoding.UTF8.GetString(ReadElements<byte>(bytes));
     }
+
+    /// <summary>The remaining bytes are no bound here, because each of several nested lists could claim all of them.</summary>
+    private int ReadCountOfValues() => ReadCount() is var count && count <= MaxValues - _values ? count : throw TooManyParts();
 
     private int ReadCount() => ReadInteger() is >= 0 and var count ? count : throw Malformed("a length is negative");
 

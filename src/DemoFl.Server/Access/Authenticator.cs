@@ -40,7 +40,7 @@ internal sealed class Authenticator(ServerSettings settings, TokenStore tokens, 
         }
 
         return !isOutOfSync && tokens.Find(header[Scheme.Length..]) is var (token, revoked) && !HasExpired(token)
-            ? new Caller(token.Name, token.Role, peer, path, audit) { Revoked = revoked }
+            ? new Caller(token.Name, token.Role, peer, path, audit) { Revoked = revoked, HasExpired = () => HasExpired(token) }
             : null;
     }
 

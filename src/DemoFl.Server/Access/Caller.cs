@@ -23,6 +23,9 @@ internal sealed class Caller(string name, AccessRole role, string peer, string p
     /// <summary>Cancelled when the token is revoked.</summary>
     public CancellationToken Revoked { get; init; }
 
+    /// <summary>Whether the token has expired since the request began, which matters for a stream that takes further requests.</summary>
+    public Func<bool> HasExpired { get; init; } = () => false;
+
     /// <summary>The caller of a method whose row in <see cref="AccessTable"/> requires a token.</summary>
     public static Caller Of(ServerCallContext context) => (Caller)context.UserState[Key];
 

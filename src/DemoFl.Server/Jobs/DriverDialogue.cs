@@ -18,9 +18,13 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
     /// <summary>The limit on the answers and arguments that one job stores.</summary>
     private const long MaxStoredBytes = 4L << 30;
 
+    /// <summary>A node that waits for its owner joins and leaves repeatedly, and each time the job's reason changes for a moment.</summary>
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
+
     private JobEntry _job = new();
     private Guid _driver;
     private string _progress = "";
+    private long _progressSent;
 
     /// <summary>The desk of the current request; null if the job has ended.</summary>
     private CallDesk? _desk;
@@ -51,6 +55,12 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
         await stream.WriteAsync(new DriverReply { Job = _job });
         while (await NextRequestAsync() is { } frame)
         {
+            if (caller.HasExpired())
+            {
+                string reason = $"The access token has expired. Get a new one, and open job {_job.Number} again by its number.";
+                throw new RpcException(new Status(StatusCode.Unauthenticated, reason));
+            }
+
             _progress = "";
             var reply = frame.PartCase switch
             {
@@ -109,12 +119,14 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
             progress = $"waits for the result of {SiteClauses.Names([.. computing])}";
         }
 
-        if (progress != _progress && progress.Length > 0)
+        bool isDue = _progress.Length == 0 || clock.GetElapsedTime(_progressSent) >= ProgressInterval;
+        if (progress != _progress && progress.Length > 0 && isDue)
         {
+            _progress = progress;
+            _progressSent = clock.GetTimestamp();
             await stream.WriteAsync(new DriverReply { Progress = progress });
         }
 
-        _progress = progress;
         await stream.WaitAsync(change, store.Change);
         await LookAsync();
 

@@ -79,6 +79,41 @@ public sealed class JobCallTests : FolderTests, ISiteFunctions
     }
 
     [Fact]
+    public async Task Drive_ByAnotherAnalyst_GetsOnlyStoredAnswersUntilHerTokenExpires()
+    {
+        var clock = new ShiftedClock();
+        CommandContext.Current = CommandContext.Current with { Clock = clock };
+        await using var service = await StartAsync();
+        await OutputAsync("token", "create", "bea", "--role=analyst", "--valid=10m", "--out", Folder["bea.token"]);
+        string[] asOther = ["--job=1", _access[0], "--token-file", Folder["bea.token"]];
+        var one = new MapValue { ["n"] = ArrayValue.Of(1L) };
+        await using var author = new RunningDriver(["--job=1", .. _access]);
+        await using var curious = new RunningDriver(asOther);
+        await using var late = new RunningDriver(asOther);
+        await Task.WhenAll(author.NextAsync(), curious.NextAsync(), late.NextAsync());
+        await author.CallAsync("echo", one, returns: one);
+
+        Assert.Equal("""{"event":"answered","position":0,"isStored":true}""", await curious.CallAsync("echo", one, returns: one));
+        curious.Send("""{"op":"call","function":"echo"}""");
+        Assert.Contains("only its author or an administrator", (await curious.EndAsync()).Error, StringComparison.Ordinal);
+
+        clock.Shift = TimeSpan.FromMinutes(11);
+        late.Write(one, returns: one);
+        late.Send("""{"op":"call","function":"echo"}""");
+        Assert.Contains("token has expired", (await late.EndAsync()).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Submit_FewerPartiesThanNamedSites_IsRefused()
+    {
+        await using var service = await StartAsync(startsSites: false);
+
+        var (_, _, error) = await InvokeAsync(["job", "submit", "--set=task=functions", "--set=sites=a,b,c,d", "--set=parties=3"]);
+
+        Assert.Contains("need all 4 named sites", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Drive_RequestPastALimit_FailsOnlyThatCall()
     {
         await using var service = await StartAsync();
@@ -180,5 +215,12 @@ public sealed class JobCallTests : FolderTests, ISiteFunctions
     {
         var (exitCode, _, error) = await InvokeAsync(arguments);
         ErrorTable.AssertSays(message, exitCode, error.TrimEnd().Split('\n')[^1]);
+    }
+
+    private sealed class ShiftedClock : TimeProvider
+    {
+        public TimeSpan Shift { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Shift;
     }
 }

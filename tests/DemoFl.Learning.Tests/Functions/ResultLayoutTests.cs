@@ -129,6 +129,20 @@ public sealed class ResultLayoutTests
         Assert.Throws<InvalidDataException>(() => FunctionCall.Of(0, request with { Layout = ResultLayout.Of(Filled(1, 0), 1) }));
     }
 
+    [Theory]
+    [InlineData("other code", "request", "")]
+    [InlineData("code", "other request", "")]
+    [InlineData("code", "request", "other dataset")]
+    public void CallIn_ARoundForOtherTermsThanTheParty_IsRefused(string code, string request, string dataset)
+    {
+        var call = FunctionCall.Of(0, new CallRequest("f", new MapValue(), ResultLayout.Of(Filled(1, 0), maxRows: 1)));
+        var terms = CallBroadcast.TermsOf("code", "request", "");
+        var content = CallBroadcast.Of(terms, call).Bytes;
+
+        Assert.Equal(call.Hash, CallBroadcast.CallIn(content, terms).Hash);
+        Assert.Throws<NoAnswerException>(() => CallBroadcast.CallIn(content, CallBroadcast.TermsOf(code, request, dataset)));
+    }
+
     private static MapValue Named(ArrayValue array) => new() { ["x"] = array };
 
     private static MapValue Filled(int count, double number) => Named(ArrayValue.Vector(Enumerable.Repeat(number, count).ToArray()));

@@ -70,6 +70,21 @@ public sealed class ValueFormatTests
     }
 
     [Fact]
+    public void Read_NestedListsThatEachClaimTheWholeFile_AllocatesLessThanIt()
+    {
+        byte[] bytes = new byte[8 << 20];
+        for (int depth = 0; depth < 30; depth++)
+        {
+            BitConverter.TryWriteBytes(bytes.AsSpan(8 * depth), (int)ValueFormat.Tag.List);
+            BitConverter.TryWriteBytes(bytes.AsSpan((8 * depth) + 4), 2_000_000);
+        }
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Throws<InvalidDataException>(() => Read(bytes));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, bytes.Length);
+    }
+
+    [Fact]
     public void Read_DeepNesting_IsRefused()
     {
         var nested = Enumerable.Range(0, 40).Aggregate<int, CallValue?>(null, (inner, _) => new ListValue([inner]));

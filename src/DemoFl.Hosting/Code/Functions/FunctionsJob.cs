@@ -60,6 +60,8 @@ internal sealed class FunctionsJob : ISiteCalls, IAsyncDisposable
 
     public FunctionsConsent Consent { get; }
 
+    public Hash256 Terms => CallBroadcast.TermsOf(_job.Offer.Terms.CodeSha256, _job.Offer.Terms.Plan, _job.Offer.Brief.Dataset);
+
     private FunctionsRequest Request => _job.Request;
 
     public async Task<CallValue> ResultOfAsync(FunctionCall call, RoundOrder order, CancellationToken cancellation)

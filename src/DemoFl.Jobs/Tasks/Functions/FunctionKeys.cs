@@ -102,6 +102,11 @@ internal static class FunctionKeys
             return "layout is plain, which would show each site's result to the server, and task is functions. Leave layout out.";
         }
 
+        if (values.Task.SitesOf(values).Length is var named && named > values.Parties)
+        {
+            return $"parties is {values.Parties}, but site functions need all {named} named sites in every sum. Leave parties out.";
+        }
+
         if (values.KMin < values.Parties)
         {
             return $"k-min is {values.KMin}, but site functions need all {values.Parties} parties in every sum. Leave k-min out.";

@@ -9,6 +9,9 @@ namespace DemoFl.Jobs;
 /// <summary>One site's side of one job of site functions: its approval, its limits, its data and its functions.</summary>
 internal interface ISiteCalls
 {
+    /// <summary>The <see cref="CallBroadcast.TermsOf"/> of the job as it was announced to this site.</summary>
+    Hash256 Terms { get; }
+
     /// <summary>The site's result, which has passed the layout's check. A repeated call gets the same values.</summary>
     /// <param name="call">The call.</param>
     /// <param name="order">The round that asks for it.</param>
@@ -48,7 +51,7 @@ internal sealed class FunctionsParty(ISiteCalls? calls) : IPartySubject
             throw new NoAnswerException(NoFunctions);
         }
 
-        var call = CallIn(await content.BytesAsync(cancellation));
+        var call = CallBroadcast.CallIn(await content.BytesAsync(cancellation), calls.Terms);
         int sites = order.Participants.Length;
         if (order.Length != call.Layout.LengthFor(sites))
         {
@@ -67,18 +70,6 @@ internal sealed class FunctionsParty(ISiteCalls? calls) : IPartySubject
     }
 
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
-
-    private static FunctionCall CallIn(ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            return new FunctionCall(new Blob(content));
-        }
-        catch (InvalidDataException e)
-        {
-            throw new NoAnswerException("the round's call is malformed, or of a later release", e);
-        }
-    }
 
     /// <summary>It has no disclosure log, whose head the leaders would have to acknowledge in a further round trip.</summary>
     private sealed class CallAnswer(ResultLayout layout, CallValue result, int sites, int place) : PartyAnswer
