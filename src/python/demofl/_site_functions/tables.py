@@ -40,7 +40,7 @@ def _cells_of(pandas: Any, column: Column) -> Any:
     seconds = np.where(is_missing, 0, column.cells).astype(float) * (_SECONDS_A_DAY if column.kind == Kind.DATE else 1)
     whole = np.floor(seconds)
     times = whole.astype(np.int64).astype("datetime64[s]") + np.round((seconds - whole) * _MICROSECONDS).astype("timedelta64[us]")
-    times[is_missing] = np.datetime64("NaT")
+    times[is_missing] = np.datetime64("NaT", "us")
     return times
 
 

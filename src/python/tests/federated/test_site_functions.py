@@ -194,7 +194,8 @@ def test_a_job_on_a_service_keeps_its_limits_and_its_sites_secrets(service, code
         TABLES["east"].assign(x=1).to_csv("east.csv", index=False)
         assert faults_of(second.noise) == [("east", "data-changed")]
         TABLES["east"].to_csv("east.csv", index=False)
-        assert dict(faults_of(second.noise)) == {"north": "limit", "south": "limit"}
+        second.noise()  # the failed call again, for which no site is charged twice
+        assert dict(faults_of(second.noise)) == dict.fromkeys(NAMES, "limit")
 
     assert service.job(1).state == "succeeded"
     holders = [file for file in Path("service").rglob("*") if file.is_file() and b"CANARY-2" in file.read_bytes()]
