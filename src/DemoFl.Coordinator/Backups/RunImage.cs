@@ -91,7 +91,8 @@ internal sealed class RunImage
 
         // A driven job's earlier answers are checked against their hashes whenever a driver reads them.
         bool IsAnswer(string name) => JobFolder.IsCheckpoint(name) && JobImage.RecordIn(entries) is { IsDriven: true };
-        foreach (var entry in entries.Where(e => e.Name != RunFiles.Journal && !named.Contains(e.Name) && !IsPaper(e.Name) && !IsAnswer(e.Name)))
+        foreach (var entry in entries.Where(
+            e => e.Name != RunFiles.Journal && !named.Contains(e.Name) && !IsPaper(e.Name) && !IsAnswer(e.Name)))
         {
             if (entry.Name != RunFiles.Best || RunOf(entry, placeOf(entry.Name)) != $"{progress.Run}")
             {

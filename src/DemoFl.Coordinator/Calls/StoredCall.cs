@@ -21,7 +21,8 @@ internal sealed class StoredCall(CallRecord record, Hash256 hash, long length)
     public StoredCall? Earlier { get; set; }
 
     /// <summary>The call whose answer a job's state is; null for its first state.</summary>
-    public static StoredCall? In(Blob state) => CallRecord.In(state) is { } record ? new StoredCall(record, state.Hash, state.Length) : null;
+    public static StoredCall? In(Blob state) =>
+        CallRecord.In(state) is { } record ? new StoredCall(record, state.Hash, state.Length) : null;
 
     /// <summary>The name and the hash of an answer's file in its job's folder.</summary>
     public static V1.JobFileInfo FileOf(CallLink link) =>

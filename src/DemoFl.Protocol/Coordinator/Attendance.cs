@@ -33,8 +33,10 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
         foreach (var party in ended.Spec.Participants)
         {
             // A failed call is its driver's error, and no dropout.
-            if (ended.AbsenceOf(party) is var (cause, why)
-                && (cause != OutCause.Declined || ended.DeclineOf(party).Cause != DeclineCause.CallFailed))
+            if (
+                ended.AbsenceOf(party) is var (cause, why)
+                && (cause != OutCause.Declined || ended.DeclineOf(party).Cause != DeclineCause.CallFailed)
+            )
             {
                 Report(party, cause, why);
             }

@@ -111,6 +111,6 @@ internal sealed record CallRequest(string Function, MapValue Arguments, ResultLa
     /// <summary>For a released function: a map from each site's name to its further arguments. Otherwise null.</summary>
     public MapValue? SiteArguments { get; init; }
 
-    /// <summary>Makes the call differ from every other, even at the same position. Null for a call that a resumed program repeats.</summary>
+    /// <summary>Makes the call differ from every other at its position. Null for a call that a resumed program repeats.</summary>
     public string? Nonce { get; init; }
 }

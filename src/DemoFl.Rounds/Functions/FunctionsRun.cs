@@ -19,7 +19,7 @@ internal sealed class FunctionsRun(int maxCalls) : IRoundSubject
 
     public string Name => Task;
 
-    /// <summary>The round of a call, with the hash of its <see cref="CallBroadcast"/>. A fault in a function fails only that call.</summary>
+    /// <summary>The round of a call, with the hash of its <see cref="CallBroadcast"/>. A function's fault fails only that call.</summary>
     public static NextStep StepFor(FunctionCall call, Hash256 content) =>
         new NextStep.Ask(
             new SubjectQuestion(new SubjectTerms(Task, content, call.Layout.Words))

@@ -168,9 +168,10 @@ internal sealed class SummedLayout : ResultLayout
         {
             var found = array.Labels[axis];
             var expected = shape.Labels[axis];
-            bool areEqual = found is null || expected is null
-                ? found == expected
-                : Enumerable.Range(0, shape.Dimensions[axis]).All(i => found.TextAt(i) == expected.TextAt(i));
+            bool areEqual =
+                found is null || expected is null
+                    ? found == expected
+                    : Enumerable.Range(0, shape.Dimensions[axis]).All(i => found.TextAt(i) == expected.TextAt(i));
             if (!areEqual)
             {
                 throw new CallFaultException(CallFault.Layout, $"{Quote(shape.Name)} has other labels than expected along axis {axis}");

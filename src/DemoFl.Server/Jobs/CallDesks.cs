@@ -3,7 +3,7 @@ using DemoFl.V1;
 
 namespace DemoFl.Relay.Jobs;
 
-/// <summary>The desks of the driven jobs that this server coordinates. A job that has ended and is resumed gets a new one. Thread-safe.</summary>
+/// <summary>The desks of the driven jobs that this server coordinates. A resumed job gets a new one. Thread-safe.</summary>
 internal sealed class CallDesks
 {
     private readonly Lock _gate = new();

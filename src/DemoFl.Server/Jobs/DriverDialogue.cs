@@ -187,8 +187,8 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
             if (!continuesHistory)
             {
                 throw Refusal(
-                    $"Job {_job.Number} no longer has this driver's earlier calls, because another driver has changed it or it was restored "
-                        + "from a backup. Run the program again with this job's number."
+                    $"Job {_job.Number} no longer has this driver's earlier calls, because another driver has changed it or it was "
+                        + "restored from a backup. Run the program again with this job's number."
                 );
             }
 
@@ -268,13 +268,16 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
     {
         if (!JobAccess.MayChange(caller, _job))
         {
-            string reason = $"Job {_job.Number} has no stored answer to this call, and only its author or an administrator may make a new one.";
+            string reason =
+                $"Job {_job.Number} has no stored answer to this call, and only its author or an administrator may make a new one.";
             throw new RpcException(new Status(StatusCode.PermissionDenied, reason));
         }
 
         if (!desk.TryClaim(_driver))
         {
-            throw Refusal($"Another driver has taken over job {_job.Number}. A job has one driver at a time, so stop one, or open a new job.");
+            throw Refusal(
+                $"Another driver has taken over job {_job.Number}. A job has one driver at a time, so stop one, or open a new job."
+            );
         }
     }
 

@@ -7,7 +7,7 @@ using Grpc.Core;
 
 namespace DemoFl.Relay.Jobs;
 
-/// <summary>The frames of one driver's stream at the server. One read is always under way, so that a cancel arrives during a call.</summary>
+/// <summary>The frames of one driver's stream at the server. A read is always under way, so a cancel arrives during a call.</summary>
 internal sealed class DriverStream(
     IAsyncStreamReader<DriverFrame> frames,
     IAsyncStreamWriter<DriverReply> replies,

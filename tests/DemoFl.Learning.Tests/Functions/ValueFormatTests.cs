@@ -25,8 +25,16 @@ public sealed class ValueFormatTests
         var vector = new ArrayValue(new[] { 1.0 }, [1], [ArrayValue.Vector(new[] { "a" })]);
 
         string expected =
-            "04000000" + "01000000" + "01000000" + "01000000" // an array of floats, of rank 1 and length 1
-            + "04000000" + "04000000" + "01000000" + "01000000" + "00000000" + "0100000061" // its labels
+            "04000000"
+            + "01000000"
+            + "01000000"
+            + "01000000" // an array of floats, of rank 1 and length 1
+            + "04000000"
+            + "04000000"
+            + "01000000"
+            + "01000000"
+            + "00000000"
+            + "0100000061" // its labels
             + "000000000000F03F";
         Assert.Equal(expected, Convert.ToHexString(ValueFormat.ToBytes([vector])));
     }
