@@ -1,0 +1,62 @@
+using DemoFl.Sdk;
+
+namespace Quantiles;
+
+/// <summary>Quantiles of the pooled rows, by bisection on counts. All searches share their calls.</summary>
+internal static class ExactQuantiles
+{
+    /// <summary>Each call halves the range of the remaining doubles, so it finds one of a value's 64 bits.</summary>
+    public const int Calls = 64;
+
+    /// <summary>Each column's quantiles, interpolated linearly between two order statistics, as NumPy and R do by default.</summary>
+    public static async Task<double[][]> FindAsync(Sites sites, string[] columns, double[] probabilities, long rows)
+    {
+        double[] positions = Array.ConvertAll(probabilities, probability => probability * (rows - 1));
+        long[] ranks = [.. positions.SelectMany(position => new[] { (long)Math.Floor(position), (long)Math.Ceiling(position) }).Distinct()];
+        var found = await OrderStatisticsAsync(sites, [.. columns.SelectMany(column => ranks.Select(rank => new Search(column, rank)))]);
+
+        double Quantile(string column, double position)
+        {
+            double below = found[new(column, (long)Math.Floor(position))];
+            double above = found[new(column, (long)Math.Ceiling(position))];
+            return below + ((above - below) * (position % 1));
+        }
+
+        return Array.ConvertAll(columns, column => Array.ConvertAll(positions, position => Quantile(column, position)));
+    }
+
+    /// <summary>The value of zero-based rank r is the smallest double that more than r rows do not exceed.</summary>
+    private static async Task<Dictionary<Search, double>> OrderStatisticsAsync(Sites sites, Search[] searches)
+    {
+        string[] columns = Array.ConvertAll(searches, search => search.Column);
+        long[] high = Array.ConvertAll(searches, _ => BitConverter.DoubleToInt64Bits(double.MaxValue));
+        long[] low = Array.ConvertAll(high, key => -key);
+        for (int call = 0; call < Calls; call++)
+        {
+            long[] middle = [.. low.Zip(high, (a, b) => (long)(((Int128)a + b) >> 1))];
+            var total = await sites.SumAsync(
+                "count_at_most",
+                new() { ["columns"] = columns, ["thresholds"] = Array.ConvertAll(middle, ValueOf) }
+            );
+            long[] counts = total.Get<long[]>("counts");
+            for (int i = 0; i < searches.Length; i++)
+            {
+                if (counts[i] > searches[i].Rank)
+                {
+                    high[i] = middle[i];
+                }
+                else
+                {
+                    low[i] = middle[i] + 1;
+                }
+            }
+        }
+
+        return searches.Zip(high.Select(ValueOf)).ToDictionary();
+    }
+
+    /// <summary>Positive doubles are ordered like their bits, so a key is those bits with the value's sign.</summary>
+    private static double ValueOf(long key) => Math.Sign(key) * BitConverter.Int64BitsToDouble(Math.Abs(key));
+
+    private sealed record Search(string Column, long Rank);
+}
