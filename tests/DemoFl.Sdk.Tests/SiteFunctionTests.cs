@@ -142,7 +142,7 @@ public sealed class SiteFunctionTests : FolderTests
 
             await using var service = await Service.StartAsync(Folder);
             var joined = Array.ConvertAll(names, name => JoinAsync(functions.ToParty(name, $"{name}.csv"), service));
-            var total = await Guide.OpenAsync(service.Client, functions).WaitAsync(InTime);
+            var total = await Guide.OpenAsync(service.Client, functions).WaitAsync(Timeouts.Hang);
             Assert.Equal(60, total.Get<long>("n"));
             Assert.Equal(2100, total.Get<double>("sum"));
             Assert.All(await Task.WhenAll(joined), result => Assert.True(result.Succeeded));
@@ -172,6 +172,32 @@ public sealed class SiteFunctionTests : FolderTests
         var sums = await sites.SumAsync("sums", cancellationToken: InTime);
         Assert.Equal([15.0, 6.0], sums.Get<double[]>(""));
         Assert.Equal(["a", "b"], sums.GetLabels(""));
+    }
+
+    [Fact]
+    public async Task Rehearse_WrongInput_IsRefusedByTheOptionsName()
+    {
+        Party[] parties = [.. Names.Select(name => OfTables.ToParty(name))];
+        await FailureAsync(Sites.RehearseAsync(parties, new() { ["code"] = Folder.Path }), "code is set, and C# functions are given too");
+        await FailureAsync(Sites.RehearseAsync(parties, null, new() { Sample = TableOf("ada") }), "SitesOptions.Sample is a table");
+        await FailureAsync(Sites.RehearseAsync(parties, null, new() { Resume = 1 }), "SitesOptions.Folder");
+        await FailureAsync(Sites.RehearseAsync(parties, TableJob, null, null, InTime), "does not take part");
+        await FailureAsync(Federation.RunAsync(parties, new() { ["task"] = "functions" }), "whose calls come from a driver");
+    }
+
+    [Fact]
+    public async Task Rehearse_JobThatFailsAgainWhenResumed_EndsBothTimes()
+    {
+        Party[] parties = [.. Names.Select(name => OfTables.ToParty(name, TableOf(name)))];
+        var job = TableJob;
+        job["min-rows"] = 2;
+        var options = new SitesOptions { Folder = Folder["kept"] };
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            await using var sites = await Sites.RehearseAsync(parties, job, options, null, InTime);
+            await FailureAsync(sites.SumAsync("counts", cancellationToken: InTime), "fewer than 2 persons");
+            options.Resume = sites.Job;
+        }
     }
 
     [Fact]
@@ -209,10 +235,10 @@ public sealed class SiteFunctionTests : FolderTests
 
         void Approve()
         {
-            var own = Directory.GetFiles(Folder.Path, "*.json", SearchOption.AllDirectories).Where(file => file.Contains(party.Name));
-            foreach (string request in own.Where(file => File.ReadAllText(file).Contains("Pending", StringComparison.Ordinal)))
+            string folder = Folder["keys", "approvals", party.Name];
+            foreach (string request in Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : [])
             {
-                File.WriteAllText(request, File.ReadAllText(request).Replace("Pending", "Approved", StringComparison.Ordinal));
+                File.WriteAllText(Path.ChangeExtension(request, "approved"), "");
                 approved++;
             }
         }

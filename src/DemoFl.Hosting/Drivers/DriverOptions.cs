@@ -49,7 +49,11 @@ internal sealed record DriverOptions(string? File, string[] Set)
 /// <summary>Site functions that are objects of this process.</summary>
 /// <param name="Marks">Their names and kinds.</param>
 /// <param name="For">Binds them to a table, or to null in a job without a schema.</param>
-internal sealed record OwnFunctions(IReadOnlyList<MarkedFunction> Marks, Func<TableValue?, ISiteFunctions> For);
+internal sealed record OwnFunctions(IReadOnlyList<MarkedFunction> Marks, Func<TableValue?, ISiteFunctions> For)
+{
+    public static CliException BesideCode() =>
+        new CliException("code is set, and C# functions are given too. A job has only one of them, so leave the other out.");
+}
 
 /// <summary>A call as the analyst writes it, before its layout is known.</summary>
 internal sealed record DriverRequest(string Function, MapValue Arguments)

@@ -173,15 +173,31 @@ internal sealed class DriverSession : IAsyncDisposable
         {
             _job = await DrivenJob.AttachAsync(_connect, number, _stop.Token);
             DrivenKeys.WithReleased(await LoadAsync(DrivenKeys.Of(Job, _options)), _sample.Marks);
+            if (_rehearsal is not null)
+            {
+                // Its nodes serve one run, which must be open when they start.
+                await _job.ResumeAsync();
+            }
         }
         else
         {
             var values = DrivenKeys.WithReleased(await LoadAsync(_options.Read([])), _sample.Marks);
-            var submitted = await _connect(_stop.Token).SubmitAsync(values, NameOf(_options));
+            var submitted = await SendAsync(values);
             _job = await DrivenJob.AttachAsync(_connect, submitted.Number, _stop.Token);
         }
 
         _following = FollowAsync();
+    }
+
+    private async Task<JobEntry> SendAsync(JobValues values)
+    {
+        if (_rehearsal is not null && DiagnosticSink.Current is { } sink)
+        {
+            // A rehearsal's code stays on this machine.
+            DiagnosticSink.Current = new DiagnosticSink(sink.Add) { Ignored = [NodeCodes.CodeSent.Name] };
+        }
+
+        return await _connect(_stop.Token).SubmitAsync(values, NameOf(_options));
     }
 
     private async Task<JobValues> LoadAsync(JobValues values)

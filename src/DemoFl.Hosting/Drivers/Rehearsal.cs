@@ -68,7 +68,7 @@ internal sealed class Rehearsal : IAsyncDisposable
     }
 
     /// <summary>Starts the nodes, and completes when all have accepted the job and have their keys.</summary>
-    /// <param name="job">The job. One that has ended may still be resumed by a call.</param>
+    /// <param name="job">The job. If it is closed, it needs no nodes.</param>
     /// <param name="failed">Receives the cause whenever a node or the service cannot continue.</param>
     public async Task StartSitesAsync(JobEntry job, Action<Exception> failed)
     {
@@ -84,15 +84,18 @@ internal sealed class Rehearsal : IAsyncDisposable
             await client.StopAsync(other.Number);
         }
 
-        if (!IsOpen(job))
-        {
-            await client.ResumeAsync(job.Number);
-        }
-
         var sites = Array.ConvertAll(_plan.Parties, _ => new Readiness());
         _nodes.Add(ReportAsync(_server!.Completion.WaitAsync(_stop.Token), failed));
         _nodes.AddRange(sites.Select((site, index) => ReportAsync(Task.Run(() => RunNodeAsync(index, site)), failed)));
-        await Task.WhenAll(sites.Select(site => site.HasKeys)).WaitAsync(_stop.Token);
+        using var ready = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        var ending = Connect(ready.Token).FollowAsync(job.Number, endsAtRefusal: false, (_, _) => { });
+        if (await Task.WhenAny(Task.WhenAll(sites.Select(site => site.HasKeys)), ending) == ending)
+        {
+            throw new CliException($"The rehearsal cannot start: {(await ending).Reason.TrimEnd('.')}.");
+        }
+
+        await ready.CancelAsync();
+        await ((Task)ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public async ValueTask DisposeAsync()
@@ -158,21 +161,9 @@ internal sealed class Rehearsal : IAsyncDisposable
             ExportsTelemetry = false,
             Messages = TextWriter.Null,
             OwnFunctions = _sites.Sites[index].Functions?.For,
-            Rehearsal = text => Show(text, node.Name, messages),
+            Rehearsal = line => LocalTrainers.Show(TextTable.Printable(line), node.Name, messages, found => DiagnosticSink.Report(found)),
         };
-        var (succeeded, reason) = (await host.RunAsync(_loggers, _stop.Token))[0];
-        if (!succeeded && !readiness.HasKeys.IsCompleted)
-        {
-            throw new CliException($"The rehearsal cannot start: {reason.TrimEnd('.')}.", ExitCode.Failed);
-        }
-    }
-
-    private static void Show(string text, string site, TextWriter messages)
-    {
-        foreach (string line in text.ReplaceLineEndings("\n").Split('\n'))
-        {
-            LocalTrainers.Show(TextTable.Printable(line), site, messages, found => DiagnosticSink.Report(found));
-        }
+        await host.RunAsync(_loggers, _stop.Token);
     }
 
     private sealed class Readiness : INodeObserver

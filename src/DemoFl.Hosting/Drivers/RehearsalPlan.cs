@@ -111,13 +111,15 @@ internal sealed record RehearsalPlan(DriverOptions Options, JobValues Job, Local
 
     private static string DataOf(RehearsedSite site, JobValues job)
     {
-        if (site.Functions is null == !CodeKey.IsSetIn(job.Texts))
+        bool hasCode = CodeKey.IsSetIn(job.Texts);
+        if (site.Functions is null && !hasCode)
         {
-            throw new CliException(
-                site.Functions is null
-                    ? $"{site.Name} has no functions to call. Set code to the folder with sites.py or sites.R."
-                    : $"code is set, and {site.Name} has C# functions too. A job has only one of them, so leave the other out."
-            );
+            throw new CliException($"{site.Name} has no functions to call. Set code to the folder with sites.py or sites.R.");
+        }
+
+        if (site.Functions is not null && hasCode)
+        {
+            throw OwnFunctions.BesideCode();
         }
 
         if (DataSettings.IsTrainer(site.Data))

@@ -43,7 +43,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
         var sample = new SampleFunctions();
         if (code is not null && options.Functions is not null)
         {
-            throw new CliException("code is set, and C# functions are given too. A job has only one of them, so leave the other out.");
+            throw OwnFunctions.BesideCode();
         }
 
         if (code is null && options.Functions is null)
@@ -163,7 +163,8 @@ internal sealed class SampleFunctions : IAsyncDisposable
         }
         catch (CallFaultException e)
         {
-            throw new CliException($"The job's code fails as it is loaded, so nothing was sent. Correct it.\n{Quote(e.Detail)}");
+            string traceback = $"\n{Quote(e.Detail)}";
+            throw new CliException($"The job's code fails as it is loaded, so nothing was sent. Correct it.{traceback}");
         }
     }
 

@@ -80,8 +80,7 @@ internal sealed class DrivenJob : IAsyncDisposable
         var (reply, answer) = await AskAsync(calls => calls.CallAsync(call, _previous, cancel));
         if (reply.Job is { State: JobState.Failed or JobState.Stopped } && _mayResume)
         {
-            await _connect(_stop.Token).ResumeAsync(Job.Number);
-            _mayResume = false;
+            await ResumeAsync();
             (reply, answer) = await AskAsync(calls => calls.CallAsync(call, _previous, cancel));
         }
 
@@ -101,6 +100,16 @@ internal sealed class DrivenJob : IAsyncDisposable
         _previous = reply.Answer.Sha256;
         Position++;
         return new CallResult(reader.Read()!, record, reply.Answer.IsStored);
+    }
+
+    /// <summary>Resumes a job that had failed or was stopped before this driver came, as its first new call would.</summary>
+    public async Task ResumeAsync()
+    {
+        if (_mayResume)
+        {
+            Job = await _connect(_stop.Token).ResumeAsync(Job.Number);
+            _mayResume = false;
+        }
     }
 
     /// <summary>Makes the next call follow the job's last one, for a driver that does not repeat the earlier calls.</summary>

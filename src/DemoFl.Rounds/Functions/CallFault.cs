@@ -7,7 +7,7 @@ internal sealed record CallFault(string Code, string Text)
 {
     public static readonly CallFault Exception = new(
         "exception",
-        "the function raised an error. Only the owner can read it, so try the call in a rehearsal"
+        "the function raised an error. Its details stay with the site's owner, and a rehearsal prints them"
     );
 
     public static readonly CallFault UnknownFunction = new(

@@ -111,6 +111,7 @@ public sealed class NamedValues
     private static Array? ElementsOf(Array array) =>
         Type.GetTypeCode(array.GetType().GetElementType()) switch
         {
+            _ when array.GetType().GetElementType()!.IsEnum => null,
             TypeCode.Double => Flat<double>(array).ToArray(),
             TypeCode.Single => Array.ConvertAll(Flat<float>(array).ToArray(), number => (double)number),
             TypeCode.Int64 => Flat<long>(array).ToArray(),

@@ -89,7 +89,7 @@ public sealed class DriveTests : FolderTests
         };
         Assert.Equal("""{"event":"answered","position":1,"isStored":false}""", await driver.CallAsync("first", bySite: bySite));
         Assert.Equal("""{"site":["east","north","south"],"age":[42.0,21.0,53.0]}""", driver.ReplyJson);
-        Assert.DoesNotContain(driver.Messages.All, line => line.StartsWith("Warning", StringComparison.Ordinal));
+        Assert.All(driver.Messages.All, line => Assert.StartsWith("south: ", line, StringComparison.Ordinal));
 
         await driver.CallAsync("tiny");
         Assert.Contains(driver.Messages.All, line => line.Contains("total-imprecise", StringComparison.Ordinal));
@@ -108,7 +108,12 @@ public sealed class DriveTests : FolderTests
         await using (var first = Start(FileCode, kept))
         {
             await first.NextAsync();
-            Assert.Contains("no schema to draw rows from", await first.CallAsync("size"), StringComparison.Ordinal);
+            ErrorTable.AssertSays(
+                "The job has no schema to draw rows from, so the shape of {function}'s result is unknown. Give a file or folder like a "
+                    + "site's as `sample`, or state an example of the result as `returns`.",
+                ExitCode.Usage,
+                JsonNode.Parse(await first.CallAsync("size"))!.AsObject().Text("message")
+            );
             await first.CallAsync("size", returns: OneInteger);
             Assert.Equal("6", first.ReplyJson);
 
@@ -159,6 +164,10 @@ public sealed class DriveTests : FolderTests
         Assert.NotEqual(ExitCode.Success, exitCode);
         Assert.Matches("east.*placebo", error);
     }
+
+    [Fact]
+    public Task Plan_JobOfFunctions_PointsToTheDrivers() =>
+        Commands.PlanCommand.Create().RefusesAsync(["--set=task=functions", "--up=1Mbit/s"], ExitCode.Usage, "`demofl job call`");
 
     [PythonFact("numpy")]
     public async Task Open_CodeWithAMistake_SendsNothing()

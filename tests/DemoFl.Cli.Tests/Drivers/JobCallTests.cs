@@ -31,6 +31,24 @@ public sealed class JobCallTests : FolderTests, ISiteFunctions
         Assert.Equal(ExitCode.Failed, exitCode);
         Assert.Contains("At north, the table has more rows", error, StringComparison.Ordinal);
 
+        await SaysAsync(
+            "The result has {n} numbers under {n} names. One call returns from 1 to {n} numbers, under at most {n} names.",
+            ["job", "call", "1", "echo", "--returns", "[]"]
+        );
+        await SaysAsync("{name} is no array of numbers, so it cannot be summed.", ["job", "call", "1", "echo", "--returns", """["a"]"""]);
+        await SaysAsync(
+            "The columns of a released table need distinct names, and the result adds '{column}'.",
+            ["job", "call", "1", "table", "--returns", """{"site": 0}"""]
+        );
+        await SaysAsync(
+            "A released table has only columns of numbers and of text, and a max_rows of at least 1.",
+            ["job", "call", "1", "table", "--returns", """{"x": 0}""", "--max-rows=0"]
+        );
+        await SaysAsync(
+            "A function's name has up to {n} ASCII letters, digits, dots and underscores.",
+            ["job", "call", "1", "two words", "--returns", "0"]
+        );
+
         using var interrupt = new CancellationTokenSource();
         var hanging = InvokeAsync(["job", "call", "1", "hang", "--returns", "0"], interrupt.Token);
         await _hangs.Task.WaitAsync(Timeouts.Hang);
@@ -76,6 +94,10 @@ public sealed class JobCallTests : FolderTests, ISiteFunctions
             "{function} cannot run on this machine: {reason}. Fix that, or state an example of the result as `returns`.",
             ["job", "call", "2", "echo", $"--set=schema={Folder["schema.json"]}", .. code]
         );
+
+        await OutputAsync("token", "create", "ada", "--role", "analyst", "--out", Folder["ada.token"]);
+        _access[^1] = Folder["ada.token"];
+        await SaysAsync("Job {n} stays open, because only its author or an administrator may close it.", ["job", "close", "1"]);
     }
 
     [Fact]

@@ -45,7 +45,12 @@ internal sealed class RunningDriver : IAsyncDisposable
 
     public void Write(MapValue? arguments = null, MapValue? bySite = null, CallValue? returns = null)
     {
-        var request = new MapValue { ["arguments"] = arguments ?? new MapValue(), ["siteArguments"] = bySite, ["returns"] = returns };
+        var request = new MapValue
+        {
+            ["arguments"] = arguments ?? new MapValue(),
+            ["siteArguments"] = bySite,
+            ["returns"] = returns,
+        };
         File.WriteAllBytes(RequestFile, ValueFormat.ToBytes([request]));
     }
 
