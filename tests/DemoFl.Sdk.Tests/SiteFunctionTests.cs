@@ -22,6 +22,7 @@ public sealed class SiteFunctionTests : FolderTests
             return new() { ["corner"] = matrix[0, 2] * table.Numbers("x").Sum(), ["matrix"] = matrix };
         })
         .Summed("picky", (table, _) => new() { ["x"] = table.Rows == 2 ? throw new InvalidOperationException("two rows") : 1.0 })
+        .Released("all", maxRows: 2, (table, _) => new() { ["x"] = table.Numbers("x") })
         .Released("rows", maxRows: 3, (table, arguments) => new() { ["x"] = table.Numbers("x")[..(int)arguments.Get<long>("take")] });
 
     private JobOptions TableJob => new() { ["schema"] = Folder.Write("schema.json", Schema), ["min-rows"] = 1 };
@@ -77,6 +78,8 @@ public sealed class SiteFunctionTests : FolderTests
         var rows = await sites.ReleaseAsync("rows", bySite: bySite, cancellationToken: InTime);
         Assert.Equal(["ada", "cyd", "cyd"], rows.Texts("site").AsEnumerable());
         Assert.Equal([1.0, 4.0, 5.0], rows.Numbers("x"));
+        var tooLong = await Assert.ThrowsAsync<SiteFunctionException>(() => sites.ReleaseAsync("all", cancellationToken: InTime));
+        Assert.Equal([new("cyd", "too-many-rows")], tooLong.Faults);
         await sites.CloseAsync();
         Assert.DoesNotContain(sites.Diagnostics, diagnostic => diagnostic.IsWarning);
         await FailureAsync(sites.SumAsync("counts"), "is closed");
@@ -182,7 +185,8 @@ public sealed class SiteFunctionTests : FolderTests
         await FailureAsync(Sites.RehearseAsync(parties, null, new() { Sample = TableOf("ada") }), "SitesOptions.Sample is a table");
         await FailureAsync(Sites.RehearseAsync(parties, null, new() { Resume = 1 }), "SitesOptions.Folder");
         await FailureAsync(Sites.RehearseAsync(parties, TableJob, null, null, InTime), "does not take part");
-        await FailureAsync(Federation.RunAsync(parties, new() { ["task"] = "functions" }), "whose calls come from a driver");
+        var asRun = await Assert.ThrowsAsync<FederationException>(() => Federation.RunAsync(parties, new() { ["task"] = "functions" }));
+        Assert.Contains("whose calls come from a driver", asRun.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -44,7 +44,7 @@ internal static class DrivenKeys
     /// The settings of an existing job, with the analyst's paths for the files that she names. Any other path in them comes from the
     /// server, and must not be read.
     /// </summary>
-    /// <exception cref="CliException">A key, a file or the name differs from the job's, or functions are given without its schema.</exception>
+    /// <exception cref="CliException">A key, a file or the name differs from the job's, or its schema is needed.</exception>
     public static JobValues Of(JobEntry job, DriverOptions options)
     {
         var given = options.GivenKeys();

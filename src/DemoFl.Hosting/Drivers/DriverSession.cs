@@ -24,6 +24,10 @@ internal sealed class DriverSession : IAsyncDisposable
     private DrivenJob? _job;
     private Task _following = Task.CompletedTask;
 
+    // The calls that were sent, and the numbers that they asked of each site. Failed ones count, as they do at a site.
+    private int _calls;
+    private long _numbers;
+
     private DriverSession(DriverOptions options, Func<CancellationToken, JobClient> connect, CancellationToken stop)
     {
         _options = options;
@@ -53,7 +57,9 @@ internal sealed class DriverSession : IAsyncDisposable
         return session;
     }
 
-    /// <summary>The same with a service and nodes in this process, which end with the session. It returns once all sites are ready.</summary>
+    /// <summary>
+    /// The same with a service and nodes in this process, which end with the session. It returns once all sites are ready.
+    /// </summary>
     public static async Task<DriverSession> RehearseAsync(DriverOptions options, RehearsalOptions sites, CancellationToken stop)
     {
         var rehearsal = await Rehearsal.StartAsync(options, sites, stop);
@@ -75,7 +81,7 @@ internal sealed class DriverSession : IAsyncDisposable
         CancellationToken cancellation
     )
     {
-        await using var sample = await SampleFunctions.StartAsync(values, CodeKey.Of(values), options, cancellation);
+        await using var sample = await SampleFunctions.StartAsync(values, CodeOf(values), options, cancellation);
         return await client.SubmitAsync(DrivenKeys.WithReleased(values, sample.Marks), NameOf(options));
     }
 
@@ -96,9 +102,7 @@ internal sealed class DriverSession : IAsyncDisposable
         cancel.ThrowIfCancellationRequested();
         progress.Set(WaitsForSites);
         _job!.OnProgress = progress.Set;
-        var calling = _job.CallAsync(call, cancel);
-        await UnlessFailedAsync(calling);
-        var result = await calling;
+        var result = await SendAsync(call, cancel);
         DiagnosticSink.Report(result.Record.Imprecise.Select(name => ImpreciseTotal(request.Function, name)));
         if (!result.IsStored && _following.IsCompleted)
         {
@@ -128,6 +132,13 @@ internal sealed class DriverSession : IAsyncDisposable
             // Its last events may be diagnostics.
             await _following;
         }
+
+        if (_rehearsal is not null && _calls > 0 && !Job.GivenKeys.Contains(FunctionKeys.MaxNumbers.Key))
+        {
+            await CommandContext.Current.Error.WriteLineAsync(
+                $"The rehearsal needed max-calls {_calls} and max-numbers {_numbers}. Owners see these limits, so set them not much higher."
+            );
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -142,6 +153,11 @@ internal sealed class DriverSession : IAsyncDisposable
         await Task.WhenAll(_sample.DisposeAsync().AsTask(), _rehearsal?.DisposeAsync().AsTask() ?? Task.CompletedTask);
         _stop.Dispose();
     }
+
+    private static Storage.CodeArchive? CodeOf(JobValues values) =>
+        CodeKey.IsSetIn(values.Texts) && !Path.Exists(values.Get(CodeKey.Setting))
+            ? throw new CliException($"There is no folder {values.Get(CodeKey.Setting)}. Set code to the folder with sites.py or sites.R.")
+            : CodeKey.Of(values);
 
     private static string NameOf(DriverOptions options) =>
         options.Name ?? Path.GetFileNameWithoutExtension(options.File) ?? FunctionsRun.Task;
@@ -182,14 +198,14 @@ internal sealed class DriverSession : IAsyncDisposable
         else
         {
             var values = DrivenKeys.WithReleased(await LoadAsync(_options.Read([])), _sample.Marks);
-            var submitted = await SendAsync(values);
+            var submitted = await UploadAsync(values);
             _job = await DrivenJob.AttachAsync(_connect, submitted.Number, _stop.Token);
         }
 
         _following = FollowAsync();
     }
 
-    private async Task<JobEntry> SendAsync(JobValues values)
+    private async Task<JobEntry> UploadAsync(JobValues values)
     {
         if (_rehearsal is not null && DiagnosticSink.Current is { } sink)
         {
@@ -203,7 +219,7 @@ internal sealed class DriverSession : IAsyncDisposable
     private async Task<JobValues> LoadAsync(JobValues values)
     {
         // Only the analyst's own files run here, and never those that a server names.
-        var code = CodeKey.IsSetIn(_options.GivenKeys()) ? CodeKey.Of(values) : null;
+        var code = CodeKey.IsSetIn(_options.GivenKeys()) ? CodeOf(values) : null;
         _sample = await SampleFunctions.StartAsync(values, code, _options, _stop.Token);
         if (_rehearsal is not null && _sample.Marks is null)
         {
@@ -244,6 +260,23 @@ internal sealed class DriverSession : IAsyncDisposable
             not TableValue when isReleased => throw new InvalidDataException($"{function} is released, so `returns` must be a table."),
             var example => ResultLayout.Of(example, maxRows),
         };
+    }
+
+    private async Task<CallResult> SendAsync(CallRequest call, CancellationToken cancel)
+    {
+        _calls++;
+        _numbers += call.Layout.Numbers;
+        try
+        {
+            var calling = _job!.CallAsync(call, cancel);
+            await UnlessFailedAsync(calling);
+            return await calling;
+        }
+        catch (CliException e) when (_rehearsal is not null && Job.State == JobState.Failed)
+        {
+            // The cause lies in the analyst's own files or keys, so the advice to resume would not help.
+            throw new CliException($"The rehearsal has failed: {TextTable.Printable(Job.Reason).TrimEnd('.')}.", ExitCode.Failed, e);
+        }
     }
 
     private async Task UnlessFailedAsync(Task request)

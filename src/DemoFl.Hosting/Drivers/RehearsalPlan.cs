@@ -21,7 +21,7 @@ internal sealed record RehearsalOptions(IReadOnlyList<RehearsedSite> Sites)
 
 /// <summary>One site of a rehearsal.</summary>
 /// <param name="Name">Its node's name.</param>
-/// <param name="Data">A table, or for code without a schema any path. For C# functions with data of their own, as a node takes them.</param>
+/// <param name="Data">A table, any path for code without a schema, or <see cref="DataSettings.OwnFunctions"/>.</param>
 /// <param name="Functions">Its C# functions; null if it runs the job's code.</param>
 internal sealed record RehearsedSite(string Name, string Data, OwnFunctions? Functions = null);
 
@@ -99,7 +99,8 @@ internal sealed record RehearsalPlan(DriverOptions Options, JobValues Job, Local
         {
             throw new CliException(
                 "Secure aggregation needs three parties: of two, each can subtract its own part from the total. "
-                    + $"Add parties, or to accept two, set `{TwoSites.Key}: true` in the job. Separate nodes also need it in their policies."
+                    + $"Add parties, or to accept two, set `{TwoSites.Key}: true` in the job. "
+                    + "Separate nodes also need it in their policies."
             );
         }
 

@@ -55,7 +55,9 @@ public sealed class NamedValues
     public IReadOnlyList<string?>? GetLabels(string name, int axis = 0) =>
         ArrayNamed(name, axis).Labels[axis] is { } labels ? [.. Enumerable.Range(0, labels.Elements.Length).Select(labels.TextAt)] : null;
 
-    /// <summary>Labels an axis of an array, and returns this collection. Each site's labels must equal those that the driver expects.</summary>
+    /// <summary>
+    /// Labels an axis of an array, and returns this collection. Each site's labels must equal those that the driver expects.
+    /// </summary>
     public NamedValues SetLabels(string name, IEnumerable<string> labels, int axis = 0)
     {
         var array = ArrayNamed(name, axis);

@@ -45,13 +45,20 @@ public sealed class SiteFunctions
 
     /// <summary>A party that serves these functions, in <see cref="Federation.JoinAsync"/> or in a rehearsal.</summary>
     /// <param name="name">The node's name.</param>
-    /// <param name="table">Its CSV, Excel, Parquet or SQL table, which also serves studies; null if the functions have their own data.</param>
+    /// <param name="table">Its CSV, Excel, Parquet or SQL table, which also serves studies; null for functions with their own data.</param>
     public Party ToParty(string name, string? table = null) =>
         new FunctionParty(name, table is null ? DataSettings.OwnFunctions : Party.FromTable(name, table).Data, this);
 
     /// <summary>The functions as hosts take them. They run in the culture of the program that has made the call.</summary>
     internal OwnFunctions ToOwn(CultureInfo culture) =>
         new([.. _functions.Select(function => function.Mark)], table => new Bound(_functions, table, culture));
+
+    /// <summary>The same for the analyst's sample, where only a released table's columns count, and not its length.</summary>
+    internal OwnFunctions ToSample(CultureInfo culture) =>
+        ToOwn(culture) with
+        {
+            For = table => new Bound(_functions, table, culture) { LimitsRows = false },
+        };
 
     private static Func<TableValue?, NamedValues, NamedValues> OfTable(Func<SiteTable, NamedValues, NamedValues> function)
     {
@@ -88,6 +95,8 @@ public sealed class SiteFunctions
     {
         /// <summary>A thread cannot be ended, so the next call waits for one that was abandoned.</summary>
         private Task _running = Task.CompletedTask;
+
+        public bool LimitsRows { get; init; } = true;
 
         public async Task<CallValue?> CallAsync(
             string function,
@@ -143,7 +152,7 @@ public sealed class SiteFunctions
                 throw new CallFaultException(CallFault.BadResult, "the function has returned null");
             }
 
-            return function.Mark.IsReleased ? Released(result, function.Mark.MaxRows) : result.Snapshot();
+            return function.Mark.IsReleased ? Released(result, LimitsRows ? function.Mark.MaxRows : int.MaxValue) : result.Snapshot();
         }
     }
 }

@@ -92,7 +92,7 @@ public sealed class Sites : IAsyncDisposable
     /// <param name="function">Its name.</param>
     /// <param name="arguments">Its arguments, which the server and the sites see; null for none.</param>
     /// <param name="bySite">A <see cref="NamedValues"/> with further arguments under each site's name; null for none.</param>
-    /// <param name="returns">An example of one site's columns, with as many rows as it may return. The function then does not run here.</param>
+    /// <param name="returns">An example of one site's longest table. The function then does not run on the sample.</param>
     /// <param name="cancellationToken">Cancels the call, and leaves the job open.</param>
     /// <exception cref="SiteFunctionException">The call has failed, and the job is still open.</exception>
     /// <exception cref="FederationException">The job cannot continue.</exception>

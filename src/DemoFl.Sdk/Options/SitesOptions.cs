@@ -15,7 +15,9 @@ public sealed class SitesOptions
     /// <summary>The path of data like a site's, which stays on this machine; null for rows drawn from the schema.</summary>
     public string? Sample { get; set; }
 
-    /// <summary>The number of a job to resume; null opens a new one. Calls that repeat its earlier ones in order get the stored results.</summary>
+    /// <summary>
+    /// The number of a job to resume; null opens a new one. Calls that repeat its earlier ones in order get the stored results.
+    /// </summary>
     public int? Resume { get; set; }
 
     /// <summary>The job's name; null for that of its file.</summary>
@@ -63,7 +65,7 @@ public sealed class SitesOptions
             Name = Name,
             Sample = Sample,
             Code = new CodeSettings { Python = Python, Rscript = Rscript },
-            Functions = Functions?.ToOwn(call.Culture),
+            Functions = Functions?.ToSample(call.Culture),
             Progress = (reason, time) => call.Report(new($"{reason} ({time.TotalSeconds:0} s)")),
         };
     }

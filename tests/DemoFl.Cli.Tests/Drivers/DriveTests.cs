@@ -96,6 +96,7 @@ public sealed class DriveTests : FolderTests
         driver.Send("""{"op":"close"}""");
         Assert.Equal("""{"event":"closed"}""", await driver.NextAsync());
         Assert.Equal(ExitCode.Success, (await driver.EndAsync()).ExitCode);
+        Assert.StartsWith("The rehearsal needed max-calls 4 and max-numbers 7.", driver.Messages.All[^1], StringComparison.Ordinal);
 
         static MapValue Adding(double number) => new() { ["add"] = ArrayValue.Of(number) };
     }
@@ -161,7 +162,7 @@ public sealed class DriveTests : FolderTests
         driver.Write();
         driver.Send("""{"op":"call","function":"tiny"}""");
         var (exitCode, error) = await driver.EndAsync();
-        Assert.NotEqual(ExitCode.Success, exitCode);
+        ErrorTable.AssertSays("The rehearsal has failed: {reason}.", exitCode, error.Split('\n')[^1]);
         Assert.Matches("east.*placebo", error);
     }
 

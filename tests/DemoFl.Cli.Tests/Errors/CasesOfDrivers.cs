@@ -9,6 +9,8 @@ internal static class CasesOfDrivers
     {
         ["--exchange {folder} is no folder. Make one that only you can read."] = f => ["drive", "--exchange", f["absent"]],
         ["task is {task}, but a driver calls site functions. Leave task out."] = f => Drive(f, Server, "--set=task=trees"),
+        ["There is no folder {folder}. Set code to the folder with sites.py or sites.R."] = f =>
+            Drive(f, Server, $"--set=code={f["absent"]}"),
         ["--folder keeps a rehearsal. Add --party for each site, or leave --folder out."] = f => Drive(f, "--folder", f["kept"]),
         ["--party rehearses on this machine, and {option} is for a service. Leave one of them out."] = f => Rehearse(f, Server),
         ["There is no rehearsal with job {n} to resume. Give the --folder in which it was kept."] = f => Rehearse(f, "--job=1"),

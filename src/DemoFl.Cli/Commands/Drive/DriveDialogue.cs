@@ -87,7 +87,9 @@ internal sealed class DriveDialogue(string exchange, TextWriter output)
         _requests.Writer.Complete();
     }
 
-    /// <summary>Makes one call. If the input ends meanwhile, the call is left to the server, where a resumed driver finds its answer.</summary>
+    /// <summary>
+    /// Makes one call. If the input ends meanwhile, the call is left to the server, where a resumed driver finds its answer.
+    /// </summary>
     private async Task ServeAsync(DriverSession session, string function, CancellationToken stop)
     {
         using var cancel = new CancellationTokenSource();

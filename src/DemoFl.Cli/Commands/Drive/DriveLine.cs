@@ -3,7 +3,10 @@ using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Cli.Commands.Drive;
 
-/// <summary>An event of <c>demofl drive</c>. Each call ends with one of <see cref="Answered"/>, <see cref="CallFailed"/> and <see cref="Cancelled"/>.</summary>
+/// <summary>
+/// An event of <c>demofl drive</c>. Each call ends with one of <see cref="Answered"/>, <see cref="CallFailed"/> and
+/// <see cref="Cancelled"/>.
+/// </summary>
 internal abstract record DriveLine : EventLine
 {
     protected override JsonSerializerContext Context => DriveLineJson.Default;

@@ -3,7 +3,9 @@ using DemoFl.Hosting.Drivers;
 
 namespace DemoFl.Cli.Commands.Drive;
 
-/// <summary>Reads the file in which a driver's library gives a call. Each part has its own limit, and one that exceeds it is not loaded.</summary>
+/// <summary>
+/// Reads the file in which a driver's library gives a call. Each part has its own limit, and one that exceeds it is not loaded.
+/// </summary>
 internal static class RequestFile
 {
     private const string Returns = "returns";

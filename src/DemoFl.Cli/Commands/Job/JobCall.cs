@@ -30,10 +30,11 @@ internal sealed class JobCall
     private readonly Option<int?> _maxRows = new("--max-rows") { Description = "For a released function: the most rows of one site." };
     private readonly Option<FileInfo?> _file = new("--file")
     {
-        HelpName = "JOB_FILE",
+        HelpName = "FILE",
         Description = "The job's file. Its code then runs on this machine first, to show the shape of the result.",
     };
     private readonly Option<string[]> _set = SharedOptions.Set();
+    private readonly Option<bool> _json = new("--json") { Description = "Print JSON, as this command always does.", Hidden = true };
     private readonly SampleOptions _sample = new();
     private readonly OperatorOptions _server = new();
 
@@ -58,7 +59,7 @@ internal sealed class JobCall
     }
 
     private static Option<string?> Json(string name, string description) =>
-        new(name) { HelpName = "JSON|@FILE", Description = description };
+        new(name) { HelpName = "JSON", Description = $"{description} Or @FILE, with the JSON in that file." };
 
     private static T? Read<T>(ParseResult parsed, Option<string?> option, Func<JsonElement, T> convert)
         where T : CallValue
@@ -107,6 +108,7 @@ internal sealed class JobCall
             _maxRows,
             _file,
             _set,
+            _json,
         };
         _sample.AddTo(command);
         _server.AddTo(command);
