@@ -3,7 +3,12 @@ using DemoFl.Protocol;
 namespace DemoFl.Hosting.Code;
 
 /// <summary>One job's folder in a <see cref="CodeStore"/>. The code can write only to the state folder in it. Thread-safe.</summary>
-internal sealed class CodeJobFolder(CodeStore store, string node, RunId run, string codeHash)
+/// <param name="store">The dataset's store.</param>
+/// <param name="node">The node's name.</param>
+/// <param name="run">The run id, which a server could use again.</param>
+/// <param name="codeHash">The code's hash.</param>
+/// <param name="table">Identifies a handed-over table's terms, so that such a run gets no state with other columns; or empty.</param>
+internal sealed class CodeJobFolder(CodeStore store, string node, RunId run, string codeHash, string table = "")
 {
     private const string ResultName = "result";
 
@@ -18,7 +23,7 @@ internal sealed class CodeJobFolder(CodeStore store, string node, RunId run, str
     private readonly Lock _gate = new();
     private Hash256? _result;
 
-    public string FullName { get; } = Path.Combine(store.JobsOf(node), $"{run}-{codeHash}");
+    public string FullName { get; } = Path.Combine(store.JobsOf(node), $"{run}{table}-{codeHash}");
 
     /// <summary>Records the newest committed model, to which the job's local tensors belong.</summary>
     public void NoteResult(Hash256? model)

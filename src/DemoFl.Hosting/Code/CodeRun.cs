@@ -40,7 +40,7 @@ internal sealed class CodeRun : ITrainerProcess, IAsyncDisposable
         var request = CodeRequest.Of(code, offer.Brief, host.Data.Code.Sandbox);
         request = table?.AddTo(request) ?? request;
         Request = offer.HasTwoSites ? request with { Summary = Privacy.TwoSites.AddTo(request.Summary!) } : request;
-        Folder = new CodeJobFolder(Store, host.Name, offer.Run, code.Hash);
+        Folder = new CodeJobFolder(Store, host.Name, offer.Run, code.Hash, table is null ? "" : $"-{OwnerRequest.IdOf(offer.Terms.Plan)}");
         _site = new CodeSite(host.Data.CodeFor(host.Owner, data, showsData: table is null), data, Folder.FullName)
         {
             Threads = host.Data.Threads,

@@ -7,8 +7,9 @@ using DemoFl.Storage;
 namespace DemoFl.Hosting.Code;
 
 /// <summary>
-/// Charges a job's calls to its limits before they are computed, and stores each result before it can leave. One charge therefore never
-/// gives two results, whatever is repeated or restarted. No step takes longer after more calls. Not thread-safe.
+/// Charges a job's calls to its limits before they are computed, and stores each result before it can leave. All results are kept while the
+/// job is open: if a server could make one site forget a random result, it could subtract two totals in which only that site's part
+/// differs. No step takes longer after more calls. Not thread-safe.
 /// </summary>
 internal sealed class CallAccount
 {
@@ -16,7 +17,10 @@ internal sealed class CallAccount
     private const int MaxArgumentsLength = 200;
 
     private readonly CallLog _log;
-    private readonly string _lastResult;
+    private readonly string _results;
+
+    /// <summary>The newest answered call with each hash.</summary>
+    private readonly Dictionary<string, LoggedCall> _answered = [];
 
     private LoggedCall? _last;
 
@@ -24,12 +28,12 @@ internal sealed class CallAccount
     private long _length;
 
     /// <param name="log">The job's folder.</param>
-    /// <param name="lastResult">The file for the result of the last summed call, which is needed only while the job is open.</param>
+    /// <param name="results">The folder for the results of summed calls, which are needed only while the job is open.</param>
     /// <exception cref="InvalidDataException">A file is damaged or missing.</exception>
-    public CallAccount(CallLog log, string lastResult)
+    public CallAccount(CallLog log, string results)
     {
         _log = log;
-        _lastResult = lastResult;
+        _results = results;
         Job = log.ReadJob();
         if (Job is not null && !File.Exists(log.CallsPath))
         {
@@ -37,7 +41,7 @@ internal sealed class CallAccount
         }
 
         var calls = log.ReadCalls(out _length);
-        _last = calls.LastOrDefault();
+        calls.ForEach(Remember);
         Numbers = calls.Sum(call => call.Numbers);
     }
 
@@ -48,38 +52,32 @@ internal sealed class CallAccount
 
     public long Numbers { get; private set; }
 
-    private string ResultPath => _last!.IsReleased ? _log.TablePathOf(_last) : _lastResult;
-
     public void Begin(LoggedJob job)
     {
         PrivateFolder.Create(_log.Folder);
-        PrivateFolder.Create(Path.GetDirectoryName(_lastResult)!);
         if (!File.Exists(_log.CallsPath))
         {
             DurableFile.Write(_log.CallsPath, _ => { }, Private);
         }
 
         JsonLines.Replace(_log.JobPath, JsonSerializer.SerializeToUtf8Bytes(job, CallLogJson.Default.LoggedJob), isShared: false);
-        foreach (string parent in Ancestors(_log.Folder).Take(3))
-        {
-            DurableFile.SyncDirectory(parent);
-        }
-
+        SyncAncestors(_log.Folder);
         Job = job;
     }
 
-    /// <summary>The stored result, if this call is the last one and has one; otherwise null.</summary>
+    /// <summary>The stored result, if this call has one; otherwise null.</summary>
     public CallValue? StoredResultOf(FunctionCall call)
     {
-        if (!IsLast(call) || CallLog.ReadResult(ResultPath, _last!) is not { } result)
+        var logged = IsLast(call) ? _last : _answered.GetValueOrDefault($"{call.Hash}");
+        if (logged is null || CallLog.ReadResult(PathOf(logged), logged) is not { } result)
         {
             return null;
         }
 
-        if (_last!.Outcome is null)
+        if (logged.Outcome is null)
         {
             // The node was ended between the two writes of Store.
-            Append(_last with { Outcome = LoggedCall.Answered });
+            Append(logged with { Outcome = LoggedCall.Answered });
         }
 
         return result;
@@ -122,15 +120,29 @@ internal sealed class CallAccount
     public void Store(CallValue result)
     {
         var stored = new MapValue { ["call"] = ArrayValue.Of(Calls), ["result"] = result };
-        DurableFile.Write(ResultPath, file => ValueFormat.Write(file, stored), Private);
+        if (!Directory.Exists(_results))
+        {
+            PrivateFolder.Create(_results);
+            SyncAncestors(_results);
+        }
+
+        DurableFile.Write(PathOf(_last!), file => ValueFormat.Write(file, stored), Private);
         Append(_last! with { Outcome = LoggedCall.Answered });
     }
 
     /// <summary>Ends the charged call, so that repeating it is a new one.</summary>
     public void Fail(CallFault fault) => Append(_last! with { Outcome = fault.Code });
 
-    private static IEnumerable<string> Ancestors(string path) =>
-        Path.GetDirectoryName(Path.GetFullPath(path)) is { } parent ? Ancestors(parent).Prepend(parent) : [];
+    /// <summary>Makes a new folder's name durable, and those of the two above it, which may be new too.</summary>
+    private static void SyncAncestors(string folder)
+    {
+        var parent = Directory.GetParent(folder);
+        for (int level = 0; level < 3 && parent is not null; level++)
+        {
+            DurableFile.SyncDirectory(parent.FullName);
+            parent = parent.Parent;
+        }
+    }
 
     private static string Describe(MapValue arguments)
     {
@@ -153,6 +165,17 @@ internal sealed class CallAccount
 
     private bool IsLast(FunctionCall call) => _last?.Sha256 == $"{call.Hash}";
 
+    private string PathOf(LoggedCall call) => call.IsReleased ? _log.TablePathOf(call) : Path.Combine(_results, $"{call.Number}");
+
+    private void Remember(LoggedCall call)
+    {
+        _last = call;
+        if (call.Outcome == LoggedCall.Answered)
+        {
+            _answered[call.Sha256] = call;
+        }
+    }
+
     private void Append(LoggedCall call)
     {
         byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(call, CallLogJson.Default.LoggedCall), (byte)'\n'];
@@ -169,6 +192,6 @@ internal sealed class CallAccount
         }
 
         _length += line.Length;
-        _last = call;
+        Remember(call);
     }
 }

@@ -22,6 +22,9 @@ internal sealed record LoggedJob
     public required int MaxCalls { get; init; }
     public required long MaxNumbers { get; init; }
 
+    /// <inheritdoc cref="FunctionsRequest.Released"/>
+    public string[]? Released { get; init; }
+
     /// <summary>The digest of the data, which every call must find unchanged.</summary>
     public required string Data { get; init; }
     public required DateTimeOffset Time { get; init; }

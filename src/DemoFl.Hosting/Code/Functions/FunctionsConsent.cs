@@ -68,14 +68,15 @@ internal sealed class FunctionsConsent(NodeHost host, FunctionsOffer job)
     }
 
     /// <summary>Holds the server to the sites that the owner was shown, as far as the node's roster knows their keys.</summary>
-    /// <exception cref="NoAnswerException">The round has another.</exception>
+    /// <exception cref="NoAnswerException">The round has another, or lacks one.</exception>
     public void RequireSites(RoundOrder order)
     {
         string[] named = job.Sites;
         var roster = new JobConsent(host, job.Site);
-        if (named is not [] && QueryLevels.PartiesOf(order).Select(roster.NameOf).OfType<string>().Except(named).Any())
+        var strangers = QueryLevels.PartiesOf(order).Select(roster.NameOf).OfType<string>().Except(named);
+        if (named is not [] && (order.Participants.Length != named.Length || strangers.Any()))
         {
-            throw new NoAnswerException("the round has a party that is not among the job's sites, which its owner has approved");
+            throw new NoAnswerException("the round's parties are not exactly the job's sites, which its owner has approved");
         }
     }
 

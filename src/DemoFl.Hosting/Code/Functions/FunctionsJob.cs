@@ -106,7 +106,7 @@ internal sealed class FunctionsJob : ISiteCalls, IAsyncDisposable
                 throw new CallFaultException(CallFault.UnknownFunction, $"the job's key released {kind} {call.Function}");
             }
 
-            _account ??= new CallAccount(_job.Log, _job.LastResult);
+            _account ??= new CallAccount(_job.Log, _job.Results);
             if (_account.StoredResultOf(call) is { } stored)
             {
                 call.Layout.Check(stored, order.Participants.Length);

@@ -51,7 +51,7 @@ internal sealed class FunctionsJobs(NodeHost host, DatasetCatalog datasets, int 
         bool IsSame(JobOffer other) => other.Brief.Number == offer.Brief.Number && FunctionsOffer.IdOf(other) == FunctionsOffer.IdOf(offer);
     }
 
-    /// <summary>Ends the processes of the jobs that have ended, given by run id and job number, and deletes their last results.</summary>
+    /// <summary>Ends the processes of the jobs that have ended, given by run id and job number, and deletes their summed results.</summary>
     public void Close(Func<string, uint, bool> hasEnded)
     {
         using var scope = _gate.EnterScope();
@@ -59,11 +59,11 @@ internal sealed class FunctionsJobs(NodeHost host, DatasetCatalog datasets, int 
         string results = FunctionsOffer.ResultsOf(host.Owner.State, _name);
         try
         {
-            foreach (string file in Directory.Exists(results) ? Directory.GetFiles(results) : [])
+            foreach (string folder in Directory.Exists(results) ? Directory.GetDirectories(results) : [])
             {
-                if (Path.GetFileName(file).Split('-') is [var run, var job, _] && NumberIn(job) is { } number && hasEnded(run, number))
+                if (Path.GetFileName(folder).Split('-') is [var run, var job, _] && NumberIn(job) is { } number && hasEnded(run, number))
                 {
-                    File.Delete(file);
+                    CodeSite.Remove(folder);
                 }
             }
         }

@@ -47,8 +47,12 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
 
     public CallLog Log => new(Path.Combine(CallLog.FolderOf(state, site), IdOf(Offer)));
 
-    /// <summary>The file of the last summed result. Its name tells when it can be deleted.</summary>
-    public string LastResult => Path.Combine(ResultsOf(state, site), $"{Offer.Run}-{Offer.Brief.Number}-{IdOf(Offer)}");
+    /// <summary>The folder of the summed results. Its name tells when it can be deleted.</summary>
+    public string Results => Path.Combine(ResultsOf(state, site), $"{Offer.Run}-{Offer.Brief.Number}-{IdOf(Offer)}");
+
+    /// <summary>The runs of the state folder's jobs that may have released tables.</summary>
+    public IEnumerable<string> ReleasingRuns =>
+        CallLog.AllIn(state).Select(log => log.ReadJob()!).Where(job => job.Released is [_, ..]).Select(job => job.Run);
 
     /// <summary>The job in one line, for the disclosure log.</summary>
     public string Text
@@ -68,7 +72,7 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
     /// </summary>
     public static string IdOf(JobOffer job) => OwnerRequest.IdOf($"{job.Run}\n{job.Dataset}\n{job.Terms.CodeSha256}\n{job.Terms.Plan}");
 
-    /// <summary>The folder of the open jobs' <see cref="LastResult"/>.</summary>
+    /// <summary>The parent of the open jobs' <see cref="Results"/>.</summary>
     public static string ResultsOf(string state, string site) => Path.Combine(CallLog.FolderOf(state, site), OpenFolder);
 
     public LoggedJob ToLog(string data) =>
@@ -83,6 +87,7 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
             Code = Code?.Hash ?? "",
             MaxCalls = request.MaxCalls,
             MaxNumbers = request.MaxNumbers,
+            Released = request.Released,
             Data = data,
             Time = TimeProvider.System.GetUtcNow(),
         };

@@ -48,6 +48,9 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     /// <summary>Called after all checks, just before the code starts. An exception prevents that.</summary>
     public Action Starting { get; init; } = () => { };
 
+    /// <summary>Whether a released table is held to its mark's max_rows. Of a sample's table, only the columns matter.</summary>
+    public bool LimitsRows { get; init; } = true;
+
     /// <summary>The marked functions, once the code has been loaded.</summary>
     public IReadOnlyList<MarkedFunction> Functions { get; private set; } = [];
 
@@ -114,7 +117,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
 
         // The owner has reviewed the mark's max_rows, and a call's layout may state more.
         int maxRows = Functions.FirstOrDefault(marked => marked.Name == function)?.MaxRows ?? 0;
-        return result is TableValue table && table.Rows > maxRows
+        return LimitsRows && result is TableValue table && table.Rows > maxRows
             ? throw new CallFaultException(CallFault.TooManyRows, $"the table has {table.Rows} rows, and max_rows is {maxRows}")
             : result;
     }

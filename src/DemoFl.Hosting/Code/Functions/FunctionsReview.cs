@@ -81,6 +81,12 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
         {
             yield return line;
         }
+
+        if (Request.Schema is { } schema)
+        {
+            string oneLine = string.Join(' ', schema.Split('\n', StringSplitOptions.TrimEntries));
+            yield return $"Your table is read with this schema, whose bounds and missing values also select rows: {oneLine}";
+        }
     }
 
     private Survey Read(CancellationToken cancellation)

@@ -20,7 +20,11 @@ internal sealed record SiteComparison(string Summary, string[] Details)
         }
 
         var requests = new SiteRequests(place);
-        var sums = LoggedFit.Read(place.Book).Where(fit => fit.Kind != FitKind.Attempt).Select(fit => fit.Sites);
+        var fits = LoggedFit.Read(place.Book).FindAll(fit => fit.Kind != FitKind.Attempt);
+        var sums = fits.Select(fit => fit.Sites);
+        var releasing = job.ReleasingRuns.ToHashSet();
+        string[][] released = [.. fits.Where(fit => releasing.Contains(fit.Run)).Select(fit => fit.Sites)];
+        bool releases = job.Request.Released is not [];
         var questions = QuestionLog.Read(place.Book).Select(question => question.Sites);
         string[][] earlier = [.. sums.Concat(questions).Where(ids => ids is not []).DistinctBy(SiteRequests.GroupOf)];
         string[] named = job.Sites;
@@ -36,20 +40,37 @@ internal sealed record SiteComparison(string Summary, string[] Details)
 
         if (named is [] || earlier.Any(ids => ids.Any(id => requests.NameOf(id) is null)))
         {
-            return new SiteComparison("Your node can compare the sites with earlier jobs' only at the first call.", details);
+            string unknown =
+                releases || released is not []
+                    ? "Your node cannot compare the sites with earlier jobs'. Released tables can reveal a differing site's part."
+                    : "Your node can compare the sites with earlier jobs' only at the first call.";
+            return new SiteComparison(unknown, details);
         }
 
-        string[][] sets = Array.ConvertAll(earlier, ids => Array.ConvertAll(ids, id => requests.NameOf(id)!));
-        return new SiteComparison(Compare(named, sets, job.Offer.Terms.KMin, releases: job.Request.Released is not []), details);
+        return new SiteComparison(Compare(named, NamesIn(earlier), NamesIn(released), job.Offer.Terms.KMin, releases), details);
+
+        string[][] NamesIn(string[][] sets) => Array.ConvertAll(sets, ids => Array.ConvertAll(ids, id => requests.NameOf(id)!));
     }
 
     /// <summary>Released figures can be subtracted from any earlier sum, so then every missing site counts, also in a known set.</summary>
-    public static string Compare(string[] sites, string[][] earlier, int kMin, bool releases)
+    /// <param name="sites">The job's sites.</param>
+    /// <param name="earlier">The sites of each earlier job.</param>
+    /// <param name="released">Those of the earlier jobs with released functions.</param>
+    /// <param name="kMin">The number of sites that hide each other.</param>
+    /// <param name="releases">Whether this job has released functions.</param>
+    public static string Compare(string[] sites, string[][] earlier, string[][] released, int kMin, bool releases)
     {
         string[] lacking = [.. earlier.SelectMany(set => set).Except(sites)];
         if (releases && lacking is not [])
         {
             return $"The job lacks {RequestWords.List(lacking, words: 4)}, whose part of earlier sums the released tables can reveal.";
+        }
+
+        var additions = released.Select(set => sites.Except(set).ToArray());
+        string[] added = [.. additions.Where(addition => addition.Length < kMin).SelectMany(addition => addition)];
+        if (added is not [])
+        {
+            return $"The job adds {RequestWords.List(added, words: 4)}, whose part of its sums earlier released tables can reveal.";
         }
 
         if (Array.Exists(earlier, set => set.ToHashSet().SetEquals(sites)))

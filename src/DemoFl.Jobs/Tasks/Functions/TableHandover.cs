@@ -83,7 +83,9 @@ internal sealed class TableHandover
     {
         ImmutableArray<int> fields = [.. _columns.SelectMany(column => column.Fields).Distinct().Order()];
         using var rows = Open(source, fields);
-        rows.TrackPersons(source.Person);
+        var person = source.Person;
+        RequireWithheld(person, rows, fields.Except(_texts.Values));
+        rows.TrackPersons(person);
         var texts = _texts.Values.ToDictionary(field => field, _ => new List<string?>());
         ulong salt = source.KeepsBook ? OwnerBook.Open(source.Book).Salt : 0;
         var table = OwnerTable.Read(rows, fields, source.Path, salt, TakeIfOwn, cancellation);
@@ -146,6 +148,24 @@ internal sealed class TableHandover
         catch (NoAnswerException barred)
         {
             throw new NoAnswerException($"{barred.Message}; set \"exclude\": true for it in the schema", barred);
+        }
+    }
+
+    /// <summary>The analyst writes the schema, and could declare the owner's identifier of persons as an ordinary number.</summary>
+    private void RequireWithheld(PersonChoice person, SchemaRows rows, IEnumerable<int> fields)
+    {
+        if (!person.IsDecided || person == PersonChoice.EachRow)
+        {
+            return;
+        }
+
+        int identifier = SchemaRows.ColumnOf(rows.Table, person.Column, mapped: null);
+        if (identifier >= 0 && fields.FirstOrDefault(other => rows.PositionOf(other) == identifier, -1) is >= 0 and var field)
+        {
+            throw new NoAnswerException(
+                $"its owner has stated that '{_schema.Fields[field].Name}' identifies persons; make it the schema's primaryKey or a "
+                    + "string, which only text-columns hands over"
+            );
         }
     }
 

@@ -14,9 +14,9 @@ public sealed class CallAccountTests : FolderTests
 
     private CallLog Log => new(Folder["calls", "north", "job"]);
 
-    private string Result => Folder["calls", "north", "open", "result"];
+    private string Result => Folder["calls", "north", "open", "job", "1"];
 
-    private CallAccount Restarted => new(Log, Result);
+    private CallAccount Restarted => new(Log, Path.GetDirectoryName(Result)!);
 
     [Fact]
     public void Call_RepeatedAfterRestarts_IsChargedOnceAndGivesTheSameValues()
@@ -39,20 +39,22 @@ public sealed class CallAccountTests : FolderTests
         Restarted.Fail(CallFault.NotFinite);
         Restarted.Charge(First, new MapValue());
         Restarted.Store(Number(1));
-        File.Delete(Result);
+        Directory.Delete(Path.GetDirectoryName(Result)!, recursive: true);
         Restarted.Charge(First, new MapValue());
 
         Assert.Equal(["not-finite", "answered", null], Log.ReadCalls(out _).Select(call => call.Outcome));
     }
 
     [Fact]
-    public void Call_ChargedAfterAnother_NeverGetsThatOnesResult()
+    public void Call_ChargedAfterAnother_NeitherGetsNorReplacesThatOnesResult()
     {
         Begin().Charge(First, new MapValue());
         Restarted.Store(Number(1));
         Restarted.Charge(Second, new MapValue());
-
         Assert.Null(Restarted.StoredResultOf(Second));
+
+        Restarted.Store(Number(2));
+        Assert.Equal(1, NumberIn(Restarted.StoredResultOf(First)));
     }
 
     [Theory]

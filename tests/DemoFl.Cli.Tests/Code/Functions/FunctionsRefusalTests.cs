@@ -64,10 +64,31 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
         Assert.Contains("length", (await Assert.ThrowsAsync<NoAnswerException>(() => answer)).Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void RequireSites_RoundWithOnlySomeOfTheNamedSites_IsRefused()
+    {
+        using var owner = new DataOwner(null, Folder["state"]);
+        var host = new NodeHost([], "a", owner, DataSettings.Empty, null!, null!);
+        var offer = OfferWith(obstacle: "");
+        offer.Brief.Settings.Add("sites=a,b,c,d");
+        var job = new FunctionsOffer(offer, FunctionsRequest.Find(offer.Terms.Plan)!, owner.State, "a")
+        {
+            Code = null,
+            DataPath = null,
+            Settings = new(),
+            Data = null!,
+            MinRows = 10,
+            SitePlace = () => null,
+        };
+
+        Assert.Throws<NoAnswerException>(() => new FunctionsConsent(host, job).RequireSites(OrderOf(Layout.Masked, kMin: 3, ringBits: 64)));
+    }
+
     [Theory]
     [InlineData("a b c", false, "the same as in an earlier job")]
     [InlineData("a b c", true, "lacks d and e,")]
     [InlineData("a b c f", false, "by f,")]
+    [InlineData("x y f", false, "adds f,")]
     [InlineData("a f g", false, "enough to hide each other")]
     public void Compare_SitesAgainstEarlierSums_NamesThoseThatAreExposed(string sites, bool releases, string words)
     {
@@ -76,7 +97,11 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
             ["a", "b", "c"],
             ["a", "b", "c", "d", "e"],
         ];
-        Assert.Contains(words, SiteComparison.Compare(sites.Split(' '), earlier, kMin: 3, releases), StringComparison.Ordinal);
+        string[][] released =
+        [
+            ["v", "w", "x", "y", "z"],
+        ];
+        Assert.Contains(words, SiteComparison.Compare(sites.Split(' '), earlier, released, 3, releases), StringComparison.Ordinal);
     }
 
     [Fact]

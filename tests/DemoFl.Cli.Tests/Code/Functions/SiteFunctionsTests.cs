@@ -63,7 +63,7 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         );
 
         await job.CloseAsync();
-        await StandingFederation.PollAsync(() => Directory.GetFiles(FunctionsOffer.ResultsOf(federation.State, "south")) is []);
+        await StandingFederation.PollAsync(() => Directory.GetDirectories(FunctionsOffer.ResultsOf(federation.State, "south")) is []);
     }
 
     [Fact]

@@ -57,6 +57,18 @@ public sealed class TableHandoverTests : FolderTests
     }
 
     [Fact]
+    public async Task Read_OwnersColumnOfPersonsAsAnOrdinaryNumber_IsRefused()
+    {
+        var job = JobOf("""{"fields": [{"name": "code", "type": "integer"}, {"name": "x", "type": "number"}]}""");
+        string table = Folder.Write("t.csv", "code,x\n1,2\n2,3\n");
+        await DataCommand.Create().RunAsync("check", table, "--schema", Folder["schema.json"], "--person", "code");
+
+        var source = Datasets.TableOf(table, DatasetLimits.None);
+        var refusal = Assert.Throws<NoAnswerException>(() => new TableHandover(RequestOf(job)).Read(source, default));
+        Assert.Contains("'code' identifies persons", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void ReadSample_Filter_IsLeftOutAndNoLogIsWritten()
     {
         Assert.Equal(5, TableHandover.ReadSample(RequestOf(JobOf(Schema, "where=age > 99")), Folder.Write("t.csv", Rows)).Rows);
