@@ -92,6 +92,13 @@ public sealed partial class TableReader
             ? value
             : double.NaN;
 
+    /// <summary>The usual case of <see cref="TryGetNumber"/>: plain digits in a text file. Such a cell is finite and not missing.</summary>
+    internal bool TryGetPlainNumber(int column, out double value)
+    {
+        value = 0;
+        return _row.IsAllText && _numbers[column].TryReadPlain(_row.BytesOf(_columns.Positions[column]), out value);
+    }
+
     /// <summary>A cell of the current row as a number or quantity; NaN instead of any error.</summary>
     internal double PeekNumber(int column)
     {

@@ -51,6 +51,10 @@ internal sealed class ColumnNumbers(DecimalMark mark, bool pointMayGroup = false
     /// <summary>Adopts the other columns' decimal mark if this column's is still unknown.</summary>
     public void Assume(DecimalMark usual) => Mark = Mark == DecimalMark.Unknown ? usual : Mark;
 
+    /// <summary>A short way to the result of <see cref="Read"/>, for plain digits that tell nothing new about the decimal mark.</summary>
+    public bool TryReadPlain(ReadOnlySpan<byte> cell, out double value) =>
+        PlainNumber.TryRead(cell, out value) && (Mark == DecimalMark.Point || (Mark == DecimalMark.Unknown && !cell.Contains((byte)'.')));
+
     /// <summary>Parses a cell, rounding to the nearest value of the type.</summary>
     public NumberParseResult Read<T>(ReadOnlySpan<byte> cell, out T value)
         where T : struct, INumberBase<T>

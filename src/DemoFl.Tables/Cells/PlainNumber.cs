@@ -69,7 +69,8 @@ internal static class PlainNumber
         return false;
     }
 
-    private static bool TryRead(ReadOnlySpan<byte> cell, out double value)
+    /// <inheritdoc cref="TryRead{T}"/>
+    public static bool TryRead(ReadOnlySpan<byte> cell, out double value)
     {
         value = 0;
         bool isNegative = !cell.IsEmpty && cell[0] == '-';

@@ -13,6 +13,10 @@ internal sealed class ColumnTally
 
     private readonly Dictionary<string, TalliedCell> _cells = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TalliedCell>.AlternateLookup<ReadOnlySpan<char>> _lookup;
+
+    /// <summary>Short cells of a text file that have recurred, by <see cref="KeyOf"/>. They need no decoding.</summary>
+    private readonly Dictionary<ulong, TalliedCell> _shortCells = [];
+
     private double _leastOther = double.PositiveInfinity,
         _mostOther = double.NegativeInfinity;
 
@@ -78,6 +82,14 @@ internal sealed class ColumnTally
     /// <exception cref="InvalidDataException">The decimal mark is ambiguous.</exception>
     public void Add(TableReader table, int column, double target, string? person = null)
     {
+        ulong key = table.Current.IsAllText ? KeyOf(table.CellOf(column)) : 0;
+        if (key != 0 && _shortCells.TryGetValue(key, out var recurring))
+        {
+            Present++;
+            recurring.Add(target, person);
+            return;
+        }
+
         if (table.ProblemOf(column) is { } problem)
         {
             Problem ??= problem;
@@ -107,6 +119,11 @@ internal sealed class ColumnTally
         )
         {
             known.Add(target, person);
+            if (key != 0)
+            {
+                _shortCells.Add(key, known);
+            }
+
             return;
         }
 
@@ -224,6 +241,24 @@ internal sealed class ColumnTally
         notes?.AddRange(rows.Notes());
         notes?.AddRange(persons.Notes());
         return (tallies, persons.Find()?.Column);
+    }
+
+    /// <summary>Up to seven bytes, after a 1 that marks their number; 0 for more.</summary>
+    private static ulong KeyOf(ReadOnlySpan<byte> cell)
+    {
+        if (cell.Length >= sizeof(ulong))
+        {
+            return 0;
+        }
+
+        ulong key = 1;
+        foreach (byte letter in cell)
+        {
+            key = (key << 8) | letter;
+        }
+
+        // The dictionary hashes by the XOR of both halves, which digits would make collide. An odd factor keeps keys distinct.
+        return key * 0x9E3779B97F4A7C15;
     }
 
     /// <summary>A row without an identifier is a person of its own.</summary>

@@ -175,7 +175,8 @@ internal sealed class NumberDraft
         ImmutableArray<string> levels = [.. FrequentNumbers().Select(MissingCodes.Text)];
 
         // Only a column's name justifies merging its rare numbers.
-        long listed = _column.Cells.Where(c => levels.Contains(MissingCodes.Text(c.Number))).Sum(c => (long)c.Count);
+        var named = levels.ToHashSet();
+        long listed = _column.Cells.Where(c => named.Contains(MissingCodes.Text(c.Number))).Sum(c => (long)c.Count);
         bool areCodes = levels.Length == _numbers.Distinct ? isCalledCode || isUneven : isCalledCode && 2 * listed >= _column.Present;
         if (isInteger && _name.Unit is null && levels.Length is > 0 and <= CategoryDraft.MaxCategories && areCodes)
         {

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace DemoFl.Tables;
 
 /// <summary>An empirical distribution: sorted distinct values with their counts. Immutable.</summary>
@@ -11,8 +13,18 @@ internal sealed class NumberSpread
 
     private readonly (double Value, long Count)[] _numbers;
 
-    public NumberSpread(IEnumerable<(double Value, long Count)> numbers) =>
-        _numbers = [.. numbers.GroupBy(n => n.Value, n => n.Count).Select(g => (g.Key, g.Sum())).OrderBy(n => n.Key)];
+    public NumberSpread(IEnumerable<(double Value, long Count)> numbers)
+    {
+        var counts = new Dictionary<double, long>();
+        foreach (var (value, count) in numbers)
+        {
+            CollectionsMarshal.GetValueRefOrAddDefault(counts, value, out _) += count;
+        }
+
+        double[] values = [.. counts.Keys];
+        Array.Sort(values);
+        _numbers = Array.ConvertAll(values, value => (value, counts[value]));
+    }
 
     public int Distinct => _numbers.Length;
 

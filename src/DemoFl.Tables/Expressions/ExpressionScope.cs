@@ -137,7 +137,7 @@ internal sealed class ExpressionScope(TableSchema schema)
     private RowExpression ColumnAt(int index)
     {
         var field = schema.Fields[index];
-        return new RowExpression(field.Type, row => row[index])
+        return new RowExpression(field.Type, RowExpression.ValueOf(index))
         {
             Name = field.Name,
             Source = field.Name,

@@ -33,6 +33,12 @@ internal sealed record RowExpression(FieldType Type, Func<double[], double> Eval
     /// <summary>The schema's column, if the expression is nothing more.</summary>
     public SchemaField? Column { get; init; }
 
+    /// <summary>
+    /// The field whose values these are, unchanged; otherwise null. It follows from <see cref="Evaluate"/>, because a recoded or
+    /// standardised copy keeps its <see cref="Column"/>.
+    /// </summary>
+    public int? UnchangedField => (Evaluate.Target as FieldValue)?.Index;
+
     /// <summary>The categories by index; empty for numbers and dates.</summary>
     public ImmutableArray<string> Levels { get; init; } = Type == FieldType.YesNo ? ["false", "true"] : [];
 
@@ -43,6 +49,9 @@ internal sealed record RowExpression(FieldType Type, Func<double[], double> Eval
 
     /// <summary>Whether arithmetic applies. Yes and no count as 1 and 0.</summary>
     public bool IsNumeric => Type is FieldType.Number or FieldType.Integer or FieldType.YesNo;
+
+    /// <summary>The <see cref="Evaluate"/> of a field as it is.</summary>
+    public static Func<double[], double> ValueOf(int field) => new FieldValue(field).In;
 
     /// <summary>The index of the category that a literal names.</summary>
     /// <exception cref="ExpressionException">There is no such category.</exception>
@@ -66,4 +75,11 @@ internal sealed record RowExpression(FieldType Type, Func<double[], double> Eval
     /// <exception cref="ExpressionException">It is a number or a date.</exception>
     public RowExpression RequireGroups() =>
         HasLevels ? this : throw new ExpressionException(Name, "groups need categories; use a comparison, cut(x, [edges]) or factor(x)");
+
+    private sealed class FieldValue(int index)
+    {
+        public int Index => index;
+
+        public double In(double[] row) => row[index];
+    }
 }

@@ -28,6 +28,9 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
     public static bool Accepts(SchemaField field, FieldMapping mapping, QuantityText quantity) =>
         Accepts(ExpectedSymbol(field, mapping), mapping, quantity);
 
+    public override double Read(TableReader table, int column) =>
+        !_hasLocalCodes && table.TryGetPlainNumber(column, out double value) ? Checked(table, column, value) : base.Read(table, column);
+
     protected override double ReadValue(TableReader table, int column)
     {
         if (_hasLocalCodes && SaysMissing(table.TextOf(column)))
@@ -50,6 +53,12 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
             value /= _seconds ?? 1;
         }
 
+        return Checked(table, column, value);
+    }
+
+    /// <summary>Applies the missing-value codes, the mapping's conversion and the schema's constraints to a cell's number.</summary>
+    private double Checked(TableReader table, int column, double value)
+    {
         if (_missing.Length > 0 && Array.IndexOf(_missing, value) >= 0)
         {
             return double.NaN;

@@ -11,6 +11,9 @@ internal sealed class LineSplitter(byte separator)
 {
     private readonly SearchValues<byte> _ends = SearchValues.Create([separator, (byte)'\n', (byte)'\r']);
 
+    /// <summary>The ends of a line, and the bytes that need a look at their cell: quotes, and blanks that may have to be trimmed.</summary>
+    private readonly SearchValues<byte> _stops = SearchValues.Create(separator == '\t' ? "\n\r\" "u8 : "\n\r\" \t"u8);
+
     /// <summary>Number of quoted line breaks in the last row.</summary>
     public int InnerLines { get; private set; }
 
@@ -23,11 +26,16 @@ internal sealed class LineSplitter(byte separator)
     public int Split(ReadOnlySpan<byte> text, bool isAll, Row row)
     {
         InnerLines = 0;
+        int stop = text.IndexOfAny(_stops);
+        bool isPlainLine = stop >= 0 && text[stop] is (byte)'\n' or (byte)'\r' && row.IsAllText;
+        if (isPlainLine)
+        {
+            row.AddLine(text[..stop], separator);
+        }
+
         for (int at = 0; ; )
         {
-            var rest = text[at..];
-            int blanks = rest.IsEmpty || rest[0] > '"' ? -1 : rest.IndexOfAnyExcept((byte)' ');
-            int length = blanks >= 0 && rest[blanks] == '"' ? AddQuoted(rest, blanks + 1, isAll, row) : AddPlain(rest, isAll, row);
+            int length = isPlainLine ? stop : AddCell(text[at..], isAll, row);
             if (length < 0)
             {
                 return 0;
@@ -49,6 +57,12 @@ internal sealed class LineSplitter(byte separator)
                     return at;
             }
         }
+    }
+
+    private int AddCell(ReadOnlySpan<byte> text, bool isAll, Row row)
+    {
+        int blanks = text.IsEmpty || text[0] > '"' ? -1 : text.IndexOfAnyExcept((byte)' ');
+        return blanks >= 0 && text[blanks] == '"' ? AddQuoted(text, blanks + 1, isAll, row) : AddPlain(text, isAll, row);
     }
 
     private int AddPlain(ReadOnlySpan<byte> text, bool isAll, Row row)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace DemoFl.Tables;
@@ -28,8 +29,18 @@ internal sealed class Row
 
     private int Length => Count == 0 ? 0 : _ends[Count - 1];
 
-    public ReadOnlySpan<byte> this[int cell] =>
-        TryGetNumber(cell, out double number) ? Format(cell, number) : _bytes.AsSpan((cell == 0 ? 0 : _ends[cell - 1]).._ends[cell]);
+    public ReadOnlySpan<byte> this[int cell] => TryGetNumber(cell, out double number) ? Format(cell, number) : BytesOf(cell);
+
+    /// <summary>Whether this buffer has only ever held readable text, as that of a delimited file does.</summary>
+    public bool IsAllText => _numbers is null && _problems is null && _decimals is null;
+
+    /// <summary>A cell's text; empty if it is stored as a number.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public ReadOnlySpan<byte> BytesOf(int cell)
+    {
+        int start = cell == 0 ? 0 : _ends[cell - 1];
+        return new ReadOnlySpan<byte>(_bytes, start, _ends[cell] - start);
+    }
 
     /// <summary>Whether all cells from this index on are empty.</summary>
     public bool IsBlankFrom(int cell) => cell >= Count || (_lastNumber < cell && Length == (cell == 0 ? 0 : _ends[cell - 1]));
@@ -93,6 +104,35 @@ internal sealed class Row
         Reserve(cell.Length);
         cell.CopyTo(_bytes.AsSpan(start));
         End(start + cell.Length);
+    }
+
+    /// <summary>Adds all cells of a line without quotes or blanks, in a buffer that <see cref="IsAllText"/>.</summary>
+    public void AddLine(ReadOnlySpan<byte> line, byte separator)
+    {
+        int cells = Count + line.Count(separator) + 1;
+        if (cells > _ends.Length)
+        {
+            Array.Resize(ref _ends, Math.Max(cells, 2 * _ends.Length));
+        }
+
+        Reserve(line.Length);
+        byte[] bytes = _bytes;
+        int[] ends = _ends;
+        int end = Length;
+        int cell = Count;
+
+        // The lengths of cells cannot be predicted, so the loop has no branch. The next byte overwrites a separator.
+        foreach (byte letter in line)
+        {
+            int isSeparator = letter == separator ? 1 : 0;
+            bytes[end] = letter;
+            ends[cell] = end;
+            cell += isSeparator;
+            end += 1 - isSeparator;
+        }
+
+        ends[cell] = end;
+        Count = cells;
     }
 
     public void Add(ReadOnlySpan<char> cell)
