@@ -65,7 +65,7 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
 
     /// <summary>A site's sums. Columns are not cached: indicators can outgrow the table.</summary>
     public LikelihoodSums SumsOf(StudyRows rows, NewtonFit fit) =>
-        new GlmRows(plan.Family, rows.ValuesOf(plan.Target.Field), Array.ConvertAll(fit.Columns, rows.ReaderOf))
+        new GlmRows(plan.Family, rows.ValuesOf(plan.Target.Field), Array.ConvertAll(fit.Columns, rows.ColumnOf))
         {
             Persons = rows.Persons,
         }.SumsAt(fit.Coefficients, rows.Cancellation);

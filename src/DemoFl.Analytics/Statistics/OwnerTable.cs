@@ -145,6 +145,12 @@ internal sealed class OwnerTable
     /// <summary>Computes a variable by a row's index. Not thread-safe.</summary>
     public static Func<int, double> ReaderOf(RowExpression variable, Func<int, double[]> columnOf)
     {
+        if (variable.UnchangedField is { } unchanged)
+        {
+            double[] column = columnOf(unchanged);
+            return index => column[index];
+        }
+
         var sources = variable.Fields.Select(field => (Field: field, Values: columnOf(field))).ToArray();
         double[] row = new double[variable.Fields.Max + 1];
         return index =>
@@ -224,18 +230,21 @@ internal sealed class OwnerTable
     private ImmutableSortedDictionary<string, ColumnVersion> SketchRows(int[] fields, int[] rows, bool areNearlyAll)
     {
         var versions = ImmutableSortedDictionary.CreateBuilder<string, ColumnVersion>(StringComparer.Ordinal);
-        Add(Sketch(rows, row => (ulong)row), row => (ulong)row, SketchKeys.Rows);
+
+        // A sketch does not depend on the order of its rows, and the table's own is the fastest.
+        int[] ordered = rows.Length == Rows ? All : [.. rows.Order()];
+        Add(Sketch(ordered, row => (ulong)row), row => (ulong)row, SketchKeys.Rows);
         foreach (int field in fields)
         {
             string name = _versions[field].Name;
             double[] values = _columns[field];
             bool isNumber = !_levelHashes.ContainsKey(field);
             ulong PositionOf(int row) => double.IsNaN(values[row]) || (isNumber && values[row] == 0) ? 0 : (ulong)row + 1;
-            Add(ValuesOf(field, rows), HashesOf(field), areNearlyAll ? [SketchKeys.Subset(name), name] : [SketchKeys.Subset(name)]);
-            Add(Sketch(rows, PositionOf), PositionOf, SketchKeys.Positions(name, DigestOf(field)));
+            Add(ValuesOf(field, ordered), HashesOf(field), areNearlyAll ? [SketchKeys.Subset(name), name] : [SketchKeys.Subset(name)]);
+            Add(Sketch(ordered, PositionOf), PositionOf, SketchKeys.Positions(name, DigestOf(field)));
         }
 
-        return versions.ToImmutable().SetItems(areNearlyAll ? FeaturesOf(fields, rows) : []);
+        return versions.ToImmutable().SetItems(areNearlyAll ? FeaturesOf(fields, ordered) : []);
 
         void Add(ColumnVersion ofRows, Func<int, ulong> hashOf, params string[] keys)
         {

@@ -78,12 +78,14 @@ internal static class IsolationTest
     private static bool IsolatesLocally(StudyRows rows, RowExpression[] design, double limit, SiteStrata? strata)
     {
         var basis = new ColumnBasis(design, _ => true);
+        RowMatrix matrix;
         double[][] gram;
         do
         {
-            gram = MatrixOf(rows, basis, strata).Gram();
+            matrix = MatrixOf(rows, basis, strata);
+            gram = matrix.Gram();
         } while (basis.Refine(gram));
-        return Isolates(rows, MatrixOf(rows, basis, strata), new Projection(gram), limit);
+        return Isolates(rows, matrix, new Projection(gram), limit);
     }
 
     private static bool Isolates(StudyRows rows, RowMatrix matrix, Projection projection, double limit) =>
@@ -120,24 +122,23 @@ internal static class IsolationTest
 
     private static RowMatrix MatrixOf(StudyRows rows, ColumnBasis basis, SiteStrata? strata)
     {
-        var readers = Array.ConvertAll(basis.Columns, rows.ReaderOf);
+        var columns = Array.ConvertAll(basis.Columns, rows.ColumnOf);
         if (strata?.Of(rows) is { } groups)
         {
             // The first column is the constant.
-            readers = [.. readers.Select((valueAt, i) => i == 0 ? valueAt : groups.Centred(valueAt, rows[RowExpression.One]))];
+            columns = [.. columns.Take(1), .. groups.Centred([.. columns.Skip(1)], rows[RowExpression.One])];
         }
 
-        double[][] block = Array.ConvertAll(readers, _ => new double[RowMatrix.Block]);
-        return new RowMatrix(rows.Count, readers.Length, BlockAt, rows.Cancellation);
+        double[][] block = BlockProducts.Matrix(columns.Length, RowMatrix.Block);
+        return new RowMatrix(rows.Count, columns.Length, BlockAt, rows.Cancellation);
 
         double[][] BlockAt(int first)
         {
-            foreach (var (valueAt, column) in readers.Zip(block))
+            int count = Math.Min(RowMatrix.Block, rows.Count - first);
+            for (int i = 0; i < columns.Length; i++)
             {
-                for (int row = 0; row < column.Length; row++)
-                {
-                    column[row] = first + row < rows.Count ? valueAt(first + row) : 0;
-                }
+                columns[i].CopyTo(first, block[i].AsSpan(0, count));
+                block[i].AsSpan(count).Clear();
             }
 
             return basis.Of(block);

@@ -4,10 +4,18 @@ using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>A site's rows in a cohort, with the values of expressions computed on demand. Not thread-safe.</summary>
+/// <summary>
+/// A site's rows in a cohort, with the values of expressions computed on demand. Its arrays are shared with the table and between rounds,
+/// so no caller may change one. Not thread-safe.
+/// </summary>
 internal sealed class StudyRows
 {
     private readonly Dictionary<string, double[]> _columns = [];
+    private readonly Dictionary<int, double[]> _fields = [];
+    private readonly List<(string Kind, object?[] Sources, object Value)> _prepared = [];
+
+    /// <summary>Whether the rows have left the table's order, so that reading them from it would miss the processor's cache.</summary>
+    private readonly bool _isSorted;
 
     public StudyRows(OwnerTable table, int[] used, int missing, CountNoise noise)
     {
@@ -39,12 +47,14 @@ internal sealed class StudyRows
         if (cohort.WeightedStrata is { } strataOf)
         {
             Used = [.. strataOf(this).SelectMany(stratum => stratum).Select(row => Used[row]).Order()];
-            _columns.Clear();
         }
 
         if (cohort.SortedBy is { } key)
         {
-            Array.Sort(Array.ConvertAll(Evaluate(key), value => -value), Used);
+            int[] sorted = [.. Used];
+            Array.Sort(Array.ConvertAll(Evaluate(key), value => -value), sorted);
+            Used = sorted;
+            _isSorted = true;
         }
 
         Digest = table.RowHashesOf(Used);
@@ -53,8 +63,18 @@ internal sealed class StudyRows
 
     public OwnerTable Table { get; }
 
-    /// <summary>The indices in <see cref="Table"/>.</summary>
-    public int[] Used { get; private set; }
+    /// <summary>The indices in <see cref="Table"/>. Only a constructor sets them, which forgets all values of the earlier ones.</summary>
+    public int[] Used
+    {
+        get;
+        private set
+        {
+            field = value;
+            _columns.Clear();
+            _fields.Clear();
+            _prepared.Clear();
+        }
+    }
 
     /// <summary>These rows by person; null if each row of the table is a different person.</summary>
     public PersonRows? Persons => field ??= Table.Persons is { } persons ? new PersonRows(persons, Used, Table.RowHashes) : null;
@@ -127,15 +147,50 @@ internal sealed class StudyRows
     /// <summary>The values of a schema field.</summary>
     public double[] ValuesOf(int field)
     {
-        double[] values = Table[field];
-        return Array.ConvertAll(Used, row => values[row]);
+        if (!_fields.TryGetValue(field, out double[]? values))
+        {
+            values = IsWholeTable() ? Table[field] : ColumnMath.Gather(Table[field], Used);
+            _fields[field] = values;
+        }
+
+        return values;
     }
 
     /// <summary>Computes a variable row by row, without storing it.</summary>
     public Func<int, double> ReaderOf(RowExpression variable)
     {
+        if (_isSorted || variable.UnchangedField is not null)
+        {
+            return OwnerTable.ReaderOf(variable, ValuesOf);
+        }
+
         var valueAt = TableReaderOf(variable);
-        return index => valueAt(Used[index]);
+        int[] used = Used;
+        return index => valueAt(used[index]);
+    }
+
+    /// <summary>The same as <see cref="ReaderOf"/>, for a pass by blocks.</summary>
+    public DesignColumn ColumnOf(RowExpression variable) =>
+        variable.UnchangedField is { } field ? DesignColumn.Of(ValuesOf(field)) : DesignColumn.Of(ReaderOf(variable));
+
+    /// <summary>Computes something once for all rounds. Other sources are another entry, even with equal values.</summary>
+    /// <param name="kind">Names the computation.</param>
+    /// <param name="sources">All that it reads: columns of these rows, or results of this method. They are compared by reference.</param>
+    /// <param name="prepare">The computation. If it throws, nothing is kept.</param>
+    public T Prepared<T>(string kind, object?[] sources, Func<T> prepare)
+        where T : notnull
+    {
+        foreach (var known in _prepared)
+        {
+            if (known.Kind == kind && known.Sources.SequenceEqual(sources, ReferenceEqualityComparer.Instance))
+            {
+                return (T)known.Value;
+            }
+        }
+
+        var value = prepare();
+        _prepared.Add((kind, sources, value));
+        return value;
     }
 
     /// <summary>
@@ -176,6 +231,12 @@ internal sealed class StudyRows
     public IEnumerable<long> Tabulate(Tabulation tabulation, bool withNoise)
     {
         var cells = Tally(tabulation);
+        for (int cell = 1; tabulation.IsCumulative && cell < cells.Length; cell++)
+        {
+            cells[cell].Count += cells[cell - 1].Count;
+            cells[cell].Rows += cells[cell - 1].Rows;
+        }
+
         ulong columns = tabulation
             .Variables.SelectMany(v => v.Fields)
             .Distinct()
@@ -208,11 +269,14 @@ internal sealed class StudyRows
         }
 
         var seen = new HashSet<(int, double)>();
-        for (int row = 0; row < Count; row++)
+        ulong[] hashes = Prepared("hashes", [], () =>
+            IsWholeTable() ? Table.RowHashes : Array.ConvertAll(Used, row => Table.RowHashes[row])
+        );
+        for (int row = 0; row < hashes.Length; row++)
         {
             if (cellOf(row) is >= 0 and int cell && (units is null || seen.Add((cell, units[row]))))
             {
-                cells[cell].Add(Table.RowHashes[Used[row]]);
+                cells[cell].Add(hashes[row]);
             }
         }
 
@@ -224,11 +288,36 @@ internal sealed class StudyRows
     /// <summary>Computes a variable by a row's index in the table.</summary>
     private Func<int, double> TableReaderOf(RowExpression variable) => OwnerTable.ReaderOf(variable, field => Table[field]);
 
-    private void Keep(RowExpression variable, Func<double, bool> holds)
+    private bool IsWholeTable()
     {
-        double[] values = Evaluate(variable);
-        Used = [.. Used.Where((_, i) => holds(values[i]))];
+        int[] used = Used;
+        int inOrder = 0;
+        while (inOrder < used.Length && used[inOrder] == inOrder)
+        {
+            inOrder++;
+        }
+
+        return inOrder == Table.Rows;
     }
 
-    private double[] Evaluate(RowExpression variable) => [.. Enumerable.Range(0, Count).Select(ReaderOf(variable))];
+    private void Keep(RowExpression variable, Predicate<double> holds)
+    {
+        double[] values = Evaluate(variable);
+        if (!Array.TrueForAll(values, holds))
+        {
+            Used = [.. Used.Where((_, i) => holds(values[i]))];
+        }
+    }
+
+    private double[] Evaluate(RowExpression variable)
+    {
+        if (variable.UnchangedField is { } field)
+        {
+            return ValuesOf(field);
+        }
+
+        double[] values = new double[Count];
+        ColumnOf(variable).CopyTo(0, values);
+        return values;
+    }
 }

@@ -103,7 +103,7 @@ public sealed class StudyReferenceTests : InMemoryFolderTests
         Assert.DoesNotContain("<b>", result.ToPage(), StringComparison.Ordinal);
     }
 
-    private static Dictionary<string, string[]> Read(string file) =>
+    internal static Dictionary<string, string[]> Read(string file) =>
         File.ReadAllText(Trial.PathOf(file))
             .ReplaceLineEndings("\n")
             .Trim()

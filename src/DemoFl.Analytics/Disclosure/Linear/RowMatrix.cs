@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using DemoFl.Analytics.Studies;
 using MathNet.Numerics.Distributions;
 
@@ -37,16 +36,25 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
         double[][] gram = [.. Enumerable.Range(0, width).Select(_ => new double[width])];
         foreach (var (_, columns) in Blocks)
         {
-            for (int i = 0; i < width; i += 2)
-            {
-                for (int j = 0; j <= i; j += 4)
-                {
-                    AddTile(gram, columns, i, j);
-                }
-            }
+            AddLowerProducts(gram, columns, columns);
         }
 
         return [.. gram.Select((row, i) => row.Select((value, j) => j <= i ? value : gram[j][i]).ToArray())];
+    }
+
+    /// <summary>
+    /// Adds the product of each left column i with each right column j up to i. Some entries above the diagonal change too. All columns
+    /// have one length, which is a multiple of the vector length.
+    /// </summary>
+    public static void AddLowerProducts(double[][] products, double[][] left, double[][] right)
+    {
+        for (int i = 0; i < left.Length; i += 2)
+        {
+            for (int j = 0; j <= i && j < right.Length; j += 4)
+            {
+                AddTile(products, left, right, i, j);
+            }
+        }
     }
 
     /// <summary>
@@ -108,10 +116,8 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
                     LikelihoodSums.AddTo(projected, direction[j], columns[j]);
                 }
 
-                for (int row = 0; row < Block; row++)
-                {
-                    squares[row] += projected[row] * projected[row];
-                }
+                ColumnMath.Multiply(projected, projected, projected);
+                LikelihoodSums.AddTo(squares, 1, projected);
             }
 
             for (int row = 0; row < Math.Min(Block, rows - first); row++)
@@ -127,14 +133,14 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
 
     /// <summary>Adds two by four products, whose sums stay in registers. Beyond the last column, that column stands in.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void AddTile(double[][] gram, double[][] columns, int i, int j)
+    private static void AddTile(double[][] gram, double[][] left, double[][] right, int i, int j)
     {
-        ReadOnlySpan<Vector<double>> a = At(columns, i),
-            b = At(columns, i + 1);
-        ReadOnlySpan<Vector<double>> w = At(columns, j),
-            x = At(columns, j + 1),
-            y = At(columns, j + 2),
-            z = At(columns, j + 3);
+        var a = At(left, i);
+        var b = At(left, i + 1)[..a.Length];
+        var w = At(right, j)[..a.Length];
+        var x = At(right, j + 1)[..a.Length];
+        var y = At(right, j + 2)[..a.Length];
+        var z = At(right, j + 3)[..a.Length];
         Vector<double> aw = default,
             ax = default,
             ay = default,
@@ -158,13 +164,14 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
         ReadOnlySpan<Vector<double>> sums = [aw, ax, ay, az, bw, bx, by, bz];
         for (int at = 0; at < sums.Length; at++)
         {
-            if (i + (at / 4) < gram.Length && j + (at % 4) < gram.Length)
+            if (i + (at / 4) < left.Length && j + (at % 4) < right.Length)
             {
                 gram[i + (at / 4)][j + (at % 4)] += Vector.Sum(sums[at]);
             }
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ReadOnlySpan<Vector<double>> At(double[][] columns, int index) =>
-        MemoryMarshal.Cast<double, Vector<double>>(columns[Math.Min(index, columns.Length - 1)].AsSpan(0, Block));
+        ColumnMath.Vectors(columns[Math.Min(index, columns.Length - 1)]);
 }

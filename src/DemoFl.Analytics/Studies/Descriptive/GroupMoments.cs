@@ -40,15 +40,16 @@ internal readonly record struct GroupMoments(long Count, double Mean, double Squ
         double[] Sum(StudyRows rows, RowExpression? by, Func<int, double, double> term)
         {
             var sums = new double[cells];
-            var groupOf = groups.Classify(rows);
+            int[] groupOf = [.. Enumerable.Range(0, rows.Count).Select(groups.Classify(rows))];
             double[] weights = rows[by ?? RowExpression.One];
             foreach (var (index, variable) in variables.Index())
             {
-                foreach (var (row, x) in rows[variable].Index())
+                double[] values = rows[variable];
+                for (int row = 0; row < values.Length; row++)
                 {
-                    if (!double.IsNaN(x) && groupOf(row) is >= 0 and int group)
+                    if (!double.IsNaN(values[row]) && groupOf[row] is >= 0 and int group)
                     {
-                        sums[(index * width) + group] += weights[row] * term((index * width) + group, x);
+                        sums[(index * width) + group] += weights[row] * term((index * width) + group, values[row]);
                     }
                 }
             }

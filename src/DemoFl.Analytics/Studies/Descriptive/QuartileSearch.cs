@@ -1,3 +1,5 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
@@ -59,11 +61,31 @@ internal sealed class QuartileSearch
     {
         for (int round = 1; round <= MaxRounds; round++)
         {
-            var counts = new Queue<long[]>(await cells.EstimateAsync([.. searches.SelectMany(s => s.Points.Select(s.UpTo))]));
+            var open = searches.Where(search => search._probes > 0);
+            var counts = new Queue<long>((await cells.EstimateAsync([.. open.Select(s => s.UpToPoints())])).SelectMany(own => own));
             foreach (var search in searches)
             {
-                search.Narrow(search.Points.ToDictionary(point => point, _ => counts.Dequeue()[0]), isLast: round == MaxRounds);
+                search.Narrow(search.Points.ToDictionary(point => point, _ => counts.Dequeue()), isLast: round == MaxRounds);
             }
+        }
+    }
+
+    /// <summary>Counts the rows up to each point. Neighbours differ by few rows, so only the highest rank reached is kept.</summary>
+    public Tabulation UpToPoints()
+    {
+        double[] edges = Array.ConvertAll(Points, ValueOf);
+        string[] labels = Array.ConvertAll(edges, edge => $"{_group.Labels[0]} <= {edge}");
+        return new Tabulation([.. _group.Variables, _variable], labels, Classify)
+        {
+            IsCumulative = true,
+            Redact = counts => Array.ConvertAll(counts, count => _upper.Keys.Where(rank => rank <= count).DefaultIfEmpty().Max()),
+        };
+
+        Func<int, int> Classify(StudyRows rows)
+        {
+            var groupOf = _group.Classify(rows);
+            double[] values = rows[_variable];
+            return row => groupOf(row) < 0 ? -1 : FirstEdgeFrom(values[row], edges);
         }
     }
 
@@ -72,14 +94,31 @@ internal sealed class QuartileSearch
     /// <summary>Division gives the double nearest to the decimal value, as parsing a cell does.</summary>
     private double ValueOf(double point) => _exponent < 0 ? point / Math.Pow(10, -_exponent) : point * Math.Pow(10, _exponent);
 
-    /// <summary>Only the highest rank that a count reaches is kept: neighbouring counts differ by few rows.</summary>
-    private Tabulation UpTo(double point)
+    /// <summary>The first of the ascending edges that a value exceeds by rounding at most; -1 if there is none.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static int FirstEdgeFrom(double value, double[] edges)
     {
-        double edge = ValueOf(point);
-        return _group.Where(_variable, $"<= {edge}", x => x <= edge || Rounding.AreEqual(x, edge)) with
+        // A search would mispredict most of its branches, and the edges are few.
+        var values = new Vector<double>(value);
+        var vectors = ColumnMath.Vectors(edges);
+        var reached = Vector<long>.Zero;
+        foreach (var some in vectors)
         {
-            Redact = count => [_upper.Keys.Where(rank => rank <= count[0]).DefaultIfEmpty().Max()],
-        };
+            reached -= Vector.LessThanOrEqual(values, some);
+        }
+
+        int first = edges.Length - (int)Vector.Sum(reached);
+        for (int i = vectors.Length * Vector<double>.Count; i < edges.Length; i++)
+        {
+            first -= value <= edges[i] ? 1 : 0;
+        }
+
+        while (first > 0 && Rounding.AreEqual(value, edges[first - 1]))
+        {
+            first--;
+        }
+
+        return first < edges.Length ? first : -1;
     }
 
     private void Narrow(Dictionary<double, long> counts, bool isLast)

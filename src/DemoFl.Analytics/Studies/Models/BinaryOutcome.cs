@@ -70,8 +70,11 @@ internal static class BinaryOutcome
     }
 
     /// <exception cref="NoAnswerException">A value is neither 0 nor 1.</exception>
-    public static double[] ValuesOf(StudyRows rows, RowExpression outcome) =>
-        Array.TrueForAll(rows[outcome], y => y is 0 or 1)
-            ? rows[outcome]
+    public static double[] ValuesOf(StudyRows rows, RowExpression outcome)
+    {
+        double[] values = rows[outcome];
+        return rows.Prepared("binary", [values], () => Array.TrueForAll(values, y => y is 0 or 1))
+            ? values
             : throw new NoAnswerException($"'{outcome.Name}' has values other than 0 and 1; compare it with the value that is the event");
+    }
 }

@@ -287,7 +287,8 @@ internal sealed class DesignMatrix
 
     public static RowExpression Product(RowExpression[] factors)
     {
-        return new(Array.TrueForAll(factors, f => f.IsIndicator) ? FieldType.YesNo : FieldType.Number, Multiply)
+        var evaluate = factors is [var only] ? only.Evaluate : Multiply;
+        return new(Array.TrueForAll(factors, f => f.IsIndicator) ? FieldType.YesNo : FieldType.Number, evaluate)
         {
             Levels = [],
             Name = string.Join(':', factors.Select(f => f.Name)),

@@ -11,7 +11,7 @@ internal readonly record struct RowWeights(int Rows, double Largest, double Tota
     /// <param name="weights">Each row's weight.</param>
     /// <param name="persons">The rows by person; null if each row is a different person.</param>
     public static RowWeights Of(double[] weights, PersonRows? persons) =>
-        new(weights.Length, (persons?.TotalsOf(weights) ?? weights).DefaultIfEmpty().Max(), weights.Sum());
+        new(weights.Length, ColumnMath.Max(persons?.TotalsOf(weights) ?? weights), ColumnMath.Sum(weights));
 
     /// <summary>Whether one person has most of the site's weight. A site with few rows relies on the others' to hide them.</summary>
     public bool AreDominated(int minRows) =>

@@ -202,8 +202,8 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     private GlmRows RowsOf(Study study, StudyRows rows, RowExpression outcome, NewtonFit fit)
     {
-        var columns = fit.ValuesAt(rows).Select(values => (Func<int, double>)(row => values[row]));
-        return new GlmRows(_family, rows[outcome], [.. columns], WeightsOf(study, rows), OffsetsOf(rows))
+        var columns = Array.ConvertAll(fit.ValuesAt(rows), DesignColumn.Of);
+        return new GlmRows(_family, rows[outcome], columns, WeightsOf(study, rows), Formula.Offsets is [] ? null : OffsetsOf(rows))
         {
             Clusters = ClustersOf(rows),
             Persons = rows.Persons,
@@ -227,19 +227,25 @@ internal sealed class GlmAnalysis : ModelAnalysis
     {
         double[] y = _family == RegressionFamily.Binomial ? BinaryOutcome.ValuesOf(rows, outcome) : rows[outcome];
         GlmRows.RequireValid(_family, outcome.Name, y);
-        IEnumerable<(double Y, double Weight, double Offset)> cases = y.Zip(WeightsOf(study, rows), OffsetsOf(rows));
+        double[] weights = WeightsOf(study, rows);
+        double[] offsets = OffsetsOf(rows);
 
         // The offset of a count is the logarithm of its exposure. Other rows have an exposure of 1.
         bool isCount = _family == RegressionFamily.Poisson;
-        var exposures = RowWeights.Of([.. cases.Select(row => row.Weight * (isCount ? Math.Exp(row.Offset) : 1))], rows.Persons);
-        double outcomeTotal = cases.Sum(row => row.Weight * row.Y);
-        double offsetTotal = isCount ? 0 : cases.Sum(row => row.Weight * row.Offset);
+        var exposures = RowWeights.Of(isCount ? [.. weights.Select((w, row) => w * Math.Exp(offsets[row]))] : weights, rows.Persons);
+        double outcomeTotal = ColumnMath.Dot(weights, y);
+        double offsetTotal = isCount ? 0 : ColumnMath.Dot(weights, offsets);
 
         // Of a linear model, only the part that does not depend on the residual variance.
-        double saturatedLogLikelihood =
-            _family == RegressionFamily.Gaussian
-                ? cases.Sum(row => Math.Log(row.Weight) / 2)
-                : cases.Sum(row => row.Weight * RowFit.SaturatedLogLikelihood(_family, row.Y));
+        double saturatedLogLikelihood = 0;
+        for (int row = 0; row < y.Length; row++)
+        {
+            saturatedLogLikelihood +=
+                _family == RegressionFamily.Gaussian
+                    ? Math.Log(weights[row]) / 2
+                    : weights[row] * RowFit.SaturatedLogLikelihood(_family, y[row]);
+        }
+
         return ([outcomeTotal, exposures.Total, offsetTotal, saturatedLogLikelihood], exposures);
     }
 }

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
@@ -11,7 +12,7 @@ namespace DemoFl.Analytics.Studies;
 internal sealed record GlmRows(
     RegressionFamily Family,
     double[] Outcome,
-    Func<int, double>[] Columns,
+    DesignColumn[] Columns,
     double[]? Weights = null,
     double[]? Offsets = null
 )
@@ -22,18 +23,26 @@ internal sealed record GlmRows(
     /// <summary>The rows by person; null if each row is a different person.</summary>
     public required PersonRows? Persons { get; init; }
 
+    private bool IsThreadSafe => Array.TrueForAll(Columns, column => column.IsThreadSafe);
+
     /// <summary>The linear predictor with the offsets.</summary>
     public double[] PredictorAt(double[] coefficients)
     {
-        double[] predictor = [.. Offsets ?? new double[Outcome.Length]];
-        foreach (var (column, coefficient) in Columns.Zip(coefficients))
+        double[] predictor = new double[Outcome.Length];
+        Offsets?.CopyTo(predictor, 0);
+        RowSegments.ForEach(Outcome.Length, IsThreadSafe, (first, count) =>
         {
-            for (int row = 0; row < predictor.Length; row++)
+            Span<double> block = stackalloc double[RowMatrix.Block];
+            for (int row = first; row < first + count; row += block.Length)
             {
-                predictor[row] += coefficient * column(row);
+                var values = block[..Math.Min(block.Length, first + count - row)];
+                for (int i = 0; i < Columns.Length; i++)
+                {
+                    Columns[i].CopyTo(row, values);
+                    LikelihoodSums.AddTo(predictor.AsSpan(row), coefficients[i], values);
+                }
             }
-        }
-
+        });
         return predictor;
     }
 
@@ -49,39 +58,92 @@ internal sealed record GlmRows(
     /// <summary>The site's sums at some coefficients.</summary>
     public LikelihoodSums SumsAt(double[] coefficients, CancellationToken cancellation, bool ofResiduals = false)
     {
-        var sums = new LikelihoodSums(Columns.Length);
-        var x = new double[Columns.Length];
-        double total = 0;
-        double largest = 0;
-        var clusters = ofResiduals && Clusters is not null ? new ClusterScores(Clusters, Persons) : null;
-        double[] ofPersons = new double[Persons?.InTable ?? 0];
-        for (int row = 0; row < Outcome.Length; row++)
+        if (ofResiduals && Clusters is not null)
+        {
+            return ClusterProducts(coefficients, Clusters, cancellation);
+        }
+
+        double[]? rowWeights = Persons is null ? null : new double[Outcome.Length];
+        var parts = RowSegments.Select(Outcome.Length, IsThreadSafe, (first, count) =>
         {
             cancellation.ThrowIfCancellationRequested();
-            double predictor = 0;
-            double caseWeight = Weights?[row] ?? 1;
-            for (int i = 0; i < x.Length; i++)
+            return SegmentSums(first, count, coefficients, ofResiduals, rowWeights);
+        });
+
+        var sums = new LikelihoodSums(Columns.Length);
+        double total = 0;
+        double largest = 0;
+        foreach (var part in parts)
+        {
+            LikelihoodSums.AddTo(sums.Values, 1, part.Values);
+            total += part.Weights.Total;
+            largest = Math.Max(largest, part.Weights.Largest);
+        }
+
+        sums.Weights = rowWeights is null ? new RowWeights(Outcome.Length, largest, total) : RowWeights.Of(rowWeights, Persons);
+        return sums;
+    }
+
+    /// <summary>The sums of some rows, whose weights count as those of different persons. Each is also stored, given an array.</summary>
+    private LikelihoodSums SegmentSums(int first, int count, double[] coefficients, bool ofResiduals, double[]? rowWeights)
+    {
+        var products = new BlockProducts(Columns, count);
+        var fits = new BlockFit(Family, products.Length);
+        Span<double> block = stackalloc double[products.Length];
+        double deviance = 0;
+        double total = 0;
+        double largest = 0;
+        for (int row = first; row < first + count; row += products.Length)
+        {
+            int length = Math.Min(products.Length, first + count - row);
+            var predictor = block[..length];
+            predictor.Clear();
+            products.Load(row, length);
+            products.AddPredictor(coefficients, predictor);
+            if (Offsets is not null)
             {
-                x[i] = Columns[i](row);
-                predictor += coefficients[i] * x[i];
+                LikelihoodSums.AddTo(predictor, 1, Offsets.AsSpan(row, length));
             }
 
-            var (residual, variance, deviance) = RowFit.Of(Family, Outcome[row], predictor + (Offsets?[row] ?? 0));
-            double score = caseWeight * residual,
-                weight = ofResiduals ? score * score : caseWeight * variance;
-            sums.Deviance += caseWeight * deviance;
-            LikelihoodSums.AddTo(sums.Score, score, x);
-            sums.AddOuter(weight, x);
-            clusters?.Add(row, score, x);
-            total += weight;
-            largest = Math.Max(largest, weight);
-            if (Persons is not null)
+            fits.Compute(Outcome.AsSpan(row, length), predictor, Weights is null ? [] : Weights.AsSpan(row, length));
+            var weights = fits.Weights;
+            if (ofResiduals)
             {
-                ofPersons[Persons.PersonOf[row]] += weight;
+                ColumnMath.Multiply(fits.Residuals, fits.Residuals, weights);
+            }
+
+            products.Add(weights, fits.Residuals);
+            deviance += ColumnMath.Sum(fits.Deviances);
+            total += ColumnMath.Sum(weights);
+            largest = Math.Max(largest, ColumnMath.Max(weights));
+            if (rowWeights is not null)
+            {
+                weights.CopyTo(rowWeights.AsSpan(row));
             }
         }
 
-        sums.Weights = new RowWeights(Outcome.Length, ofPersons is [] ? largest : ofPersons.Max(), total);
-        return clusters?.Products(x.Length) ?? sums;
+        var sums = products.ToSums();
+        sums.Deviance = deviance;
+        sums.Weights = new RowWeights(count, largest, total);
+        return sums;
+    }
+
+    private LikelihoodSums ClusterProducts(double[] coefficients, double[] clusterOf, CancellationToken cancellation)
+    {
+        var clusters = new ClusterScores(clusterOf, Persons);
+        double[] predictor = PredictorAt(coefficients);
+        double[] x = new double[Columns.Length];
+        for (int row = 0; row < Outcome.Length; row++)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            for (int i = 0; i < x.Length; i++)
+            {
+                x[i] = Columns[i][row];
+            }
+
+            clusters.Add(row, (Weights?[row] ?? 1) * RowFit.Of(Family, Outcome[row], predictor[row]).Residual, x);
+        }
+
+        return clusters.Products(x.Length);
     }
 }

@@ -1,4 +1,6 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -24,19 +26,31 @@ internal sealed class LikelihoodSums(int width, double[]? values = null)
     public static int LengthOf(int width) => 1 + width + (width * (width + 1) / 2);
 
     /// <summary>Adds <paramref name="factor"/> times x to a vector.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void AddTo(Span<double> sum, double factor, ReadOnlySpan<double> x)
     {
-        int i = 0;
-        for (; i <= x.Length - Vector<double>.Count; i += Vector<double>.Count)
+        var terms = ColumnMath.Vectors(x);
+        var sums = MemoryMarshal.Cast<double, Vector<double>>(sum)[..terms.Length];
+        for (int i = 0; i < terms.Length; i++)
         {
-            (new Vector<double>(sum[i..]) + (factor * new Vector<double>(x[i..]))).CopyTo(sum[i..]);
+            sums[i] += factor * terms[i];
         }
 
-        for (; i < x.Length; i++)
+        for (int i = terms.Length * Vector<double>.Count; i < x.Length; i++)
         {
             sum[i] += factor * x[i];
         }
     }
+
+    /// <summary>Adds a multiple of each column to a vector.</summary>
+    public static void AddTo(double[] sum, double[] factors, double[][] columns) =>
+        RowSegments.ForEach(sum.Length, isParallel: true, (first, count) =>
+        {
+            for (int i = 0; i < columns.Length; i++)
+            {
+                AddTo(sum.AsSpan(first), factors[i], columns[i].AsSpan(first, count));
+            }
+        });
 
     /// <summary>Adds <paramref name="factor"/> times x x' to the information.</summary>
     public void AddOuter(double factor, ReadOnlySpan<double> x)

@@ -206,12 +206,13 @@ internal abstract class ModelAnalysis : Analysis
             return rows[study.Weighting?.Weight ?? RowExpression.One];
         }
 
-        if (!Array.TrueForAll(rows[_weights], weight => weight > 0))
+        double[] weights = rows[_weights];
+        if (!rows.Prepared("positive", [weights], () => Array.TrueForAll(weights, weight => weight > 0)))
         {
             throw new NoAnswerException($"the weights '{_weights.Name}' are not all positive; exclude such rows with a filter");
         }
 
-        return rows[_weights];
+        return weights;
     }
 
     /// <summary>The sum of the offsets.</summary>

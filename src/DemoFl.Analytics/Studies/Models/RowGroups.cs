@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
@@ -8,11 +10,16 @@ namespace DemoFl.Analytics.Studies;
 internal sealed record RowGroups(int[] IndexOf, int[][] Rows)
 {
     /// <summary>One group for each combination of the columns' values.</summary>
-    public static RowGroups By(int rows, IEnumerable<double[]> columns) =>
+    public static RowGroups By(int rows, IEnumerable<double[]> columns)
+    {
+        int[] all = [.. Enumerable.Range(0, rows)];
+        var whole = new RowGroups(new int[rows], rows == 0 ? [] : [all]);
+
         // Renumbering both keeps the keys small.
-        columns.Aggregate(By(new double[rows]), (groups, column) =>
-            By([.. groups.IndexOf.Zip(By(column).IndexOf, (a, b) => ((double)a * rows) + b)])
-        );
+        return columns.Aggregate(whole, (groups, column) => By([.. groups.IndexOf.Zip(By(column).IndexOf, KeyOf)]));
+
+        double KeyOf(int group, int other) => ((double)group * rows) + other;
+    }
 
     public static RowGroups By(double[] keys)
     {
@@ -63,16 +70,54 @@ internal sealed record RowGroups(int[] IndexOf, int[][] Rows)
         }
     }
 
-    /// <summary>A column less its weighted mean in each group. One that is constant in a group becomes exactly 0 there.</summary>
-    public Func<int, double> Centred(Func<int, double> column, double[] weights)
+    /// <summary>Columns less their weighted means in each group. One that is constant in a group becomes exactly 0 there.</summary>
+    public DesignColumn[] Centred(DesignColumn[] columns, double[] weights)
     {
-        double[] means = Array.ConvertAll(Rows, rows =>
+        double[] totals = TotalsOf(DesignColumn.Of(weights), weights: null);
+        var centred = new DesignColumn[columns.Length];
+        bool isParallel = IndexOf.Length > RowSegments.Length && Array.TrueForAll(columns, column => column.IsThreadSafe);
+        RowSegments.Share(columns.Length, isParallel, i =>
         {
-            double first = column(rows[0]);
-            double total = rows.Sum(row => weights[row]);
-            return first + (total > 0 ? rows.Sum(row => weights[row] * (column(row) - first)) / total : 0);
+            double[] firsts = Array.ConvertAll(Rows, rows => columns[i][rows[0]]);
+            double[] means = TotalsOf(columns[i].Less(firsts, IndexOf), weights);
+            for (int group = 0; group < means.Length; group++)
+            {
+                means[group] = firsts[group] + (totals[group] > 0 ? means[group] / totals[group] : 0);
+            }
+
+            centred[i] = columns[i].Less(means, IndexOf);
         });
-        return row => column(row) - means[IndexOf[row]];
+        return centred;
+    }
+
+    /// <summary>A column's sum in each group, with weights if any are given.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private double[] TotalsOf(DesignColumn column, double[]? weights)
+    {
+        double[] totals = new double[Rows.Length];
+        double[] block = new double[RowMatrix.Block];
+        for (int first = 0; first < IndexOf.Length; first += block.Length)
+        {
+            var terms = block.AsSpan(0, Math.Min(block.Length, IndexOf.Length - first));
+            column.CopyTo(first, terms);
+            if (weights is not null)
+            {
+                ColumnMath.Multiply(terms, weights.AsSpan(first), terms);
+            }
+
+            if (totals.Length == 1)
+            {
+                totals[0] += ColumnMath.Sum(terms);
+                continue;
+            }
+
+            for (int i = 0; i < terms.Length; i++)
+            {
+                totals[IndexOf[first + i]] += terms[i];
+            }
+        }
+
+        return totals;
     }
 }
 

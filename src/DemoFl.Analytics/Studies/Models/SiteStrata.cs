@@ -45,7 +45,11 @@ internal sealed record SiteStrata(RowExpression[] Factors)
                 + "or a regression without strata"
         );
 
-    public RowGroups Of(StudyRows rows) => RowGroups.By(rows.Count, Keys.Select(key => rows[key]));
+    public RowGroups Of(StudyRows rows)
+    {
+        double[][] keys = [.. Keys.Select(key => rows[key])];
+        return rows.Prepared("strata", keys, () => RowGroups.By(rows.Count, keys));
+    }
 
     /// <summary>
     /// Gives each stratum the intercept that fits best for these slopes, and centres the columns in it. The model's sums are then those of
@@ -60,19 +64,21 @@ internal sealed record SiteStrata(RowExpression[] Factors)
         double[] predictor = model.PredictorAt(coefficients);
         foreach (int[] stratum in strata.Rows.Where(stratum => IsInformative(model.Family, model.Outcome, stratum)))
         {
-            double intercept = InterceptOf(model, predictor, stratum);
+            double[] Part(double[] values) => stratum.Length == values.Length ? values : ColumnMath.Gather(values, stratum);
+            var own = new StratumIntercept(model.Family, Part(model.Outcome), Part(model.Weights!), Part(predictor));
+            double intercept = own.Solve();
+            own.WriteVariances(intercept, stratum, variances);
             foreach (int row in stratum)
             {
                 offsets[row] = predictor[row] + intercept;
                 weights[row] = model.Weights![row];
-                variances[row] = weights[row] * RowFit.Of(model.Family, model.Outcome[row], offsets[row]).Weight;
             }
         }
 
         // The offsets are the whole predictor, so the result is evaluated at coefficients of 0.
         return model with
         {
-            Columns = Array.ConvertAll(model.Columns, column => strata.Centred(column, variances)),
+            Columns = strata.Centred(model.Columns, variances),
             Weights = weights,
             Offsets = offsets,
         };
@@ -125,39 +131,4 @@ internal sealed record SiteStrata(RowExpression[] Factors)
             Array.Exists(stratum, row => outcome[row] > 0)
             && (family == RegressionFamily.Poisson || Array.Exists(stratum, row => outcome[row] < 1))
         );
-
-    /// <summary>
-    /// Newton's method on the stratum's score, which falls with the intercept. A step out of the bracket bisects it instead.
-    /// </summary>
-    private static double InterceptOf(GlmRows model, double[] predictor, int[] stratum)
-    {
-        double[] y = model.Outcome;
-        double[] weights = model.Weights!;
-        double link = RowFit.EffectsOf(model.Family, stratum.Sum(row => weights[row] * y[row]) / stratum.Sum(row => weights[row]));
-        double low = link - stratum.Max(row => predictor[row]);
-        double high = link - stratum.Min(row => predictor[row]);
-        double intercept = link - stratum.Average(row => predictor[row]);
-        for (int step = 0; step < 100; step++)
-        {
-            double score = 0;
-            double information = 0;
-            foreach (int row in stratum)
-            {
-                var fit = RowFit.Of(model.Family, y[row], predictor[row] + intercept);
-                score += weights[row] * fit.Residual;
-                information += weights[row] * fit.Weight;
-            }
-
-            double next = intercept + (score / information);
-            if (model.Family == RegressionFamily.Gaussian || Math.Abs(next - intercept) < 1e-9)
-            {
-                return next;
-            }
-
-            (low, high) = score > 0 ? (intercept, high) : (low, intercept);
-            intercept = next > low && next < high && Math.Abs(next - intercept) < 0.9 ? next : (low + high) / 2;
-        }
-
-        return intercept;
-    }
 }

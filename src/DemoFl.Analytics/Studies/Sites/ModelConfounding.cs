@@ -1,4 +1,4 @@
-using DemoFl.Learning;
+using DemoFl.Analytics.Disclosure;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -32,16 +32,9 @@ internal static class ModelConfounding
             for (int column = 1; column < basis.Length; column++)
             {
                 double[] unexplained = new double[rows.Count];
-                foreach (var (values, factor) in basis.Zip(factors))
-                {
-                    LikelihoodSums.AddTo(unexplained, factor[column] / Math.Sqrt(covariance[column][column]), values);
-                }
-
-                for (int row = 0; row < unexplained.Length; row++)
-                {
-                    unexplained[row] *= weights[row];
-                }
-
+                double deviation = Math.Sqrt(covariance[column][column]);
+                LikelihoodSums.AddTo(unexplained, Array.ConvertAll(factors, factor => factor[column] / deviation), basis);
+                ColumnMath.Multiply(unexplained, weights, unexplained);
                 yield return unexplained;
             }
         }
@@ -52,11 +45,13 @@ internal static class ModelConfounding
             double[] predictor = own.PredictorAt(fit.Coefficients);
             double[] residuals = new double[rows.Count];
             double[] weights = new double[rows.Count];
-            for (int row = 0; row < rows.Count; row++)
+            var fits = new BlockFit(own.Family, RowMatrix.Block);
+            for (int row = 0; row < rows.Count; row += RowMatrix.Block)
             {
-                var fitted = RowFit.Of(own.Family, own.Outcome[row], predictor[row]);
-                residuals[row] = own.Weights![row] * fitted.Residual;
-                weights[row] = own.Weights[row] * fitted.Weight;
+                int count = Math.Min(RowMatrix.Block, rows.Count - row);
+                fits.Compute(own.Outcome.AsSpan(row, count), predictor.AsSpan(row, count), own.Weights.AsSpan(row, count));
+                fits.Residuals.CopyTo(residuals.AsSpan(row));
+                fits.Weights.CopyTo(weights.AsSpan(row));
             }
 
             return (residuals, weights);

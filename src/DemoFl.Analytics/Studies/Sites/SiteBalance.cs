@@ -58,13 +58,12 @@ internal static class SiteBalance
             double[] sums = new double[2 * columns.Length];
             foreach (var (i, column) in columns.Index())
             {
-                double[] values = rows[column];
-                var centred = groups.Centred(row => values[row], variances);
-                double[] scores = [.. arms.Select((arm, row) => (arm - chances[row]) * centred(row))];
+                var centred = groups.Centred([DesignColumn.Of(rows[column])], variances)[0];
+                double[] scores = [.. arms.Select((arm, row) => (arm - chances[row]) * centred[row])];
                 foreach (int[] stratum in groups.Rows.Where(stratum => RowGroups.Varies(row => arms[row], stratum)))
                 {
                     // The expected variance is too small for a rare category, and the observed one for a rare treatment.
-                    double expected = stratum.Sum(row => variances[row] * centred(row) * centred(row));
+                    double expected = stratum.Sum(row => variances[row] * centred[row] * centred[row]);
                     double variance = Math.Max(expected, SiteDifferences.SquaresOf(scores, stratum, units));
                     if (variance > 0)
                     {

@@ -43,13 +43,14 @@ internal static class SiteDifferences
 
         IEnumerable<double[]> All(StudyRows rows) => exposures.Of(rows).Concat(outcomes.Of(rows));
 
-        double Observed(StudyRows rows, double[] values) => SquaresOf(values, Enumerable.Range(0, rows.Count), UnitsOf(study, rows));
+        double Observed(StudyRows rows, double[] values) =>
+            UnitsOf(study, rows) is { } units ? SquaresOf(values, Enumerable.Range(0, rows.Count), units) : ColumnMath.Dot(values, values);
 
         double Square(StudyRows rows, double[] values, double pooledVariance)
         {
             // A small site without events observes almost no variance.
             double variance = Math.Max(Observed(rows, values), pooledVariance * rows.Count / study.Counts.Rows);
-            return variance > 0 ? Math.Pow(values.Sum(), 2) / variance : 0;
+            return variance > 0 ? Math.Pow(ColumnMath.Sum(values), 2) / variance : 0;
         }
 
         IEnumerable<double> Verdicts(double[] statistics)

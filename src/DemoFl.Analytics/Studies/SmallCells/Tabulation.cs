@@ -22,6 +22,9 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
     /// <summary>For a screen whose counts are added up, the minimum of <see cref="PersonRows.Mergeable"/>; otherwise 0.</summary>
     public int MergedUpTo { get; init; }
 
+    /// <summary>Whether a row also counts in all cells after its own. Not for a screen, whose persons do not add up.</summary>
+    public bool IsCumulative { get; init; }
+
     /// <summary>The cross table of categorical variables, the last varying fastest. Without variables, one cell of all rows.</summary>
     public static Tabulation Of(params RowExpression[] factors)
     {
@@ -94,10 +97,17 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
             int CellOfValue(int row) => double.IsNaN(values[row]) ? -1 : cellOf(row);
 
             // A person with many rows must not make their own value the most frequent one.
-            var voters = rows.Persons?.FirstInCells(Labels.Length, CellOfValue).Select(first => first.Index)
-                ?? Enumerable.Range(0, rows.Count);
-            var modes = voters.GroupBy(CellOfValue, row => values[row]).ToDictionary(cell => cell.Key, Mode);
-            return row => CellOfValue(row) is >= 0 and int cell && values[row] != modes[cell] ? cell : -1;
+            int[]? voters = rows.Persons?.FirstInCells(Labels.Length, CellOfValue).Select(first => first.Index).ToArray();
+            int[] cells = new int[rows.Count];
+            for (int row = 0; row < cells.Length; row++)
+            {
+                cells[row] = CellOfValue(row);
+            }
+
+            double[] modes = voters is null
+                ? CellModes.Of(values, cells, Labels.Length)
+                : CellModes.Of(ColumnMath.Gather(values, voters), Array.ConvertAll(voters, row => cells[row]), Labels.Length);
+            return row => cells[row] is >= 0 and int cell && values[row] != modes[cell] ? cell : -1;
         });
 
     private static string NameOf(RowExpression factor) => factor.Column is null ? factor.Name : $"\0{factor.Fields.Min}\0";
@@ -111,29 +121,4 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
 
     [GeneratedRegex(@"\x00(?<field>[0-9]+)(:(?<level>[0-9]+))?\x00", RegexOptions.ExplicitCapture)]
     private static partial Regex Placeholder();
-
-    /// <summary>The earliest of the most frequent values. A hash table of distinct values would take several times the memory.</summary>
-    private static double Mode(IEnumerable<double> values)
-    {
-        double[] sorted = [.. values];
-        int[] positions = [.. Enumerable.Range(0, sorted.Length)];
-        Array.Sort(sorted, positions);
-        var mode = (Value: double.NaN, Count: 0, First: 0);
-        for (int start = 0, end = 0; start < sorted.Length; start = end)
-        {
-            int first = int.MaxValue;
-            for (; end < sorted.Length && sorted[end].Equals(sorted[start]); end++)
-            {
-                first = Math.Min(first, positions[end]);
-            }
-
-            int count = end - start;
-            if (count > mode.Count || (count == mode.Count && first < mode.First))
-            {
-                mode = (sorted[start], count, first);
-            }
-        }
-
-        return mode.Value;
-    }
 }

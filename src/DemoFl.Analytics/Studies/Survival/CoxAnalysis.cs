@@ -160,15 +160,13 @@ internal sealed class CoxAnalysis : ModelAnalysis
         var (_, events) = outcome.ValuesOf(rows);
         double[][] columns = fit.ValuesAt(rows);
         double[] linearPredictor = OffsetsOf(rows);
-        foreach (var (column, coefficient) in columns.Zip(fit.Coefficients))
-        {
-            LikelihoodSums.AddTo(linearPredictor, coefficient, column);
-        }
+        LikelihoodSums.AddTo(linearPredictor, fit.Coefficients, columns);
 
         var sums = new LikelihoodSums(columns.Length);
         double[] weights = WeightsOf(study, rows);
+        double[] risks = EfronLikelihood.RisksOf(linearPredictor, weights);
         var clusters = ofResiduals && ClustersOf(rows) is { } ids ? new ClusterScores(ids, rows.Persons) : null;
-        foreach (var (stratum, likelihood) in outcome.Likelihoods(rows, Strata, weights, linearPredictor, columns))
+        foreach (var (stratum, likelihood) in outcome.Likelihoods(rows, Strata, weights, linearPredictor, risks, columns))
         {
             if (!ofResiduals)
             {
@@ -187,8 +185,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
         sums = clusters?.Products(columns.Length) ?? sums;
 
         // A row that dominates the risk sets enters the sums once per event. A site with few events cannot stand out among the others.
-        double[] risks = [.. linearPredictor.Select((value, row) => weights[row] * Math.Exp(value))];
-        sums.Weights = RowWeights.Of(risks, rows.Persons) with { Rows = (int)events.Sum() };
+        sums.Weights = RowWeights.Of(risks, rows.Persons) with { Rows = (int)ColumnMath.Sum(events) };
         return sums;
     }
 }

@@ -1,163 +1,280 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
 /// One stratum's Cox partial likelihood with Efron's approximation for ties, and its score residuals (Therneau and Grambsch, Modeling
-/// Survival Data, 3.3, 4.5 and 7.3). Linear in the rows, which are sorted by descending time.
+/// Survival Data, 3.3, 4.5 and 7.3). Linear in the rows, which are sorted by descending time. <see cref="EfronTie"/> has the notation.
 /// </summary>
-/// <param name="times">The times.</param>
-/// <param name="events">1 for an event, 0 for censoring.</param>
+/// <param name="sets">The risk sets.</param>
 /// <param name="weights">The case weights.</param>
-/// <param name="predictor">The linear predictor, shifted so that its exponential is finite.</param>
+/// <param name="predictor">The linear predictor, as <see cref="RisksOf"/> has shifted it.</param>
+/// <param name="risks">The result of <see cref="RisksOf"/>.</param>
 /// <param name="columns">The covariates.</param>
-internal sealed class EfronLikelihood(double[] times, double[] events, double[] weights, double[] predictor, double[][] columns)
+internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] predictor, double[] risks, double[][] columns)
 {
-    private readonly double[] _x = new double[columns.Length];
-    private readonly double[] _mean = new double[columns.Length];
+    /// <summary>The rows whose median is a column's centre.</summary>
+    private const int CentreSample = 63;
 
-    /// <summary>The time of the event that is being visited.</summary>
-    private double _time;
+    /// <summary>The event times whose means are held at once.</summary>
+    private const int TimesInBatch = 8_192;
 
     /// <summary>Centring changes no result, and avoids cancellation in the information. A constant column becomes exactly 0.</summary>
-    private readonly double[] _centres = Array.ConvertAll(columns, c => c is [] ? 0 : c[0] + c.Average(x => x - c[0]));
+    private readonly double[] _centres = Array.ConvertAll(columns, CentreOf);
 
-    /// <summary>The times after which rows are at risk; null if all are from the start.</summary>
-    public double[]? Starts { get; init; }
-
-    /// <summary>Each row's weight times its relative hazard.</summary>
-    private double[] Risks { get; } = [.. predictor.Select((value, row) => weights[row] * Math.Exp(value))];
+    /// <summary>Each row's weight times its relative hazard. The predictor is first shifted in place, so that those are finite.</summary>
+    public static double[] RisksOf(double[] predictor, double[] weights)
+    {
+        double largest = ColumnMath.Max(predictor);
+        double[] risks = new double[predictor.Length];
+        RowSegments.ForEach(predictor.Length, isParallel: true, (first, count) =>
+        {
+            var shifted = predictor.AsSpan(first, count);
+            var own = risks.AsSpan(first, count);
+            ColumnMath.Subtract(shifted, largest, shifted);
+            ColumnMath.Exp(shifted, own);
+            ColumnMath.Multiply(own, weights.AsSpan(first), own);
+        });
+        return risks;
+    }
 
     /// <summary>The sums, with each event's terms multiplied by a function of its time, if one is given.</summary>
     public LikelihoodSums Sums(Func<double, double>? factorAt = null)
     {
-        var sums = new LikelihoodSums(columns.Length);
-        double[] hazards = Cumulate(
-            (weight, risk) =>
-            {
-                weight *= factorAt?.Invoke(_time) ?? 1;
-                sums.Deviance += 2 * weight * Math.Log(risk);
-                sums.AddOuter(-weight, _mean);
-                return (weight / risk, 0);
-            }
-        );
-        for (int row = 0; row < times.Length; row++)
+        double[] eventWeights = factorAt is null ? weights : WeightsTimes(factorAt);
+        var (ties, deviance) = EfronTie.AllOf(sets, risks, eventWeights);
+        double[] hazards = HazardsOf(ties);
+        var sums = new LikelihoodSums(columns.Length) { Deviance = deviance };
+        var parts = RowSegments.Select(risks.Length, isParallel: true, (first, count) => RowSums(first, count, eventWeights, hazards));
+        foreach (var part in parts)
         {
-            double observed = events[row] == 0 ? 0 : weights[row] * (factorAt?.Invoke(times[row]) ?? 1);
-            double expected = Risks[row] * hazards[row];
-            sums.Deviance -= 2 * observed * predictor[row];
-            LikelihoodSums.AddTo(sums.Score, observed - expected, Load(row));
-            sums.AddOuter(expected, _x);
+            LikelihoodSums.AddTo(sums.Values, 1, part.Values);
         }
 
+        SubtractMeanProducts(sums, ties);
         return sums;
     }
 
     /// <summary>Passes each row's weighted score residual, for the robust variance of Lin and Wei (1989).</summary>
     public void Residuals(Action<int, double[]> take)
     {
-        double[] hazards = Cumulate((weight, risk) => (weight / risk, 0));
-        double[][] weighted = [.. columns.Select((_, i) => Cumulate((weight, risk) => (weight / risk * _mean[i], 0)))];
-        double[][] means = [.. columns.Select((_, i) => Cumulate((_, _) => (0, _mean[i])))];
-        for (int row = 0; row < times.Length; row++)
+        var (ties, _) = EfronTie.AllOf(sets, risks, weights);
+        double[] hazards = HazardsOf(ties);
+        double[][] residuals = [.. columns.Select((_, column) => ResidualsOf(column, ties, hazards))];
+        double[] score = new double[columns.Length];
+        for (int row = 0; row < risks.Length; row++)
         {
-            double[] x = Load(row);
-            for (int i = 0; i < x.Length; i++)
+            for (int i = 0; i < score.Length; i++)
             {
-                double observed = weights[row] * events[row] * (x[i] - means[i][row]);
-                double expected = Risks[row] * ((x[i] * hazards[row]) - weighted[i][row]);
-                x[i] = observed - expected;
+                score[i] = residuals[i][row];
             }
 
-            take(row, x);
+            take(row, score);
         }
+    }
+
+    private static double CentreOf(double[] column)
+    {
+        double[] sample = new double[Math.Min(column.Length, CentreSample)];
+        for (int i = 0; i < sample.Length; i++)
+        {
+            sample[i] = column[(long)i * column.Length / sample.Length];
+        }
+
+        Array.Sort(sample);
+        return sample is [] ? 0 : sample[sample.Length / 2];
+    }
+
+    /// <summary>The weights of the rows with an event, times a function of their time.</summary>
+    private double[] WeightsTimes(Func<double, double> factorAt)
+    {
+        double[] products = new double[weights.Length];
+        for (int set = 0; set < sets.Count; set++)
+        {
+            var (first, end) = sets.Joining(set);
+            LikelihoodSums.AddTo(products.AsSpan(first), factorAt(sets.TimeOf(set)), weights.AsSpan(first..end));
+        }
+
+        return products;
+    }
+
+    /// <summary>Each row's cumulative baseline hazard.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private double[] HazardsOf(EfronTie[] ties)
+    {
+        double[] steps = new double[ties.Length];
+        double[] corrections = new double[ties.Length];
+        for (int set = 0; set < ties.Length; set++)
+        {
+            double hazard = ties[set].Weight / ties[set].Risk;
+            steps[set] = hazard * ties[set].Q;
+            corrections[set] = hazard * ties[set].QF;
+        }
+
+        return sets.SumsAtRisk(steps, corrections);
+    }
+
+    /// <summary>Some rows' own terms: those of their observed and expected events.</summary>
+    private LikelihoodSums RowSums(int first, int count, double[] eventWeights, double[] hazards)
+    {
+        var products = new BlockProducts([.. columns.Select((values, i) => DesignColumn.Of(values).Less(_centres[i]))], count);
+        Span<double> scores = stackalloc double[products.Length];
+        Span<double> expected = stackalloc double[products.Length];
+        double deviance = 0;
+        for (int row = first; row < first + count; row += products.Length)
+        {
+            int length = Math.Min(products.Length, first + count - row);
+            ColumnMath.Multiply(sets.Events.AsSpan(row, length), eventWeights.AsSpan(row), scores);
+            ColumnMath.Multiply(risks.AsSpan(row, length), hazards.AsSpan(row), expected);
+            deviance -= 2 * ColumnMath.Dot(scores[..length], predictor.AsSpan(row));
+            LikelihoodSums.AddTo(scores, -1, expected[..length]);
+            products.Load(row, length);
+            products.Add(expected[..length], scores[..length]);
+        }
+
+        var sums = products.ToSums();
+        sums.Deviance = deviance;
+        return sums;
     }
 
     /// <summary>
-    /// Calls a function for every event, with the mean weight of its ties and its risk set's total; the set's mean covariates are in
-    /// <see cref="_mean"/>. Returns for each row the sum of <c>AtRisk</c> over the risk sets that it is in, plus, if it has an event, the
-    /// average of <c>Own</c> over its ties.
+    /// Subtracts the outer products of all terms' mean covariates. Completing the square leaves two for each time, however many events it
+    /// has: that of u - (QQF / QQ) v with the weight QQ, and that of v with the weight QQFF - QQF² / QQ.
     /// </summary>
-    private double[] Cumulate(Func<double, double, (double AtRisk, double Own)> visit)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void SubtractMeanProducts(LikelihoodSums sums, EfronTie[] ties)
     {
-        double[] result = new double[times.Length];
-        double[] steps = new double[times.Length];
-        double risk = 0;
-        double[] moment = new double[columns.Length];
-        double[] tiedMoment = new double[columns.Length];
-        var leaving = new Queue<int>(Starts is null ? [] : Enumerable.Range(0, times.Length).OrderByDescending(row => Starts[row]));
-        var entries = new List<(int Row, int First)>();
-        foreach (var (first, end) in SurvivalOutcome.Ties(times))
+        int batch = Math.Min(ties.Length, TimesInBatch);
+        double[][] u = BlockProducts.Matrix(columns.Length, batch);
+        double[][] v = BlockProducts.Matrix(columns.Length, batch);
+        double[] moments = new double[columns.Length];
+        double[] shifts = new double[batch];
+        double[] weightsOfU = new double[batch];
+        double[] weightsOfV = new double[batch];
+        for (int first = 0; first < ties.Length; first += batch)
         {
-            // Going back in time, a row leaves the risk set at its start.
-            _time = times[first];
-            while (leaving.TryPeek(out int late) && Starts![late] >= _time)
+            int count = Math.Min(batch, ties.Length - first);
+            for (int i = 0; i < count; i++)
             {
-                leaving.Dequeue();
-                entries.Add((late, first));
-                risk -= Risks[late];
-                LikelihoodSums.AddTo(moment, -Risks[late], Load(late));
+                var tie = ties[first + i];
+                shifts[i] = tie.QQF / tie.QQ;
+                weightsOfU[i] = tie.Weight * tie.QQ;
+                weightsOfV[i] = tie.Weight * (tie.QQFF - (tie.QQF * shifts[i]));
             }
 
-            double tied = 0;
-            double tiedWeight = 0;
-            double tiedRisk = 0;
-            Array.Clear(tiedMoment);
-            for (int row = first; row < end; row++)
+            RowSegments.Share(columns.Length, isParallel: risks.Length > RowSegments.Length, column =>
             {
-                risk += Risks[row];
-                LikelihoodSums.AddTo(moment, Risks[row], Load(row));
-                LikelihoodSums.AddTo(tiedMoment, events[row] * Risks[row], _x);
-                tied += events[row];
-                tiedWeight += events[row] * weights[row];
-                tiedRisk += events[row] * Risks[row];
+                moments[column] = FillMeans(column, moments[column], ties, first, u[column].AsSpan(0, count), v[column]);
+                Span<double> shifted = stackalloc double[count];
+                ColumnMath.Multiply(shifts.AsSpan(0, count), v[column], shifted);
+                LikelihoodSums.AddTo(u[column], -1, shifted);
+            });
+            SubtractProducts(sums, u, weightsOfU.AsSpan(0, count));
+            SubtractProducts(sums, v, weightsOfV.AsSpan(0, count));
+        }
+    }
+
+    private static void SubtractProducts(LikelihoodSums sums, double[][] means, ReadOnlySpan<double> factors)
+    {
+        if (!factors.ContainsAnyExcept(0.0))
+        {
+            return;
+        }
+
+        var products = new BlockProducts(Array.ConvertAll(means, DesignColumn.Of), factors.Length);
+        for (int first = 0; first < factors.Length; first += products.Length)
+        {
+            int count = Math.Min(products.Length, factors.Length - first);
+            products.Load(first, count);
+            products.Add(factors.Slice(first, count), []);
+        }
+
+        LikelihoodSums.AddTo(sums.Values, -1, products.ToSums().Values);
+    }
+
+    /// <summary>
+    /// Fills in one column's u and v from an event time on. The moment is the sum of risk times covariate over the risk set before that
+    /// time, and the last set's is returned.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private double FillMeans(int column, double moment, EfronTie[] ties, int firstSet, Span<double> u, Span<double> v)
+    {
+        double[] x = columns[column];
+        double[] events = sets.Events;
+        double centre = _centres[column];
+        for (int i = 0; i < u.Length; i++)
+        {
+            foreach (int late in sets.Leaving(firstSet + i))
+            {
+                moment -= risks[late] * (x[late] - centre);
             }
 
-            double correction = 0;
-            for (int k = 0; k < tied; k++)
+            var (row, end) = sets.Joining(firstSet + i);
+            double ofEvents = 0;
+            if (end - row >= Vector<double>.Count)
             {
-                // Before the k-th of d tied events, each of their rows has left the risk set with probability k / d.
-                double gone = k / tied,
-                    remaining = risk - (gone * tiedRisk);
-                for (int i = 0; i < _mean.Length; i++)
+                var all = Vector<double>.Zero;
+                var tied = Vector<double>.Zero;
+                for (; row <= end - Vector<double>.Count; row += Vector<double>.Count)
                 {
-                    _mean[i] = (moment[i] - (gone * tiedMoment[i])) / remaining;
+                    var terms = new Vector<double>(risks, row) * (new Vector<double>(x, row) - new Vector<double>(centre));
+                    all += terms;
+                    tied += terms * new Vector<double>(events, row);
                 }
 
-                var (atRisk, own) = visit(tiedWeight / tied, remaining);
-                steps[end - 1] += atRisk;
-                correction += (own / tied) - (gone * atRisk);
+                moment += Vector.Sum(all);
+                ofEvents = Vector.Sum(tied);
             }
 
-            LikelihoodSums.AddTo(result.AsSpan(first), correction, events.AsSpan(first..end));
+            for (; row < end; row++)
+            {
+                double term = risks[row] * (x[row] - centre);
+                moment += term;
+                ofEvents += term * events[row];
+            }
+
+            u[i] = moment / ties[firstSet + i].Risk;
+            v[i] = ofEvents / ties[firstSet + i].Risk;
         }
 
-        AddTimeAtRisk(result, steps, entries);
-        return result;
+        return moment;
     }
 
-    /// <summary>Adds to each row the steps up to its time, less those before a late entry. The steps become cumulative.</summary>
-    private static void AddTimeAtRisk(double[] result, double[] steps, List<(int Row, int First)> entries)
+    /// <summary>One column's part of each row's score residual.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private double[] ResidualsOf(int column, EfronTie[] ties, double[] hazards)
     {
-        double cumulative = 0;
-        for (int row = steps.Length - 1; row >= 0; row--)
+        double[] u = new double[ties.Length];
+        double[] v = new double[ties.Length];
+        FillMeans(column, moment: 0, ties, firstSet: 0, u, v);
+        double[] steps = new double[ties.Length];
+        double[] corrections = new double[ties.Length];
+        for (int set = 0; set < ties.Length; set++)
         {
-            cumulative += steps[row];
-            steps[row] = cumulative;
-            result[row] += cumulative;
+            var tie = ties[set];
+            steps[set] = tie.Weight / tie.Risk * ((tie.QQ * u[set]) - (tie.QQF * v[set]));
+            corrections[set] = tie.Weight / tie.Risk * ((tie.QQF * u[set]) - (tie.QQFF * v[set]));
         }
 
-        foreach (var (row, first) in entries)
+        // The hazard's steps times the mean covariates, which become the residuals: first less the expected part, then with the observed.
+        double[] residuals = sets.SumsAtRisk(steps, corrections);
+        double[] x = columns[column];
+        for (int row = 0; row < residuals.Length; row++)
         {
-            result[row] -= steps[first];
-        }
-    }
-
-    private double[] Load(int row)
-    {
-        for (int i = 0; i < _x.Length; i++)
-        {
-            _x[i] = columns[i][row] - _centres[i];
+            residuals[row] = risks[row] * (residuals[row] - ((x[row] - _centres[column]) * hazards[row]));
         }
 
-        return _x;
+        for (int set = 0; set < ties.Length; set++)
+        {
+            var (first, end) = sets.Joining(set);
+            double mean = ((ties[set].Q * u[set]) - (ties[set].QF * v[set])) / ColumnMath.Sum(sets.Events.AsSpan(first..end));
+            for (int row = first; row < end; row++)
+            {
+                residuals[row] += weights[row] * sets.Events[row] * (x[row] - _centres[column] - mean);
+            }
+        }
+
+        return residuals;
     }
 }

@@ -34,12 +34,13 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
             return null;
         }
 
-        if (!rows[Start].Zip(rows[Time]).All(row => row.First < row.Second))
-        {
-            throw new NoAnswerException($"'{Start.Name}' is not always before '{Time.Name}'; exclude such rows with a filter");
-        }
-
-        return TiedTimes.OfEntries(rows[Start], TiedTimes.OfExits(rows[Time]));
+        double[] starts = rows[Start];
+        double[] times = rows[Time];
+        return rows.Prepared("entries", [starts, times], () =>
+            starts.Zip(times).All(row => row.First < row.Second)
+                ? TiedTimes.OfEntries(starts, TiedTimes.OfExits(times))
+                : throw new NoAnswerException($"'{Start.Name}' is not always before '{Time.Name}'; exclude such rows with a filter")
+        );
     }
 
     public bool HasEvent(StudyRows rows, int[] stratum)
@@ -106,35 +107,50 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
 
     /// <summary>A site's times and event indicators.</summary>
     /// <exception cref="NoAnswerException">They are not survival data.</exception>
-    public (double[] Times, double[] Events) ValuesOf(StudyRows rows) =>
-        Array.TrueForAll(rows[Time], time => time >= 0)
-            ? (TiedTimes.OfExits(rows[Time]), BinaryOutcome.ValuesOf(rows, Event))
-            : throw new NoAnswerException($"'{Time.Name}' has negative values; exclude them with a filter");
+    public (double[] Times, double[] Events) ValuesOf(StudyRows rows)
+    {
+        double[] times = rows[Time];
+        double[] tied = rows.Prepared("exits", [times], () =>
+            Array.TrueForAll(times, time => time >= 0)
+                ? TiedTimes.OfExits(times)
+                : throw new NoAnswerException($"'{Time.Name}' has negative values; exclude them with a filter")
+        );
+        return (tied, BinaryOutcome.ValuesOf(rows, Event));
+    }
 
     /// <summary>
-    /// The partial likelihood of each of a site's strata, with its rows; null for all of them. The predictor is first shifted in place, so
-    /// that its exponential is finite.
+    /// The partial likelihood of each of a site's strata, with its rows; null for all of them. The predictor and the risks are those of
+    /// <see cref="EfronLikelihood.RisksOf"/>.
     /// </summary>
     public IEnumerable<(int[]? Rows, EfronLikelihood Likelihood)> Likelihoods(
         StudyRows rows,
         SiteStrata strata,
         double[] weights,
         double[] predictor,
+        double[] risks,
         double[][] columns
     )
     {
+        foreach (var (stratum, sets) in RiskSetsOf(rows, strata))
+        {
+            double[] Part(double[] values) => PartOf(values, stratum);
+            yield return (stratum, new EfronLikelihood(sets, Part(weights), Part(predictor), Part(risks), Array.ConvertAll(columns, Part)));
+        }
+    }
+
+    private static double[] PartOf(double[] values, int[]? stratum) => stratum is null ? values : ColumnMath.Gather(values, stratum);
+
+    private (int[]? Rows, RiskSets Sets)[] RiskSetsOf(StudyRows rows, SiteStrata strata)
+    {
         var (times, events) = ValuesOf(rows);
         double[]? starts = StartsOf(rows);
-        LikelihoodSums.AddTo(predictor, -predictor.DefaultIfEmpty().Max(), rows[RowExpression.One]);
-        foreach (int[]? stratum in strata is { Factors: [], Centre: null } ? [null] : (int[]?[])strata.Of(rows).Rows)
-        {
-            double[] Part(double[] values) => stratum is null ? values : Array.ConvertAll(stratum, row => values[row]);
-            var likelihood = new EfronLikelihood(Part(times), Part(events), Part(weights), Part(predictor), Array.ConvertAll(columns, Part))
-            {
-                Starts = starts is null ? null : Part(starts),
-            };
-            yield return (stratum, likelihood);
-        }
+        var groups = strata.Keys.Any() ? strata.Of(rows) : null;
+        return rows.Prepared("risk sets", [times, events, starts, groups], () =>
+            groups is null ? [SetsOf(null)] : Array.ConvertAll(groups.Rows, SetsOf)
+        );
+
+        (int[]?, RiskSets) SetsOf(int[]? stratum) =>
+            (stratum, new RiskSets(PartOf(times, stratum), PartOf(events, stratum), starts is null ? null : PartOf(starts, stratum)));
     }
 
     /// <summary>

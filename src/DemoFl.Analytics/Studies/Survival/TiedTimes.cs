@@ -8,14 +8,15 @@ internal static class TiedTimes
     /// <summary>The relative tolerance, which is R's: the square root of a double's precision. Two integers are never tied by it.</summary>
     public const double Tolerance = 1.5e-8;
 
-    /// <summary>Replaces each of these descending times by the first that it is tied with.</summary>
+    /// <summary>Replaces each of these descending times by the first that it is tied with. They are copied only if one changes.</summary>
     public static double[] OfExits(double[] times)
     {
-        double[] tied = [.. times];
+        double[] tied = times;
         for (int row = 1; row < tied.Length; row++)
         {
-            if (Rounding.AreEqual(tied[row], tied[row - 1], Tolerance))
+            if (tied[row] != tied[row - 1] && Rounding.AreEqual(tied[row], tied[row - 1], Tolerance))
             {
+                tied = tied == times ? [.. times] : tied;
                 tied[row] = tied[row - 1];
             }
         }

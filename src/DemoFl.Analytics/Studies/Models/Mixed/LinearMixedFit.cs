@@ -123,7 +123,7 @@ internal sealed class LinearMixedFit(Study study, double[] start, Func<StudyRows
                 residual += weight * (model.Outcome[row] - predictor[row]);
                 for (int i = 0; i < width; i++)
                 {
-                    total[i] += weight * model.Columns[i](row);
+                    total[i] += weight * model.Columns[i][row];
                 }
             }
 

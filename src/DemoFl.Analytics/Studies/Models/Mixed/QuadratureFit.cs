@@ -182,7 +182,7 @@ internal sealed class QuadratureFit(PooledSums pooled, double[] start, Func<Stud
             double square = 0;
             for (int i = 0; i < width; i++)
             {
-                x[i] = model.Columns[i](row);
+                x[i] = model.Columns[i][row];
             }
 
             for (int k = 0; k < Points; k++)

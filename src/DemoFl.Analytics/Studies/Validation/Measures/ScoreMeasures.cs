@@ -50,12 +50,14 @@ internal static class ScoreMeasures
     public static LikelihoodSums CoxSums(StudyRows rows, ValidatedOutcome outcome, double[] predictor, double[][] columns)
     {
         var sums = new LikelihoodSums(columns.Length);
-        foreach (var (_, likelihood) in outcome.Times!.Likelihoods(rows, outcome.Strata, rows[RowExpression.One], predictor, columns))
+        double[] weights = rows[RowExpression.One];
+        double[] risks = EfronLikelihood.RisksOf(predictor, weights);
+        foreach (var (_, likelihood) in outcome.Times!.Likelihoods(rows, outcome.Strata, weights, predictor, risks, columns))
         {
             LikelihoodSums.AddTo(sums.Values, 1, likelihood.Sums().Values);
         }
 
-        sums.Weights = RowWeights.Of(Array.ConvertAll(predictor, Math.Exp), rows.Persons) with { Rows = (int)rows[outcome.Value].Sum() };
+        sums.Weights = RowWeights.Of(risks, rows.Persons) with { Rows = (int)rows[outcome.Value].Sum() };
         return sums;
     }
 
@@ -90,10 +92,11 @@ internal static class ScoreMeasures
         await TryFitAsync(over, outcome.IsBinary ? [level, slope] : [slope], (rows, fit) =>
         {
             double[] z = Standardised(rows, scored, bins);
+            var constant = DesignColumn.Of(rows[RowExpression.One]);
             var model =
                 fit == slope
-                    ? new GlmRows(family, outcome.ValuesOf(rows), [_ => 1, row => z[row]]) { Persons = rows.Persons }
-                    : new GlmRows(family, outcome.ValuesOf(rows), [_ => 1], Offsets: rows[scored.Score]) { Persons = rows.Persons };
+                    ? new GlmRows(family, outcome.ValuesOf(rows), [constant, DesignColumn.Of(z)]) { Persons = rows.Persons }
+                    : new GlmRows(family, outcome.ValuesOf(rows), [constant], Offsets: rows[scored.Score]) { Persons = rows.Persons };
             return model.SumsAt(fit.Coefficients, rows.Cancellation);
         });
         var calibration = LastOf(Slope, slope, bins.Deviation, family == RegressionFamily.Gaussian ? slope.Deviance / (n - 2) : 1);

@@ -1,0 +1,65 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The <see cref="RowFit"/> of each row in a block, times its case weight. Not thread-safe.</summary>
+/// <param name="family">The distribution family.</param>
+/// <param name="capacity">The most rows of a block.</param>
+internal sealed class BlockFit(RegressionFamily family, int capacity)
+{
+    private readonly double[] _residuals = new double[capacity];
+    private readonly double[] _weights = new double[capacity];
+    private readonly double[] _deviances = new double[capacity];
+    private int _count;
+
+    public Span<double> Residuals => _residuals.AsSpan(0, _count);
+
+    public Span<double> Weights => _weights.AsSpan(0, _count);
+
+    public Span<double> Deviances => _deviances.AsSpan(0, _count);
+
+    /// <summary>Replaces the block. Without case weights, each is 1.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Compute(ReadOnlySpan<double> outcome, ReadOnlySpan<double> predictor, ReadOnlySpan<double> caseWeights)
+    {
+        _count = outcome.Length;
+        int done = family == RegressionFamily.Binomial ? ComputeOdds(outcome, predictor) : 0;
+        for (int row = done; row < outcome.Length; row++)
+        {
+            (_residuals[row], _weights[row], _deviances[row]) = RowFit.Of(family, outcome[row], predictor[row]);
+        }
+
+        ColumnMath.Multiply(caseWeights, _residuals, _residuals);
+        ColumnMath.Multiply(caseWeights, _weights, _weights);
+        ColumnMath.Multiply(caseWeights, _deviances, _deviances);
+    }
+
+    /// <summary>Takes the steps of <see cref="RowFit"/> for a binary outcome on whole vectors, and returns their number of rows.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private int ComputeOdds(ReadOnlySpan<double> outcome, ReadOnlySpan<double> predictor)
+    {
+        var targets = ColumnMath.Vectors(outcome);
+        var effects = ColumnMath.Vectors(predictor);
+        var one = Vector<double>.One;
+        var zero = Vector<double>.Zero;
+        for (int i = 0; i < targets.Length; i++)
+        {
+            var distance = Vector.Abs(effects[i]);
+            var small = Vector.Exp(-distance);
+            var likely = one / (one + small);
+            var unlikely = small * likely;
+            var isEvent = Vector.GreaterThan(targets[i], zero);
+            var isUnlikely = ~(isEvent ^ Vector.LessThan(effects[i], zero));
+            var miss = Vector.ConditionalSelect(isUnlikely, likely, unlikely);
+            var deviance = 2 * (Vector.Log(one + small) + Vector.ConditionalSelect(isUnlikely, distance, zero));
+            int row = i * Vector<double>.Count;
+            Vector.ConditionalSelect(isEvent, miss, -miss).CopyTo(_residuals, row);
+            (unlikely * likely).CopyTo(_weights, row);
+            deviance.CopyTo(_deviances, row);
+        }
+
+        return targets.Length * Vector<double>.Count;
+    }
+}

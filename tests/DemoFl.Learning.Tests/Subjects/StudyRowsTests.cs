@@ -1,0 +1,135 @@
+using System.Text;
+using DemoFl.Analytics.Studies;
+using DemoFl.Privacy;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Learning.Tests.Subjects;
+
+/// <summary>A site's rows keep values between rounds, and never hand out those of another column or other rows.</summary>
+public sealed class StudyRowsTests
+{
+    private const string Schema = """
+        {"fields": [
+          {"name": "time", "type": "number"}, {"name": "died", "type": "integer"}, {"name": "left", "type": "integer"},
+          {"name": "x", "type": "number"}, {"name": "start", "type": "number"}]}
+        """;
+
+    private readonly ExpressionScope _scope = new(TableSchema.Parse(Encoding.UTF8.GetBytes(Schema)));
+
+    [Fact]
+    public void Likelihoods_OfOtherEventsEntriesOrStrata_AreThoseOfNewRows()
+    {
+        var outcome = new SurvivalOutcome(_scope.Bind("time"), _scope.Bind("died"));
+        (SurvivalOutcome Outcome, SiteStrata Strata)[] models =
+        [
+            (outcome, SiteStrata.Sites),
+            (outcome with { Event = _scope.Bind("left") }, SiteStrata.Sites),
+            (outcome with { Time = _scope.Bind("floor(time / 10)") }, SiteStrata.Sites),
+            (outcome with { Start = _scope.Bind("start") }, SiteStrata.Sites),
+            (outcome with { Start = _scope.Bind("start / 2") }, SiteStrata.Sites),
+            (outcome, new SiteStrata([_scope.Bind("x > 0.5")])),
+            (outcome, new SiteStrata([_scope.Bind("left == 1")])),
+        ];
+        var shared = Rows();
+
+        double[] deviances = Array.ConvertAll(models, model => DevianceOf(shared, model.Outcome, model.Strata));
+
+        Assert.Distinct(deviances);
+        Assert.Equal(models.Select(model => DevianceOf(Rows(), model.Outcome, model.Strata)), deviances);
+    }
+
+    [Fact]
+    public void Prepared_AgainWithTheSameKindAndSources_IsComputedOnce()
+    {
+        var rows = Rows();
+        double[] values = rows[_scope.Bind("x")];
+        int calls = 0;
+        int Prepare(string kind, double[] source) => rows.Prepared(kind, [source], () => ++calls);
+
+        int[] results = [Prepare("a", values), Prepare("a", values), Prepare("b", values), Prepare("a", [.. values])];
+
+        Assert.Equal([1, 1, 2, 3], results);
+    }
+
+    [Fact]
+    public void ValuesOf_AnInvalidColumnAfterAValidOne_IsRefusedEachTime()
+    {
+        var rows = Rows();
+        BinaryOutcome.ValuesOf(rows, _scope.Bind("died"));
+
+        Assert.Throws<NoAnswerException>(() => BinaryOutcome.ValuesOf(rows, _scope.Bind("x")));
+        Assert.Throws<NoAnswerException>(() => BinaryOutcome.ValuesOf(rows, _scope.Bind("x")));
+    }
+
+    [Fact]
+    public void Indexer_AStandardisedColumn_IsNotTheFieldThatItKeeps()
+    {
+        var rows = Rows();
+        var x = _scope.Bind("x");
+        var scaled = ScaledVariables.Standardised(x, center: 1, scale: 2);
+
+        Assert.Same(rows.Table[3], rows[x]);
+        Assert.Equal(rows[x].Select(value => (value - 1) / 2), rows[DesignMatrix.Product([scaled])]);
+    }
+
+    [Fact]
+    public void Indexer_OfASubset_HasOnlyItsRows()
+    {
+        var rows = Rows();
+        double[] all = rows.ValuesOf(3);
+
+        Assert.Equal(all[..20], rows.Where(row => row < 20).ValuesOf(3));
+        Assert.Equal(all[20..], rows.Where(row => row >= 20).ValuesOf(3));
+    }
+
+    /// <summary>Other noise than that of earlier releases would let an analyst average the two.</summary>
+    [Fact]
+    public void Tabulate_TheQuartilesPointsAtOnce_HaveTheCountsAndNoiseOfATableForEach()
+    {
+        var rows = Rows();
+        var x = _scope.Bind("ifelse(start > 30, log(0), floor(x * 10) * 0.1)");
+        var group = Tabulation.Of().InGroup(_scope.Bind("left == 1"), 1);
+        var points = new QuartileSearch(x, group, new GroupMoments(Count: 50, Mean: 0.5, Squares: 49 * 0.03)).UpToPoints();
+        double[] edges = [0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8];
+        var tables = Array.ConvertAll(edges, edge => group.Where(x, $"<= {edge}", value => value <= edge + 1e-12));
+
+        Assert.Equal(tables.SelectMany(table => table.Labels), points.Labels);
+        Assert.Equal(tables.SelectMany(table => rows.Tabulate(table, withNoise: false)), rows.Tabulate(points, withNoise: false));
+        Assert.Equal(tables.SelectMany(table => rows.Tabulate(table, withNoise: true)), rows.Tabulate(points, withNoise: true));
+    }
+
+    [Fact]
+    public void Of_ValuesThatAreEquallyFrequent_GivesTheEarliestInEachCell()
+    {
+        double[] values = [7, 5, 5, 7, 3, 5, 0.0, -0.0, 3, 3, 3];
+        int[] cells = [0, 0, 0, 0, 1, 1, 1, 1, -1, -1, -1];
+
+        Assert.Equal([7, 0, double.NaN], CellModes.Of(values, cells, cells: 3));
+    }
+
+    /// <summary>A hundred rows by descending time.</summary>
+    private static StudyRows Rows()
+    {
+        var random = new Random(1);
+        double[] Column(Func<int, double> valueOf) => [.. Enumerable.Range(0, 100).Select(valueOf)];
+        (string, double[])[] columns =
+        [
+            ("time", Column(row => 100 - row)),
+            ("died", Column(_ => random.Next(2))),
+            ("left", Column(_ => random.Next(2))),
+            ("x", Column(_ => random.NextDouble())),
+            ("start", Column(row => random.Next(100 - row))),
+        ];
+        var table = OwnerTable.Of(100, columns, salt: 1);
+        return new StudyRows(table, table.All, missing: 0, new CountNoise(new byte[32]));
+    }
+
+    private static double DevianceOf(StudyRows rows, SurvivalOutcome outcome, SiteStrata strata)
+    {
+        double[] weights = rows[RowExpression.One];
+        double[] predictor = [.. rows.ValuesOf(3)];
+        double[] risks = EfronLikelihood.RisksOf(predictor, weights);
+        return outcome.Likelihoods(rows, strata, weights, predictor, risks, []).Sum(stratum => stratum.Likelihood.Sums().Deviance);
+    }
+}
