@@ -64,6 +64,7 @@ nav:
   - Your own method:
       - start/tutorial-functions.md
       - guides/site-functions.md
+      - guides/methods.md
   - Ledger and market:
       - guides/ledger.md
       - guides/market.md
