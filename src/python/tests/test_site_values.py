@@ -65,6 +65,20 @@ def test_pandas_arguments_keep_their_labels_and_types(file):
     assert sent(file, pd.Series([1, None], dtype="Int64")).isna().tolist() == [False, True]
 
 
+def test_bins_are_sent_only_under_labels_that_still_align(file):
+    ages = pd.Series([1, 80, 90])
+    bands = pd.cut(ages, [0, 70, 120], labels=["young", "old"])
+
+    assert (sent(file, bands.value_counts()) * bands.value_counts()).sum() == 5
+    with pytest.raises(Unsendable, match="labels="):
+        sent(file, pd.DataFrame({"band": pd.cut(ages, [0, 70, 120])}))
+
+
+def test_a_table_argument_does_not_lose_its_index(file):
+    with pytest.raises(Unsendable, match="reset_index"):
+        sent(file, pd.DataFrame({"name": ["a", "b"]}, [10, 20]))
+
+
 def test_dates_count_days_from_1970():
     frame = tables.frame_of(Table(2, [Column("born", Kind.DATE, np.array([-1.0, 365.0]))]))
 
@@ -83,6 +97,8 @@ def test_dates_count_days_from_1970():
     ((np.zeros(2), np.zeros((2, 2))), "different shapes"),
     ([pd.Series([1], ["a"]), pd.Series([1], ["b"])], "lose the labels"),
     (pd.Series([1], pd.MultiIndex.from_tuples([(1, 2)])), "unstack"),
+    (pd.cut(pd.Series([1]), [0, 2]).value_counts(), "labels="),
+    (pd.Series([1], pd.to_datetime(["2020-01-01"])), "astype"),
     (pd.DataFrame({"id": ["p1"], "n": [1]}), "column 'id' is not numeric"),
     (np.broadcast_to(np.float32(0), 10**11), "limit is 16,777,216"),
 ])
@@ -94,6 +110,7 @@ def test_a_result_that_cannot_be_summed_is_refused_with_advice(result, advice):
 @pytest.mark.parametrize("result, advice", [
     (pd.DataFrame({"n": [1]}, ["gene"]), "reset_index"),
     ({"a": pd.Series([1, 2], [0, 1]), "b": pd.Series([1, 2], [1, 0])}, "different indexes"),
+    ({"n": pd.Series(["a", "b", "b"]).value_counts()}, "reset_index"),
     ({"a": [1, 2], "b": 1}, "different lengths"),
     ({"n": 2**53 + 1}, "would round"),
     (1.5, "not a float"),

@@ -123,18 +123,15 @@ def _matrix_of(frame: Any) -> np.ndarray:
 
 
 def _labels_of(index: Any) -> np.ndarray:
-    """Labels that are neither all numbers nor all texts, such as the intervals of ``pandas.cut``, become texts."""
+    """Intervals or dates that came back as texts would no longer align with a site's own, and pandas' sums would skip them in silence."""
     if index.nlevels > 1:
         raise Unsendable("It has a MultiIndex. Move a level to the columns with unstack(), or join the levels into one label.")
     try:
         return elements_of(index)
     except Unsendable:
-        return texts_of(index)
-
-
-def texts_of(cells: Any) -> np.ndarray:
-    """A pandas column or index as texts, with None for a missing cell."""
-    return np.array([None if is_missing else str(cell) for cell, is_missing in zip(cells, cells.isna())], object)
+        raise Unsendable(
+            "Its labels are neither all numbers nor all texts. Give pandas.cut labels=, or convert dates and the like with astype(str)."
+        ) from None
 
 
 def in_order(array: Array, expected: Any) -> Array:

@@ -6,12 +6,13 @@ from typing import Any, List, Mapping
 
 import numpy as np
 
-from .arrays import elements_of, is_pandas, texts_of
+from .arrays import elements_of, is_pandas
 from .value_file import Column, Kind, Table, Unsendable
 
 _EXACT_INTEGERS = 2**53
 _MICROSECONDS = 1e6
 _SECONDS_A_DAY = 86_400
+_WITHOUT_INDEX = "A table is sent without its index. Make it a column with reset_index(), or drop it with reset_index(drop=True)."
 
 
 def require_pandas() -> Any:
@@ -45,15 +46,20 @@ def _cells_of(pandas: Any, column: Column) -> Any:
 
 
 def argument_table(frame: Any) -> Table:
-    """Keeps categories and times."""
+    """Keeps categories and times. It arrives with the index 0, 1, 2 and so on, by which a function may look rows up."""
     _require_plain_index(frame)
+    if not np.array_equal(frame.index, np.arange(len(frame))):
+        raise Unsendable(_WITHOUT_INDEX)
     return _table_of([_argument_column(name, cells) for name, cells in frame.items()])
 
 
 def _argument_column(name: Any, cells: Any) -> Column:
     if cells.dtype.name == "category":
+        categories = list(cells.cat.categories)
+        if not all(isinstance(category, str) for category in categories):
+            raise Unsendable(f"The categories of its column {name!r} are not texts. Give pandas.cut labels=, or use astype(str).")
         codes = cells.cat.codes.to_numpy()
-        return Column(_name_of(name), Kind.CATEGORY, np.where(codes < 0, np.nan, codes), [str(label) for label in cells.cat.categories])
+        return Column(_name_of(name), Kind.CATEGORY, np.where(codes < 0, np.nan, codes), categories)
     if cells.dtype.kind == "M":
         utc = cells if cells.dt.tz is None else cells.dt.tz_convert(None)
         times = utc.to_numpy().astype("datetime64[us]")
@@ -71,6 +77,8 @@ def released_table(result: Any) -> Table:
     vectors = [cells for _, cells in result.items() if is_pandas(cells, "Series")]
     if any(not cells.index.equals(vectors[0].index) for cells in vectors):
         raise Unsendable("Its columns are Series with different indexes. Align them in a DataFrame.")
+    if vectors:
+        _require_plain_index(vectors[0])
     return _table_of([_plain_column(name, cells) for name, cells in result.items()])
 
 
@@ -78,7 +86,8 @@ def _plain_column(name: Any, cells: Any) -> Column:
     if cells is None or isinstance(cells, str):
         cells = [cells]
     if is_pandas(cells, "Series") and _is_text(cells):
-        return Column(_name_of(name), Kind.TEXT, texts_of(cells))
+        texts = [None if is_missing else str(cell) for cell, is_missing in zip(cells, cells.isna())]
+        return Column(_name_of(name), Kind.TEXT, np.array(texts, object))
     values = np.atleast_1d(elements_of(cells))
     if values.ndim > 1:
         raise Unsendable(f"Its column {name!r} has {values.ndim} axes. Give each column one value for each row.")
@@ -104,7 +113,7 @@ def _name_of(name: Any) -> str:
 
 def _require_plain_index(frame: Any) -> None:
     if frame.index.names != [None] or (len(frame) and frame.index.dtype.kind not in "iu"):
-        raise Unsendable("A table is sent without its index. Make it a column with reset_index(), or drop it with reset_index(drop=True).")
+        raise Unsendable(_WITHOUT_INDEX)
 
 
 def _table_of(columns: List[Column]) -> Table:
