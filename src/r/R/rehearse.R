@@ -28,13 +28,17 @@ rehearse <- function(parties = NULL, job = NULL, ..., folder = NULL, resume = FA
   })
 }
 
-draft_schema <- function(tables, target = NULL, person = NULL, file = NULL) {
+draft_schema <- function(tables, target = NULL, person = NULL, file = NULL, public = NULL) {
   scratch <- new_scratch()
   on.exit(unlink(scratch, recursive = TRUE))
   draft <- file.path(scratch, "schema.json")
   tables <- if (is.data.frame(tables)) list(tables) else as.list(tables)
   if (length(tables) == 0) {
     fail("There are no tables. Give a data frame or a file, or a list of them.")
+  }
+  levels <- factor_levels(Filter(is.data.frame, tables))
+  for (name in setdiff(public, names(levels))) {
+    fail("public names factors of the data frames, and '", name, "' is none.")
   }
   labels <- if (is_named(tables)) names(tables) else paste0("table-", seq_along(tables))
   diagnostics <- new_diagnostics()
@@ -44,16 +48,49 @@ draft_schema <- function(tables, target = NULL, person = NULL, file = NULL) {
       options <- c(options, list(person = person, out = draft, no_accept = is.data.frame(tables[[i]])))
       ask_program(c("data", "describe", table_source(tables[[i]], labels[i], scratch), flags_of(options)), diagnostics)
     }
+    drafted <- jsonlite::read_json(draft)
+    schema <- drafted
+    schema$fields <- lapply(schema$fields, function(field) with_levels(field, levels[[field[["name"]]]], field[["name"]] %in% public))
+    if (!identical(schema, drafted)) {
+      write_text(json_of(schema, pretty = TRUE), draft)
+    }
     if (!is.null(file) && !file.copy(draft, file, overwrite = TRUE)) {
       fail("Cannot write the schema to ", file, ".")
     }
-    schema <- jsonlite::read_json(draft)
     for (field in Filter(function(field) !is.null(field[["question"]]), schema[["fields"]])) {
       text <- paste0("Column '", field[["name"]], "' has an open question in the schema: ", field[["question"]])
+      if (field[["name"]] %in% names(levels) && identical(field[["type"]], "string")) {
+        text <- paste0(text, " To publish all of the factor's levels, add public = ", deparse(field[["name"]]), " to draft_schema().")
+      }
       add_diagnostic(diagnostics, list(code = "schema-question-open", severity = "warning", subject = field[["name"]], text = text))
     }
     schema
   })
+}
+
+# The levels of each factor, in the order in which the frames first list them.
+factor_levels <- function(frames) {
+  found <- list()
+  for (frame in frames) {
+    for (name in names(Filter(is.factor, frame))) {
+      found[[name]] <- union(found[[name]], as_utf8(levels(frame[[name]])))
+    }
+  }
+  found
+}
+
+# The program hides rare categories, and appends those that the first table lacks, which would change the reference category.
+with_levels <- function(field, levels, is_public) {
+  if (is.null(levels) || !identical(field[["type"]], "string")) {
+    return(field)
+  }
+  if (is_public) {
+    field[c("rareAs", "question")] <- NULL
+    field[["categories"]] <- as.list(setdiff(levels, c("", unlist(field[["missingValues"]]))))
+  } else if (!is.null(field[["categories"]])) {
+    field[["categories"]] <- field[["categories"]][order(match(field[["categories"]], levels))]
+  }
+  field
 }
 
 party_options <- function(parties, scratch) {

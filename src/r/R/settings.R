@@ -95,22 +95,28 @@ expression_text <- function(expression) {
   if (is.call(expression) && identical(expression[[1]], quote(`~`)) && length(expression) == 2) {
     expression <- expression[[2]]
   }
-  expression <- without_packages(expression)
+  expression <- plain_expression(expression)
   text_of <- function(control) paste(trimws(deparse(expression, width.cutoff = 500, backtick = TRUE, control = control)), collapse = " ")
   # Owners read this text, so a number has 17 digits only if 15 would change it.
   is_exact <- identical(str2lang(text_of(NULL)), str2lang(text_of("digits17")))
   as_utf8(text_of(if (is_exact) NULL else "digits17"))
 }
 
-# Turns survival::Surv into Surv.
-without_packages <- function(expression) {
+# Turns survival::Surv into Surv. A factor or a date that bquote() has inserted becomes text, and not the number that R stores.
+plain_expression <- function(expression) {
+  if (inherits(expression, c("factor", "Date", "POSIXt"))) {
+    return(as.character(expression))
+  }
+  if (inherits(expression, "difftime")) {
+    fail("An expression has a time difference. Choose its unit, as in as.numeric(x, units = \"days\").")
+  }
   if (!is.call(expression)) {
     return(expression)
   }
   if (identical(expression[[1]], quote(`::`)) && as.character(expression[[2]]) %in% c("base", "splines", "stats", "survival")) {
     return(expression[[3]])
   }
-  as.call(lapply(as.list(expression), without_packages))
+  as.call(lapply(as.list(expression), plain_expression))
 }
 
 family_name <- function(family) {

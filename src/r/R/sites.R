@@ -5,7 +5,7 @@ open_sites <- function(code, parties = NULL, ..., service = NULL, sample = NULL,
   if (is.null(parties) == is.null(service) || inherits(parties, "demofl_service")) {
     fail("Give either parties, to rehearse on this machine, or service = connect(...).")
   }
-  if (!is_text(code)) {
+  if (!is_text(code) || (basename(code) %in% c("sites.R", "sites.py") && !dir.exists(code))) {
     fail("code is the path of a folder with the file sites.R or sites.py.")
   }
   driver <- list2env(list(scratch = new_scratch(), progress = progress, is_waiting = TRUE, is_kept = !is.null(c(service, folder))))
@@ -26,6 +26,7 @@ open_sites <- function(code, parties = NULL, ..., service = NULL, sample = NULL,
     opened <- await_outcome(driver)
     driver$kinds <- vapply(opened[["functions"]], `[[`, "", "kind")
     names(driver$kinds) <- vapply(opened[["functions"]], `[[`, "", "name")
+    warn_of_flag_indices(code, list(...)[["schema"]], diagnostics)
     driver$job <- opened[["job"]]
     reg.finalizer(driver, leave_open, onexit = TRUE)
     structure(list(), driver = driver, class = "demofl_sites")
@@ -48,13 +49,17 @@ call_sites <- function(sites, name, arguments = list(), by_site = NULL, returns 
   cancel_call(driver)
   write_value_file(call_request(unname(driver$kinds[name]), arguments, by_site, returns, max_rows), file.path(driver$scratch, "request"))
   on.exit(cancel_call(driver))
-  with_diagnostics(driver$program$diagnostics, notes = driver$progress, work = {
+  diagnostics <- driver$program$diagnostics
+  with_diagnostics(diagnostics, notes = driver$progress, work = {
     begin(driver, list(op = "call", `function` = name))
     outcome <- await_outcome(driver)
     if (!is_event(outcome, "answered")) {
       fail_call(outcome)
     }
     result <- read_value_file(file.path(driver$scratch, "reply"))
+    if (!is.data.frame(result)) {
+      warn_of_own_bases(result, name, diagnostics)
+    }
     if (!is.data.frame(result) && identical(names(result), "")) result[[1]] else result
   })
 }
@@ -81,7 +86,20 @@ named_arguments <- function(arguments) {
   if (!is.list(arguments) || (length(arguments) > 0 && !is_named(arguments))) {
     fail("Every argument of a site function needs its name, as in sites$newton(beta = beta).")
   }
+  for (name in names(Filter(loses_logic, arguments))) {
+    fail(
+      "The argument '", name, "' has logical values with NA or in a data frame. They would arrive as 0 and 1, which as an index are row ",
+      "numbers. Send a logical vector without NA, or convert them with as.integer()."
+    )
+  }
   as_map(arguments)
+}
+
+loses_logic <- function(value, is_column = FALSE) {
+  if (is.list(value)) {
+    return(any(vapply(unclass(value), loses_logic, NA, is_column = is.data.frame(value))))
+  }
+  is.logical(value) && !all(is.na(value)) && (is_column || anyNA(value))
 }
 
 fail_call <- function(outcome) {

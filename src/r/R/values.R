@@ -66,7 +66,11 @@ summed_result <- function(result) {
 
 summed_array <- function(value, name) {
   is_number <- function(cells) is.atomic(cells) && (is.numeric(cells) || is.logical(cells))
-  if (is.data.frame(value) && all(vapply(value, is_number, NA))) {
+  if (is.data.frame(value)) {
+    others <- names(Filter(Negate(is_number), value))
+    if (length(others) > 0) {
+      refuse_value("The column '", others[1], "' has no numbers, so it cannot be summed. To sum by groups, use xtabs() or table().")
+    }
     value <- as.matrix(value)
   }
   if (!is_number(value)) {
@@ -128,7 +132,8 @@ write_list <- function(values, file) {
 
 write_array <- function(value, file) {
   if (!typeof(value) %in% names(array_types) || inherits(value, c("Date", "POSIXct", "difftime", "integer64"))) {
-    refuse_value("A value of class ", class(value)[1], " cannot be sent. Convert it to numbers or text, such as with as.matrix().")
+    converter <- switch(class(value)[1], formula = "deparse1", Date = , POSIXct = "format", difftime = "as.numeric", "as.matrix")
+    refuse_value("A value of class ", class(value)[1], " cannot be sent. Convert it to numbers or text, such as with ", converter, "().")
   }
   shape <- dim(value)
   labels <- dimnames(value)
@@ -195,11 +200,21 @@ write_integers <- function(numbers, file) {
 }
 
 write_texts <- function(texts, file) {
-  for (text in as_utf8(as.character(unclass(texts)))) {
-    bytes <- if (is.na(text)) raw() else charToRaw(text)
-    write_integers(if (is.na(text)) -1 else length(bytes), file)
-    writeBin(bytes, file)
-  }
+  texts <- as_utf8(as.character(unclass(texts)))
+  is_missing <- is.na(texts)
+  sizes <- replace(nchar(texts, "bytes"), is_missing, 0L)
+  # writeBin ends each text with a zero byte, which no text contains.
+  contents <- writeBin(texts[!is_missing], raw(), useBytes = TRUE)
+  bytes <- raw(sum(sizes + 4))
+  positions <- size_positions(sizes)
+  bytes[positions] <- writeBin(replace(sizes, is_missing, -1L), raw(), endian = "little")
+  bytes[-positions] <- contents[contents != as.raw(0)]
+  writeBin(bytes, file)
+}
+
+# Where the four bytes of each size lie in a run of texts.
+size_positions <- function(sizes) {
+  rep(cumsum(sizes + 4) - sizes - 4, each = 4) + 1:4
 }
 
 read_value_file <- function(path) {
@@ -281,15 +296,27 @@ read_column <- function(file, rows) {
 }
 
 read_texts <- function(file, count) {
-  texts <- rep(NA_character_, count)
+  bytes <- raw()
+  sizes <- numeric(count)
+  is_missing <- logical(count)
+  end <- 0
   for (i in seq_len(count)) {
-    size <- read_items(file, "integer")
-    if (size >= 0) {
-      texts[i] <- rawToChar(read_items(file, "raw", size))
+    if (end + 4 > length(bytes)) {
+      # Each further text has at least its size, so this never reads into the next value.
+      more <- read_items(file, "raw", end + 4 * (count - i + 1) - length(bytes))
+      bytes[length(bytes) + seq_along(more)] <- more
     }
+    size <- sum(as.integer(bytes[end + 1:4]) * c(1, 2^8, 2^16, 2^24))
+    if (size < 2^31) sizes[i] <- size else is_missing[i] <- TRUE
+    end <- end + 4 + sizes[i]
+  }
+  bytes <- c(bytes, read_items(file, "raw", end - length(bytes)))
+  texts <- character(count)
+  if (any(sizes > 0)) {
+    texts[sizes > 0] <- readChar(bytes[-size_positions(sizes)], sizes[sizes > 0], useBytes = TRUE)
   }
   Encoding(texts) <- "UTF-8"
-  texts
+  replace(texts, is_missing, NA)
 }
 
 # The name of the next integer among `codes`.

@@ -22,6 +22,9 @@ prepare_session <- function() {
   }
   # All sites must sort text alike, or their sums would add unlike cells.
   Sys.setlocale("LC_COLLATE", "C")
+  # They must also name weekdays alike, and read a time without a zone as the table's times are read.
+  Sys.setlocale("LC_TIME", "C")
+  Sys.setenv(TZ = "UTC")
   options(warn = 1)
   sink(stdout(), type = "message")
 

@@ -5,6 +5,17 @@ sites <- trial_sites()
 pooled <- pooled_rows(sites)
 schema <- draft_schema(sites$north, target = "died")
 
+test_that("a schema keeps the order of levels that the first table lacks, and rare levels only if they are public", {
+  stages <- c("I", "II", "III", "IV")
+  site_of <- function(counts) data.frame(stage = factor(rep(stages, counts), stages), age = sites$north$age[1:60])
+  tables <- list(site_of(c(0, 30, 27, 3)), site_of(c(20, 20, 20, 0)))
+  expect_warning(hidden <- draft_schema(tables), 'public = "stage"')
+  expect_equal(unlist(hidden$fields[[1]]$categories), c("I", "II", "III", "(other)"))
+  draft_schema(tables, public = "stage", file = "public.json")
+  expect_equal(unlist(jsonlite::read_json("public.json")$fields[[1]]$categories), c("I", "II", "III", "IV"))
+  expect_error(draft_schema(tables, public = "age"), "'age' is none")
+})
+
 rehearse_plan <- function(...) {
   rehearse(sites, task = "study", schema = schema, complete = "score", folder = "plan", ..., questions = list(
     cox = list(task = "cox", formula = Surv(days, died) ~ arm + age, where = ~ age >= 50),

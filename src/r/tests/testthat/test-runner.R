@@ -7,7 +7,7 @@ local_runner <- function(code, frame = parent.frame()) {
   file.append(script, system.file("site.R", package = "demofl"))
   runner <- processx::process$new(
     file.path(R.home("bin"), "Rscript"), c("--vanilla", script, folder, folder),
-    stdin = "|", stdout = "|", env = c(PATH = Sys.getenv("PATH"), LC_ALL = "C")
+    stdin = "|", stdout = "|", env = c(PATH = Sys.getenv("PATH"), LC_ALL = "C", TZ = "Asia/Tokyo")
   )
   withr::defer(runner$kill(), frame)
   function(op, ...) {
@@ -92,6 +92,14 @@ test_that("a result that cannot be summed or released is a fault", {
   }
   named <- call_site("shows", what = "data.frame(term = factor(c('x', 'y')), b = c(x = 1, y = NA))", kind = "released")
   expect_identical(named$result, data.frame(term = c("x", "y"), b = c(1, NA)))
+})
+
+test_that("a table by groups names the column that cannot be summed", {
+  expect_match(call_site("returns", what = "aggregate(age ~ arm, table, sum)")$detail, "column 'arm'.*xtabs")
+})
+
+test_that("a time means the same in every site's time zone", {
+  expect_identical(call_site("returns", what = "sum(table$seen > as.POSIXct('1970-01-01 00:00:01'))")$result[[1]], 2L)
 })
 
 test_that("code that does not load is a fault", {

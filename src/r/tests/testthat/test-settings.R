@@ -17,6 +17,12 @@ test_that("formulas and expressions become their text", {
   expect_equal(set_by(formula = reformulate(terms, "y")), paste("formula=y ~", paste(terms, collapse = " + ")))
 })
 
+test_that("a factor or a date in an expression is its text, and not its code", {
+  expect_equal(set_by(where = bquote(stage == .(factor(2:4)[2]))), 'where=stage == "3"')
+  expect_equal(set_by(where = bquote(seen >= .(as.Date("2020-01-31")))), 'where=seen >= "2020-01-31"')
+  expect_error(set_by(where = bquote(left - entered > .(as.difftime(2, units = "weeks")))), "Choose its unit")
+})
+
 test_that("the keys of questions are converted like a job's, and arguments override a list", {
   question <- list(ph_test = "log", columns = c("a", "b"), family = poisson)
   json <- '{"my_model":{"ph-test":"log","columns":["a","b"],"family":"poisson"}}'
@@ -31,6 +37,7 @@ test_that("values that would change their meaning are refused", {
   expect_error(set_by(columns = character()), "is empty")
   expect_error(set_by(times = c(1, NA)), "no NA")
   expect_error(set_by("cox"), "needs a name")
+  expect_error(open_sites("method/sites.R", list("a.csv")), "path of a folder")
   expect_error(party_options(data.frame(a = 1), tempdir()), "split")
   expect_error(party_options(list(a = "a.csv", "b.csv"), tempdir()), "cannot name a party")
   expect_error(table_source(data.frame(stay = Sys.Date() - Sys.Date()), "a", tempdir()), "Choose their unit")

@@ -14,6 +14,8 @@ writeLines(con = "method/sites.R", "
   total <- summed(function(table, column) sum(table[[column]]))
   arms <- summed(function(table) table(table$arm, table$died))
   slope <- released(function(table, covariate) list(covariate = covariate, estimate = coef(lm(table$days ~ table[[covariate]]))[[2]]))
+  design <- summed(function(table, formula) colSums(model.matrix(as.formula(formula), table)))
+  ages <- summed(function(table) sum(table$age[table$died]))
   random <- summed(function(table) runif(1))
   waits <- summed(function(table, file) {
     while (!file.exists(file)) Sys.sleep(0.05)
@@ -22,7 +24,11 @@ writeLines(con = "method/sites.R", "
 ")
 
 open_method <- function(...) {
-  open_sites("method", parties, schema = schema, folder = "kept", options = list(sandbox = "none"), ...)
+  testthat::expect_warning(
+    sites <- open_sites("method", parties, schema = schema, folder = "kept", options = list(sandbox = "none"), ...),
+    class = "index-not-logical"
+  )
+  sites
 }
 sites <- open_method()
 drawn <- sites$random()
@@ -40,6 +46,11 @@ test_that("Newton's method on summed results equals glm", {
 
 test_that("a table of counts keeps its labels", {
   expect_identical(sites$arms(), matrix(table(pooled$arm, pooled$died), 2, dimnames = list(c("placebo", "drug"), c("0", "1"))))
+})
+
+test_that("a basis that each site derives from its own rows is a warning", {
+  expect_warning(sites$design(formula = "~ poly(age, 2)"), class = "basis-by-site")
+  expect_same(sites$design(formula = "~ poly(age, 2, raw = TRUE)"), c(nrow(pooled), sum(pooled$age), sum(pooled$age^2)))
 })
 
 test_that("a released function gets each site's own arguments", {

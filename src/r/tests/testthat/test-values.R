@@ -25,6 +25,15 @@ test_that("values come back as they were", {
   for (value in values) expect_identical(value_of(bytes_of(value)), value)
 })
 
+test_that("texts are written with their sizes in bytes, and are read up to the next value", {
+  texts <- c(iconv("\u00e9", "UTF-8", "latin1"), NA, "", "ab")
+  expect_identical(bytes_of(texts), c(int32_bytes(c(4, 4, 1, 4, 0, 2)), as.raw(c(0xc3, 0xa9)), int32_bytes(c(-1, 0, 2)), charToRaw("ab")))
+  long <- c(strrep("\u65e5", c(0:300, 30000)), NA, "")
+  values <- list(long, rev(long), character(), c("", ""), NA_character_, "last")
+  expect_identical(value_of(bytes_of(values)), values)
+  expect_error(value_of(utils::head(bytes_of(texts), -1)), "ends too early")
+})
+
 test_that("a missing integer or logical value is not a number, and a factor is text", {
   expect_identical(value_of(bytes_of(c(1L, NA))), c(1, NA))
   expect_identical(value_of(bytes_of(NA)), NA_real_)
