@@ -68,7 +68,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
     }
 
     /// <summary>The page's script stops unless its Cox model is R's.</summary>
-    [Python.RFact("reticulate")]
+    [RPackageFact]
     public async Task FromR_AsTyped_PrintsDataFrames()
     {
         var page = new Tutorial("../guides/r.md");
@@ -104,4 +104,18 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
 
     [GeneratedRegex(@"(?<=^accuracy +)[\d.]+", RegexOptions.Multiline)]
     private static partial Regex Accuracy();
+
+    /// <summary>Skipped, with the reason, without the R package, reticulate or a sandbox for site functions.</summary>
+    [AttributeUsage(AttributeTargets.Method)]
+    private sealed class RPackageFactAttribute : FactAttribute
+    {
+        public RPackageFactAttribute()
+        {
+            string[] libraries = (Environment.GetEnvironmentVariable("R_LIBS") ?? "").Split(Path.PathSeparator);
+            bool hasPackage = Array.Exists(libraries, library => File.Exists(Path.Combine(library, "demofl", "DESCRIPTION")));
+            Skip = hasPackage
+                ? new Python.RFactAttribute("reticulate").Skip ?? new Code.SandboxFactAttribute().Skip
+                : "Needs the R package on R_LIBS: run scripts/test-deps --r, and then scripts/test.";
+        }
+    }
 }
