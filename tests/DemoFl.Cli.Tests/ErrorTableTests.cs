@@ -37,10 +37,9 @@ public sealed class ErrorTableTests
         // Of a roster that its organiser has signed with another program.
         "' is too short.", "A person has an unknown role",
 
-<<<<<<< HEAD
         // A node's own output about a job's code or its record of calls; the node goes on.
         "The reply is no regular file", "The job's table is malformed", "is missing. Stop the node, and restore the file",
-=======
+
         // Only a C# program can give functions: tested with its calls.
         "C# functions",
 
@@ -49,7 +48,6 @@ public sealed class ErrorTableTests
         "the labels do not fit their axis", "a name is missing", "a length is negative", "parts; use arrays", " was expected.",
         "is no SHA-256", "' is no integer from", "The layout of an array is malformed", "The value has ", "are allowed. Split the call",
         "Only a released function takes arguments by site", "A summed function returns arrays", "the answer to another call",
->>>>>>> 3f6271b59 (Test the refusals of drivers, and specify their dialogue)
 
         // Needs an account without a home folder.
         "has no folder for profiles",

@@ -17,7 +17,10 @@ public sealed class LiteralLookupTests
         );
 
         string[] readers = ["DemoFl.Coordinator/Events/", "/Reports/", "DemoFl.Hosting/", "/Demos/", "Cli/Output/", "/Commands/Job/"];
-        Assert.Empty(Find(@"\w\[""[a-z]\w*""\](?! = )|\.(Text|Count)\(""", path => readers.Any(path.Contains)));
+
+        // The maps of site functions are no events: they are values that Python and R write, too.
+        bool ReadsEvents(string path) => readers.Any(path.Contains) && !path.Contains("/Code/Functions/", StringComparison.Ordinal);
+        Assert.Empty(Find(@"\w\[""[a-z]\w*""\](?! = )|\.(Text|Count)\(""", ReadsEvents));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using DemoFl.Cli.Tests.Hosts;
+using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
@@ -21,9 +22,16 @@ public sealed partial class DeclaredSectionsTests : FolderTests
     [Fact]
     public void Declarations_OfExactSumsThatAreRevealed_HaveATestHere() =>
         Assert.Equal(
-            "cox curves evaluate histogram regression statistics study survival table-one training trees validate".Split(' '),
+            "cox curves evaluate functions histogram regression statistics study survival table-one training trees validate".Split(' '),
             Declarations.All.Where(d => d is { SumsStaySecret: false, OwnLayout: null }).Select(d => d.Task).Distinct().Order()
         );
+
+    [Fact]
+    public void Functions_WordsOfAResult_AreDeclared()
+    {
+        var layout = ResultLayout.Of(new MapValue { ["n"] = ArrayValue.Of(0L), ["sum"] = ArrayValue.Of(0.0) }, maxRows: 1);
+        AssertDeclared("functions", layout.Words, (1 + FixedPointWords.WordsFor(2), "exact totals"), (1, "lost precision"));
+    }
 
     [Theory]
     [InlineData(true)]

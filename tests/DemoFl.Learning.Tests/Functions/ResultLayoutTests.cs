@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using DemoFl.Functions;
+using DemoFl.Learning;
 
 namespace DemoFl.Learning.Tests.Functions;
 
@@ -126,7 +127,14 @@ public sealed class ResultLayoutTests
 
         Assert.Equal(2, call.ArgumentsFor("north").Integer("k"));
         Assert.Equal(CallFault.NoSiteArguments, Assert.Throws<CallFaultException>(() => call.ArgumentsFor("east")).Fault);
-        Assert.Throws<InvalidDataException>(() => FunctionCall.Of(0, request with { Layout = ResultLayout.Of(Filled(1, 0), 1) }));
+
+        var summed = request with { Layout = ResultLayout.Of(Filled(1, 0), 1) };
+        Assert.Throws<InvalidDataException>(() => FunctionCall.Of(0, summed));
+
+        // A modified driver can append them to a summed call anyway.
+        byte[] honest = FunctionCall.Of(0, summed with { SiteArguments = null }).Content.Bytes.ToArray();
+        var forged = new FunctionCall(new Blob([.. honest[..^sizeof(int)], .. ValueFormat.ToBytes([request.SiteArguments])]));
+        Assert.Equal(1, forged.ArgumentsFor("north").Integer("k"));
     }
 
     [Theory]

@@ -152,8 +152,10 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
     {
         public IPartyNode Node => null!;
 
+        public Hash256 Terms => default;
+
         public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) =>
-            Task.FromResult(FunctionCall.Of(0, FunctionsFederation.Summed("f")).Content.Bytes);
+            Task.FromResult(CallBroadcast.Of(Terms, FunctionCall.Of(0, FunctionsFederation.Summed("f"))).Bytes);
 
         public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
             throw new NotSupportedException();
