@@ -115,4 +115,7 @@ internal enum ColumnKind
     /// <summary>Seconds since 1970, in UTC.</summary>
     Timestamp = 4,
     Text = 5,
+
+    /// <summary>0 or 1. R needs to know, because it would take these numbers for the positions of rows.</summary>
+    Boolean = 6,
 }

@@ -26,7 +26,6 @@ open_sites <- function(code, parties = NULL, ..., service = NULL, sample = NULL,
     opened <- await_outcome(driver)
     driver$kinds <- vapply(opened[["functions"]], `[[`, "", "kind")
     names(driver$kinds) <- vapply(opened[["functions"]], `[[`, "", "name")
-    warn_of_flag_indices(code, list(...)[["schema"]], diagnostics)
     driver$job <- opened[["job"]]
     reg.finalizer(driver, leave_open, onexit = TRUE)
     structure(list(), driver = driver, class = "demofl_sites")

@@ -5,7 +5,7 @@
 
 value_tags <- c(null = 0L, text = 1L, list = 2L, map = 3L, array = 4L, table = 5L)
 array_types <- c(double = 1L, integer = 2L, logical = 3L, character = 4L)
-column_kinds <- c(number = 1L, category = 2L, date = 3L, timestamp = 4L, text = 5L)
+column_kinds <- c(number = 1L, category = 2L, date = 3L, timestamp = 4L, text = 5L, boolean = 6L)
 
 summed <- function(fun) {
   mark_function(fun, "summed", 0L)
@@ -289,6 +289,7 @@ read_column <- function(file, rows) {
   cells[is.na(cells)] <- NA
   switch(kind,
     number = cells,
+    boolean = as.logical(cells),
     category = structure(as.integer(cells) + 1L, levels = levels, class = "factor"),
     date = .Date(cells),
     timestamp = .POSIXct(cells, tz = "UTC")

@@ -62,6 +62,12 @@ internal sealed class TableHandover
 
     public string[] ColumnNames => Array.ConvertAll(_columns, column => column.Name);
 
+    /// <summary>The keys and the columns of free text that the code does not get.</summary>
+    public string[] WithheldNames => [.. _schema.Fields.Where(one => !one.IsExcluded).Select(one => one.Name).Except(ColumnNames)];
+
+    /// <summary>The schema's open questions about the columns, any of which the code may use.</summary>
+    public IEnumerable<Diagnostic> Warnings => OpenQuestions.WarningsFor(_schema, _columns.SelectMany(column => column.Fields));
+
     /// <summary>
     /// The refusal of a small cohort. An empty one gets the same words: its zeros would hide no other site, and other words would tell
     /// whether one person is there.
@@ -125,6 +131,7 @@ internal sealed class TableHandover
                 Numbers = Array.ConvertAll(values, days => Math.Round(days * MillisecondsADay) / 1000),
             },
             { Type: FieldType.Date } => new(column.Name, ColumnKind.Date) { Numbers = values },
+            { Type: FieldType.YesNo } => new(column.Name, ColumnKind.Boolean) { Numbers = values },
             _ => new(column.Name, ColumnKind.Number) { Numbers = values },
         };
 

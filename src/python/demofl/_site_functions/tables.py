@@ -31,7 +31,7 @@ def frame_of(table: Table) -> Any:
 
 
 def _cells_of(pandas: Any, column: Column) -> Any:
-    if column.kind == Kind.NUMBER:
+    if column.kind in (Kind.NUMBER, Kind.BOOLEAN):
         return column.cells
     if column.kind == Kind.TEXT:
         return pandas.Series(column.cells, dtype=object)
@@ -60,6 +60,8 @@ def _argument_column(name: Any, cells: Any) -> Column:
             raise Unsendable(f"The categories of its column {name!r} are not texts. Give pandas.cut labels=, or use astype(str).")
         codes = cells.cat.codes.to_numpy()
         return Column(_name_of(name), Kind.CATEGORY, np.where(codes < 0, np.nan, codes), categories)
+    if cells.dtype.kind == "b":
+        return Column(_name_of(name), Kind.BOOLEAN, elements_of(cells).astype("<f8"))
     if cells.dtype.kind == "M":
         utc = cells if cells.dt.tz is None else cells.dt.tz_convert(None)
         times = utc.to_numpy().astype("datetime64[us]")

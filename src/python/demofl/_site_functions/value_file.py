@@ -47,6 +47,7 @@ class Kind(enum.IntEnum):
     DATE = 3
     TIMESTAMP = 4
     TEXT = 5
+    BOOLEAN = 6
 
 
 @dataclass

@@ -21,23 +21,6 @@ test_that("a term is a warning exactly if its columns depend on the other rows",
   expect_length(codes_of(warn_of_own_bases, list(1, c(`rescale(a)` = 1, `my.cut(a, 2)` = 1, `scale(0 to 9)` = 1, `ns(` = 1)), "f"), 0)
 })
 
-test_that("a yes-or-no column as an index is a warning, unless the code compares or converts it", {
-  codes_for <- function(body) {
-    folder <- withr::local_tempdir()
-    writeLines(c("f <- summed(function(d, other) {", body, "})"), file.path(folder, "sites.R"))
-    codes_of(warn_of_flag_indices, folder, trial_schema)
-  }
-  for (body in c("sum(d$age[d$died])", "d <- d[d$died, ]")) {
-    expect_identical(codes_for(body), "index-not-logical", label = body)
-  }
-  correct <- c(
-    "d[d$died == 1, ]", "d[!d$died, ]", "x[d$died + 1]", "x[d$days]", "x[other$died]", "d$died <- d$died > 0; d[d$died, ]",
-    "d[['died']] <- d$died > 0; d[d$died, ]", "d <- transform(d, died = died > 0); d[d$died, ]",
-    "d[] <- lapply(d, as.logical); d[d$died, ]", "no R ("
-  )
-  for (body in correct) expect_identical(codes_for(body), character(), label = body)
-})
-
 test_that("logical arguments that would arrive as numbers are refused", {
   for (value in list(c(TRUE, NA), data.frame(keep = TRUE), list(list(c(NA, FALSE))))) {
     expect_error(named_arguments(list(rows = value)), "'rows' has logical values", class = "demofl_error")

@@ -24,11 +24,7 @@ writeLines(con = "method/sites.R", "
 ")
 
 open_method <- function(...) {
-  testthat::expect_warning(
-    sites <- open_sites("method", parties, schema = schema, folder = "kept", options = list(sandbox = "none"), ...),
-    class = "index-not-logical"
-  )
-  sites
+  open_sites("method", parties, schema = schema, folder = "kept", options = list(sandbox = "none"), ...)
 }
 sites <- open_method()
 drawn <- sites$random()
@@ -45,7 +41,11 @@ test_that("Newton's method on summed results equals glm", {
 })
 
 test_that("a table of counts keeps its labels", {
-  expect_identical(sites$arms(), matrix(table(pooled$arm, pooled$died), 2, dimnames = list(c("placebo", "drug"), c("0", "1"))))
+  expect_identical(sites$arms(), matrix(table(pooled$arm, pooled$died), 2, dimnames = list(c("placebo", "drug"), c("FALSE", "TRUE"))))
+})
+
+test_that("a yes-or-no column is logical, and selects rows", {
+  expect_same(sites$ages(), sum(pooled$age[pooled$died == 1]))
 })
 
 test_that("a basis that each site derives from its own rows is a warning", {

@@ -31,10 +31,10 @@ public sealed class TableHandoverTests : FolderTests
             [
                 "arm Category 1 0",
                 "age Number 61 62",
-                "died Number 1 0",
+                "died Boolean 1 0",
                 "day Date 2 365",
                 "seen Timestamp 1577874615 1",
-                "old Number 0 1",
+                "old Boolean 0 1",
                 "half Number 30.5 31",
             ],
             table.Value.Columns.Select(column => $"{column.Name} {column.Kind} {string.Join(' ', column.Numbers)}")
