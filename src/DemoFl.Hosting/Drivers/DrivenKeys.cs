@@ -67,6 +67,15 @@ internal static class DrivenKeys
             );
         }
 
+        // A program that has lost its filter would present the totals of the job's cohort as those of all rows.
+        foreach (var setting in CohortKeys.Settings.Where(setting => runsFunctions && !given.ContainsKey(setting.Key)))
+        {
+            if (job.Settings.GetValueOrDefault(setting.Key, setting.Default) is var stored && stored != setting.Default)
+            {
+                throw Difference(job, setting.Key, setting.Default, stored);
+            }
+        }
+
         return values;
     }
 

@@ -21,6 +21,7 @@ internal sealed class DriverSession : IAsyncDisposable
     private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Rehearsal? _rehearsal;
     private SampleFunctions _sample = new();
+    private CodeEdits? _edits;
     private DrivenJob? _job;
     private Task _following = Task.CompletedTask;
 
@@ -94,6 +95,7 @@ internal sealed class DriverSession : IAsyncDisposable
     /// <exception cref="SampleFailedException">The function fails on the sample. Nothing was sent.</exception>
     public async Task<CallResult> CallAsync(DriverRequest request, CancellationToken cancel)
     {
+        _edits?.Report(Job.Number);
         await using var progress = new ProgressTimer("runs on the sample", _options.Progress);
         var call = new CallRequest(request.Function, request.Arguments, await LayoutAsync(request, cancel))
         {
@@ -155,9 +157,13 @@ internal sealed class DriverSession : IAsyncDisposable
     }
 
     private static Storage.CodeArchive? CodeOf(JobValues values) =>
-        CodeKey.IsSetIn(values.Texts) && !Path.Exists(values.Get(CodeKey.Setting))
-            ? throw new CliException($"There is no folder {values.Get(CodeKey.Setting)}. Set code to the folder with sites.py or sites.R.")
+        CodeKey.IsSetIn(values.Texts) && values.Get(CodeKey.Setting) is var path && !IsCode(path)
+            ? throw new CliException($"There is no folder {path}. Set code to the folder with sites.py or sites.R.")
             : CodeKey.Of(values);
+
+    /// <summary>A file can be packed code, but not one of its source files.</summary>
+    private static bool IsCode(string path) =>
+        Directory.Exists(path) || (File.Exists(path) && Path.GetExtension(path) is not (".py" or ".R"));
 
     private static string NameOf(DriverOptions options) =>
         options.Name ?? Path.GetFileNameWithoutExtension(options.File) ?? FunctionsRun.Task;
@@ -191,6 +197,8 @@ internal sealed class DriverSession : IAsyncDisposable
             DrivenKeys.WithReleased(await LoadAsync(DrivenKeys.Of(Job, _options)), _sample.Marks);
             if (_rehearsal is not null)
             {
+                _rehearsal.RequireSameData(number);
+
                 // Its nodes serve one run, which must be open when they start.
                 await _job.ResumeAsync();
             }
@@ -199,6 +207,7 @@ internal sealed class DriverSession : IAsyncDisposable
         {
             var values = DrivenKeys.WithReleased(await LoadAsync(_options.Read([])), _sample.Marks);
             var submitted = await UploadAsync(values);
+            _rehearsal?.RequireSameData(submitted.Number);
             _job = await DrivenJob.AttachAsync(_connect, submitted.Number, _stop.Token);
         }
 
@@ -220,6 +229,7 @@ internal sealed class DriverSession : IAsyncDisposable
     {
         // Only the analyst's own files run here, and never those that a server names.
         var code = CodeKey.IsSetIn(_options.GivenKeys()) ? CodeOf(values) : null;
+        _edits = code is null ? null : new CodeEdits(values.Get(CodeKey.Setting), code);
         _sample = await SampleFunctions.StartAsync(values, code, _options, _stop.Token);
         if (_rehearsal is not null && _sample.Marks is null)
         {

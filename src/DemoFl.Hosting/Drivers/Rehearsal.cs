@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Node;
@@ -19,7 +18,7 @@ internal sealed class Rehearsal : IAsyncDisposable
 {
     private readonly RehearsalPlan _plan;
     private readonly RehearsalOptions _sites;
-    private readonly string _folder;
+    private readonly RehearsalFolder _folder;
     private readonly ILoggerFactory _loggers;
     private readonly CancellationTokenSource _stop;
     private readonly LocalIdentities _identities;
@@ -31,10 +30,10 @@ internal sealed class Rehearsal : IAsyncDisposable
     {
         _plan = plan;
         _sites = sites;
-        _folder = sites.Folder ?? Directory.CreateTempSubdirectory("demofl.").FullName;
+        _folder = new RehearsalFolder(sites.Folder);
         _loggers = LoggerFactory.Create(sites.Logging);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        _identities = new LocalIdentities(plan.Job, _folder, Runs.LocalPlan.ServerName) { Parties = plan.Parties };
+        _identities = new LocalIdentities(plan.Job, _folder.Path, Runs.LocalPlan.ServerName) { Parties = plan.Parties };
     }
 
     /// <inheritdoc cref="RehearsalPlan.Options"/>
@@ -42,7 +41,7 @@ internal sealed class Rehearsal : IAsyncDisposable
 
     public Uri Address => _server!.Address;
 
-    public string TokenFile => Path.Combine(_folder, ReadyServer.TokenFileName);
+    public string TokenFile => Path.Combine(_folder.Path, ReadyServer.TokenFileName);
 
     /// <summary>Starts the service. The sites follow with <see cref="StartSitesAsync"/>, once it has their job.</summary>
     /// <exception cref="CliException">The job, the sites and the folder do not fit together.</exception>
@@ -66,6 +65,9 @@ internal sealed class Rehearsal : IAsyncDisposable
         var connection = new OperatorConnection([Address]) { Proxy = ServerProxy.None, LocalTokenFile = TokenFile };
         return connection.Jobs(TextWriter.Null, cancellation);
     }
+
+    /// <inheritdoc cref="RehearsalFolder.RequireSameData"/>
+    public void RequireSameData(uint job) => _folder.RequireSameData(job, _plan.Parties);
 
     /// <summary>Starts the nodes, and completes when all have accepted the job and have their keys.</summary>
     /// <param name="job">The job. If it is closed, it needs no nodes.</param>
@@ -112,24 +114,21 @@ internal sealed class Rehearsal : IAsyncDisposable
         _key?.Dispose();
         _loggers.Dispose();
         _stop.Dispose();
-        if (_sites.Folder is null)
-        {
-            CodeSite.Remove(_folder);
-        }
+        _folder.Dispose();
     }
 
     private static bool IsOpen(JobEntry job) => job.State is JobState.Waiting or JobState.Running;
 
     private async Task ListenAsync()
     {
-        _key = ReadyServer.OpenFolder(_folder, keyFile: null);
+        _key = ReadyServer.OpenFolder(_folder.Path, keyFile: null);
         _identities.Prepare();
         var settings = new ServerSettings
         {
             Key = _key,
             Trust = new RosterTrust(Roster.Load(_identities.RosterFile)),
             AdminToken = AdminToken.LoadOrCreate(TokenFile),
-            Folder = _folder,
+            Folder = _folder.Path,
         };
         _server = await JobServer.StartAsync(settings, new JobDesk(), _sites.Logging, CommandContext.Current.Clock);
     }

@@ -19,6 +19,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
     private ISiteFunctions? _functions;
     private string? _folder;
     private bool _hasRows;
+    private string[] _withheld = [];
     private TimeSpan _deadline;
 
     /// <summary>The marked functions; null if this machine cannot run them.</summary>
@@ -129,6 +130,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
     private async Task LoadAsync(FunctionsRequest request, CodeArchive? code, DriverOptions options, CancellationToken cancellation)
     {
         _deadline = request.CallDeadline;
+        _withheld = request.Schema is null ? [] : new TableHandover(request).WithheldNames;
         string? path = options.Sample;
         if (path is null && request.Schema is not null)
         {
@@ -187,6 +189,11 @@ internal sealed class SampleFunctions : IAsyncDisposable
         if (fault == CallFault.Exception && _folder is not null)
         {
             advice += " If it only needs more realistic rows, give your own as `sample`, or state an example of the result as `returns`.";
+        }
+
+        if (Array.Find(_withheld, name => detail.Contains($"'{name}'", StringComparison.Ordinal)) is { } withheld)
+        {
+            advice = $"The table lacks '{withheld}', which is a key or free text. Give it categories in the schema, or set text-columns.";
         }
 
         return new SampleFailedException(fault, $"{function} failed on {rows}, so nothing was sent or charged.\n{Quote(detail)}\n{advice}");

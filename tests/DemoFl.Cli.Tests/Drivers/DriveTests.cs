@@ -166,6 +166,44 @@ public sealed class DriveTests : FolderTests
         Assert.Matches("east.*placebo", error);
     }
 
+    [PythonFact("numpy", "pandas")]
+    public async Task Rehearsal_AfterChangesToItsInputs_SaysWhichOneHasChanged()
+    {
+        string[] kept = [.. Tables, "--folder", Folder["kept"]];
+        string[] filtered = [.. kept, "--set=where=age > 20"];
+        var schema = JsonNode.Parse(SampleJobs.Schema)!;
+        schema["fields"]![0]!["question"] = "Is 0 a missing value?";
+        schema["fields"]!.AsArray().Add(new JsonObject { ["name"] = "note", ["type"] = "string" });
+        Folder.Write("schema.json", schema.ToJsonString());
+        await using (var first = Start(TableCode.Replace("weight", "note", StringComparison.Ordinal), filtered))
+        {
+            await first.NextAsync();
+            Assert.Contains("which is a key or free text", await first.CallAsync("broken"), StringComparison.Ordinal);
+            await first.CallAsync("tiny");
+            Assert.Contains(first.Messages.All, line => line.Contains("schema-question-open", StringComparison.Ordinal));
+            Assert.DoesNotContain(first.Messages.All, line => line.Contains("code-edited", StringComparison.Ordinal));
+
+            await RefusesAsync(kept, "Another rehearsal is open in {folder}. Close or detach it, or name another --folder.");
+            await first.CallAsync("tiny");
+            Assert.Contains(first.Messages.All, line => line.Contains("code-edited", StringComparison.Ordinal));
+        }
+
+        await RefusesAsync([.. kept, "--job=1"], "{key} is {value}, but job {n} was opened with {value}. Set it back, or open a new job.");
+        File.AppendAllText(Folder["east.csv"], "41,1,a,true\n");
+        await RefusesAsync(
+            [.. filtered, "--job=1"],
+            "The data of {sites} has changed since job {n} began, so its stored totals are outdated. Restore the data, or open a new job."
+        );
+
+        async Task RefusesAsync(string[] arguments, string message)
+        {
+            string code = arguments[^1] == "--job=1" ? TableCode.Replace("weight", "note", StringComparison.Ordinal) : TableCode;
+            await using var driver = Start(code, arguments);
+            var (exitCode, error) = await driver.EndAsync();
+            ErrorTable.AssertSays(message, exitCode, error.Split('\n')[^1]);
+        }
+    }
+
     [Fact]
     public Task Plan_JobOfFunctions_PointsToTheDrivers() =>
         Commands.PlanCommand.Create().RefusesAsync(["--set=task=functions", "--up=1Mbit/s"], ExitCode.Usage, "`demofl job call`");

@@ -41,7 +41,7 @@ internal sealed class SiteData
     {
         if (Handover is null)
         {
-            return Offered is null ? "" : DigestOfFiles(Links.RealPath(Offered));
+            return Offered is null ? "" : DigestOfFiles(Links.RealPath(Offered), Hidden);
         }
 
         var written = LastWrite();
@@ -55,23 +55,12 @@ internal sealed class SiteData
         return _digest;
     }
 
-    private static string DigestOf(TableValue table)
-    {
-        using var hash = SHA256.Create();
-        using (var stream = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
-        {
-            ValueFormat.Write(stream, table);
-        }
-
-        return Convert.ToHexStringLower(hash.Hash!);
-    }
-
     /// <summary>Names, lengths and times stand for the content, which may be too large to read at every call.</summary>
-    private string DigestOfFiles(string root)
+    public static string DigestOfFiles(string root, IEnumerable<string> hiddenPaths)
     {
         var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         var files = Directory.Exists(root) ? new DirectoryInfo(root).EnumerateFiles("*", options) : [new FileInfo(root)];
-        string[] hidden = [.. Hidden.Select(path => Links.RealPath(path) + Path.DirectorySeparatorChar)];
+        string[] hidden = [.. hiddenPaths.Select(path => Links.RealPath(path) + Path.DirectorySeparatorChar)];
         var lines = files
             .Where(file => file.FullName == root || IsData(file.FullName))
             .Select(file => $"{file.FullName[root.Length..]}\0{file.Length}\0{file.LastWriteTimeUtc.Ticks}\0")
@@ -82,6 +71,17 @@ internal sealed class SiteData
         bool IsData(string file) =>
             !$"{file[root.Length..]}.".Contains(".book.", StringComparison.Ordinal)
             && !Array.Exists(hidden, path => path.Length > root.Length + 1 && IsWithin(file, path));
+    }
+
+    private static string DigestOf(TableValue table)
+    {
+        using var hash = SHA256.Create();
+        using (var stream = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
+        {
+            ValueFormat.Write(stream, table);
+        }
+
+        return Convert.ToHexStringLower(hash.Hash!);
     }
 
     private static bool IsWithin(string file, string folder) =>

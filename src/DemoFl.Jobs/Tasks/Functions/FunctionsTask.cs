@@ -49,6 +49,9 @@ internal sealed class FunctionsTask : QueryTask
 
     public override string? Objection(JobValues values) => FunctionKeys.Objection(values);
 
+    public override IEnumerable<Diagnostic> Diagnostics(JobValues values) =>
+        FunctionKeys.RequestOf(values) is { Schema: not null } request ? new TableHandover(request).Warnings : [];
+
     public override IRunPlan Plan(JobValues values, string folder, int? olderCheckpoints) => throw new SettingsException(NeedsDriver);
 
     public override Job Create(JobValues values)
