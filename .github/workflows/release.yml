@@ -20,7 +20,7 @@ jobs:
           fetch-depth: 0 # scripts/release reads the tags
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: scripts/test-deps --python --kubernetes
+      - run: scripts/test-deps --python --r --kubernetes
       - run: scripts/vulnerabilities
       - run: scripts/release --out artifacts/built
       - uses: actions/upload-artifact@v7

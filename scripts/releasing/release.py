@@ -1,4 +1,4 @@
-"""Builds the programs, wheels, NuGet packages, chart, SBOM and checksums of the last commit, and tests them. Publishes nothing."""
+"""Builds the programs, wheels, NuGet and R packages, chart, SBOM and checksums of the last commit, and tests them. Publishes nothing."""
 
 import argparse
 import json
@@ -95,10 +95,11 @@ def build(source: Path, built: Path, release: Path, version: str, runtimes: list
             pack_program(source, built / runtime, release, f"demofl-{version}-{runtime}")
     with step("the NuGet packages"):
         publish(source, built, "--packages")
-    with step("the chart, the SBOM and the checksums"):
+    with step("the R package, the chart, the SBOM and the checksums"):
         shutil.copytree(built / "wheels", release / "wheels")
         shutil.copytree(built / "packages", release / "packages")
         require_notices(release)
+        subprocess.run(["R", "CMD", "build", source / "src" / "r"], cwd=release, check=True)
         subprocess.run(["helm", "package", source / "deploy" / "kubernetes", "--destination", release], check=True)
         write_sbom(source, release, version)
         write_checksums(release)
@@ -140,6 +141,8 @@ def keeping_if_refused(release: Path, out: Path) -> Iterator[None]:
 def require_tools(runtimes: list[str]) -> None:
     if shutil.which("helm") is None:
         raise Refusal("Helm is not on the PATH. Run scripts/test-deps --kubernetes, or install Helm 4.")
+    if shutil.which("R") is None:
+        raise Refusal("R is not on the PATH. Run scripts/test-deps --r.")
     try_install.require_python_packages()
     if try_install.native_runtime() not in runtimes:
         raise Refusal(f"The installs are tried on this machine, so --runtime needs {try_install.native_runtime()}, too.")

@@ -17,6 +17,7 @@ PRECOMPILED = ["demofl.dll", "DemoFl.Protocol.dll", "BouncyCastle.Cryptography.d
 
 _VERSION_PATTERNS = [
     ("src/python/pyproject.toml", r'^version = "(.*)"'),
+    ("src/r/DESCRIPTION", r"^Version: (.*)"),
     ("deploy/kubernetes/Chart.yaml", r"^version: (.*)"),
     ("deploy/kubernetes/Chart.yaml", r"^appVersion: (.*)"),
 ]
@@ -52,7 +53,7 @@ def require_shipped_api(checkout: Path) -> None:
 
 
 def version_of(checkout: Path) -> str:
-    """The one version of the programs, the Python package and the chart."""
+    """The one version of the programs, the Python and R packages and the chart."""
     version = _named_version(checkout / "Directory.Build.props", r"<Version>(.*)</Version>")
     for name, pattern in _VERSION_PATTERNS:
         named = _named_version(checkout / name, pattern)

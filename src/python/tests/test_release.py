@@ -23,7 +23,7 @@ COPIED = [
     "scripts/release", "scripts/lib/sdk", "scripts/set-version", "scripts/public-api", "scripts/releasing/*.py", "Directory.Build.props",
     "src/python/pyproject.toml", "deploy/kubernetes/Chart.yaml", "deploy/kubernetes/overlays/*/kustomization.yaml",
     "deploy/container/Containerfile", "docs/operate/deployment.md", "src/DemoFl.Cli/packages.lock.json",
-    "tests/DemoFl.Cli.Tests/packages.lock.json"]
+    "tests/DemoFl.Cli.Tests/packages.lock.json", "src/r/DESCRIPTION"]
 
 
 class Checkout:
@@ -79,7 +79,7 @@ def test_unshipped_api_is_refused_until_it_is_shipped(checkout):
 
 @pytest.mark.parametrize("name, prefix", [
     ("src/python/pyproject.toml", 'version = "'), ("deploy/kubernetes/Chart.yaml", "version: "),
-    ("deploy/kubernetes/Chart.yaml", "appVersion: ")])
+    ("deploy/kubernetes/Chart.yaml", "appVersion: "), ("src/r/DESCRIPTION", "Version: ")])
 def test_a_second_version_is_refused(checkout, name, prefix):
     path = checkout.folder / name
     path.write_text(path.read_text().replace(prefix + VERSION, prefix + "9.9.9"))
