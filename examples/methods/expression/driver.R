@@ -59,7 +59,8 @@ squares <- sites$residual_squares(genes = genes, covariates = covariates, beta =
 close(sites)
 
 df <- total$xx["intercept", "intercept"] - nrow(beta)
-tests <- moderated_test(beta["fusion", ], solve(total$xx)["fusion", "fusion"], squares / df, df)
+tested <- covariates[1]
+tests <- moderated_test(beta[tested, ], solve(total$xx)[tested, tested], squares / df, df)
 write.csv(tests, "results/genes.csv", row.names = FALSE)
 draw_volcano(tests, "results/volcano.png")
 print(head(tests[order(tests$p), ], 5), digits = 3, row.names = FALSE)

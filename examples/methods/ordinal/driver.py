@@ -54,8 +54,9 @@ def main() -> None:
     Path("results").mkdir(exist_ok=True)
     with open_hospitals(sys.argv[1:]) as sites:
         no_effects = np.zeros((len(ARMS) - 1, 1 + len(COVARIATES)))
-        alpha, _ = newton(lambda alpha: sites.multinomial(covariates=COVARIATES, alpha=alpha), no_effects)
-        start = np.r_[np.linspace(-1, 1, len(OUTCOMES) - 1), np.zeros(len(ARMS) - 1)]
+        alpha, total = newton(lambda alpha: sites.multinomial(covariates=COVARIATES, alpha=alpha), no_effects)
+        shares = total["counts"][OUTCOMES].cumsum().to_numpy()[:-1] / total["counts"].sum()
+        start = np.r_[np.log(shares / (1 - shares)), np.zeros(len(ARMS) - 1)]
         theta, total = newton(lambda theta: sites.proportional_odds(covariates=COVARIATES, alpha=alpha, theta=theta), start)
 
     bread = np.linalg.inv(total["information"])

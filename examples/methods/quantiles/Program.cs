@@ -43,9 +43,10 @@ var result = new
 };
 File.WriteAllText("results/result.json", JsonSerializer.Serialize(result, JsonSerializerOptions.Web));
 Picture.Save("results/columns.svg", columns, quantiles, components);
+int median = Array.IndexOf(probabilities, 0.5);
 foreach (var (i, column) in columns.Index())
 {
-    Console.WriteLine($"{column, -14} median {quantiles[i][2], 7:G5}   loading on PC1 {components[0].Loadings[i], 6:F3}");
+    Console.WriteLine($"{column, -14} median {quantiles[i][median], 7:G5}   loading on PC1 {components[0].Loadings[i], 6:F3}");
 }
 
 return 0;

@@ -1,6 +1,7 @@
 # Fine and Gray's (1999) model of the subdistribution hazard of relapse. Only the first covariate's estimate and error leave the site.
 
 fine_gray <- released(max_rows = 1, function(table, covariates) {
+  stopifnot("The events must be censored, relapse and death." = setequal(levels(table$event), c("censored", "relapse", "death")))
   table <- na.omit(table[c("months", "event", covariates)])
   x <- scale(model.matrix(~., table[covariates])[, -1, drop = FALSE], scale = FALSE)
   time <- table$months

@@ -13,7 +13,7 @@ COPIES_IN_BYTE = COPIES[:, np.arange(256)[:, None] >> [0, 2, 4, 6] & 3]
 def newton(folder: str, variants: pd.DataFrame, covariates: list, beta: np.ndarray) -> dict:
     """``variants`` has the columns id, effect and other. ``beta`` has a row for each: the intercept, the covariates, the variant."""
     persons = pd.read_csv(f"{folder}/data.fam", sep=r"\s+", names=["FID", "IID", "father", "mother", "sex", "status"], dtype=str)
-    recorded = pd.read_csv(f"{folder}/data.cov", sep=r"\s+", dtype={"FID": str, "IID": str}).set_index(["FID", "IID"])
+    recorded = pd.read_csv(f"{folder}/data.cov", sep=r"\s+", dtype={"FID": str, "IID": str}).set_index(["FID", "IID"]).replace(-9, np.nan)
     x = np.c_[np.ones(len(persons)), recorded[covariates].reindex(pd.MultiIndex.from_frame(persons[["FID", "IID"]]))]
     is_complete = persons["status"].isin(["1", "2"]).to_numpy() & ~np.isnan(x).any(axis=1)
     y = (persons["status"] == "2").to_numpy()
@@ -23,14 +23,14 @@ def newton(folder: str, variants: pd.DataFrame, covariates: list, beta: np.ndarr
     bim = pd.read_csv(f"{folder}/data.bim", sep=r"\s+", names=["chromosome", "id", "cm", "position", "a1", "a2"], dtype=str)
     bed = np.memmap(f"{folder}/data.bed", np.uint8, "r", offset=3).reshape(len(bim), (len(persons) + 3) // 4)
     own = variants.merge(bim.reset_index().drop_duplicates("id", keep=False), how="left", on="id")
-    is_same = (own["a2"] == own["other"]) & ((own["a1"] == own["effect"]) | (own["a1"] == "0"))
-    is_swapped = (own["a2"] == own["effect"]) & ((own["a1"] == own["other"]) | (own["a1"] == "0"))
+    is_same = (own["a2"] == own["other"]) & ((own["a1"] == own["effect"]) | own["a1"].isin(["0", "."]))
+    is_swapped = (own["a2"] == own["effect"]) & ((own["a1"] == own["other"]) | own["a1"].isin(["0", "."]))
     coding = np.select([is_same, is_swapped], [0, 1], 2)
     rows = own["index"].fillna(0).to_numpy(int)
 
     sums = []
     for block in np.array_split(np.arange(len(rows)), 1 + len(rows) * len(x) // 100_000):
-        g = COPIES_IN_BYTE[coding[block, None], bed[rows[block]]].reshape(len(block), -1)[:, :len(x)]
+        g = COPIES_IN_BYTE[coding[block, None], bed[rows[block]]].reshape(len(block), 4 * bed.shape[1])[:, :len(x)]
         is_used = is_complete & ~np.isnan(g)
         g = np.where(is_used, g, 0)
         p = 1 / (1 + np.exp(-(beta[block, :-1] @ x.T + beta[block, -1:] * g)))

@@ -15,10 +15,11 @@ def propensities(table: pd.DataFrame, covariates: list, alpha: np.ndarray) -> tu
 
 @demofl.summed
 def multinomial(table: pd.DataFrame, covariates: list, alpha: np.ndarray) -> dict:
-    _, x, arm, p = propensities(table, covariates, alpha)
+    rows, x, arm, p = propensities(table, covariates, alpha)
     variance = p[:, 1:, None] * (np.eye(len(alpha)) - p[:, None, 1:])
     information = np.einsum("nab,ni,nj->aibj", variance, x, x)
-    return {"score": ((arm - p)[:, 1:].T @ x).ravel(), "information": information.reshape(alpha.size, alpha.size)}
+    score = ((arm - p)[:, 1:].T @ x).ravel()
+    return {"score": score, "information": information.reshape(alpha.size, alpha.size), "counts": rows["outcome"].value_counts()}
 
 
 @demofl.summed
