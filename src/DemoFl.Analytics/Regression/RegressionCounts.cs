@@ -63,7 +63,7 @@ internal sealed record RegressionCounts(RegressionPlan Plan) : StudyRound(Plan.S
     {
         var table = rows.Table;
         var cells = new Dictionary<double, CellTally>();
-        double[] values = Array.ConvertAll(rows.ValuesOf(term.Field), term.ValueOf);
+        double[] values = Array.ConvertAll(rows.Used, row => term.ValueOf(table[term.Field][row]));
         foreach (var (row, value) in rows.Used.Zip(values))
         {
             var cell = cells.GetValueOrDefault(value);

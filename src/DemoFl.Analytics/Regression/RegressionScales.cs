@@ -112,7 +112,9 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
             answer[1] += CountsEmptySites && rows.Count == 0 ? EmptySite : 0;
             foreach (var (index, term) in Plan.Numbers.Select(column => Plan.Columns[column].Term).Append(Plan.Target).Index())
             {
-                ColumnMoments.Write(rows.ValuesOf(term.Field), answer.AsSpan(2 + (index * ColumnMoments.Words)));
+                // ValuesOf would keep a second copy of every input, which the later rounds do not read.
+                double[] values = ColumnMath.Gather(rows.Table[term.Field], rows.Used);
+                ColumnMoments.Write(values, answer.AsSpan(2 + (index * ColumnMoments.Words)));
             }
 
             var likelihood = default(ExactSum);

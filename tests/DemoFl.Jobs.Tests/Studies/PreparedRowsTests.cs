@@ -1,6 +1,5 @@
 using DemoFl.Analytics.Studies;
 using DemoFl.Jobs.Tests.Levels;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 
 namespace DemoFl.Jobs.Tests.Studies;
