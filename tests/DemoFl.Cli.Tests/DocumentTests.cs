@@ -55,7 +55,9 @@ public sealed partial class DocumentTests
     [MemberData(nameof(Documents))]
     public void Document_EveryCommandLine_IsOneOfTheProgram(string document) => Assert.All(CommandsOf(document), line =>
         {
-            var errors = CommandLine.Parse([.. CommandLineParser.SplitCommandLine(line.Replace('\'', '"'))]).Errors.Select(e => e.Message);
+            // The splitter knows only double quotes, so those within single ones are dropped.
+            string quoted = string.Join('"', line.Split('\'').Select((part, index) => index % 2 == 0 ? part : part.Replace('"', ' ')));
+            var errors = CommandLine.Parse([.. CommandLineParser.SplitCommandLine(quoted)]).Errors.Select(e => e.Message);
             bool hasFile = line.Contains("--config", StringComparison.Ordinal);
             Assert.DoesNotContain(errors, error => !(hasFile && error.EndsWith("is required.", StringComparison.Ordinal)));
         });

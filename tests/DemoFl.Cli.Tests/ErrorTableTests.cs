@@ -45,6 +45,7 @@ public sealed class ErrorTableTests
 
         // Of a value or a call that DemoFl's own drivers never write, and of a server that lies: tested beside their readers.
         "it ends early", "a tag is unknown", "a name occurs twice", "an array has more than", "an array's type is unknown",
+        "a column's kind is unknown",
         "the labels do not fit their axis", "a name is missing", "a length is negative", "parts; use arrays", " was expected.",
         "is no SHA-256", "' is no integer from", "The layout of an array is malformed", "The value has ", "are allowed. Split the call",
         "Only a released function takes arguments by site", "A summed function returns arrays", "the answer to another call",

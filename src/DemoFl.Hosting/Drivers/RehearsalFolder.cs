@@ -75,7 +75,12 @@ internal sealed class RehearsalFolder : IDisposable
     /// <summary>A file counts by its content, because a driver writes a data frame to a new file at each opening.</summary>
     private static string DigestOf(string data)
     {
-        string path = data.StartsWith(DataSettings.CodePrefix, StringComparison.Ordinal) ? data[DataSettings.CodePrefix.Length..] : data;
+        string path = data switch
+        {
+            _ when data.StartsWith(DataSettings.CodePrefix, StringComparison.Ordinal) => data[DataSettings.CodePrefix.Length..],
+            _ when Learning.Datasets.IsTable(data) => Learning.Datasets.TableOf(data).Path,
+            _ => data,
+        };
         if (Directory.Exists(path))
         {
             return SiteData.DigestOfFiles(path, hiddenPaths: []);

@@ -8,7 +8,11 @@ using Grpc.Core;
 namespace DemoFl.Hosting;
 
 /// <summary>A driver's requests and their replies on one stream. A broken stream throws an <see cref="RpcException"/>.</summary>
-internal sealed class DriverCalls(AsyncDuplexStreamingCall<DriverFrame, DriverReply> stream, Action<string> progress, CancellationToken stop)
+internal sealed class DriverCalls(
+    AsyncDuplexStreamingCall<DriverFrame, DriverReply> stream,
+    Action<string> progress,
+    CancellationToken stop
+)
 {
     public async Task<DriverReply> AskAsync(DriverFrame request, CancellationToken cancel)
     {

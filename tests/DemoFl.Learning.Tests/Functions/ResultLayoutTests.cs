@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Numerics;
 using DemoFl.Functions;
-using DemoFl.Learning;
 
 namespace DemoFl.Learning.Tests.Functions;
 
@@ -133,8 +132,8 @@ public sealed class ResultLayoutTests
 
         // A modified driver can append them to a summed call anyway.
         byte[] honest = FunctionCall.Of(0, summed with { SiteArguments = null }).Content.Bytes.ToArray();
-        var forged = new FunctionCall(new Blob([.. honest[..^sizeof(int)], .. ValueFormat.ToBytes([request.SiteArguments])]));
-        Assert.Equal(1, forged.ArgumentsFor("north").Integer("k"));
+        byte[] forged = [.. honest[..^sizeof(int)], .. ValueFormat.ToBytes([request.SiteArguments])];
+        Assert.Equal(1, new FunctionCall(new Blob(forged)).ArgumentsFor("north").Integer("k"));
     }
 
     [Theory]
