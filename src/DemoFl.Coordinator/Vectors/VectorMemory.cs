@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Sharing;
 
 namespace DemoFl.Coordinator.Vectors;
 
@@ -23,11 +24,11 @@ internal sealed class VectorMemory(long totalBytes)
     public long Taken => Interlocked.Read(ref _taken);
 
     /// <summary>
-    /// The most bytes of a round's vectors in memory. Unless the budget was raised above the default, a large model's get only what keeps
-    /// the server below twice the model plus 300 MB. An accumulator of 64-bit words takes both models, and the process itself 100 MB.
+    /// The most bytes of a round's vectors in memory. Unless the budget was raised above the default, large ones get only what keeps the
+    /// server below twice a model plus 300 MB. An accumulator of 64-bit words takes both models, and the process itself 100 MB.
     /// </summary>
     public static long AllowanceOf(RoundOrder order, long budget) =>
-        !order.HasLargeUpdates() || budget > DefaultBytes ? long.MaxValue
+        !LargeVectors.IsLarge(order.Length) || budget > DefaultBytes ? long.MaxValue
         : order is { IsInRing: true, RingBits: <= 32 } ? Math.Min(SpareBytes + ((long)order.Length * sizeof(float)), 2 * SpareBytes)
         : SpareBytes;
 
