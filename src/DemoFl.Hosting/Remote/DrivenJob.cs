@@ -26,8 +26,8 @@ internal sealed class DrivenJob : IAsyncDisposable
     /// <summary>Whether the job had failed or was stopped before this driver came, so that its first new call resumes it.</summary>
     private bool _mayResume;
 
-    /// <summary>Null unless the driver has skipped the stored calls. Two such drivers at one position must not share a total.</summary>
-    private string? _nonce;
+    /// <inheritdoc cref="CallRequest.Follows"/>
+    private string? _follows;
 
     private DrivenJob(Func<CancellationToken, JobClient> connect, uint number, CancellationToken stop)
     {
@@ -76,7 +76,7 @@ internal sealed class DrivenJob : IAsyncDisposable
     /// <exception cref="CliException">The job has ended, another driver has taken over, or the service is gone.</exception>
     public async Task<CallResult> CallAsync(CallRequest request, CancellationToken cancel)
     {
-        var call = FunctionCall.Of(Position, request with { Nonce = _nonce });
+        var call = FunctionCall.Of(Position, request with { Follows = _follows });
         var (reply, answer) = await AskAsync(calls => calls.CallAsync(call, _previous, cancel));
         if (reply.Job is { State: JobState.Failed or JobState.Stopped } && _mayResume)
         {
@@ -98,6 +98,7 @@ internal sealed class DrivenJob : IAsyncDisposable
         }
 
         _previous = reply.Answer.Sha256;
+        _follows = $"{call.Hash}";
         Position++;
         return new CallResult(reader.Read()!, record, reply.Answer.IsStored);
     }
@@ -117,7 +118,7 @@ internal sealed class DrivenJob : IAsyncDisposable
     {
         var reply = await AskAsync(calls => calls.AskAsync(new DriverFrame { FindLast = true }, cancel));
         RequireOpen(reply, cancel);
-        _nonce = _driver.ToBase64();
+        _follows = _driver.ToBase64();
         Position = (int)reply.Last.Calls;
         _previous = reply.Last.Sha256;
     }

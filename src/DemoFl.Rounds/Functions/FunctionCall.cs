@@ -66,7 +66,7 @@ internal sealed class FunctionCall
             ["position"] = ArrayValue.Of(position),
             ["function"] = new TextValue(request.Function),
             ["layout"] = request.Layout.ToValue(),
-            ["nonce"] = request.Nonce is null ? null : new TextValue(request.Nonce),
+            ["follows"] = request.Follows is null ? null : new TextValue(request.Follows),
         };
         return new FunctionCall(new Blob(ValueFormat.ToBytes([header, request.Arguments, request.SiteArguments])));
     }
@@ -111,6 +111,9 @@ internal sealed record CallRequest(string Function, MapValue Arguments, ResultLa
     /// <summary>For a released function: a map from each site's name to its further arguments. Otherwise null.</summary>
     public MapValue? SiteArguments { get; init; }
 
-    /// <summary>Makes the call differ from every other at its position. Null for a call that a resumed program repeats.</summary>
-    public string? Nonce { get; init; }
+    /// <summary>
+    /// The hash of the driver's previous call, or the driver's random id if it has skipped that call; null for a job's first call. Equal
+    /// calls at one position thus share a total only if the same calls have led to them.
+    /// </summary>
+    public string? Follows { get; init; }
 }
