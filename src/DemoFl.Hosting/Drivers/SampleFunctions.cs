@@ -191,9 +191,10 @@ internal sealed class SampleFunctions : IAsyncDisposable
             advice += " If it only needs more realistic rows, give your own as `sample`, or state an example of the result as `returns`.";
         }
 
-        if (Array.Find(_withheld, name => detail.Contains($"'{name}'", StringComparison.Ordinal)) is { } withheld)
+        if (fault == CallFault.Exception && _withheld is not [])
         {
-            advice = $"The table lacks '{withheld}', which is a key or free text. Give it categories in the schema, or set text-columns.";
+            string names = TextTable.Printable(string.Join(", ", _withheld));
+            advice += $" Keys and free text are not in the table: {names}. To use one, give it categories or name it in text-columns.";
         }
 
         return new SampleFailedException(fault, $"{function} failed on {rows}, so nothing was sent or charged.\n{Quote(detail)}\n{advice}");

@@ -55,7 +55,7 @@ public sealed class ApprovalsTests : FolderTests
     [Fact]
     public void Source_OutsideTheOwnersCommands_ReadsDecisionsOnlyWhereConsentIsEnforced() =>
         Assert.Equal(
-            ["CodeRun", "CodeStore", "DatasetConsent", "JobConsent", "PersonRequest", "PlanReview", "RosterFollower", "SiteOwner"],
+            "CodeRun CodeStore DatasetConsent FunctionsConsent JobConsent PersonRequest PlanReview RosterFollower SiteOwner".Split(' '),
             FilesWith(@"\bRequestState\b", "/DemoFl.Cli/Commands/", "/DemoFl.Marketplace/")
         );
 

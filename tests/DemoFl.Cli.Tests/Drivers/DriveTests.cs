@@ -178,7 +178,7 @@ public sealed class DriveTests : FolderTests
         await using (var first = Start(TableCode.Replace("weight", "note", StringComparison.Ordinal), filtered))
         {
             await first.NextAsync();
-            Assert.Contains("which is a key or free text", await first.CallAsync("broken"), StringComparison.Ordinal);
+            Assert.Contains("are not in the table: note.", await first.CallAsync("broken"), StringComparison.Ordinal);
             await first.CallAsync("tiny");
             Assert.Contains(first.Messages.All, line => line.Contains("schema-question-open", StringComparison.Ordinal));
             Assert.DoesNotContain(first.Messages.All, line => line.Contains("code-edited", StringComparison.Ordinal));

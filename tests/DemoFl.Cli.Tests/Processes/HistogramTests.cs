@@ -68,7 +68,7 @@ public sealed class HistogramTests : FolderTests
     [InlineData(
         "node --server http://127.0.0.1:1 --allow medians",
         "--allow medians is not a known task. Choose from "
-            + "cox, curves, evaluate, histogram, joint-trees, regression, sealed-trees, statistics, "
+            + "cox, curves, evaluate, functions, histogram, joint-trees, regression, sealed-trees, statistics, "
             + "study, survival, table-one, trees, validate."
     )]
     public async Task Command_ThatCannotBeMeant_SaysWhy(string command, string message)
