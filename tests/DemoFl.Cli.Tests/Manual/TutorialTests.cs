@@ -67,13 +67,13 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
         Assert.Matches("(?s)Table 1 by arm.*Survival curves.*Forest plot", File.ReadAllText(Folder["trial", "job-1", "result.html"]));
     }
 
-    /// <summary>The page's script stops unless its Cox model is R's.</summary>
+    /// <summary>The page's script stops unless its Cox model is R's. Its driver writes to the input of a real process.</summary>
     [RPackageFact]
     public async Task FromR_AsTyped_PrintsDataFrames()
     {
         var page = new Tutorial("../guides/r.md");
 
-        Assert.Contains(page.Quote("hazard ratio"), await RunAsync(page), StringComparison.Ordinal);
+        Assert.Contains(page.Quote("hazard ratio"), await RunAsync(page, needsProcesses: true), StringComparison.Ordinal);
     }
 
     [UnixFact]
