@@ -78,8 +78,8 @@ public sealed class VectorBufferTests
     [Fact]
     public void AllowanceOf_ALargeSumOfAnotherTask_HoldsNoMoreThanForAModel()
     {
-        var terms = new SubjectTerms("functions", default, Length: 20_000_000);
-        var order = new SubjectOrder(default, new Round(1), terms, Layout.Masked, [], 3, default, default);
+        var terms = new Protocol.SubjectTerms("functions", default, Length: 20_000_000);
+        var order = new Protocol.SubjectOrder(default, new Round(1), terms, Layout.Masked, [], 3, default, default);
 
         Assert.Equal(0, VectorMemory.AllowanceOf(order, VectorMemory.DefaultBytes) / order.LongByteLength);
     }

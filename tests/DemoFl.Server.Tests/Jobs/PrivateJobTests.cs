@@ -235,7 +235,10 @@ public sealed class PrivateJobTests : FolderTests
             return "";
         }
 
-        using var call = service.Invoker.AsyncServerStreamingCall(method, null, As(user), First.ToByteArray());
+        // A driver names its job inside its first frame.
+        var attach = new DriverAttach { Number = First.Number, Driver = ByteString.CopyFrom(new byte[16]) };
+        IMessage request = parts[2] == "Drive" ? new DriverFrame { Attach = attach } : First;
+        using var call = service.Invoker.AsyncServerStreamingCall(method, null, As(user), request.ToByteArray());
         var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
         {
             await foreach (byte[] message in call.ResponseStream.ReadAllAsync())
