@@ -15,25 +15,22 @@ For a method of your own, mark *site functions* with :func:`summed` or :func:`re
 """
 
 import importlib as _importlib
-import typing as _typing
 
-# Each name is imported on first use, so that a process of site functions starts without gRPC.
-if _typing.TYPE_CHECKING:
-    from . import arrays, client, scaling, trees
-    from .local import describe, run
-    from .partitions import partition
-    from .results import Result
-    from .remote import RemoteJob, Service, connect
-    from .node import Node, join
-    from .functions import released, summed
-    from .driver import Sites, open
-    from .diagnostics import Diagnostic
-    from .errors import Error, FailedOnWarning, RunWarning, SiteFault, SiteFunctionError
-    from .scores import Scores
-    from .site_table import table
-    from .serving import AddressError, Server, serve, start
-    from .strategy import Round, Strategy
-    from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
+from . import arrays, client, scaling, trees
+from .local import describe, run
+from .partitions import partition
+from .results import Result
+from .remote import RemoteJob, Service, connect
+from .node import Node, join
+from .functions import released, summed
+from .driver import Sites, open
+from .diagnostics import Diagnostic
+from .errors import Error, FailedOnWarning, RunWarning, SiteFault, SiteFunctionError
+from .scores import Scores
+from .site_table import table
+from .serving import AddressError, Server, serve, start
+from .strategy import Round, Strategy
+from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 # Without ``open``, which would hide the built-in function.
 __all__ = [
@@ -43,35 +40,9 @@ __all__ = [
     "table", "trees",
 ]
 
-_EXPORTS = {
-    "local": ("describe", "run"),
-    "partitions": ("partition",),
-    "results": ("Result",),
-    "remote": ("RemoteJob", "Service", "connect"),
-    "node": ("Node", "join"),
-    "functions": ("released", "summed"),
-    "driver": ("Sites", "open"),
-    "diagnostics": ("Diagnostic",),
-    "errors": ("Error", "FailedOnWarning", "RunWarning", "SiteFault", "SiteFunctionError"),
-    "scores": ("Scores",),
-    "site_table": ("table",),
-    "serving": ("AddressError", "Server", "serve", "start"),
-    "strategy": ("Round", "Strategy"),
-    "trainer": ("Evaluation", "GradientSum", "Job", "JobRefused", "Plan", "Trainer", "TrainingCancelled", "Update"),
-}
-_MODULE_OF = {name: module for module, names in _EXPORTS.items() for name in names}
-_MODULES = (*_EXPORTS, "arrays", "client", "flower", "safetensors", "scaling", "trees")
-_FRAMEWORK_MODULES = ("lightning", "pytorch", "scikit", "tracking")
-
 
 def __getattr__(name: str):
-    if name in _MODULES or name in _FRAMEWORK_MODULES:
+    """Imports the modules for optional frameworks on first use."""
+    if name in ("lightning", "pytorch", "scikit", "tracking"):
         return _importlib.import_module(f".{name}", __name__)
-    if name not in _MODULE_OF:
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    globals()[name] = getattr(_importlib.import_module(f".{_MODULE_OF[name]}", __name__), name)
-    return globals()[name]
-
-
-def __dir__():
-    return sorted({*globals(), *_MODULE_OF, *_MODULES})
+    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

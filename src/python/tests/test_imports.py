@@ -65,3 +65,7 @@ def test_the_examples_start_an_assembly_with_dotnet_as_the_package_does(monkeypa
     monkeypatch.chdir(os.path.join(os.path.dirname(__file__), "..", "examples"))
 
     assert output_of("-c", "import federation; print(*federation.DEMOFL)") == "dotnet build/demofl.dll\n"
+
+
+def test_every_exported_name_is_in_the_namespace_of_the_package():
+    assert output_of("-c", "import demofl; print(set(demofl.__all__) - set(vars(demofl)))") == "set()\n"

@@ -16,7 +16,7 @@ from lengths import length
 @demofl.summed
 def measure(path, factor):
     print("read", repr(sys.stdin.read()), end="")
-    return {"length": length(path) * factor, "heavy": len({"grpc", "torch", "pandas"} & set(sys.modules))}
+    return {"length": length(path) * factor, "heavy": len({"torch", "pandas"} & set(sys.modules))}
 
 @demofl.summed
 def leave(path):

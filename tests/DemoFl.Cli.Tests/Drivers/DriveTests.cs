@@ -61,7 +61,7 @@ public sealed class DriveTests : FolderTests
 
     private string[] Files => [.. Enumerable.Range(1, 3).Select(site => $"--party={Folder.Write($"{site}.txt", new string('x', site))}")];
 
-    [PythonFact("numpy", "pandas")]
+    [PythonFact("grpc", "numpy", "pandas")]
     public async Task Rehearsal_OfTables_AnswersAndExplainsEachCall()
     {
         await using var driver = Start(TableCode, Tables);
@@ -101,7 +101,7 @@ public sealed class DriveTests : FolderTests
         static MapValue Adding(double number) => new() { ["add"] = ArrayValue.Of(number) };
     }
 
-    [PythonFact("numpy")]
+    [PythonFact("grpc", "numpy")]
     public async Task Rehearsal_InAKeptFolder_CancelsAndResumes()
     {
         string[] kept = [.. Files, "--folder", Folder["kept"]];
@@ -152,7 +152,7 @@ public sealed class DriveTests : FolderTests
         );
     }
 
-    [PythonFact("numpy", "pandas")]
+    [PythonFact("grpc", "numpy", "pandas")]
     public async Task Rehearsal_TableThatDoesNotFit_EndsWithTheCause()
     {
         string[] tables = Tables;
@@ -166,7 +166,7 @@ public sealed class DriveTests : FolderTests
         Assert.Matches("east.*placebo", error);
     }
 
-    [PythonFact("numpy", "pandas")]
+    [PythonFact("grpc", "numpy", "pandas")]
     public async Task Rehearsal_AfterChangesToItsInputs_SaysWhichOneHasChanged()
     {
         string[] kept = [.. Tables, "--folder", Folder["kept"]];
@@ -208,7 +208,7 @@ public sealed class DriveTests : FolderTests
     public Task Plan_JobOfFunctions_PointsToTheDrivers() =>
         Commands.PlanCommand.Create().RefusesAsync(["--set=task=functions", "--up=1Mbit/s"], ExitCode.Usage, "`demofl job call`");
 
-    [PythonFact("numpy")]
+    [PythonFact("grpc", "numpy")]
     public async Task Open_CodeWithAMistake_SendsNothing()
     {
         await SaysAsync("def broken(:", [], "The job's code fails as it is loaded, so nothing was sent. Correct it. {traceback}");

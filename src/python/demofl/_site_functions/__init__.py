@@ -1,1 +1,1 @@
-"""The values of site functions, and the process that runs them at a site. Nothing here imports gRPC, and pandas only on demand."""
+"""The values of site functions, and the process that runs them at a site. pandas is imported only on demand."""
