@@ -17,7 +17,8 @@ from .._site_functions import value_file
 from .._warnings import Notice
 from ..errors import Error, SiteFault, SiteFunctionError
 from .history import Watcher
-from .program import POLL_SECONDS, Event, Process
+from .ordered import OrderedProcess
+from .program import POLL_SECONDS, Event
 
 _DETACH_SECONDS = 10
 _CHANGE_SECONDS = 5
@@ -44,7 +45,7 @@ class Drive:
         self._turn = threading.Lock()
         self._for_caller: queue.SimpleQueue[Callable[[], None]] = queue.SimpleQueue()
         self._cancellable: Optional[_Request] = None
-        self._process = Process(["drive", *arguments, f"--exchange={exchange}"], self._show)
+        self._process = OrderedProcess(["drive", *arguments, f"--exchange={exchange}"], self._show)
         self._events = self._process.events(self._cancel_if_interrupted, lambda notice: self._later(receiver, notice))
 
     def open(self) -> Event:

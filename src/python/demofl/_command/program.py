@@ -86,8 +86,7 @@ class Process:
         self._held: List[str] = []
         self._reason = ""
         self._lines: queue.SimpleQueue[Optional[str]] = queue.SimpleQueue()
-        for stream in (self._child.stdout, self._child.stderr):
-            threading.Thread(target=self._read, args=(stream,), daemon=True, name="demofl output").start()
+        self._start_reading()
 
     def events(self, check: Callable[[], None] = lambda: None, receiver: Callable[[Notice], None] = deliver) -> Iterator[Event]:
         """Yields the events until the command ends, and passes its diagnostics to ``receiver``.
@@ -184,6 +183,10 @@ class Process:
     def _show_messages(self) -> None:
         while self._held:
             self._on_message(self._held.pop(0))
+
+    def _start_reading(self) -> None:
+        for stream in (self._child.stdout, self._child.stderr):
+            threading.Thread(target=self._read, args=(stream,), daemon=True, name="demofl output").start()
 
     def _read(self, stream: Any) -> None:
         with stream:
