@@ -2,7 +2,7 @@ using System.Xml.Linq;
 
 namespace Quantiles;
 
-/// <summary>An SVG with a box plot of each column on its own scale, and beside it the column's loadings on the first two components.</summary>
+/// <summary>An SVG with a box plot of each column on its own scale, and its loadings on the first two components.</summary>
 internal static class Picture
 {
     private const int RowHeight = 44;

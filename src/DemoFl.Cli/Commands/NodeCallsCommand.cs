@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace DemoFl.Cli.Commands;
 
-/// <summary><c>demofl node calls</c>: every call of a site function that a node has computed, and the tables that it has released.</summary>
+/// <summary><c>demofl node calls</c>: the calls that a node has computed, and the tables that it has released.</summary>
 internal sealed class NodeCallsCommand
 {
     private readonly Argument<uint?> _job = new("JOB")

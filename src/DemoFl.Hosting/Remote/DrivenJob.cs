@@ -167,7 +167,7 @@ internal sealed class DrivenJob : IAsyncDisposable
         return await done.Task;
     }
 
-    /// <summary>Serves the requests on one stream. A request stays in the channel until it has its reply, so the next stream repeats it.</summary>
+    /// <summary>Serves the requests on one stream. Each stays queued until its reply, so the next stream repeats it.</summary>
     private async Task ConverseAsync(AsyncDuplexStreamingCall<DriverFrame, DriverReply> stream, Action answered)
     {
         var calls = new DriverCalls(stream, text => OnProgress(text), _stop.Token);
