@@ -13,11 +13,7 @@ WIDTH = 110
 
 
 def parse(module: str) -> ast.Module:
-    tree = ast.parse((PACKAGE / f"{module.replace('.', '/')}.py").read_text(encoding="utf-8"))
-    if module == "__init__":
-        # The package imports its names on first use, and lists them for type checkers in an ``if``.
-        tree.body = [inner for node in tree.body for inner in (node.body if isinstance(node, ast.If) else [node])]
-    return tree
+    return ast.parse((PACKAGE / f"{module.replace('.', '/')}.py").read_text(encoding="utf-8"))
 
 
 def markdown(docstring: Optional[str]) -> str:
