@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Events;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Jobs;
 
 namespace DemoFl.Hosting;
@@ -14,7 +15,29 @@ internal static class JobHost
 
     /// <summary>Runs until it is stopped, which is the orderly end.</summary>
     /// <exception cref="IOException">The server's folder cannot be used, or what has become of a job cannot be kept in it.</exception>
-    public static Task<int> RunAsync(ReadyServer ready) => HostLoop.RunAsync(ready, async settings =>
+    /// <exception cref="CliException">Another service has the folder.</exception>
+    public static async Task<int> RunAsync(ReadyServer ready)
+    {
+        await using var held = Lock(ready.Settings.Folder);
+        return await ServeAsync(ready);
+    }
+
+    /// <summary>Two services in one folder would give two jobs the same number, and run each other's jobs.</summary>
+    private static FileStream Lock(string folder)
+    {
+        string path = Path.Combine(PrivateFolder.Create(folder).FullName, "service.lock");
+        try
+        {
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        }
+        catch (IOException e) when (MachineFailure.IsLocked(e))
+        {
+            throw new CliException(
+                $"The jobs in {folder} are in use by another server. Stop that one, or name another folder.", ExitCode.NotNow, e);
+        }
+    }
+
+    private static Task<int> ServeAsync(ReadyServer ready) => HostLoop.RunAsync(ready, async settings =>
         {
             var server = await JobServer.StartAsync(settings, new JobDesk(), ready.Logging, CommandContext.Current.Clock);
             return new HostedServer(server, server.Address, server.Pages)

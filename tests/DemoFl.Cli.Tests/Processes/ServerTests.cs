@@ -19,6 +19,24 @@ public sealed class ServerTests : FolderTests
         Assert.Equal($"The run in {Folder["one"]} is in use by another server. Stop that one, or name another folder.\n", folder.Error);
     }
 
+    [Fact]
+    public async Task Service_FolderInUse_IsRefusedUntilTheFirstHasEnded()
+    {
+        string[] folder = ["--folder", Folder["hub"]];
+        using (var first = Demofl.Start("server --service --json --port 0", folder))
+        {
+            await first.EventAsync("listening");
+
+            var second = await Demofl.RunAsync("server --service --port 0", folder);
+
+            Assert.Equal(ExitCode.NotNow, second.ExitCode);
+            Assert.Equal($"The jobs in {folder[1]} are in use by another server. Stop that one, or name another folder.\n", second.Error);
+        }
+
+        using var next = Demofl.Start("server --service --json --port 0", folder);
+        await next.EventAsync("listening");
+    }
+
     [LinuxFact]
     public async Task Server_Terminated_StopsInOrderAndCanBeResumed()
     {
