@@ -23,7 +23,8 @@ COPIED = [
     "scripts/release", "scripts/lib/sdk", "scripts/set-version", "scripts/public-api", "scripts/releasing/*.py", "Directory.Build.props",
     "src/python/pyproject.toml", "deploy/kubernetes/Chart.yaml", "deploy/kubernetes/overlays/*/kustomization.yaml",
     "deploy/container/Containerfile", "docs/operate/deployment.md", "src/DemoFl.Cli/packages.lock.json",
-    "tests/DemoFl.Cli.Tests/packages.lock.json", "src/r/DESCRIPTION", "examples/methods/quantiles/Quantiles.csproj"]
+    "tests/DemoFl.Cli.Tests/packages.lock.json", "tools/DemoFl.Chaos/packages.lock.json", "src/r/DESCRIPTION",
+    "examples/methods/quantiles/Quantiles.csproj"]
 
 
 class Checkout:
