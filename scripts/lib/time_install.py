@@ -91,7 +91,7 @@ def time_pair(measure: Callable[[Path], Figures], baseline: str, head: str, head
 def commit_of(name: str) -> str:
     found = subprocess.run(["git", "rev-parse", "--quiet", "--verify", f"{name}^{{commit}}"], cwd=CHECKOUT, capture_output=True, text=True)
     if found.returncode != 0:
-        sys.exit(f"This clone has no commit {name}. Give another --baseline, or run: git fetch --unshallow")
+        sys.exit(f"This clone has no commit {name}. Name another one, or run: git fetch --unshallow")
     return found.stdout.strip()
 
 

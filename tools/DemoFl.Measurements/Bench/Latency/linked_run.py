@@ -24,9 +24,12 @@ PING_BYTES = 45
 
 
 class LinkedRun:
-    """The setup is "secure", "plain", "baseline" or "flower". A site whose link is None connects directly."""
+    """The setup is "secure", "plain", "baseline" or "flower". A site whose link is None connects directly.
 
-    def __init__(self, setup, links, after_round=lambda run: None):
+    The program and the folder of its Python package default to the setup's.
+    """
+
+    def __init__(self, setup, links, after_round=lambda run: None, program=None, package=None):
         self.setup = setup
         self.links = links
         self.commits = []
@@ -35,8 +38,10 @@ class LinkedRun:
         self._started = []
         self._folder = tempfile.TemporaryDirectory(prefix="link-", ignore_cleanup_errors=True)
         self._log = pathlib.Path(self._folder.name, "log")
-        program = os.environ["DEMOFL_BASELINE"] if setup == "baseline" else os.environ.get("DEMOFL", "demofl")
-        package = os.environ.get("DEMOFL_BASELINE_PACKAGE", PACKAGE) if setup == "baseline" else PACKAGE
+        if program is None:
+            program = os.environ["DEMOFL_BASELINE"] if setup == "baseline" else os.environ.get("DEMOFL", "demofl")
+        if package is None:
+            package = os.environ.get("DEMOFL_BASELINE_PACKAGE", PACKAGE) if setup == "baseline" else PACKAGE
         self._program = ["dotnet", program] if program.endswith(".dll") else [program]
         self._environment = {
             **os.environ, "DEMOFL": program, "PYTHONPATH": str(package), "OMP_NUM_THREADS": "1", "TMPDIR": self._folder.name,
