@@ -26,6 +26,8 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
     /// <summary>The few double-precision operations of decoding err by less than 2^-50 of their result.</summary>
     private const int DoubleErrorBits = 50;
 
+    private const int ComparedValues = 2048;
+
     /// <summary>
     /// The indices of tensors that are encoded in 64 bits, in the counters before the last <see cref="LaneCount"/>. Their part of the
     /// vector is zero. One scale in 32 bits cannot serve the variances of unscaled features, which span ten orders of magnitude.
@@ -199,13 +201,25 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
     /// </summary>
     private static void Add(RingVector words, int offset, double step, Span<float> values)
     {
-        float[] before = words.Ring == RingWidth.Bits64 ? values.ToArray() : [];
-        FixedPoint.Apply(words, offset, step, values);
-        for (int i = 0; i < before.Length; i++)
+        if (words.Ring != RingWidth.Bits64)
         {
-            if (values[i] < 0 && -values[i] <= Math.ScaleB(before[i], -DoubleErrorBits))
+            FixedPoint.Apply(words, offset, step, values);
+            return;
+        }
+
+        // In blocks, because a tensor may be the whole model.
+        Span<float> before = stackalloc float[ComparedValues];
+        for (int start = 0; start < values.Length; start += ComparedValues)
+        {
+            var block = values.Slice(start, Math.Min(ComparedValues, values.Length - start));
+            block.CopyTo(before);
+            FixedPoint.Apply(words, offset + start, step, block);
+            for (int i = 0; i < block.Length; i++)
             {
-                values[i] = 0;
+                if (block[i] < 0 && -block[i] <= Math.ScaleB(before[i], -DoubleErrorBits))
+                {
+                    block[i] = 0;
+                }
             }
         }
     }

@@ -30,6 +30,21 @@ public sealed class AllocationTests
         Assert.Equal(allocated, GC.GetAllocatedBytesForCurrentThread());
     }
 
+    [Fact]
+    public void Apply_LargeTensorIn64Bits_DoesNotCopyIt()
+    {
+        const int Length = 1_000_003;
+        var encoding = new ExactEncoding(3, [0..Length]);
+        var sum = new RingVector(RingWidth.Bits64, Length);
+        var lanes = new RingVector(RingWidth.Bits64, encoding.LaneCount);
+        float[] model = new float[Length];
+
+        long allocated = GC.GetAllocatedBytesForCurrentThread();
+        encoding.Apply(sum, lanes, [0], count: 1, model);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, Length / 10);
+    }
+
     private sealed class InPlaceFactAttribute : FactAttribute
     {
         public InPlaceFactAttribute()
