@@ -6,9 +6,17 @@ using Grpc.Core;
 namespace DemoFl.Node;
 
 /// <summary>What waits for a node's loop: what the loop owes itself, then the server's and other nodes' word. Thread-safe for writers; one reader.</summary>
-internal sealed class NodeInbox(TimeProvider clock)
+/// <param name="clock">The loop's clock.</param>
+/// <param name="receivesVectors">Whether parties send their vectors to the leaders, as in the rotating layout.</param>
+internal sealed class NodeInbox(TimeProvider clock, bool receivesVectors)
 {
+    /// <summary>The pieces of vectors that may wait. Further ones make their senders wait, so that no vector piles up in memory.</summary>
+    internal const int MaxPieces = 8;
+
     private const int MailCapacity = 65_536;
+
+    /// <summary>Has an item for each piece in the mail.</summary>
+    private readonly Channel<bool> _pieces = Channel.CreateBounded<bool>(MaxPieces);
 
     private readonly Queue<object> _own = new();
     private readonly LoopInbox<object> _inbox = new(new NodeInput.Tick(), MailCapacity, clock);
@@ -45,6 +53,11 @@ internal sealed class NodeInbox(TimeProvider clock)
         {
             while (await stream.MoveNext(cancellation))
             {
+                if (IsPiece(stream.Current))
+                {
+                    await _pieces.Writer.WriteAsync(true, cancellation);
+                }
+
                 if (!stream.Current.IsKeepAlive())
                 {
                     await _inbox.PostAsync(stream.Current, cancellation);
@@ -62,4 +75,16 @@ internal sealed class NodeInbox(TimeProvider clock)
     /// <inheritdoc cref="LoopInbox{T}.NextAsync"/>
     public ValueTask<object> NextAsync(TimeSpan? deadline, CancellationToken cancellation) =>
         _own.TryDequeue(out var own) ? new ValueTask<object>(own) : _inbox.NextAsync(deadline, cancellation);
+
+    /// <summary>Called by the loop for each item that it has taken, which makes room for another piece.</summary>
+    public void Release(object item)
+    {
+        if (IsPiece(item))
+        {
+            _pieces.Reader.TryRead(out _);
+        }
+    }
+
+    /// <summary>In other layouts, large envelopes are leaders' messages to each other, which the relay refuses if they must wait.</summary>
+    private bool IsPiece(object item) => receivesVectors && item is V1.Envelope { Content.Length: > WireLimits.PieceBytes / 2 };
 }

@@ -51,7 +51,8 @@ internal sealed class NodeLoop : IDisposable
         NodeOptions options, ServerSession session, Recollection earlier, KeptTraining kept, INodeObserver observer, TimeProvider clock,
         ILogger logger)
     {
-        (_options, _session, _observer, _logger, _inbox) = (options, session, observer, logger, new NodeInbox(clock));
+        (_options, _session, _observer, _logger) = (options, session, observer, logger);
+        _inbox = new NodeInbox(clock, receivesVectors: session.Job.Delivery.ToLeaders);
         (_peers, _clock) = (new PeerVerdicts(options.Trust), clock);
         var gate = DisclosureGate.Of(options);
         var self = new NodeId(new Hash256(options.Key.Id.Span));
@@ -116,7 +117,9 @@ internal sealed class NodeLoop : IDisposable
             while (_outcome is null && !_suspended)
             {
                 var deadline = _peers.HasStrangers ? new[] { _machine.NextDeadline, _inbox.Now + RosterPace }.Min() : _machine.NextDeadline;
-                await StepAsync(await _inbox.NextAsync(deadline, ended.Token), ended.Token);
+                object item = await _inbox.NextAsync(deadline, ended.Token);
+                _inbox.Release(item);
+                await StepAsync(item, ended.Token);
                 Renew();
                 await (_peers.HasStrangers ? ReviewStrangersAsync() : Task.CompletedTask);
             }

@@ -1,0 +1,56 @@
+using DemoFl.V1;
+using DemoFl.Wire;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace DemoFl.Node.Tests;
+
+public sealed class NodeInboxTests
+{
+    private const int Sent = 100;
+
+    [Fact]
+    public async Task Pump_PiecesOfVectors_ReadsOnlyAFewAheadOfTheLoop()
+    {
+        var inbox = new NodeInbox(TimeProvider.System, receivesVectors: true);
+        var link = new Link(WireLimits.PieceBytes);
+
+        // The link never waits, so the call returns when the inbox makes it wait.
+        var pump = inbox.PumpAsync(link, CancellationToken.None);
+        Assert.Equal(NodeInbox.MaxPieces + 1, link.Read);
+
+        for (int taken = 1; taken <= Sent; taken++)
+        {
+            Assert.InRange(link.Read, 0, taken + NodeInbox.MaxPieces);
+            inbox.Release(await inbox.NextAsync(null, CancellationToken.None));
+        }
+
+        await pump;
+    }
+
+    [Theory]
+    [InlineData(true, 1000)]
+    [InlineData(false, WireLimits.PieceBytes)]
+    public void Pump_OtherEnvelopes_DoesNotMakeTheirSendersWait(bool receivesVectors, int bytes)
+    {
+        var inbox = new NodeInbox(TimeProvider.System, receivesVectors);
+        var link = new Link(bytes);
+
+        Assert.True(inbox.PumpAsync(link, CancellationToken.None).IsCompletedSuccessfully);
+        Assert.Equal(Sent, link.Read);
+    }
+
+    private sealed class Link(int bytes) : IAsyncStreamReader<Envelope>
+    {
+        public int Read { get; private set; }
+
+        public Envelope Current { get; } = new() { Content = ByteString.CopyFrom(new byte[bytes]) };
+
+        public Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            bool hasMore = Read < Sent;
+            Read += hasMore ? 1 : 0;
+            return Task.FromResult(hasMore);
+        }
+    }
+}
