@@ -42,6 +42,20 @@ public sealed class MessageGuardTests
     }
 
     [Fact]
+    public void Read_ListOfManyEmptyElements_IsRefusedBeforeItIsParsed()
+    {
+        var few = new Google.Rpc.Status { Details = { Enumerable.Repeat(new Any(), 100) } };
+        var many = new Google.Rpc.Status { Details = { Enumerable.Repeat(new Any(), 5000) } };
+        var filled = new Google.Rpc.Status { Details = { Enumerable.Repeat(new Any { TypeUrl = "t" }, 5000) } };
+
+        Assert.Equal(few, Read(BytesOf(few)));
+        Assert.Equal(filled, Read(BytesOf(filled)));
+        Assert.Equal(StatusCode.Internal, Assert.Throws<RpcException>(() => Read(BytesOf(many))).StatusCode);
+
+        static ReadOnlySequence<byte> BytesOf(Google.Rpc.Status status) => new(Google.Protobuf.MessageExtensions.ToByteArray(status));
+    }
+
+    [Fact]
     public void Holds_NestedBeyondWhatIsParsed_IsFalse()
     {
         byte[] message = [];

@@ -14,21 +14,29 @@ internal static class MessageGuard
     /// <summary>As deep as the parser goes.</summary>
     private const int MaxDepth = 100;
 
+    /// <summary>An empty list element takes two bytes, and parsing it up to 500. An honest message has only a few.</summary>
+    private const int MaxEmptyElements = 4096;
+
     private const int VarintType = 0, Fixed64Type = 1, LengthType = 2, BeginType = 3, EndType = 4, Fixed32Type = 5;
 
     /// <summary>
-    /// Whether every length lies within what holds it, and no nested message of a oneof comes in pieces. What is otherwise was damaged, or written by hand.
+    /// Whether every length lies within what holds it, no nested message of a oneof comes in pieces, and few list elements are empty.
+    /// What is otherwise was damaged, or written by hand.
     /// </summary>
-    public static bool Holds(MessageDescriptor type, ReadOnlySequence<byte> message) => Holds(type, message, 0);
+    public static bool Holds(MessageDescriptor type, ReadOnlySequence<byte> message)
+    {
+        int empties = 0;
+        return Holds(type, message, 0, ref empties);
+    }
 
-    private static bool Holds(MessageDescriptor type, ReadOnlySequence<byte> message, int depth)
+    private static bool Holds(MessageDescriptor type, ReadOnlySequence<byte> message, int depth, ref int empties)
     {
         var rest = new SequenceReader<byte>(message);
         int groups = 0;
         FieldDescriptor? chosen = null;
         while (!rest.End)
         {
-            if (!TryReadVarint(ref rest, out ulong tag) || !HoldsField(type, ref rest, tag, ref groups, ref chosen, depth))
+            if (!TryReadVarint(ref rest, out ulong tag) || !HoldsField(type, ref rest, tag, ref groups, ref chosen, depth, ref empties))
             {
                 return false;
             }
@@ -37,7 +45,9 @@ internal static class MessageGuard
         return groups == 0;
     }
 
-    private static bool HoldsField(MessageDescriptor type, ref SequenceReader<byte> rest, ulong tag, ref int groups, ref FieldDescriptor? chosen, int depth)
+    private static bool HoldsField(
+        MessageDescriptor type, ref SequenceReader<byte> rest, ulong tag, ref int groups, ref FieldDescriptor? chosen, int depth,
+        ref int empties)
     {
         switch ((int)(tag & 7))
         {
@@ -64,8 +74,14 @@ internal static class MessageGuard
                     chosen = field;
                 }
 
+                empties += length == 0 && field is { FieldType: FieldType.Message, IsRepeated: true } ? 1 : 0;
+                if (empties > MaxEmptyElements)
+                {
+                    return false;
+                }
+
                 bool holds = field?.FieldType != FieldType.Message
-                    || (depth < MaxDepth && Holds(field.MessageType, rest.UnreadSequence.Slice(0, (long)length), depth + 1));
+                    || (depth < MaxDepth && Holds(field.MessageType, rest.UnreadSequence.Slice(0, (long)length), depth + 1, ref empties));
                 rest.Advance((long)length);
                 return holds;
             default:
