@@ -98,12 +98,8 @@ public static class CheckpointFile
 
     private static string DigestOf(ParameterLayout layout, ReadOnlySpan<float> values, IReadOnlyDictionary<string, string> metadata)
     {
-        using var hash = SHA256.Create();
-        using (var stream = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
-        {
-            Safetensors.Write(stream, layout, values, metadata);
-        }
-
-        return Convert.ToHexStringLower(hash.Hash!);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        Safetensors.Write(hash.AppendData, layout, values, metadata);
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 }

@@ -45,7 +45,13 @@ public static class Safetensors
     /// <summary>Writes a checkpoint to a stream at its present position.</summary>
     /// <exception cref="ArgumentException">The number of values is not the layout's.</exception>
     public static void Write(
-        Stream stream, ParameterLayout layout, ReadOnlySpan<float> values, IReadOnlyDictionary<string, string>? metadata = null)
+        Stream stream, ParameterLayout layout, ReadOnlySpan<float> values, IReadOnlyDictionary<string, string>? metadata = null) =>
+        Write(stream.Write, layout, values, metadata);
+
+    /// <summary>Passes a checkpoint's bytes on in order, without copying the values.</summary>
+    /// <exception cref="ArgumentException">The number of values is not the layout's.</exception>
+    internal static void Write(
+        Action<ReadOnlySpan<byte>> write, ParameterLayout layout, ReadOnlySpan<float> values, IReadOnlyDictionary<string, string>? metadata)
     {
         RequireLittleEndian();
         if (values.Length != layout.Length)
@@ -55,12 +61,12 @@ public static class Safetensors
         var header = SafetensorsHeader.Encode(layout, metadata);
         Span<byte> length = stackalloc byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(length, (ulong)header.Length);
-        stream.Write(length);
-        stream.Write(header);
+        write(length);
+        write(header);
         while (!values.IsEmpty)
         {
             var chunk = values[..Math.Min(values.Length, FirstAllocationValues)];
-            stream.Write(MemoryMarshal.AsBytes(chunk));
+            write(MemoryMarshal.AsBytes(chunk));
             values = values[chunk.Length..];
         }
     }
