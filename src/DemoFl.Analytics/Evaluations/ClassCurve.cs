@@ -55,10 +55,10 @@ internal sealed record ClassCurve(int Model, int Label, StudyReplay Replay)
         return [RocArea.At(rows, Scored), .. ScoreMeasures.OfAsync(Summation.At(rows), Scored, Findings!.Bins).GetAwaiter().GetResult()];
     }
 
-    /// <summary>The rows last for one answer, so that a node keeps nothing but the scores. No round draws noise.</summary>
+    /// <summary>The rows last for one answer, so that a node keeps no column but the scores. No round draws noise.</summary>
     private StudyRows RowsOf(ExampleScores? scores)
     {
-        var table = OwnerTable.Of(scores?.Count ?? 0, [], salt: 0);
+        var table = scores?.Table ?? OwnerTable.Of(0, [], salt: 0);
         var rows = new StudyRows(table, table.All, missing: 0, new CountNoise(OwnerBook.Transient().Key));
         rows.Supplier = ValuesOf;
         return rows;

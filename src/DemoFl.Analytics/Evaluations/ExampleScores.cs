@@ -56,6 +56,9 @@ internal sealed class ExampleScores
 
     public int Count => _labels.Length;
 
+    /// <summary>A table without columns, with a row for each example. Its row indices and hashes serve all rounds and curves.</summary>
+    public OwnerTable Table => field ??= OwnerTable.Of(Count, [], salt: 0);
+
     public bool HasOneClass => !_labels.AsSpan().ContainsAnyExcept(_labels[0]);
 
     /// <summary>The classes that get a curve.</summary>

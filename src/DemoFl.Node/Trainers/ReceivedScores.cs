@@ -38,7 +38,7 @@ internal sealed class ReceivedScores
             );
         }
 
-        uint[] labels = [.. _parts.SelectMany(part => part.Labels)];
+        uint[] labels = Join(part => part.Labels);
         if (labels.Length != examples || _values % examples != 0 || _parts.Exists(part => part.AreLogits != _parts[0].AreLogits))
         {
             throw new NoAnswerException(
@@ -47,6 +47,20 @@ internal sealed class ReceivedScores
             );
         }
 
-        return new ExampleScores(labels, [.. _parts.SelectMany(part => part.Values)], _parts[0].AreLogits);
+        return new ExampleScores(labels, Join(part => part.Values), _parts[0].AreLogits);
+    }
+
+    /// <summary>Allocates the result alone. Collecting a sequence of unknown length would leave as much again in the array pool.</summary>
+    private T[] Join<T>(Func<V1.Scores, IList<T>> fieldOf)
+    {
+        var joined = new T[_parts.Sum(part => fieldOf(part).Count)];
+        int start = 0;
+        foreach (var values in _parts.Select(fieldOf))
+        {
+            values.CopyTo(joined, start);
+            start += values.Count;
+        }
+
+        return joined;
     }
 }

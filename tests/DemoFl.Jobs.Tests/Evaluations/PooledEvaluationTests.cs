@@ -200,6 +200,27 @@ public sealed class PooledEvaluationTests
         Assert.Equal(["auc", "val_AUROC", "rocAuc", "average_precision"], job.Task.Diagnostics(job).Select(found => found.Subject));
     }
 
+    [Fact]
+    public async Task Curve_LaterAnswers_DoNotHashTheRowsAgain()
+    {
+        const int Examples = 100_000;
+        await RunAsync([ResultOf(Drawn(1)), ResultOf(Drawn(2)), ResultOf(Drawn(3))]);
+        var curve = ClassCurve.Of(_state, model: 0, label: 1, sums: null);
+        var scores = ResultOf([.. Enumerable.Range(0, Examples).Select(i => ((uint)i % 2, (double)i / Examples))]).Scores;
+
+        long first = AllocatedByAnswer();
+        long second = AllocatedByAnswer();
+
+        Assert.InRange(first - second, Examples * sizeof(ulong), long.MaxValue);
+
+        long AllocatedByAnswer()
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            curve.Answer(scores);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
     private IEnumerable<object?[]> BySite => Result.Tables.Single(table => table.Name == "by-site").Rows;
 
     private TaskResult Result => EvaluationReport.Of(_state);
