@@ -133,6 +133,7 @@ internal sealed class ServerCommand
             {
                 Port = parsed.GetValue(_clusterPort), BeginsWithMajority = parsed.GetValue(_beginWithMajority),
             };
+            await using var held = service ? JobHost.Lock(ready.Settings.Folder) : null;
             using var export = ready.Export(servers?.Self?.Name);
             return await (servers is not null ? ClusterHost.RunAsync(ready, servers, service ? null : values)
                 : service ? JobHost.RunAsync(ready)

@@ -13,17 +13,9 @@ internal static class JobHost
             ? slice
             : throw new CliException("--time-slice is a time from 1ms to 168h, such as 10m. To run jobs in order, leave it out.");
 
-    /// <summary>Runs until it is stopped, which is the orderly end.</summary>
-    /// <exception cref="IOException">The server's folder cannot be used, or what has become of a job cannot be kept in it.</exception>
+    /// <summary>Two services in one folder, alone or in a cluster, would give two jobs the same number and run each other's jobs.</summary>
     /// <exception cref="CliException">Another service has the folder.</exception>
-    public static async Task<int> RunAsync(ReadyServer ready)
-    {
-        await using var held = Lock(ready.Settings.Folder);
-        return await ServeAsync(ready);
-    }
-
-    /// <summary>Two services in one folder would give two jobs the same number, and run each other's jobs.</summary>
-    private static FileStream Lock(string folder)
+    public static FileStream Lock(string folder)
     {
         string path = Path.Combine(PrivateFolder.Create(folder).FullName, "service.lock");
         try
@@ -33,11 +25,16 @@ internal static class JobHost
         catch (IOException e) when (MachineFailure.IsLocked(e))
         {
             throw new CliException(
-                $"The jobs in {folder} are in use by another server. Stop that one, or name another folder.", ExitCode.NotNow, e);
+                $"The jobs in {folder} are in use by another server. Stop that one, or name another folder.",
+                ExitCode.NotNow,
+                e
+            );
         }
     }
 
-    private static Task<int> ServeAsync(ReadyServer ready) => HostLoop.RunAsync(ready, async settings =>
+    /// <summary>Runs until it is stopped, which is the orderly end.</summary>
+    /// <exception cref="IOException">The server's folder cannot be used, or what has become of a job cannot be kept in it.</exception>
+    public static Task<int> RunAsync(ReadyServer ready) => HostLoop.RunAsync(ready, async settings =>
         {
             var server = await JobServer.StartAsync(settings, new JobDesk(), ready.Logging, CommandContext.Current.Clock);
             return new HostedServer(server, server.Address, server.Pages)

@@ -19,15 +19,18 @@ public sealed class ServerTests : FolderTests
         Assert.Equal($"The run in {Folder["one"]} is in use by another server. Stop that one, or name another folder.\n", folder.Error);
     }
 
-    [Fact]
-    public async Task Service_FolderInUse_IsRefusedUntilTheFirstHasEnded()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Service_FolderInUse_IsRefusedUntilTheFirstHasEnded(bool isInCluster)
     {
         string[] folder = ["--folder", Folder["hub"]];
+        string[] membership = isInCluster ? await MembershipAsync() : [];
         using (var first = Demofl.Start("server --service --json --port 0", folder))
         {
             await first.EventAsync("listening");
 
-            var second = await Demofl.RunAsync("server --service --port 0", folder);
+            var second = await Demofl.RunAsync("server --service --port 0", [.. folder, .. membership]);
 
             Assert.Equal(ExitCode.NotNow, second.ExitCode);
             Assert.Equal($"The jobs in {folder[1]} are in use by another server. Stop that one, or name another folder.\n", second.Error);
@@ -128,5 +131,20 @@ public sealed class ServerTests : FolderTests
         var (exitCode, _, error) = await Demofl.RunAsync("health --server", address);
         Assert.Equal(ExitCode.Failed, exitCode);
         Assert.Contains("does not answer", error, StringComparison.Ordinal);
+    }
+
+    /// <summary>The options of the first of three servers.</summary>
+    private async Task<string[]> MembershipAsync()
+    {
+        using var ports = new ReservedPorts(3);
+        var peers = new List<string>();
+        for (int i = 0; i < 3; i++)
+        {
+            await KeysCommand.Create().RunAsync("node", "--name", $"s{i}", "--out", Folder["keys"]);
+            peers.Add($"{Folder["keys", $"s{i}.pub"]}=https://127.0.0.1:{ports[i]}");
+        }
+
+        await KeysCommand.Create().RunAsync(["peers", "--run", "spring", "--out", Folder["peers.yaml"], .. peers]);
+        return ["--cluster", Folder["peers.yaml"], "--key", Folder["keys", "s0.key"], "--cluster-port", "0"];
     }
 }
