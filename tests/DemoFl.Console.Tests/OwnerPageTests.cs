@@ -11,7 +11,7 @@ namespace DemoFl.Console.Tests;
 [Collection(ChromiumCollection.Name)]
 public sealed class OwnerPageTests(Chromium chromium) : IDisposable
 {
-    private const string Trial = """
+    internal const string Trial = """
         task: study
         purpose: Survival under the new drug
         sites: [north, east, south]
