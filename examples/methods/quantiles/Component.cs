@@ -7,10 +7,15 @@ internal sealed record Component(double Variance, double[] Loadings)
 
     /// <summary>The eigenvectors of the correlation matrix, by Jacobi's rotations, with the largest variance first.</summary>
     /// <param name="products">The cross-products of the centred columns.</param>
-    public static Component[] Of(double[,] products)
+    /// <param name="sums">The sums of those columns, which differ from zero by the rounding of their means.</param>
+    /// <param name="rows">The number of rows.</param>
+    public static Component[] Of(double[,] products, double[] sums, long rows)
     {
-        int[] axes = [.. Enumerable.Range(0, products.GetLength(0))];
-        double Correlation(int i, int j) => products[i, j] / Math.Sqrt(products[i, i] * products[j, j]);
+        int[] axes = [.. Enumerable.Range(0, sums.Length)];
+
+        // A constant column has only that rounding in its squares. It cannot be standardised, and counts as zeros.
+        bool Varies(int i) => products[i, i] > 2 * sums[i] * sums[i] / rows;
+        double Correlation(int i, int j) => Varies(i) && Varies(j) ? products[i, j] / Math.Sqrt(products[i, i] * products[j, j]) : 0;
         double[][] matrix = Array.ConvertAll(axes, i => Array.ConvertAll(axes, j => Correlation(i, j)));
         double[][] vectors = Array.ConvertAll(axes, i => Array.ConvertAll(axes, j => i == j ? 1.0 : 0.0));
         for (int sweep = 0; sweep < Sweeps; sweep++)

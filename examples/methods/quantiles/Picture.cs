@@ -24,7 +24,7 @@ internal static class Picture
         {
             int zero = 520 + (130 * k);
             picture.Add(
-                Text(zero, 20, $"PC{k + 1}: {component.Variance / columns.Length:P0}"),
+                Text(zero, 20, $"PC{k + 1}: {component.Variance / components.Sum(other => other.Variance):P0}"),
                 Bar(zero, zero + 1, (height + 30) / 2.0, height - 40, "grey")
             );
             picture.Add(component.Loadings.Select((loading, i) => Bar(zero, zero + (60 * loading), Middle(i), 14, "firebrick")));
@@ -33,7 +33,8 @@ internal static class Picture
         foreach (var (i, values) in quantiles.Index())
         {
             double y = Middle(i);
-            double[] x = Array.ConvertAll(values, value => 120 + (300 * (value - values[0]) / (values[^1] - values[0])));
+            double range = values[^1] - values[0];
+            double[] x = Array.ConvertAll(values, value => range > 0 ? 120 + (300 * (value - values[0]) / range) : 270);
             picture.Add(Text(50, y + 4, columns[i]), Bar(x[0], x[4], y, 1, "black"), Bar(x[1], x[3], y, 14, "lightsteelblue"));
             picture.Add(Bar(x[2] - 1, x[2] + 1, y, 14, "black"), x.Zip(values, (place, value) => Text(place, y + 20, $"{value:G3}")));
         }

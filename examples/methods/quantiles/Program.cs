@@ -33,7 +33,7 @@ var centred = await sites.SumAsync("moments", new() { ["columns"] = columns, ["c
 double[][] quantiles = await ExactQuantiles.FindAsync(sites, columns, probabilities, rows);
 await sites.CloseAsync();
 
-var components = Component.Of(centred.Get<double[,]>("products"));
+var components = Component.Of(centred.Get<double[,]>("products"), centred.Get<double[]>("sums"), rows);
 var result = new
 {
     columns,

@@ -12,7 +12,8 @@ ours = json.loads(Path("results/result.json").read_text())
 began = time.perf_counter()
 pooled = pd.concat(pd.read_csv(path) for path in Path("data").glob("*.csv"))[ours["columns"]].dropna().to_numpy()
 quantiles = np.quantile(pooled, ours["probabilities"], axis=0).T
-_, singular_values, loadings = np.linalg.svd((pooled - pooled.mean(axis=0)) / pooled.std(axis=0), full_matrices=False)
+scales = np.where(np.ptp(pooled, axis=0) > 0, pooled.std(axis=0), np.inf)
+_, singular_values, loadings = np.linalg.svd((pooled - pooled.mean(axis=0)) / scales, full_matrices=False)
 loadings *= np.sign([max(row, key=abs) for row in loadings])[:, None]
 seconds = time.perf_counter() - began
 
