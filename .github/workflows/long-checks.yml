@@ -26,6 +26,8 @@ jobs:
           - scripts/check-protocol
           - scripts/fuzz --minutes 30 --seed $FIRST
           - scripts/chaos/all
+          - scripts/chaos/site-functions
+          - scripts/test-deps --methods && scripts/methods && scripts/methods --service
           - scripts/years --seeds $(seq $FIRST $((FIRST + 29)))
           - scripts/check-guides
           - scripts/differential training --seed $SEED
@@ -37,7 +39,7 @@ jobs:
           - scripts/differential claims --seed $SEED
           - scripts/differential evaluation --first $FIRST
           - scripts/differential code
-          - scripts/differential function-service cluster-chaos failover large
+          - scripts/differential function-service failover large
           - scripts/differential tables --first $FIRST
           - scripts/differential ledgers --first $FIRST
           - scripts/differential sales --first $FIRST
