@@ -60,8 +60,9 @@ internal sealed class CodeProcess : IAsyncDisposable
             return Path.GetFullPath(program);
         }
 
+        string file = OperatingSystem.IsWindows() && !Path.HasExtension(program) ? $"{program}.exe" : program;
         var folders = (CommandContext.Current.Variable("PATH") ?? "").Split(Path.PathSeparator).Where(Path.IsPathRooted);
-        return folders.Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists, $"/usr/bin/{program}");
+        return folders.Select(folder => Path.Combine(folder, file)).FirstOrDefault(File.Exists, $"/usr/bin/{program}");
     }
 
     /// <summary>Writes an empty line to its input. That never completes if the program cannot be started.</summary>
@@ -69,7 +70,11 @@ internal sealed class CodeProcess : IAsyncDisposable
     {
         try
         {
-            await (await _input.Task).WriteAsync("\n"u8.ToArray());
+            var input = await _input.Task;
+            await input.WriteAsync("\n"u8.ToArray());
+
+            // On Windows, the stream has a buffer.
+            await input.FlushAsync();
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {

@@ -11,10 +11,27 @@ namespace DemoFl.Hosting.Code;
 /// <param name="Missing">The indexes of the requirements that it does not meet.</param>
 internal sealed record PythonInstallation(string Executable, string[] Folders, string[] SearchPath, int[] Missing)
 {
+    /// <summary>For training code, which the node reaches through a Unix socket.</summary>
     /// <exception cref="CodeException">The interpreter does not start, or lacks a package.</exception>
-    public static async Task<PythonInstallation> RequireAsync(string python, IReadOnlyList<string> packages, CancellationToken cancellation)
+    public static Task<PythonInstallation> RequireAsync(string python, IReadOnlyList<string> packages, CancellationToken cancellation) =>
+        DescribeAsync(python, options: [], packages, cancellation);
+
+    /// <summary>For site functions, which need no socket.</summary>
+    /// <inheritdoc cref="RequireAsync" path="/exception"/>
+    public static Task<PythonInstallation> ForFunctionsAsync(
+        string python,
+        IReadOnlyList<string> packages,
+        CancellationToken cancellation
+    ) => DescribeAsync(python, ["--functions"], packages, cancellation);
+
+    private static async Task<PythonInstallation> DescribeAsync(
+        string python,
+        string[] options,
+        IReadOnlyList<string> packages,
+        CancellationToken cancellation
+    )
     {
-        var start = StartInfo.Of(CodeProcess.Find(python), ["-m", "demofl._installation", .. packages]);
+        var start = StartInfo.Of(CodeProcess.Find(python), ["-m", "demofl._installation", .. options, .. packages]);
         start.WorkingDirectory = "/";
         await using var process = new CodeProcess(start);
         if (

@@ -55,7 +55,14 @@ def describe(requirements: List[str]) -> Dict[str, Any]:
     }
 
 
-if __name__ == "__main__":
-    if sys.platform == "win32":
+def main(arguments: List[str]) -> None:
+    """Training code is reached through a Unix socket. Site functions, for which the first argument is --functions, need none."""
+    if arguments[:1] == ["--functions"]:
+        arguments = arguments[1:]
+    elif sys.platform == "win32":
         sys.exit("Python lacks Unix sockets on Windows; use WSL")
-    print(json.dumps(describe(sys.argv[1:])))
+    print(json.dumps(describe(arguments)))
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

@@ -1,7 +1,12 @@
 """The check of the packages that a job's code declares."""
 
+import json
+import sys
+import types
+
 import pytest
 
+from demofl import _installation
 from demofl._installation import satisfies
 
 
@@ -10,3 +15,13 @@ from demofl._installation import satisfies
     ("~=2.9.0", False), ("~=2.11", False), ("<=2.10", True)])
 def test_bounds_compare_release_numbers(bounds, expected):
     assert satisfies("2.10.0+cpu", bounds) == expected
+
+
+def test_only_site_functions_start_on_windows(monkeypatch, capsys):
+    monkeypatch.setattr(_installation, "sys", types.SimpleNamespace(**{**vars(sys), "platform": "win32"}))
+
+    _installation.main(["--functions", "numpy", "absent-package"])
+
+    assert json.loads(capsys.readouterr().out)["missing"] == [1]
+    with pytest.raises(SystemExit, match="Unix sockets"):
+        _installation.main(["numpy"])

@@ -45,7 +45,7 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
 
     private async Task<ProcessStartInfo> ForPythonAsync(CodeArchive code, CancellationToken cancellation)
     {
-        var python = await PythonInstallation.RequireAsync(settings.Python!, code.Requirements, cancellation);
+        var python = await PythonInstallation.ForFunctionsAsync(settings.Python!, code.Requirements, cancellation);
         await OpenSandboxAsync(python.Folders, cancellation);
         var start = CommandOf(python.Executable, ["-m", "demofl._site_functions"], code);
         start.Environment["PYTHONPATH"] = string.Join(Path.PathSeparator, python.SearchPath);
