@@ -18,13 +18,9 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
     /// <summary>The limit on the answers and arguments that one job stores.</summary>
     private const long MaxStoredBytes = 4L << 30;
 
-    /// <summary>A node that waits for its owner joins and leaves repeatedly, and each time the job's reason changes for a moment.</summary>
-    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
-
     private JobEntry _job = new();
     private Guid _driver;
-    private string _progress = "";
-    private long _progressSent;
+    private SettledProgress _progress = new(clock);
 
     /// <summary>The desk of the current request; null if the job has ended.</summary>
     private CallDesk? _desk;
@@ -61,7 +57,7 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
                 throw new RpcException(new Status(StatusCode.Unauthenticated, reason));
             }
 
-            _progress = "";
+            _progress = new SettledProgress(clock);
             var reply = frame.PartCase switch
             {
                 DriverFrame.PartOneofCase.Call => await AnswerAsync(await stream.ReadCallAsync(frame.Call), frame.Call),
@@ -119,11 +115,8 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
             progress = $"waits for the result of {SiteClauses.Names([.. computing])}";
         }
 
-        bool isDue = _progress.Length == 0 || clock.GetElapsedTime(_progressSent) >= ProgressInterval;
-        if (progress != _progress && progress.Length > 0 && isDue)
+        if (_progress.IsNews(progress))
         {
-            _progress = progress;
-            _progressSent = clock.GetTimestamp();
             await stream.WriteAsync(new DriverReply { Progress = progress });
         }
 
