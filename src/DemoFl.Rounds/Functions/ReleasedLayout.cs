@@ -74,7 +74,8 @@ internal sealed class ReleasedLayout : ResultLayout
         if (table.Columns.Count != _columns.Length || !_columns.All(Fits))
         {
             string columns = string.Join(", ", _columns.Select(column => $"'{column.Name}' ({(column.IsText ? "text" : "number")})"));
-            throw new CallFaultException(CallFault.Layout, $"the table does not have exactly the columns {columns}");
+            var names = table.Columns.Select(column => column.Name);
+            throw Mismatch($"the table does not have exactly the columns {columns}", _columns.Select(column => column.Name), names);
         }
 
         if (table.Rows > _maxRows)

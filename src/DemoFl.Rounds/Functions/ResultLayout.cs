@@ -61,6 +61,26 @@ internal abstract class ResultLayout
     /// <exception cref="InvalidDataException">A site has sent something that <see cref="Write"/> does not make.</exception>
     public abstract CallTotal Read(ReadOnlySpan<long> sum, IReadOnlyList<string> sites);
 
+    /// <summary>
+    /// A fault that lists the names or labels which a result lacks or adds. They may be a site's values, so they are not in the detail's
+    /// last line, which a node logs.
+    /// </summary>
+    protected static CallFaultException Mismatch(string summary, IEnumerable<string?> expected, IEnumerable<string?> found)
+    {
+        string?[] wanted = [.. expected];
+        string?[] present = [.. found];
+        string lines = LineOf("Missing", [.. wanted.Except(present)]) + LineOf("Extra", [.. present.Except(wanted)]);
+        return new CallFaultException(CallFault.Layout, lines + summary);
+
+        static string LineOf(string heading, string?[] labels)
+        {
+            const int Shown = 10;
+            string first = string.Join(", ", labels.Take(Shown).Select(label => label is null ? "a missing value" : $"'{label}'"));
+            string more = labels.Length > Shown ? $" and {labels.Length - Shown} more" : "";
+            return labels is [] ? "" : $"{heading}: {first}{more}\n";
+        }
+    }
+
     protected static void RequireLimits(int names, double numbers)
     {
         if (names is 0 or > MaxNames || numbers is 0 or > MaxNumbers)

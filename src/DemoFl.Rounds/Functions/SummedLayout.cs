@@ -62,7 +62,8 @@ internal sealed class SummedLayout : ResultLayout
         if (result is not MapValue map || !map.Items.Keys.ToHashSet().SetEquals(_arrays.Select(array => array.Name)))
         {
             string names = string.Join(", ", _arrays.Select(array => Quote(array.Name)));
-            throw new CallFaultException(CallFault.Layout, $"the result does not consist of exactly {names}");
+            string[] found = result is MapValue other ? [.. other.Items.Keys] : [];
+            throw Mismatch($"the result does not consist of exactly {names}", _arrays.Select(array => array.Name), found);
         }
 
         var encoding = new FixedPointWords(Numbers, sites);
@@ -158,26 +159,26 @@ internal sealed class SummedLayout : ResultLayout
             return;
         }
 
-        if (!array.Dimensions.SequenceEqual(shape.Dimensions))
+        bool hasShape = array.Dimensions.SequenceEqual(shape.Dimensions);
+        foreach (var (axis, (expected, found)) in shape.Labels.Zip(array.Labels).Index())
+        {
+            // An axis without any labels is better described by its length.
+            bool areBothLabelled = expected is not null && found is not null;
+            if (areBothLabelled ? !TextsOf(expected).SequenceEqual(TextsOf(found)) : hasShape && expected != found)
+            {
+                throw Mismatch($"{Quote(shape.Name)} has other labels than expected along axis {axis}", TextsOf(expected), TextsOf(found));
+            }
+        }
+
+        if (!hasShape)
         {
             string shapes = $"({string.Join(", ", array.Dimensions)}) instead of ({string.Join(", ", shape.Dimensions)})";
             throw new CallFaultException(CallFault.Layout, $"{Quote(shape.Name)} has the shape {shapes}");
         }
-
-        for (int axis = 0; axis < shape.Labels.Length; axis++)
-        {
-            var found = array.Labels[axis];
-            var expected = shape.Labels[axis];
-            bool areEqual =
-                found is null || expected is null
-                    ? found == expected
-                    : Enumerable.Range(0, shape.Dimensions[axis]).All(i => found.TextAt(i) == expected.TextAt(i));
-            if (!areEqual)
-            {
-                throw new CallFaultException(CallFault.Layout, $"{Quote(shape.Name)} has other labels than expected along axis {axis}");
-            }
-        }
     }
+
+    private static IEnumerable<string?> TextsOf(ArrayValue? labels) =>
+        labels is null ? [] : Enumerable.Range(0, labels.Elements.Length).Select(labels.TextAt);
 
     private static void CheckNumbers(Shape shape, Array elements, FixedPointWords encoding)
     {

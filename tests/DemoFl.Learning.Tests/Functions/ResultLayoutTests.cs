@@ -89,6 +89,22 @@ public sealed class ResultLayoutTests
     }
 
     [Fact]
+    public void Check_OtherLabelsOrNames_ListsThemBeforeTheLineThatIsLogged()
+    {
+        static MapValue Labelled(params string[] labels) =>
+            Named(new ArrayValue(new double[labels.Length], [labels.Length], [ArrayValue.Vector(labels)]));
+        static string DetailOf(CallValue example, CallValue result) =>
+            Assert.Throws<CallFaultException>(() => ResultLayout.Of(example, maxRows: 2).Check(result, sites: 3)).Detail;
+        const string Summary = "'x' has other labels than expected along axis 0";
+
+        Assert.Equal($"Missing: 'b'\nExtra: 'c'\n{Summary}", DetailOf(Labelled("a", "b"), Labelled("a", "c")));
+        Assert.Equal($"Missing: 'a'\n{Summary}", DetailOf(Labelled("a", "b"), Labelled("b")));
+        Assert.Matches("^Extra: 'b', .*'k' and 2 more\n", DetailOf(Labelled("a"), Labelled("a b c d e f g h i j k l m".Split(' '))));
+        Assert.Matches("^Missing: 'x'\nExtra: 'y'\n", DetailOf(Labelled("a"), new MapValue { ["y"] = ArrayValue.Of(1L) }));
+        Assert.Matches("^Missing: 'estimate'\n", DetailOf(Table(), new TableValue(0, [Table().Columns[0]])));
+    }
+
+    [Fact]
     public void Total_OfReleasedTables_HasEachSitesRowsUnderItsName()
     {
         var total = (TableValue)Sum(Table("ä", null), Table(), Table("z")).Value;
