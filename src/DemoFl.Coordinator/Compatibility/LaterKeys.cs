@@ -23,6 +23,7 @@ internal static class LaterKeys
         ["on-party-lost"] = "auto",
         ["readers"] = "auto",
         ["released"] = "none",
+        ["released-rows"] = "100",
         ["text-columns"] = "none",
         ["two-sites"] = "false",
     };

@@ -1,3 +1,4 @@
+using System.Globalization;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Functions;
 using DemoFl.Jobs;
@@ -8,7 +9,7 @@ namespace DemoFl.Hosting.Drivers;
 /// <summary>Holds the analyst's keys and files against her code, and against the job that she resumes.</summary>
 internal static class DrivenKeys
 {
-    /// <summary>The job with the key <c>released</c> as the code's marks have it.</summary>
+    /// <summary>The job with the keys <c>released</c> and <c>released-rows</c> as the code's marks have them.</summary>
     /// <exception cref="CliException">No function is marked, or the key contradicts the marks.</exception>
     public static JobValues WithReleased(JobValues values, IReadOnlyList<MarkedFunction>? marks)
     {
@@ -32,13 +33,25 @@ internal static class DrivenKeys
             );
         }
 
-        return values.With(FunctionKeys.Released, text)!;
+        values = values.With(FunctionKeys.Released, text)!;
+        if (marked is [] || values.IsGiven(FunctionKeys.ReleasedRows.Key))
+        {
+            return values;
+        }
+
+        int rows = marks.Where(mark => mark.IsReleased).Max(mark => mark.MaxRows);
+        return values.With(FunctionKeys.ReleasedRows, $"{Math.Clamp(rows, 1, ResultLayout.MaxNumbers)}")!;
     }
 
     public static HashSet<string> ReleasedIn(IReadOnlyDictionary<string, string> settings) =>
         settings.GetValueOrDefault(FunctionKeys.Released.Key, QueryKey.None) is not QueryKey.None and var names
             ? [.. names.Split(',', StringSplitOptions.TrimEntries)]
             : [];
+
+    public static int ReleasedRowsIn(IReadOnlyDictionary<string, string> settings) =>
+        int.TryParse(settings.GetValueOrDefault(FunctionKeys.ReleasedRows.Key), CultureInfo.InvariantCulture, out int rows)
+            ? rows
+            : ReleasedLayout.DefaultMaxRows;
 
     /// <summary>
     /// The settings of an existing job, with the analyst's paths for the files that she names. Any other path in them comes from the

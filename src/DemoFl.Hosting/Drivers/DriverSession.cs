@@ -263,7 +263,7 @@ internal sealed class DriverSession : IAsyncDisposable
             );
         }
 
-        int maxRows = request.MaxRows ?? mark?.MaxRows ?? ReleasedLayout.DefaultMaxRows;
+        int maxRows = request.MaxRows ?? mark?.MaxRows ?? DrivenKeys.ReleasedRowsIn(Job.Settings);
         return request.Returns switch
         {
             null => await _sample.LayoutAsync(request, isReleased, maxRows, cancel),

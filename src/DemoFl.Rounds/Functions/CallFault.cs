@@ -40,7 +40,10 @@ internal sealed record CallFault(string Code, string Text)
 
     public static readonly CallFault Overflow = new("overflow", "the result has a number that is too large to be summed. Scale it down");
 
-    public static readonly CallFault TooManyRows = new("too-many-rows", "the table has more rows than the function's max_rows");
+    public static readonly CallFault TooManyRows = new(
+        "too-many-rows",
+        "the table has more rows than the function's max_rows, or than the job's released-rows"
+    );
 
     public static readonly CallFault Timeout = new("timeout", "the function did not finish within the job's call-deadline");
 
@@ -56,6 +59,12 @@ internal sealed record CallFault(string Code, string Text)
     public static readonly CallFault NoSiteArguments = new(
         "no-site-arguments",
         "the call has arguments by site, but none under this site's name"
+    );
+
+    public static readonly CallFault NotRepeatable = new(
+        "not-repeatable",
+        "the function has given another result than for the same call before the job was stopped, and the difference could reveal this "
+            + "site's part. Pass a random function its seed as an argument, or open a new job"
     );
 
     public static readonly IReadOnlyList<CallFault> All =
@@ -74,6 +83,7 @@ internal sealed record CallFault(string Code, string Text)
         Limit,
         DataChanged,
         NoSiteArguments,
+        NotRepeatable,
     ];
 
     /// <summary>The fault with this code. A code of a later release counts as an exception.</summary>

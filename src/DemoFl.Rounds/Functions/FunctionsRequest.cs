@@ -35,6 +35,9 @@ internal sealed record FunctionsRequest
     /// <summary>The functions whose results leave each site without being summed.</summary>
     public required string[] Released { get; init; }
 
+    /// <summary>The most rows of one such result.</summary>
+    public required int ReleasedRows { get; init; }
+
     /// <summary>The longest time that a function may take.</summary>
     public required TimeSpan CallDeadline { get; init; }
 
@@ -55,7 +58,7 @@ internal sealed record FunctionsRequest
     public string ToJson() => JsonSerializer.Serialize(this, FunctionsJson.Default.FunctionsRequest);
 
     private bool IsWithinBounds() =>
-        this is { MaxCalls: > 0 and <= MostCalls, MaxNumbers: > 0, CallDeadline.TotalDays: > 0 and <= 1 }
+        this is { MaxCalls: > 0 and <= MostCalls, MaxNumbers: > 0, ReleasedRows: > 0, CallDeadline.TotalDays: > 0 and <= 1 }
         && Array.TrueForAll(TextColumns, name => name is not null)
         && Array.TrueForAll(Released, name => name is not null && FunctionCall.IsName(name));
 }

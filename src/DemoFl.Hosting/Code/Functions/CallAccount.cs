@@ -9,7 +9,8 @@ namespace DemoFl.Hosting.Code;
 /// <summary>
 /// Charges a job's calls to its limits before they are computed, and stores each result before it can leave. All results are kept while the
 /// job is open: if a server could make one site forget a random result, it could subtract two totals in which only that site's part
-/// differs. No step takes longer after more calls. Not thread-safe.
+/// differs. Their digests are kept for good, since only the server says that a job has ended. No step takes longer after more calls. Not
+/// thread-safe.
 /// </summary>
 internal sealed class CallAccount
 {
@@ -77,7 +78,7 @@ internal sealed class CallAccount
         if (logged.Outcome is null)
         {
             // The node was ended between the two writes of Store.
-            Append(logged with { Outcome = LoggedCall.Answered });
+            Append(logged with { Outcome = LoggedCall.Answered, ResultSha256 = SiteData.DigestOf(result) });
         }
 
         return result;
@@ -117,8 +118,15 @@ internal sealed class CallAccount
     }
 
     /// <summary>Stores the checked result of the charged call.</summary>
+    /// <exception cref="CallFaultException">The call was answered before with another result, which has been deleted.</exception>
     public void Store(CallValue result)
     {
+        string digest = SiteData.DigestOf(result);
+        if (_answered.GetValueOrDefault(_last!.Sha256) is { } earlier && earlier.ResultSha256 != digest)
+        {
+            throw new CallFaultException(CallFault.NotRepeatable, $"the result differs from that of the same call {earlier.Number}");
+        }
+
         var stored = new MapValue { ["call"] = ArrayValue.Of(Calls), ["result"] = result };
         if (!Directory.Exists(_results))
         {
@@ -126,8 +134,8 @@ internal sealed class CallAccount
             SyncAncestors(_results);
         }
 
-        DurableFile.Write(PathOf(_last!), file => ValueFormat.Write(file, stored), Private);
-        Append(_last! with { Outcome = LoggedCall.Answered });
+        DurableFile.Write(PathOf(_last), file => ValueFormat.Write(file, stored), Private);
+        Append(_last with { Outcome = LoggedCall.Answered, ResultSha256 = digest });
     }
 
     /// <summary>Ends the charged call, so that repeating it is a new one.</summary>

@@ -51,6 +51,9 @@ internal sealed record LoggedCall
 
     /// <summary><see cref="Answered"/> or the code of a fault; null for a call that is under way, or was abandoned.</summary>
     public string? Outcome { get; init; }
+
+    /// <summary>The digest of an answered call's result, which outlasts the result itself.</summary>
+    public string? ResultSha256 { get; init; }
 }
 
 /// <summary>

@@ -144,6 +144,11 @@ internal sealed class FunctionsJob : ISiteCalls, IAsyncDisposable
             var labels = (call.Layout as SummedLayout)?.Labels;
             var result = await WithinAsync(Request.CallDeadline, CallAsync, stop);
             call.Layout.Check(result, sites);
+            if (result is TableValue { Rows: var rows } && rows > Request.ReleasedRows)
+            {
+                string detail = $"the table has {rows} rows, and released-rows is {Request.ReleasedRows}";
+                throw new CallFaultException(CallFault.TooManyRows, detail);
+            }
 
             // Code that reads its own files may have seen a part of a change.
             RequireUnchanged(account.Job!, stop);

@@ -32,7 +32,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
         _survey = null;
         var request = JobRequests.Of(offer);
         string[] columns = job.Data.Handover?.ColumnNames ?? [];
-        string copying = Request.MaxNumbers >= survey.Values ? " The limits allow copying your cohort." : "";
+        string copying = Request.MaxNumbers >= survey.Table?.Cells ? " The limits allow copying your cohort." : "";
         var finding = new RequestFinding(Risk.High, Unprotected + copying, Advice);
         string pair = offer.HasTwoSites ? " Two sites can compute each other's totals." : "";
         return request with
@@ -47,13 +47,22 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
     private string AnswersOf(JobOffer offer, Survey survey)
     {
         string readers = offer.IsRestricted ? "Its readers and administrators" : "The server's users";
-        string size = survey.Values is { } values ? $", against {values:N0} values in your cohort" : "";
-        string limits = $"at most {Request.MaxCalls:N0} calls and {Request.MaxNumbers:N0} numbers{size}";
-        return Request.Released is []
-            ? $"{readers} get exact totals over all sites: {limits}."
-            : $"Your site's own tables from {RequestWords.List(Request.Released, words: 3)} leave unmasked, and sums may then reveal your "
-                + $"part. {readers} get {limits}.";
+        string limits = $"at most {Request.MaxCalls:N0} calls and {Request.MaxNumbers:N0} numbers.";
+        if (survey.Table is { } table)
+        {
+            limits += $" Copying your {Counted(table.Rows, "row")} of {Counted(table.Columns, "column")} takes {table.Cells:N0} numbers.";
+        }
+
+        if (Request.Released is [])
+        {
+            return $"{readers} get exact totals over all sites: {limits}";
+        }
+
+        string tables = $"{RequestWords.List(Request.Released, words: 3)} (up to {Counted(Request.ReleasedRows, "row")} each)";
+        return $"Your own tables from {tables} leave unmasked, and sums may then reveal your part. {readers} get {limits}";
     }
+
+    private static string Counted(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count:N0} {noun}s";
 
     private IEnumerable<string> Details(JobOffer offer, Survey survey)
     {
@@ -70,7 +79,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
         yield return job.Code is null
             ? "The job calls this party's own functions."
             : $"The job calls the functions of code {job.Code.Hash[..12]}, which needs an approval of its own.";
-        yield return "A total to which only your site contributes is your site's own. The analyst also learns if your site fails or is slow.";
+        yield return "A total to which only your site contributes is your site's own. The analyst learns if your site fails or is slow.";
         yield return "Your node enforces the limits, and counts failed and cancelled calls too. Revoking your approval ends the job.";
         if (offer.IsRestricted)
         {
@@ -115,7 +124,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             return survey with
             {
                 Persons = persons,
-                Values = (long)table.Value.Rows * table.Value.Columns.Count,
+                Table = new TableSize(table.Value.Rows, table.Value.Columns.Count),
             };
         }
         catch (Exception e) when (e is NoAnswerException || Refusals.IsExpected(e))
@@ -129,9 +138,14 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
     /// <param name="Sites">The job's sites against the earlier ones.</param>
     private sealed record Survey(string Persons, SiteComparison Sites)
     {
-        /// <summary>The cells of the cohort; null if the node does not read the data.</summary>
-        public long? Values { get; init; }
+        /// <summary>The cohort's size; null if the node does not read the data.</summary>
+        public TableSize? Table { get; init; }
 
         public List<string> Remarks { get; } = [];
+    }
+
+    private sealed record TableSize(int Rows, int Columns)
+    {
+        public long Cells => (long)Rows * Columns;
     }
 }

@@ -73,12 +73,12 @@ internal sealed class SiteData
             && !Array.Exists(hidden, path => path.Length > root.Length + 1 && IsWithin(file, path));
     }
 
-    private static string DigestOf(TableValue table)
+    public static string DigestOf(CallValue value)
     {
         using var hash = SHA256.Create();
         using (var stream = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
         {
-            ValueFormat.Write(stream, table);
+            ValueFormat.Write(stream, value);
         }
 
         return Convert.ToHexStringLower(hash.Hash!);

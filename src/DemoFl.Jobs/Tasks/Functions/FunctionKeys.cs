@@ -28,6 +28,14 @@ internal static class FunctionKeys
         ','
     );
 
+    public static readonly JobSetting<int> ReleasedRows = QueryKey.Integer(
+        "released-rows",
+        ReleasedLayout.DefaultMaxRows,
+        1,
+        ResultLayout.MaxNumbers,
+        "the most rows that a site releases in one call; a driver that can run the code fills in the largest max_rows of its functions"
+    );
+
     public static readonly JobSetting<string> TextColumns = QueryKey.Text(
         "text-columns",
         "COLUMN[,COLUMN...]",
@@ -51,7 +59,7 @@ internal static class FunctionKeys
         "the time without a call after which the job stops and the sites end its processes; a driver can still resume it"
     );
 
-    public static readonly JobSetting[] All = [MaxCalls, MaxNumbers, Released, TextColumns, CallDeadline, IdleDeadline];
+    public static readonly JobSetting[] All = [MaxCalls, MaxNumbers, Released, ReleasedRows, TextColumns, CallDeadline, IdleDeadline];
 
     /// <summary>The job's terms for the owners.</summary>
     public static FunctionsRequest RequestOf(JobValues values) =>
@@ -66,6 +74,7 @@ internal static class FunctionKeys
             MaxCalls = values.Get(MaxCalls),
             MaxNumbers = values.Get(MaxNumbers),
             Released = NamesIn(values, Released),
+            ReleasedRows = values.Get(ReleasedRows),
             CallDeadline = values.Get(CallDeadline),
         };
 
@@ -80,6 +89,7 @@ internal static class FunctionKeys
             (MaxCalls.Key, $"{request.MaxCalls}"),
             (MaxNumbers.Key, $"{request.MaxNumbers}"),
             (Released.Key, ListOf(request.Released)),
+            (ReleasedRows.Key, $"{request.ReleasedRows}"),
             (CallDeadline.Key, DurationText.Show(request.CallDeadline)),
         ];
 

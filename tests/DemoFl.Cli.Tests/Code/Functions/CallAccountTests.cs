@@ -46,6 +46,20 @@ public sealed class CallAccountTests : FolderTests
     }
 
     [Fact]
+    public void Store_AfterTheJobsEndHasDeletedTheResult_TakesOnlyTheSameValues()
+    {
+        Begin().Charge(First, new MapValue());
+        Restarted.Store(Number(1));
+        Directory.Delete(Path.GetDirectoryName(Result)!, recursive: true);
+
+        Restarted.Charge(First, new MapValue());
+        Assert.Equal(CallFault.NotRepeatable, Assert.Throws<CallFaultException>(() => Restarted.Store(Number(2))).Fault);
+        Assert.Null(Restarted.StoredResultOf(First));
+        Restarted.Store(Number(1));
+        Assert.Equal(1, NumberIn(Restarted.StoredResultOf(First)));
+    }
+
+    [Fact]
     public void Call_ChargedAfterAnother_NeitherGetsNorReplacesThatOnesResult()
     {
         Begin().Charge(First, new MapValue());

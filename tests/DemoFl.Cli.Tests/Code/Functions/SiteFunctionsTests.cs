@@ -22,13 +22,14 @@ public sealed class SiteFunctionsTests : CodeFolderTests
     public async Task Job_Approved_SumsReleasesAndLogsEveryCall()
     {
         await using var federation = await StartWithFunctionsAsync();
-        var job = await federation.OpenAsync("released=oldest", "max-calls=4", $"purpose={string.Join(' ', Enumerable.Range(0, 40))}");
+        string purpose = $"purpose={string.Join(' ', Enumerable.Range(0, 40))}";
+        var job = await federation.OpenAsync("released=oldest", "released-rows=2", "max-calls=4", purpose);
         var first = job.CallAsync(Summed("total"), default);
         var screen = (await federation.PendingAsync(3))[0].Text.Summary.ToDictionary(line => line.Label, line => line.Text);
         Assert.Equal(0, _computed);
         Assert.Equal("20 of your 20 persons; columns age and secret", screen["Data"]);
         Assert.Matches(
-            "^Your site's own tables from oldest leave unmasked.* 4 calls and 1,000,000 numbers, against 40 ",
+            @"^Your own tables from oldest \(up to 2 rows each\) .* 4 calls and 1,000,000 numbers. .* 20 rows of 2 columns takes 40 ",
             screen["Answers"]
         );
         Assert.Contains("single out one person. The limits allow copying", screen["Finding"], StringComparison.Ordinal);
@@ -109,6 +110,17 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         Assert.Contains("withdrawn the approval", ended.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Call_WithMoreRowsThanTheOwnerWasShown_ReleasesNothing()
+    {
+        await using var federation = await StartWithFunctionsAsync();
+        var job = await federation.OpenAsync("released=all", "released-rows=19");
+        var call = FaultAsync(job, new CallRequest("all", new MapValue(), ResultLayout.Of(AgeTable(0), maxRows: 20)));
+        await federation.ApproveAsync();
+
+        Assert.Equal(CallFault.TooManyRows, await call);
+    }
+
     [Theory]
     [InlineData("where=age > 11", null, "no rows, or fewer than 10 persons")]
     [InlineData("where=age > 20", null, "no rows, or fewer than 10 persons")]
@@ -181,6 +193,7 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         return function switch
         {
             "oldest" => AgeTable(ages.Max()),
+            "all" => new TableValue(table.Rows, [table.Columns[0]]),
             "raise" when ages[0] == 3 => throw new KeyNotFoundException("patient 7"),
             "hang" => await new TaskCompletionSource<CallValue?>().Task,
             _ => Number(ages.Sum()),
