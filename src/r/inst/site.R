@@ -84,6 +84,9 @@ describe_error <- function(error, calls) {
 
 load_code <- function(site, request) {
   site$data <- if (is.null(request[["table"]])) request[["path"]] else request[["table"]]
+  if (is.data.frame(site$data) && isTRUE(request[["isSample"]] == 1)) {
+    watch_comparisons(site)
+  }
   run_code(source("sites.R", keep.source = TRUE, encoding = "UTF-8"))
   defined <- mget(ls(globalenv()), globalenv())
   site$functions <- Filter(function(value) is.function(value) && !is.null(attr(value, "demofl_kind")), defined)
@@ -112,10 +115,51 @@ call_function <- function(site, request) {
     name <- ".function"
   }
   values[[name]] <- fun
+  site$impossible <- character()
   result <- run_code(eval(as.call(c(as.name(name), symbols)), values))
-  with_fault("bad-result", {
+  reply <- with_fault("bad-result", {
     list(result = if (kind == "summed") in_layout_order(summed_result(result), request[["layout"]]) else released_result(result))
   })
+  warning_of <- function(finding) {
+    text <- as_text(paste(request[["function"]], finding))
+    list(code = as_text("never-equal"), subject = text, text = text)
+  }
+  if (length(site$impossible) > 0) {
+    reply$warnings <- lapply(site$impossible, warning_of)
+  }
+  reply
+}
+
+# On the analyst's sample, the code's comparisons note a value that no row of a column can have. R makes them FALSE in silence.
+watch_comparisons <- function(site) {
+  categories <- lapply(Filter(is.factor, site$data), levels)
+  watched <- function(compare) {
+    function(x, table) {
+      if (is.character(table) && length(x) > 1) {
+        site$impossible <- union(site$impossible, impossible_comparison(x, table, categories))
+      }
+      compare(x, table)
+    }
+  }
+  operators <- sapply(c("==", "!=", "%in%"), function(name) watched(get(name, baseenv())), simplify = FALSE)
+  attach(operators, name = "demofl:comparisons", warn.conflicts = FALSE)
+}
+
+# Completes "The function ...", or is NULL if the comparison can hold.
+impossible_comparison <- function(cells, texts, categories) {
+  texts <- texts[!is.na(texts)]
+  if (is.logical(cells) && !all(is.na(cells))) {
+    possible <- c("TRUE", "FALSE")
+    advice <- "A yes-or-no column is logical, so use it as it is."
+  } else if (is.factor(cells) && any(vapply(categories, identical, NA, levels(cells)))) {
+    possible <- levels(cells)
+    advice <- paste0("Its levels are: ", toString(utils::head(possible, 10)), ".")
+  } else {
+    return(NULL)
+  }
+  if (length(texts) > 0 && !any(texts %in% possible)) {
+    paste0("compares a column with '", texts[1], "', which no row can have. ", advice)
+  }
 }
 
 # Stricter than R, which would match `b` to `beta`, and notice a missing argument only at its use.

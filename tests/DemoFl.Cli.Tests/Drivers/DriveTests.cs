@@ -2,6 +2,8 @@ using System.Diagnostics;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Cli.Tests.Hosts;
 using DemoFl.Functions;
+using DemoFl.Hosting.Drivers;
+using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests.Drivers;
 
@@ -27,6 +29,10 @@ public sealed class DriveTests : FolderTests
         @demofl.summed
         def tiny(table):
             return 1e-45
+
+        @demofl.summed
+        def slips(table):
+            return {"deaths": (table["died"] == "yes").sum(), "arms": table["arm"].value_counts().values}
 
         @demofl.released(max_rows=1)
         def first(table, add):
@@ -93,10 +99,12 @@ public sealed class DriveTests : FolderTests
 
         await driver.CallAsync("tiny");
         Assert.Contains(driver.Messages.All, line => line.Contains("total-imprecise", StringComparison.Ordinal));
+        await driver.CallAsync("slips");
+        Assert.Matches("(?s)never-equal.*order-by-site", string.Join('\n', driver.Messages.All));
         driver.Send("""{"op":"close"}""");
         Assert.Equal("""{"event":"closed"}""", await driver.NextAsync());
         Assert.Equal(ExitCode.Success, (await driver.EndAsync()).ExitCode);
-        Assert.StartsWith("The rehearsal needed max-calls 4 and max-numbers 7.", driver.Messages.All[^1], StringComparison.Ordinal);
+        Assert.StartsWith("The rehearsal needed max-calls 5 and max-numbers 10.", driver.Messages.All[^1], StringComparison.Ordinal);
 
         static MapValue Adding(double number) => new() { ["add"] = ArrayValue.Of(number) };
     }
@@ -202,6 +210,17 @@ public sealed class DriveTests : FolderTests
             var (exitCode, error) = await driver.EndAsync();
             ErrorTable.AssertSays(message, exitCode, error.Split('\n')[^1]);
         }
+    }
+
+    [Theory]
+    [InlineData(null, "7")]
+    [InlineData("released-rows=3", "3")]
+    public void WithReleased_Marks_GiveTheOwnersTheLongestTable(string? key, string rows)
+    {
+        var values = JobFile.Read(null, ["task=functions", key ?? "max-calls=5"]);
+        MarkedFunction[] marks = [new("short", IsReleased: true, 2), new("long", IsReleased: true, 7), new("sum", IsReleased: false, 0)];
+
+        Assert.Equal(rows, DrivenKeys.WithReleased(values, marks).Texts["released-rows"]);
     }
 
     [Fact]

@@ -38,7 +38,14 @@ public sealed class DiagnosticCatalogTests
 
         var unused = Declarations.Where(declared => !inCSharp.Contains($"{declared.DeclaringType!.Name}.{declared.Name}"));
 
-        Assert.Empty(unused.Select(NameOf).Except(inPython));
+        Assert.Empty(unused.Select(NameOf).Except(inPython).Except(CodesInR()));
+    }
+
+    [Fact]
+    public void Codes_OfTheRPackage_AreInTheCatalogue()
+    {
+        Assert.NotEmpty(CodesInR());
+        Assert.Empty(CodesInR().Except(DiagnosticCatalog.All.Select(code => code.Name)));
     }
 
     /// <summary>A warning that is printed by hand has no code, so scripts can neither fail on it nor ignore it.</summary>
@@ -51,6 +58,9 @@ public sealed class DiagnosticCatalogTests
         Assert.NotEmpty(files);
         Assert.All(files, path => Assert.Equal("Compatibility", Path.GetFileName(Path.GetDirectoryName(path))));
     }
+
+    private static HashSet<string> CodesInR() =>
+        MatchesIn(Directory.EnumerateFiles(Path.Combine(Root, "r", "R"), "*.R"), "(?<=\\bcode = \")[a-z-]+(?=\")");
 
     private static bool IsCode(FieldInfo declared) => declared.FieldType == typeof(DiagnosticCode);
 

@@ -26,6 +26,8 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         CallFault.BadResult,
     ];
 
+    private static readonly DiagnosticCode[] RunnerWarnings = [FunctionCodes.NeverEqual, FunctionCodes.OrderBySite];
+
     private readonly string _folder = Directory.CreateTempSubdirectory("demofl.").FullName;
 
     private volatile CodeProcess? _process;
@@ -48,8 +50,11 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     /// <summary>Called after all checks, just before the code starts. An exception prevents that.</summary>
     public Action Starting { get; init; } = () => { };
 
-    /// <summary>Whether a released table is held to its mark's max_rows. Of a sample's table, only the columns matter.</summary>
-    public bool LimitsRows { get; init; } = true;
+    /// <summary>
+    /// Whether the data is the analyst's own sample. The runner then looks for mistakes that raise no error, and a released table is not
+    /// held to its mark's max_rows, since only its columns matter.
+    /// </summary>
+    public bool IsSample { get; init; }
 
     /// <summary>The marked functions, once the code has been loaded.</summary>
     public IReadOnlyList<MarkedFunction> Functions { get; private set; } = [];
@@ -86,6 +91,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
                 ["op"] = new TextValue("load"),
                 ["table"] = Table,
                 ["path"] = path,
+                ["isSample"] = ArrayValue.Of(IsSample ? 1L : 0L),
             };
             Functions = await AskAsync(request, SpareBytes, FunctionsIn, cancellation);
         }
@@ -113,11 +119,11 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
             ["arguments"] = arguments,
             ["layout"] = labels,
         };
-        var result = await AskAsync(request, _maxReplyBytes, reply => reply["result"], cancellation);
+        var result = await AskAsync(request, _maxReplyBytes, ResultIn, cancellation);
 
         // The owner has reviewed the mark's max_rows, and a call's layout may state more.
         int maxRows = Functions.FirstOrDefault(marked => marked.Name == function)?.MaxRows ?? 0;
-        return LimitsRows && result is TableValue table && table.Rows > maxRows
+        return !IsSample && result is TableValue table && table.Rows > maxRows
             ? throw new CallFaultException(CallFault.TooManyRows, $"the table has {table.Rows} rows, and max_rows is {maxRows}")
             : result;
     }
@@ -141,6 +147,23 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
             let maxRows = (int)function.Integer("maxRows", max: int.MaxValue)
             select new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows),
         ];
+
+    private CallValue? ResultIn(MapValue reply)
+    {
+        if (IsSample && reply["warnings"] is ListValue warnings)
+        {
+            DiagnosticSink.Report(warnings.Items.Select(item => WarningOf(CallValue.As<MapValue>(item))));
+        }
+
+        return reply["result"];
+    }
+
+    private static Diagnostic WarningOf(MapValue warning)
+    {
+        var code = Array.Find(RunnerWarnings, known => known.Name == warning.Text("code"));
+        return code?.Of(TextTable.Printable(warning.Text("subject")), TextTable.Printable(warning.Text("text")))
+            ?? throw new InvalidDataException("The reply has an unknown warning. Install this release's package demofl.");
+    }
 
     private async Task EndAsync()
     {

@@ -40,7 +40,7 @@ internal sealed class SampleSite : ISiteFunctions, IAsyncDisposable
             Table = table,
             Data = data,
             Output = output,
-            LimitsRows = false,
+            IsSample = true,
         };
         try
         {

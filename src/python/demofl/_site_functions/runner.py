@@ -10,6 +10,7 @@ from typing import Any, Callable, Dict, Optional
 
 from ..functions import _mark_of
 from .arrays import array_of, in_order
+from .sample_checks import SampleChecks
 from .tables import frame_of, released_table
 from .value_file import Unsendable
 from .values import about, python_of, summed_result
@@ -28,6 +29,7 @@ class Runner:
         self._functions: Dict[str, Callable[..., Any]] = {}
         self._frame: Any = None
         self._path: Optional[str] = None
+        self._checks: Optional[SampleChecks] = None
 
     def answer(self, request: Message) -> Message:
         try:
@@ -38,6 +40,8 @@ class Runner:
     def _load(self, request: Message) -> Message:
         self._frame = None if request["table"] is None else frame_of(request["table"])
         self._path = request["path"]
+        if request["table"] is not None and python_of(request.get("isSample")):
+            self._checks = SampleChecks(request["table"])
         listed = []
         for name, value in list(vars(importlib.import_module("sites")).items()):
             mark = _mark_of(value)
@@ -59,11 +63,13 @@ class Runner:
             signature.bind(data, **arguments)
         except TypeError as error:
             return fault("bad-arguments", f"The arguments do not fit {name}{signature}, whose first parameter is the site's data: {error}.")
-        result = function(data, **arguments)
+        is_summed = mark.kind == "summed"
+        result = function(data, **arguments) if self._checks is None else self._checks.run(name, function, arguments, is_summed)
         try:
-            return {"result": _summed(result, request["layout"]) if mark.kind == "summed" else _released(result)}
+            reply = {"result": _summed(result, request["layout"]) if is_summed else _released(result)}
         except Unsendable as error:
             return fault("bad-result", str(error))
+        return reply if self._checks is None else {**reply, "warnings": self._checks.warnings}
 
 
 def _summed(result: Any, layout: Optional[Message]) -> Message:
