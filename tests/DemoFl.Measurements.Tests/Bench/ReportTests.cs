@@ -31,12 +31,12 @@ public sealed class ReportTests
     }
 
     [Fact]
-    public void ToTableOfRuns_OneMetOneBoundOneMissed_CountsEach()
+    public void ToTableOfRuns_OneMetTwoMissed_CountsTheMet()
     {
-        var report = Sample with { Rows = [Row.AtMost("x", "s", 2, 1), Row.AtMost("x", "s", 2, 5).BoundBy("least", 2), Row.AtMost("x", "s", 2, 3)] };
+        var report = Sample with { Rows = [Row.AtMost("x", "s", 2, 1), Row.AtMost("x", "s", 2, 5), Row.AtMost("x", "s", 2, 3)] };
 
         Assert.Equal(
-            ["x", "s", "3.000", "2.000", "0.50, 2.50, 1.50", "<= 1.00", "1 of 3", "1 of 3"],
+            ["x", "s", "3.000", "2.000", "0.50, 2.50, 1.50", "<= 1.00", "1 of 3"],
             report.ToTableOfRuns().Split('\n')[2].Split('|', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
     }
 

@@ -43,15 +43,13 @@ public sealed class RowTests
         Assert.Equal((true, 0.5, 2), (row.Ok, row.Ratio, row.Reference));
     }
 
-    [Theory]
-    [InlineData(3, 1.2, false, "least")]
-    [InlineData(3, 1.0, true, null)]
-    [InlineData(2, 1.2, false, null)]
-    public void BoundBy_TheLeastWork_ExcusesAMissOnlyWhereItMissesToo(double ours, double floor, bool isMissed, string? bound)
+    [Fact]
+    public void Figure_WithoutReference_IsItsOwnRatioAndHasNoBudget()
     {
-        var row = Row.AtMost("x", "s", 2, ours).BoundBy("least", floor);
+        var row = Row.Figure("x", "s", 1, 9, 3);
 
-        Assert.Equal((isMissed, bound), (row.IsMissed, row.Floor));
+        Assert.Equal(3, row.Ratio);
+        Assert.Null(row.Ok);
     }
 
     [Fact]

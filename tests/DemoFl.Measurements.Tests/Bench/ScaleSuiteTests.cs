@@ -12,7 +12,7 @@ public sealed class ScaleSuiteTests : FolderTests
 
         using var json = JsonDocument.Parse(await File.ReadAllTextAsync(Folder["rows.json"]));
         var rows = json.RootElement.GetProperty("rows").EnumerateArray().ToDictionary(row => row.GetProperty("name").GetString()!);
-        Assert.Equal(10, rows.Count);
+        Assert.Equal(9, rows.Count);
         Assert.All(rows.Values, row => Assert.Equal(JsonValueKind.Null, row.GetProperty("ok").ValueKind));
 
         // Bytes grow linearly with the number of parties.
@@ -26,10 +26,7 @@ public sealed class ScaleSuiteTests : FolderTests
 
         using var json = JsonDocument.Parse(await File.ReadAllTextAsync(Folder["rows.json"]));
         var rows = json.RootElement.GetProperty("rows").EnumerateArray().ToArray();
-        Assert.Equal(
-            ["heartbeat-p99", "heartbeat-p99-bare", "heartbeat-p99-nice"],
-            rows.Select(row => row.GetProperty("name").GetString())
-        );
+        Assert.Equal(["heartbeat-p99", "heartbeat-p99-nice"], rows.Select(row => row.GetProperty("name").GetString()));
         Assert.All(rows, row => Assert.InRange(row.GetProperty("ours").GetDouble(), double.Epsilon, Timeouts.Hang.TotalMilliseconds));
     }
 
@@ -40,16 +37,7 @@ public sealed class ScaleSuiteTests : FolderTests
 
         using var json = JsonDocument.Parse(await File.ReadAllTextAsync(Folder["rows.json"]));
         Assert.Equal(
-            [
-                "idle-20-join",
-                "idle-20-memory",
-                "idle-20-cpu",
-                "idle-20-cpu-bare",
-                "idle-50-join",
-                "idle-50-memory",
-                "idle-50-cpu",
-                "idle-50-cpu-bare",
-            ],
+            ["idle-20-join", "idle-20-memory", "idle-20-cpu", "idle-50-join", "idle-50-memory", "idle-50-cpu"],
             json.RootElement.GetProperty("rows").EnumerateArray().Select(row => row.GetProperty("name").GetString())
         );
     }

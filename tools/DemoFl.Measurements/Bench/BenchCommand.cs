@@ -33,14 +33,12 @@ internal static class BenchCommand
         new ExactRoundSuite(),
         new ChecksumSuite(),
         .. LatencySuite.All,
-        new BaselineRoundSuite(),
         new ScaleSuite(),
         .. LargeModelSuite.All,
         new HeartbeatSuite(),
         new IdleSuite(),
         new RelaySuite(),
         new StartSuite(),
-        new BaselineStartSuite(),
         new StreamSuite(),
         new TableSuite(),
         new StatisticsSuite(),
@@ -49,7 +47,6 @@ internal static class BenchCommand
         new PersonsSuite(),
         new FlowerSuite(),
         new OwnersTreesSuite(),
-        new JointOwnersSuite(),
         new PrivateTreesSuite(),
         new TreesSuite(),
         new TreesSuite(onAllCores: true),
@@ -115,10 +112,7 @@ internal static class BenchCommand
             foreach (var suite in Suites.Where(suite => only.Length == 0 || only.Contains(suite.Name)))
             {
                 await Console.Error.WriteLineAsync(runs == 1 ? $"{suite.Name} ..." : $"{suite.Name}, run {run} of {runs} ...");
-                Row[] measured =
-                [
-                    .. (await suite.MeasureAsync(isQuick)).Select(row => isQuick ? row with { Ok = null, Floor = null } : row),
-                ];
+                Row[] measured = [.. (await suite.MeasureAsync(isQuick)).Select(row => isQuick ? row with { Ok = null } : row)];
                 rows.AddRange(measured);
                 Console.WriteLine((report with { Rows = measured }).ToTable());
                 if (json is not null)

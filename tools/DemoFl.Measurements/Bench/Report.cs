@@ -42,7 +42,7 @@ internal sealed record Report(DateTime Date, string Machine, bool Quick, IReadOn
                 row.Ok switch
                 {
                     true => "ok",
-                    false => row.IsMissed ? "MISSED" : $"bound by {row.Floor}",
+                    false => "MISSED",
                     null => "",
                 }
             );
@@ -51,12 +51,10 @@ internal sealed record Report(DateTime Date, string Machine, bool Quick, IReadOn
         return table.ToAlignedString().TrimEnd();
     }
 
-    /// <summary>
-    /// Summarises several runs per row: medians, each run's ratio, and how often the budget was met or shown to be unreachable.
-    /// </summary>
+    /// <summary>Summarises several runs per row: medians, each run's ratio, and how often the budget was met.</summary>
     public string ToTableOfRuns()
     {
-        var table = new MarkdownTable("name", "unit", "ours", "reference", "ratios", "budget", "met", "bound");
+        var table = new MarkdownTable("name", "unit", "ours", "reference", "ratios", "budget", "met");
         foreach (var runs in Rows.GroupBy(row => row.Name).Select(rows => rows.ToArray()))
         {
             table.Add(
@@ -66,8 +64,7 @@ internal sealed record Report(DateTime Date, string Machine, bool Quick, IReadOn
                 Number(Quantile.Median([.. runs.Select(r => r.Reference)])),
                 string.Join(", ", runs.Select(r => $"{r.Ratio:0.00}")),
                 BudgetOf(runs[0]),
-                runs[0].Ok is null ? "" : $"{runs.Count(r => r.Ok == true)} of {runs.Length}",
-                runs.Count(r => r.Floor is not null) is > 0 and var bound ? $"{bound} of {runs.Length}" : ""
+                runs[0].Ok is null ? "" : $"{runs.Count(r => r.Ok == true)} of {runs.Length}"
             );
         }
 

@@ -19,17 +19,9 @@ namespace DemoFl.Measurements.Bench;
 internal sealed record Row(
     string Name, string Unit, double Ours, double Reference, double Ratio, int Pairs, double RatioLow, double RatioHigh, Budget? Budget, bool? Ok)
 {
-    /// <summary>Where the budget is missed: the row that does nothing but what cannot be left out and misses it, too, in the same run; else null.</summary>
-    public string? Floor { get; init; }
-
-    /// <summary>Whether the budget is missed, and nothing shows that it must be.</summary>
+    /// <summary>Whether the budget is missed.</summary>
     [JsonIgnore]
-    public bool IsMissed => Ok == false && Floor is null;
-
-    /// <summary>The same row, which knows what the least possible work came to.</summary>
-    /// <param name="floor">The name of the row that has it.</param>
-    /// <param name="ratio">Its ratio to this row's reference.</param>
-    public Row BoundBy(string floor, double ratio) => Ok == false && !Budget!.Value.Allows(ratio) ? this with { Floor = floor } : this;
+    public bool IsMissed => Ok == false;
 
     /// <summary>Compares two series of equal length, taken in turn.</summary>
     /// <exception cref="ArgumentException">The series are empty or of different lengths.</exception>
@@ -43,7 +35,11 @@ internal sealed record Row(
             budget?.Allows(ratio));
     }
 
-    /// <summary>Compares a series with the most that it may come to, where nothing comparable exists.</summary>
+    /// <summary>A series without a reference, and so without a budget. Its ratio is the figure itself.</summary>
+    public static Row Figure(string name, string unit, params IReadOnlyCollection<double> ours) =>
+        Compare(name, unit, ours, [.. ours.Select(_ => 1.0)]);
+
+    /// <summary>Compares a series with a limit. Only for figures that do not depend on the machine's speed, such as bytes.</summary>
     public static Row AtMost(string name, string unit, double most, params IReadOnlyCollection<double> ours) =>
         Compare(name, unit, ours, [.. ours.Select(_ => most)], Bench.Budget.AtMost(1));
 }

@@ -20,16 +20,12 @@ internal static partial class Demofl
     /// <summary>The path of the program to run.</summary>
     public static string Program => Environment.GetEnvironmentVariable("DEMOFL") is { Length: > 0 } named ? named : Assembly;
 
-    /// <summary>An earlier release's program to compare with, or null.</summary>
-    public static string? Baseline => Environment.GetEnvironmentVariable("DEMOFL_BASELINE") is { Length: > 0 } named ? named : null;
-
     /// <summary>Starts it.</summary>
     /// <param name="arguments">The command first.</param>
     /// <param name="errors">The last lines of standard error, which is drained so that the pipe cannot fill.</param>
-    /// <param name="path">Another program than <see cref="Program"/>.</param>
-    public static Process Start(IEnumerable<string> arguments, out Queue<string> errors, string? path = null)
+    public static Process Start(IEnumerable<string> arguments, out Queue<string> errors)
     {
-        string[] program = [.. Workshop.CommandOf(path ?? Program)];
+        string[] program = [.. Workshop.CommandOf(Program)];
         var process = Process.Start(
             new ProcessStartInfo(program[0], [.. program[1..], .. arguments])
             {
@@ -55,17 +51,15 @@ internal static partial class Demofl
     /// <param name="told">Takes each line of its output.</param>
     /// <param name="cancellation">Stops the process gracefully.</param>
     /// <param name="started">Receives the running process.</param>
-    /// <param name="path">Another program than <see cref="Program"/>.</param>
     /// <exception cref="MeasurementException">It failed.</exception>
     public static async Task RunAsync(
         IReadOnlyList<string> arguments,
         Func<string, Task> told,
         CancellationToken cancellation,
-        Action<Process>? started = null,
-        string? path = null
+        Action<Process>? started = null
     )
     {
-        using var process = Start(arguments, out var errors, path);
+        using var process = Start(arguments, out var errors);
         started?.Invoke(process);
         await using var stop = cancellation.Register(() => Stop(process));
         while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)

@@ -6,7 +6,7 @@ namespace DemoFl.Measurements.Bench.Keys;
 internal sealed class KeysSuite : ISuite
 {
     private const int Leaders = 3;
-    private const double MostOfClassical = 1.5;
+    private const double MostOfLeast = 1.15;
 
     public string Name => "keys";
 
@@ -25,15 +25,14 @@ internal sealed class KeysSuite : ISuite
         var hybrid = costs[0];
         var classical = costs[1];
         var bare = costs[2];
-        var least = Compare("keys-cpu-least", "ms/node", bare, c => c.TotalMs / nodes);
         return
         [
-            Compare("keys-cpu", "ms/node", hybrid, c => c.TotalMs / nodes, Budget.AtMost(MostOfClassical)).BoundBy(least.Name, least.Ratio),
-            least,
-            Compare("keys-bytes", "KB/node", hybrid, c => c.NodeBytes / 1000.0),
+            Compare("keys-cpu", "ms/node", classical, c => c.TotalMs / nodes),
+            Compare("keys-cpu-least", "ms/node", bare, c => c.TotalMs / nodes, Budget.AtMost(MostOfLeast)),
+            Compare("keys-bytes", "KB/node", classical, c => c.NodeBytes / 1000.0),
         ];
 
-        Row Compare(string name, string unit, KeySetupCost[] ours, Func<KeySetupCost, double> of, Budget? budget = null) =>
-            Row.Compare(name, unit, [.. ours.Select(of)], [.. classical.Select(of)], budget);
+        Row Compare(string name, string unit, KeySetupCost[] reference, Func<KeySetupCost, double> of, Budget? budget = null) =>
+            Row.Compare(name, unit, [.. hybrid.Select(of)], [.. reference.Select(of)], budget);
     }
 }

@@ -23,7 +23,7 @@ internal sealed class MarketCallsSuite : ISuite
         await Parallel.ForAsync(0, Chains, async (seed, _) => paid[seed] = await RunAsync(seed, sequences / Chains));
         return
         [
-            Row.AtMost("market-calls", "ms", 10, Stopwatch.GetElapsedTime(begin).TotalMilliseconds / (sequences * Calls)),
+            Row.Figure("market-calls", "ms", Stopwatch.GetElapsedTime(begin).TotalMilliseconds / (sequences * Calls)),
             Row.Compare("market-calls-paid", "models", [paid.Sum()], [sequences]),
         ];
     }

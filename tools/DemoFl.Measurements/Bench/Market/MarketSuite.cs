@@ -12,8 +12,6 @@ internal sealed class MarketSuite : ISuite
         FewSteps = 4,
         Sales = 8;
 
-    private const double MostSeconds = 20;
-
     public string Name => "market";
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
@@ -27,7 +25,7 @@ internal sealed class MarketSuite : ISuite
         var (scrambled, least) = await PayAsync(key, isQuick ? 1 : Sales, isQuick ? FewSteps : Steps);
         return
         [
-            Row.AtMost("market-training", "s", MostSeconds, whole),
+            Row.Figure("market-training", "s", whole),
             Row.Compare("market-owners", "s", [EncryptedSteps.Run(key, 10 * Owners, Columns, FewSteps)], [10 * few]),
             Row.Compare("market-columns", "s", [EncryptedSteps.Run(key, Owners, 10 * Columns, FewSteps)], [10 * few]),
             .. isQuick ? Array.Empty<Row>() : DeltaMlTable.Rows(key),

@@ -6,8 +6,6 @@ namespace DemoFl.Measurements.Bench.Rounds;
 /// <summary>The process of <see cref="RoundSuite"/>: a masked and a plain federation, whose rounds take turns.</summary>
 internal sealed class RoundsRole : IWorkerRole
 {
-    private const double MostCpuSeconds = 0.4;
-
     public Task<object>? Answer(string question, JsonElement about) =>
         question switch
         {
@@ -32,16 +30,14 @@ internal sealed class RoundsRole : IWorkerRole
         var secure = taken[0];
         var plain = taken[1];
         var least = taken[2];
-        var leastTime = Time($"round-{many}-least", least, plain);
-        var leastCpu = Added("security-cpu-least", least, plain);
         double vector = (double)parameters * sizeof(float);
         return new Row[]
         {
-            Time($"round-{many}", secure, plain, Budget.AtMost(1.15)).BoundBy(leastTime.Name, leastTime.Ratio),
-            leastTime,
+            Time($"round-{many}", secure, plain),
+            Time($"round-{many}-least", secure, least, Budget.AtMost(1.1)),
             Row.Compare($"round-{many}-cpu", "CPU-s", [.. secure.Select(r => r.CpuSeconds)], [.. plain.Select(r => r.CpuSeconds)]),
-            Added("security-cpu", secure, plain, Budget.AtMost(1)).BoundBy(leastCpu.Name, leastCpu.Ratio),
-            leastCpu,
+            Added("security-cpu", secure, plain),
+            Added("security-cpu-least", least, plain),
             Bytes("party-upload", ours.Traffic.Up, open.Traffic.Up, 1.01),
             Bytes("party-upload-16-bits", half.Up, open.Traffic.Up, 0.51),
             Bytes("server-traffic", ours.Traffic.Up + ours.Traffic.Down, vector * 2 * many, 1.01),
@@ -58,14 +54,8 @@ internal sealed class RoundsRole : IWorkerRole
     private static Row Time(string name, Cost[] rounds, Cost[] plain, Budget? budget = null) =>
         Row.Compare(name, "s", [.. rounds.Select(r => r.Seconds)], [.. plain.Select(r => r.Seconds)], budget);
 
-    private static Row Added(string name, Cost[] rounds, Cost[] plain, Budget? budget = null) =>
-        Row.Compare(
-            name,
-            "CPU-s",
-            [.. rounds.Zip(plain, (r, p) => r.CpuSeconds - p.CpuSeconds)],
-            [.. plain.Select(_ => MostCpuSeconds)],
-            budget
-        );
+    private static Row Added(string name, Cost[] rounds, Cost[] plain) =>
+        Row.Figure(name, "CPU-s", [.. rounds.Zip(plain, (r, p) => r.CpuSeconds - p.CpuSeconds)]);
 
     private static Row Bytes(string name, double ours, double reference, double most) =>
         Row.Compare(name, "MB", [ours / 1e6], [reference / 1e6], Budget.AtMost(most));

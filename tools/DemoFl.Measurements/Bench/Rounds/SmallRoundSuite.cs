@@ -29,11 +29,10 @@ internal sealed class SmallRoundSuite : ISuite
         double[] plain = seconds[1];
         double[] bytes = seconds[2];
         double[] least = seconds[3];
-        var floor = Row.Compare($"round-{Parties}-least", "s", least, bytes);
         return
         [
-            Row.Compare($"round-{Parties}", "s", masked, bytes, Budget.AtMost(1.5)).BoundBy(floor.Name, floor.Ratio),
-            floor,
+            Row.Compare($"round-{Parties}", "s", masked, bytes),
+            Row.Compare($"round-{Parties}-least", "s", masked, least, Budget.AtMost(1.5)),
             Row.Compare($"round-{Parties}-plain", "s", plain, bytes),
         ];
     }

@@ -7,14 +7,17 @@ namespace DemoFl.Measurements.Bench.Scale;
 internal sealed class IdleSuite : ISuite
 {
     private const double MostMemory = 1.5,
-        MostOfACore = 0.1;
+        MostCpu = 1.25;
+
+    /// <summary>With fewer nodes, the CPU time is too short to compare.</summary>
+    private const int Many = 10_000;
 
     public string Name => "idle";
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
         List<Row> rows = [];
-        foreach (int nodes in isQuick ? new[] { 20, 50 } : [1000, 10_000])
+        foreach (int nodes in isQuick ? new[] { 20, 50 } : [1000, Many])
         {
             var idle = TimeSpan.FromSeconds(isQuick ? 0.1 : 20);
             var ours = await OursAsync(nodes, idle);
@@ -23,9 +26,7 @@ internal sealed class IdleSuite : ISuite
             rows.AddRange([
                 Row.Compare($"idle-{nodes}-join", "s", [ours.Seconds], [bare.Seconds]),
                 Row.Compare($"idle-{nodes}-memory", "KB/node", [ours.Kilobytes], [bare.Kilobytes], Budget.AtMost(MostMemory)),
-                Row.AtMost($"idle-{nodes}-cpu", "cores", MostOfACore, ours.Cores)
-                    .BoundBy($"idle-{nodes}-cpu-bare", quiet.Cores / MostOfACore),
-                Row.Compare($"idle-{nodes}-cpu-bare", "cores", [ours.Cores], [quiet.Cores]),
+                Row.Compare($"idle-{nodes}-cpu", "cores", [ours.Cores], [quiet.Cores], nodes == Many ? Budget.AtMost(MostCpu) : null),
             ]);
         }
 

@@ -6,7 +6,9 @@ internal sealed class LightRounds : IDisposable
     /// <summary>Concurrent transfers when measuring memory.</summary>
     private const int AFew = 16;
 
-    private const double MostBeatMs = 50;
+    /// <summary>Heartbeats must not wait behind vectors, as they do on bare gRPC.</summary>
+    private const double MostOfBareBeats = 0.5;
+
     private const double MostMegabytesCrowded = 1536;
     private const double MostMegabytesLarge = 400;
     private const int LargeModelParties = 10;
@@ -52,9 +54,8 @@ internal sealed class LightRounds : IDisposable
         );
         return
         [
-            Row.AtMost("heartbeat-p99", "ms", MostBeatMs, slowest[0]),
-            Row.Compare("heartbeat-p99-bare", "ms", slowest[0], slowest[1]),
-            Row.AtMost("heartbeat-p99-nice", "ms", MostBeatMs, slowest[2]),
+            Row.Compare("heartbeat-p99", "ms", slowest[0], slowest[1], Budget.AtMost(MostOfBareBeats)),
+            Row.Compare("heartbeat-p99-nice", "ms", slowest[2], slowest[1], Budget.AtMost(MostOfBareBeats)),
         ];
 
         async Task<double> BeatAsync(Worker parties) =>

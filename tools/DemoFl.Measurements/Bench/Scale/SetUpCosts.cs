@@ -12,8 +12,10 @@ internal sealed class SetUpCosts : IDisposable
 
     /// <summary>Nodes of one program, where there are more than a machine's processes may have connections for.</summary>
     private const int Hosted = 10;
-    private const double MostSeconds = 10;
-    private const double MostCpuMsEach = 1;
+    private const double MostOfBare = 1.5;
+
+    /// <summary>The time for each node in the largest set-up, against that in the usual one.</summary>
+    private const double MostGrowth = 1.5;
     private const double Straight = 0.99;
 
     private readonly Worker _server = Worker.Start(WorkerHost.Server);
@@ -48,13 +50,13 @@ internal sealed class SetUpCosts : IDisposable
             bare.Add(least);
         }
 
+        // A party agrees a key with each leader, and a leader with each node.
+        double[] bareLeader = [.. bare.Select(party => n * party / Leaders)];
         return
         [
-            Row.AtMost($"setup-{n}", "s", MostSeconds, [.. costs.Select(c => c.Seconds)]),
-            Row.AtMost($"setup-{n}-party-cpu", "ms", Leaders * MostCpuMsEach, [.. costs.Select(c => c.PartyCpuMs)])
-                .BoundBy($"setup-{n}-party-cpu-bare", Quantile.Median(bare) / (Leaders * MostCpuMsEach)),
-            Row.Compare($"setup-{n}-party-cpu-bare", "ms", [.. costs.Select(c => c.PartyCpuMs)], bare),
-            Row.AtMost($"setup-{n}-leader-cpu", "ms", n * MostCpuMsEach, [.. costs.Select(c => c.LeaderCpuMs)]),
+            Row.Figure($"setup-{n}", "s", [.. costs.Select(c => c.Seconds)]),
+            Row.Compare($"setup-{n}-party-cpu", "ms", [.. costs.Select(c => c.PartyCpuMs)], bare, Budget.AtMost(MostOfBare)),
+            Row.Compare($"setup-{n}-leader-cpu", "ms", [.. costs.Select(c => c.LeaderCpuMs)], bareLeader, Budget.AtMost(MostOfBare)),
         ];
     }
 
@@ -65,9 +67,14 @@ internal sealed class SetUpCosts : IDisposable
 
         Row Line(string name, List<(double X, SetUp Y)> points, Func<SetUp, double> of) => Row.Compare(
             $"setup-growth-{name}", "R²", [LinearFit.Of([.. points.Select(p => (p.X, of(p.Y)))]).RSquared], [1], Budget.AtLeast(Straight));
+        var most = byNodes[^1];
+        var usual = byNodes.Single(point => point.X == effort.SetUpNodes);
         return
         [
-            Line("nodes-time", byNodes, c => c.Seconds), Line("nodes-bytes", byNodes, c => c.Bytes),
+            Row.Compare(
+                "setup-growth-nodes-time", "ms/node", [1000 * most.Y.Seconds / most.X], [1000 * usual.Y.Seconds / usual.X],
+                Budget.AtMost(MostGrowth)),
+            Line("nodes-bytes", byNodes, c => c.Bytes),
             Line("leaders-time", byLeaders, c => c.Seconds), Line("leaders-bytes", byLeaders, c => c.Bytes),
         ];
     }

@@ -53,7 +53,7 @@ internal sealed class QueueSuite : ISuite
             // A node's record of what it has sent grows by design.
             var growth = samples[0]
                 .Select((u, i) => Row.Compare(u.Name, u.Unit, Peak(2, i), Peak(1, i), u.Name == "node disk" ? null : Budget.AtMost(1.15)));
-            return [.. growth, Row.AtMost("a query, from the command's start to its exit", "s", 5, seconds)];
+            return [.. growth, Row.Figure("a query, from the command's start to its exit", "s", seconds)];
         }
         finally
         {

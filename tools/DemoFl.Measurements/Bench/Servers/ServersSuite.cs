@@ -6,13 +6,13 @@ using DemoFl.Chaos.Scenarios.Servers;
 namespace DemoFl.Measurements.Bench.Servers;
 
 /// <summary>
-/// Failover cost of a replicated run with local server processes and four nodes, against budgets. Each fault is injected into a healthy
-/// cluster and hits as many servers as it tolerates.
+/// Kills all servers of a cluster while a round closes, and checks that no committed round is lost. The chaos scenarios <c>servers</c> and
+/// <c>five-servers</c> time the failover of a minority.
 /// </summary>
 internal sealed class ServersSuite : ISuite
 {
-    /// <summary>More entries than a server retains for lagging followers.</summary>
-    private const int EntriesAway = 1100;
+    /// <summary>The manual's bound on a process's memory beside its model.</summary>
+    private const double MostMegabytes = 300;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
@@ -32,71 +32,20 @@ internal sealed class ServersSuite : ISuite
             default
         );
         await cluster.WarmUpAsync(default);
-        var rows = new List<Row>();
-        string lost = servers == 3 ? "the coordinating one" : "the coordinating one and another";
-        foreach (
-            var (fault, times) in new[]
-            {
-                (InjectedFault.Killed, 10),
-                (InjectedFault.Frozen, 5),
-                (InjectedFault.CutOff, 5),
-                (InjectedFault.Silenced, 5),
-            }
-        )
-        {
-            var outcomes = await RepeatAsync(cluster, fault, toCoordinator: true, isQuick ? 1 : times);
-            string what = $"{servers} servers, {lost} {fault.Name}";
-            rows.Add(Row.AtMost($"{what}: others agree, median", "s", 3, [.. outcomes.Select(b => b.Write.TotalSeconds)]));
-            rows.Add(Row.AtMost($"{what}: others agree, worst", "s", 6, outcomes.Max(b => b.Write.TotalSeconds)));
-            rows.Add(Row.AtMost($"{what}: next commit, median", "s", 6, [.. outcomes.Select(b => b.Commit.TotalSeconds)]));
-            rows.Add(Row.AtMost($"{what}: next commit, worst", "s", 6, outcomes.Max(b => b.Commit.TotalSeconds)));
-        }
-
-        string others = servers == 3 ? "another" : "two others";
-        var emptied = await RepeatAsync(cluster, InjectedFault.Emptied, toCoordinator: false, isQuick ? 1 : 5);
-        rows.Add(
-            Row.AtMost($"{servers} servers, disk of {others} lost: back, median", "s", 10, [.. emptied.Select(b => b.Return.TotalSeconds)])
-        );
-        rows.Add(Row.AtMost($"{servers} servers, disk of {others} lost: back, worst", "s", 10, emptied.Max(b => b.Return.TotalSeconds)));
-        int entries = isQuick ? EntriesAway / 10 : EntriesAway;
-        var away = await FaultOutcome.StrikeAsync(cluster, InjectedFault.Killed, toCoordinator: false, default, () =>
-            GrowAsync(cluster, entries)
-        );
-        rows.Add(Row.AtMost($"{servers} servers, {others} away for {entries:N0} entries: back", "s", 10, away.Return.TotalSeconds));
-        rows.Add(Row.AtMost($"{servers} servers: peak memory of one", "MB", 150, cluster.Servers.Max(PeakOf)));
-        int restarts = isQuick ? 2 : 20;
+        double peak = cluster.Servers.Max(PeakOf);
+        int restarts = isQuick ? 2 : 2 * Moments.Length;
         int whole = await KillAllAsync(cluster, restarts);
-        rows.Add(
-            Row.Compare($"{servers} servers, all killed: restarts that lost no committed round", "", [whole], [restarts], Budget.AtLeast(1))
-        );
         cluster.Succeeded();
-        return rows;
+        return
+        [
+            Row.AtMost($"{servers} servers: peak memory of one", "MB", MostMegabytes, peak),
+            Row.Compare($"{servers} servers, all killed: restarts without a lost round", "", [whole], [restarts], Budget.AtLeast(1)),
+        ];
 
         double PeakOf(string name)
         {
             using var process = Process.GetProcessById(cluster.Of(name).Id);
             return process.PeakWorkingSet64 / 1e6;
-        }
-    }
-
-    private static async Task<List<FaultOutcome>> RepeatAsync(ProcessCluster cluster, InjectedFault fault, bool toCoordinator, int times)
-    {
-        var outcomes = new List<FaultOutcome>();
-        while (outcomes.Count < times)
-        {
-            outcomes.Add(await FaultOutcome.StrikeAsync(cluster, fault, toCoordinator, default));
-        }
-
-        return outcomes;
-    }
-
-    /// <summary>Waits until the given number of further log entries is committed.</summary>
-    private static async Task GrowAsync(ProcessCluster cluster, int entries)
-    {
-        string coordinator = cluster.Coordinator;
-        for (ulong end = cluster.AgreedBy(coordinator) + (ulong)entries; cluster.AgreedBy(coordinator) < end; )
-        {
-            await cluster.CommitAsync(cluster.Events.Now, default);
         }
     }
 

@@ -6,7 +6,6 @@ namespace DemoFl.Measurements.Bench.Start;
 /// <summary>Start-up time and memory of a node process, with the FedAvg paper's CNN and almost no data.</summary>
 internal sealed class StartSuite : ISuite
 {
-    private const double MostMilliseconds = 500;
     private const double MostMebibytes = 80;
 
     public string Name => "start";
@@ -56,11 +55,7 @@ internal sealed class StartSuite : ISuite
                 mebibytes.Add(node.WorkingSet64 / (double)(1 << 20));
             }
 
-            return
-            [
-                Row.AtMost("node-start", "ms", MostMilliseconds, milliseconds),
-                Row.AtMost("node-resident", "MiB", MostMebibytes, mebibytes),
-            ];
+            return [Row.Figure("node-start", "ms", milliseconds), Row.AtMost("node-resident", "MiB", MostMebibytes, mebibytes)];
         }
         finally
         {

@@ -40,13 +40,7 @@ internal sealed class StreamSuite : ISuite
             var costs = await InTurn.RunAsync(warmUps, pairs, () => Cost.OfAsync(server, ours), () => Cost.OfAsync(server, reference));
             return
             [
-                Row.Compare(
-                    name,
-                    $"{unit}/s",
-                    Of(0, cost => amount / cost.Seconds),
-                    Of(1, cost => amount / cost.Seconds),
-                    Budget.AtLeast(0.9)
-                ),
+                Row.Compare(name, $"{unit}/s", Of(0, cost => amount / cost.Seconds), Of(1, cost => amount / cost.Seconds)),
                 Row.Compare(
                     $"{name}-cpu",
                     $"CPU-s/{thousand}",

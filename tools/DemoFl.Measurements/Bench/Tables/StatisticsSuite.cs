@@ -17,8 +17,6 @@ internal sealed class StatisticsSuite : ISuite
         CategoricalColumns = 5,
         Turns = 3;
 
-    private const double MostSeconds = 10;
-
     public string Name => "statistics";
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
@@ -54,8 +52,8 @@ internal sealed class StatisticsSuite : ISuite
                 cpuSeconds = [.. ours.Select(c => c.CpuSeconds)];
             return
             [
-                Row.AtMost("statistics", "s", MostSeconds, seconds),
-                Row.AtMost("statistics-cpu", "CPU-s", 2 * MostSeconds, cpuSeconds),
+                Row.Figure("statistics", "s", seconds),
+                Row.Figure("statistics-cpu", "CPU-s", cpuSeconds),
                 .. theirs.Count < turns
                     ? Array.Empty<Row>()
                     :

@@ -18,12 +18,6 @@ internal sealed class JointTreesSuite : ISuite
         Trees = 20,
         Depth = 3;
 
-    /// <summary>Bin counts for a median: small changes of bin edges alter which interactions deep trees find.</summary>
-    private static readonly int[] Varied = [Bins - 2, Bins - 1, Bins, Bins + 1, Bins + 2];
-
-    /// <summary>One-way latency between leaders on one continent, in seconds.</summary>
-    private const double Distance = 0.04;
-
     public string Name => "joint-trees";
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
@@ -31,7 +25,7 @@ internal sealed class JointTreesSuite : ISuite
         var folder = Directory.CreateTempSubdirectory("demofl-joint-");
         try
         {
-            var made = new SyntheticRows(Columns);
+            var made = new SyntheticRows(Columns, mainEffect: 0.5);
             await File.WriteAllTextAsync(Path.Combine(folder.FullName, "schema.json"), made.Task.Schema.ToJson());
             for (int owner = 0; owner < Owners; owner++)
             {
@@ -45,35 +39,17 @@ internal sealed class JointTreesSuite : ISuite
             {
                 string name = depth == Depth ? "joint-trees" : "joint-trees-deep";
                 int trees = isQuick ? 1 : Trees;
-                List<TreeProcesses> joint = [],
-                    open = [];
-                foreach (int bins in isQuick || depth == Depth ? [Bins] : Varied)
-                {
-                    joint.Add(await RunAsync(folder.FullName, "coopetitive", depth, trees, bins));
-                    open.Add(await RunAsync(folder.FullName, "masked", depth, trees, bins));
-                }
-
-                double[] seconds = [.. joint.Select(j => j.Seconds)];
-                rows.Add(
-                    depth == Depth ? Row.AtMost(name, "s", 60, seconds) : Row.Compare(name, "s", seconds, [.. open.Select(o => o.Seconds)])
-                );
-                rows.Add(Row.Compare($"{name}-sent", "MB", [.. joint.Select(j => j.Sent)], [.. open.Select(o => o.Sent)]));
-                double[] areas = [.. open.Select(o => AreaOf(o.Model, made, test))];
-                rows.Add(
-                    Row.Compare(
-                        $"{name}-auc",
-                        "AUC",
-                        [.. joint.Select(j => AreaOf(j.Model, made, test))],
-                        areas,
-                        Budget.AtLeast(1 - (0.003 / Quantile.Median(areas)))
-                    )
-                );
+                var joint = await RunAsync(folder.FullName, "coopetitive", depth, trees);
+                var open = await RunAsync(folder.FullName, "masked", depth, trees);
+                double area = AreaOf(open.Model, made, test);
+                rows.Add(Row.Compare(name, "s", [joint.Seconds], [open.Seconds]));
+                rows.Add(Row.Compare($"{name}-sent", "MB", [joint.Sent], [open.Sent]));
+                rows.Add(Row.Compare($"{name}-auc", "AUC", [AreaOf(joint.Model, made, test)], [area], Budget.AtLeast(1 - (0.003 / area))));
             }
 
             var (waits, megabytes) = await TreeAsync(made);
             rows.Add(Row.AtMost("joint-trees-messages", "a tree", 438, waits));
             rows.Add(Row.AtMost("joint-trees-leader", "MB a tree", 9.4, megabytes));
-            rows.Add(Row.AtMost("joint-trees-distance", "s a tree", 438 * Distance, waits * Distance));
             return rows;
         }
         finally
@@ -82,7 +58,7 @@ internal sealed class JointTreesSuite : ISuite
         }
     }
 
-    private static Task<TreeProcesses> RunAsync(string folder, string layout, int depth, int trees, int bins) =>
+    private static Task<TreeProcesses> RunAsync(string folder, string layout, int depth, int trees) =>
         TreeProcesses.RunAsync(
             folder,
             TreeProcesses.TablesOf(folder, Owners),
@@ -91,7 +67,7 @@ internal sealed class JointTreesSuite : ISuite
                 $"layout={layout}",
                 $"rounds={trees}",
                 $"max-depth={depth}",
-                $"max-bin={bins}",
+                $"max-bin={Bins}",
                 "lr=0.3",
                 .. layout == "masked" ? ["held-out=0"] : Array.Empty<string>(),
             ]

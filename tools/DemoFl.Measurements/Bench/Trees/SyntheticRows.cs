@@ -6,7 +6,12 @@ using DemoFl.Trees;
 namespace DemoFl.Measurements.Bench.Trees;
 
 /// <summary>Deterministic synthetic data for trees: interactions, steps and waves among noise features.</summary>
-internal sealed class SyntheticRows(int columns)
+/// <param name="columns">The number of features.</param>
+/// <param name="mainEffect">
+/// The slope of the two features with the strongest interaction. At 0, no first split on them gains anything, so greedy trees find the
+/// interaction by chance, and any change of the bin edges moves their AUC by about 0.01.
+/// </param>
+internal sealed class SyntheticRows(int columns, double mainEffect = 0)
 {
     private readonly Random _random = new(3);
 
@@ -40,6 +45,7 @@ internal sealed class SyntheticRows(int columns)
             double chance = _random.NextDouble();
             double signal =
                 (x[0] * x[1])
+                + (mainEffect * (x[0] + x[1]))
                 + (0.8 * x[2])
                 + Math.Sin(2 * x[3])
                 + (x[4] > 0.3 && x[5] < 0.1 ? 0.5 : 0)
