@@ -1,6 +1,7 @@
 """The trial on the analyst's sample warns of mistakes that give a wrong total without an error, and of nothing else."""
 
 import collections
+import types
 
 import numpy as np
 import pandas as pd
@@ -62,6 +63,33 @@ def test_a_comparison_outside_pandas_warns_unless_the_column_is_converted():
     with np.testing.suppress_warnings() as quiet:
         quiet.filter(FutureWarning)  # only older versions of NumPy say anything
         assert codes_of(variable) == ["never-equal"]
+
+
+def test_a_comparison_of_another_table_or_an_argument_is_silent():
+    def recoded(table):
+        return table.assign(died=np.where(table["died"], "yes", "no"))
+
+    def other_name(table):
+        labelled = table.replace({"died": {0: "no", 1: "yes"}})
+        return np.sum(labelled["died"].values == "yes")
+
+    def replaced(table):
+        table = recoded(table)
+        return np.sum(table["died"].values == "yes")
+
+    def argument(table, profile):
+        return len(table) if profile["died"] == "yes" else 0
+
+    assert codes_of(other_name) == codes_of(replaced) == codes_of(argument, profile={"died": "yes"}) == []
+
+
+def test_a_function_that_waits_long_is_not_run_again(monkeypatch):
+    runs = []
+    monkeypatch.setattr(cell_order, "time", types.SimpleNamespace(process_time=lambda: 0, monotonic=lambda: 20 * len(runs)))
+
+    codes_of(lambda table: runs.append(1) or len(table))
+
+    assert len(runs) == 1
 
 
 @pytest.mark.parametrize("expression", [

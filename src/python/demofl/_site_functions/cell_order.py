@@ -28,15 +28,20 @@ _COPIES = (1, 2, 3)
 """Multiples of the drawn rows' number. A random result may fit one prediction by chance, but not all."""
 
 
+def effort() -> float:
+    """A clock in CPU seconds. Elapsed time counts a tenth, because a function may wait for other processes, and a machine may be busy."""
+    return time.process_time() + time.monotonic() / 10
+
+
 def reordered_names(compute: Callable[[Any], Result], sample: Any) -> List[Optional[str]]:
     """The names of such arrays. ``compute`` runs the function on a DataFrame. The draws have a fixed seed."""
     random = np.random.default_rng(0)
-    end = time.process_time() + _CPU_SECONDS
+    end = effort() + _CPU_SECONDS
     for _ in range(_DRAWS):
         with contextlib.suppress(Exception):  # the function may need distinct rows, or its layout may depend on them
             if names := _Draw(compute, sample, random.integers(len(sample), size=_ROWS)).reordered_names():
                 return names
-        if time.process_time() > end:
+        if effort() > end:
             break
     return []
 

@@ -100,34 +100,49 @@ def _values_in(compared: Any) -> List[Any]:
 
 @functools.lru_cache(maxsize=None)
 def _words_compared_in(function: Callable[..., Any]) -> Dict[str, str]:
-    """For each column that the source compares with a word such as "yes" and never assigns, that word."""
+    """For each column of the table that the source compares with a word such as "yes" and never assigns, that word."""
     try:
         nodes = list(ast.walk(ast.parse(textwrap.dedent(inspect.getsource(function)))))
     except (OSError, SyntaxError, TypeError):
         return {}
-    assigned: Set[Optional[str]] = {node.arg for node in nodes if isinstance(node, ast.keyword)}
-    assigned.update(_column_of(node) for node in nodes if isinstance(getattr(node, "ctx", None), ast.Store))
+    tables = _names_of_table(nodes, next(iter(inspect.signature(function).parameters)))
+    stored = [node for node in nodes if isinstance(getattr(node, "ctx", None), ast.Store)]
+    assigned = {_column_of(node, tables) for node in stored}
     variables = {
-        target.id: _column_of(node.value)
+        target.id: _column_of(node.value, tables)
         for node in nodes if isinstance(node, ast.Assign) for target in node.targets if isinstance(target, ast.Name)}
     words = {}
     for node in nodes:
         if not isinstance(node, ast.Compare) or not isinstance(node.ops[0], (ast.Eq, ast.NotEq)):
             continue
-        column = variables.get(node.left.id) if isinstance(node.left, ast.Name) else _column_of(node.left)
+        column = variables.get(node.left.id) if isinstance(node.left, ast.Name) else _column_of(node.left, tables)
         word = _text_of(node.comparators[0])
         if column is not None and column not in assigned and word is not None and word.lower() in _FLAG_WORDS:
             words[column] = word
     return words
 
 
-def _column_of(node: ast.AST) -> Optional[str]:
-    """The name in ``x["name"]`` or ``x.name``, also before ``.values`` or ``.to_numpy()``."""
+def _names_of_table(nodes: List[ast.AST], parameter: str) -> Set[str]:
+    """The names whose columns are still the site's own: the table's parameter unless it is replaced, and the loop variables of its rows."""
+    if any(isinstance(node, ast.Name) and node.id == parameter and isinstance(node.ctx, ast.Store) for node in nodes):
+        return set()
+    names = {parameter}
+    for node in nodes:
+        if isinstance(node, (ast.For, ast.comprehension)) and isinstance(node.target, ast.Name) and isinstance(node.iter, ast.Call):
+            if _column_of(node.iter.func, {parameter}) == "itertuples":
+                names.add(node.target.id)
+    return names
+
+
+def _column_of(node: ast.AST, tables: Set[str]) -> Optional[str]:
+    """The name in ``table["name"]`` or ``table.name``, also before ``.values`` or ``.to_numpy()``."""
     if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr == "to_numpy":
-        return _column_of(node.func.value)
-    if isinstance(node, ast.Attribute):
-        return _column_of(node.value) if node.attr == "values" else node.attr
-    return _text_of(node.slice) if isinstance(node, ast.Subscript) else None
+        return _column_of(node.func.value, tables)
+    if isinstance(node, ast.Attribute) and node.attr == "values":
+        return _column_of(node.value, tables)
+    if not isinstance(node, (ast.Attribute, ast.Subscript)) or not isinstance(node.value, ast.Name) or node.value.id not in tables:
+        return None
+    return node.attr if isinstance(node, ast.Attribute) else _text_of(node.slice)
 
 
 def _text_of(node: ast.AST) -> Optional[str]:

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import collections
 import copy
-import time
 from typing import Any, Callable, Dict, List, Set
 
-from .cell_order import NUMBERS_TOGETHER, reordered_names
+from .cell_order import NUMBERS_TOGETHER, effort, reordered_names
 from .comparisons import Comparisons
 from .tables import frame_of
 from .value_file import Table
@@ -34,10 +33,10 @@ class SampleChecks:
         def compute(rows: Any) -> Any:
             return function(rows, **copy.deepcopy(arguments))
 
-        began = time.process_time()
+        began = effort()
         with self._comparisons.watching(function):
             result = compute(self._frame.copy())
-        is_quick = time.process_time() - began < _SLOW_CPU_SECONDS
+        is_quick = effort() - began < _SLOW_CPU_SECONDS
         self.warnings = [
             {"code": "never-equal", "subject": f"{name}: {column}", "text": f"{name} {finding}"}
             for column, finding in self._comparisons.found.items()]
