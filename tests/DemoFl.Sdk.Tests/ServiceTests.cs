@@ -78,6 +78,14 @@ public sealed class ServiceTests : FolderTests
         await FailureAsync(host.StartAsync(InTime), "FederationServerOptions.Port");
     }
 
+    [Fact]
+    public async Task HostedServer_FolderInUse_FailsTheStart()
+    {
+        await using var first = await Service.StartAsync(Folder);
+
+        await FailureAsync(Service.StartAsync(Folder), "in use by another server");
+    }
+
     [UnixFact]
     public async Task HostedServer_FailsAfterItsStart_SetsTheExitCode()
     {

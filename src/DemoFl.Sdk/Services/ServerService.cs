@@ -29,6 +29,7 @@ internal sealed class ServerService(FederationServerOptions options, ILoggerFact
             Stop = _call.Token,
             Started = OnListening,
         };
+        await using var held = JobHost.Lock(folder);
         return await JobHost.RunAsync(ready);
     }
 
