@@ -14,7 +14,10 @@ internal static class MessageGuard
     /// <summary>As deep as the parser goes.</summary>
     private const int MaxDepth = 100;
 
-    /// <summary>An empty list element takes two bytes, and parsing it up to 500. An honest message has only a few.</summary>
+    /// <summary>
+    /// An empty list element takes two bytes, and parsing it up to 500. An honest message has only a few. Any other element takes at least
+    /// four bytes, so this limit halves what a message can make the parser allocate.
+    /// </summary>
     private const int MaxEmptyElements = 4096;
 
     private const int VarintType = 0, Fixed64Type = 1, LengthType = 2, BeginType = 3, EndType = 4, Fixed32Type = 5;
