@@ -103,7 +103,11 @@ test_that("a time means the same in every site's time zone", {
 })
 
 test_that("on the sample, a comparison with a value that no row can have is a warning", {
-  on_sample <- local_runner("count <- summed(function(table, what) sum(eval(str2lang(what))))")
+  # Only a node writes logical columns.
+  on_sample <- local_runner("count <- summed(function(table, what) {
+    table$died <- as.logical(table$died)
+    sum(eval(str2lang(what)))
+  })")
   on_sample("load", table = data.frame(died = c(TRUE, FALSE), arm = factor(c("a", "b"))), path = NULL, isSample = 1L)
   reply_to <- function(what) {
     on_sample("call", `function` = as_text("count"), kind = as_text("summed"), arguments = as_map(list(what = what)), layout = NULL)
