@@ -20,7 +20,7 @@ internal static class JobHost
         string path = Path.Combine(PrivateFolder.Create(folder).FullName, "service.lock");
         try
         {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
         }
         catch (IOException e) when (MachineFailure.IsLocked(e))
         {

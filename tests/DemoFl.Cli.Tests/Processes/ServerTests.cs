@@ -34,6 +34,7 @@ public sealed class ServerTests : FolderTests
 
             Assert.Equal(ExitCode.NotNow, second.ExitCode);
             Assert.Equal($"The jobs in {folder[1]} are in use by another server. Stop that one, or name another folder.\n", second.Error);
+            Assert.True(File.Exists(Folder["hub", "service.lock"]));
         }
 
         using var next = Demofl.Start("server --service --json --port 0", folder);
