@@ -51,7 +51,10 @@ internal sealed class NodeLoop : IDisposable
         NodeOptions options, ServerSession session, Recollection earlier, KeptTraining kept, INodeObserver observer, TimeProvider clock,
         ILogger logger)
     {
-        (_options, _session, _observer, _logger) = (options, session, observer, logger);
+        _options = options;
+        _session = session;
+        _observer = observer;
+        _logger = logger;
         _inbox = new NodeInbox(clock, receivesVectors: session.Job.Delivery.ToLeaders);
         (_peers, _clock) = (new PeerVerdicts(options.Trust), clock);
         var gate = DisclosureGate.Of(options);
