@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace DemoFl.Privacy;
 
 /// <summary>A bijective 64-bit mixing function (the SplitMix64 finaliser).</summary>
@@ -5,6 +7,7 @@ namespace DemoFl.Privacy;
 public static class Mixing
 {
     /// <summary>Mixes a value. Distinct inputs give distinct outputs.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Of(ulong number)
     {
         number += 0x9E3779B97F4A7C15;

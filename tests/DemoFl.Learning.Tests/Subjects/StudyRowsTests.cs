@@ -39,6 +39,35 @@ public sealed class StudyRowsTests
         Assert.Equal(models.Select(model => DevianceOf(Rows(), model.Outcome, model.Strata)), deviances);
     }
 
+    /// <summary>Everyone's follow-up is split at whole times, so a covariate's drift with those is the same in a whole risk set.</summary>
+    [Theory]
+    [InlineData(3.0)]
+    [InlineData(-3.0)]
+    public void Likelihood_UnderDelayedEntry_IgnoresADriftThatAllRowsAtRiskShare(double drift)
+    {
+        const int PerPeriod = 40;
+        var random = new Random(1);
+        double[] starts = [.. Enumerable.Range(0, 12 * PerPeriod).Select(row => 11.0 - (row / PerPeriod))];
+        double[] times = [.. starts.Select((start, row) => start + 1 - (row % PerPeriod / 10 * 0.25))];
+        double[] events = Array.ConvertAll(starts, _ => (double)random.Next(2));
+        double[] x = Array.ConvertAll(starts, _ => random.NextDouble());
+        double[] weights = Array.ConvertAll(starts, _ => 1.0);
+
+        Assert.Equal(FiguresOf(x), FiguresOf([.. x.Zip(starts, (value, start) => value + (drift * start))]), (a, b) =>
+            Math.Abs(a - b) <= 1e-9
+        );
+
+        List<double> FiguresOf(double[] covariate)
+        {
+            double[] predictor = [.. covariate];
+            double[] risks = EfronLikelihood.RisksOf(predictor, weights);
+            var likelihood = new EfronLikelihood(new RiskSets(times, events, starts), weights, predictor, risks, [covariate]);
+            List<double> figures = [.. likelihood.Sums().Values];
+            likelihood.Residuals((_, score) => figures.Add(score[0]));
+            return figures;
+        }
+    }
+
     [Fact]
     public void Prepared_AgainWithTheSameKindAndSources_IsComputedOnce()
     {
@@ -106,6 +135,19 @@ public sealed class StudyRowsTests
         int[] cells = [0, 0, 0, 0, 1, 1, 1, 1, -1, -1, -1];
 
         Assert.Equal([7, 0, double.NaN], CellModes.Of(values, cells, cells: 3));
+    }
+
+    [Theory]
+    [InlineData(300)]
+    [InlineData(100_000)]
+    public void Of_MoreDistinctValuesThanTheFirstTableHolds_CountsThoseFromBeforeItGrew(int rows)
+    {
+        double[] values = [.. Enumerable.Range(0, rows).Select(row => row * 0.25)];
+        int[] cells = [.. Enumerable.Range(0, rows).Select(row => row % 2)];
+        values[^2] = values[10];
+        values[^1] = values[(rows / 2) + 1];
+
+        Assert.Equal([values[10], values[(rows / 2) + 1]], CellModes.Of(values, cells, cells: 2));
     }
 
     /// <summary>A hundred rows by descending time.</summary>

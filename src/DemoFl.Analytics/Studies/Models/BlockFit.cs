@@ -31,9 +31,12 @@ internal sealed class BlockFit(RegressionFamily family, int capacity)
             (_residuals[row], _weights[row], _deviances[row]) = RowFit.Of(family, outcome[row], predictor[row]);
         }
 
-        ColumnMath.Multiply(caseWeights, _residuals, _residuals);
-        ColumnMath.Multiply(caseWeights, _weights, _weights);
-        ColumnMath.Multiply(caseWeights, _deviances, _deviances);
+        if (!caseWeights.IsEmpty)
+        {
+            ColumnMath.Multiply(caseWeights, _residuals, _residuals);
+            ColumnMath.Multiply(caseWeights, _weights, _weights);
+            ColumnMath.Multiply(caseWeights, _deviances, _deviances);
+        }
     }
 
     /// <summary>Takes the steps of <see cref="RowFit"/> for a binary outcome on whole vectors, and returns their number of rows.</summary>

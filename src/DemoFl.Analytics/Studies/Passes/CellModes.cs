@@ -4,9 +4,18 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>Finds the most frequent value in each cell of a table.</summary>
+/// <summary>
+/// Finds the most frequent value in each cell of a table. It counts in a hash table with open addressing, whose slots name a value by its
+/// position, because a dictionary would take several times the memory.
+/// </summary>
 internal static class CellModes
 {
+    /// <summary>Most columns have few distinct values, and their table then stays in the cache.</summary>
+    private const int FirstSlots = 256;
+
+    /// <summary>A table grows in large steps, so that a column of all different values moves few of them.</summary>
+    private const int Growth = 16;
+
     /// <summary>The earliest of each cell's most frequent values; NaN for an empty cell.</summary>
     /// <param name="values">The values. Those in a cell are not NaN.</param>
     /// <param name="cellOf">Each value's cell, or -1 for none.</param>
@@ -14,10 +23,9 @@ internal static class CellModes
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static double[] Of(double[] values, int[] cellOf, int cells)
     {
-        // Open addressing. A slot names its value by position, because a dictionary would take several times the memory.
-        var slots = new Occurrences[BitOperations.RoundUpToPowerOf2((uint)(values.Length + (values.Length / 4) + 1))];
+        var slots = new Occurrences[FirstSlots];
         var best = new Occurrences[cells];
-        int mask = slots.Length - 1;
+        int distinct = 0;
         for (int position = 0; position < values.Length; position++)
         {
             int cell = cellOf[position];
@@ -26,23 +34,53 @@ internal static class CellModes
                 continue;
             }
 
-            // Adding 0 gives both zeros the same bits.
-            double value = values[position] + 0.0;
-            int at = (int)Mixing.Of(BitConverter.DoubleToUInt64Bits(value) + (ulong)cell) & mask;
-            while (slots[at].Count > 0 && (values[slots[at].First] != value || cellOf[slots[at].First] != cell))
+            ref var slot = ref SlotOf(position, slots, values, cellOf);
+            slot = new Occurrences(slot.Count > 0 ? slot.First : position, slot.Count + 1);
+            if (slot.Count > best[cell].Count || (slot.Count == best[cell].Count && slot.First < best[cell].First))
             {
-                at = (at + 1) & mask;
+                best[cell] = slot;
             }
 
-            var found = new Occurrences(slots[at].Count > 0 ? slots[at].First : position, slots[at].Count + 1);
-            slots[at] = found;
-            if (found.Count > best[cell].Count || (found.Count == best[cell].Count && found.First < best[cell].First))
+            if (slot.Count == 1 && ++distinct > slots.Length / 4 * 3)
             {
-                best[cell] = found;
+                slots = Grown(slots, values, cellOf);
             }
         }
 
         return Array.ConvertAll(best, mode => mode.Count > 0 ? values[mode.First] : double.NaN);
+    }
+
+    /// <summary>The slot of the value at a position within its cell, or else the empty one that it gets.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ref Occurrences SlotOf(int position, Occurrences[] slots, double[] values, int[] cellOf)
+    {
+        // Adding 0 gives both zeros the same bits.
+        double value = values[position] + 0.0;
+        int cell = cellOf[position];
+        int mask = slots.Length - 1;
+        int at = (int)Mixing.Of(BitConverter.DoubleToUInt64Bits(value) + (ulong)cell) & mask;
+        while (slots[at].Count > 0 && (values[slots[at].First] != value || cellOf[slots[at].First] != cell))
+        {
+            at = (at + 1) & mask;
+        }
+
+        return ref slots[at];
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static Occurrences[] Grown(Occurrences[] slots, double[] values, int[] cellOf)
+    {
+        long enoughForAll = BitOperations.RoundUpToPowerOf2((uint)(values.Length + (values.Length / 3) + 1));
+        var larger = new Occurrences[Math.Min((long)Growth * slots.Length, enoughForAll)];
+        foreach (var slot in slots)
+        {
+            if (slot.Count > 0)
+            {
+                SlotOf(slot.First, larger, values, cellOf) = slot;
+            }
+        }
+
+        return larger;
     }
 
     private readonly record struct Occurrences(int First, int Count);

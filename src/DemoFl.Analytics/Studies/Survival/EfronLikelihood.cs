@@ -17,9 +17,6 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
     /// <summary>The rows whose median is a column's centre.</summary>
     private const int CentreSample = 63;
 
-    /// <summary>The event times whose means are held at once.</summary>
-    private const int TimesInBatch = 8_192;
-
     /// <summary>Centring changes no result, and avoids cancellation in the information. A constant column becomes exactly 0.</summary>
     private readonly double[] _centres = Array.ConvertAll(columns, CentreOf);
 
@@ -145,16 +142,17 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void SubtractMeanProducts(LikelihoodSums sums, EfronTie[] ties)
     {
-        int batch = Math.Min(ties.Length, TimesInBatch);
+        // A batch's risks stay in the cache from one column to the next.
+        var batches = sets.Batches(RowSegments.Length);
+        int batch = batches.Select(times => times.Count).DefaultIfEmpty().Max();
         double[][] u = BlockProducts.Matrix(columns.Length, batch);
         double[][] v = BlockProducts.Matrix(columns.Length, batch);
-        double[] moments = new double[columns.Length];
+        var moments = new RunningSum[columns.Length];
         double[] shifts = new double[batch];
         double[] weightsOfU = new double[batch];
         double[] weightsOfV = new double[batch];
-        for (int first = 0; first < ties.Length; first += batch)
+        foreach (var (first, count) in batches)
         {
-            int count = Math.Min(batch, ties.Length - first);
             for (int i = 0; i < count; i++)
             {
                 var tie = ties[first + i];
@@ -198,7 +196,7 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
     /// time, and the last set's is returned.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private double FillMeans(int column, double moment, EfronTie[] ties, int firstSet, Span<double> u, Span<double> v)
+    private RunningSum FillMeans(int column, RunningSum moment, EfronTie[] ties, int firstSet, Span<double> u, Span<double> v)
     {
         double[] x = columns[column];
         double[] events = sets.Events;
@@ -207,12 +205,14 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
         {
             foreach (int late in sets.Leaving(firstSet + i))
             {
-                moment -= risks[late] * (x[late] - centre);
+                moment.Add(-risks[late] * (x[late] - centre));
             }
 
             var (row, end) = sets.Joining(firstSet + i);
             double ofEvents = 0;
-            if (end - row >= Vector<double>.Count)
+
+            // A row can only be taken out exactly if it was added on its own.
+            if (!sets.HasDelayedEntry && end - row >= Vector<double>.Count)
             {
                 var all = Vector<double>.Zero;
                 var tied = Vector<double>.Zero;
@@ -223,18 +223,18 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
                     tied += terms * new Vector<double>(events, row);
                 }
 
-                moment += Vector.Sum(all);
+                moment.Add(Vector.Sum(all));
                 ofEvents = Vector.Sum(tied);
             }
 
             for (; row < end; row++)
             {
                 double term = risks[row] * (x[row] - centre);
-                moment += term;
+                moment.Add(term);
                 ofEvents += term * events[row];
             }
 
-            u[i] = moment / ties[firstSet + i].Risk;
+            u[i] = moment.Value / ties[firstSet + i].Risk;
             v[i] = ofEvents / ties[firstSet + i].Risk;
         }
 
@@ -247,7 +247,7 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
     {
         double[] u = new double[ties.Length];
         double[] v = new double[ties.Length];
-        FillMeans(column, moment: 0, ties, firstSet: 0, u, v);
+        FillMeans(column, moment: default, ties, firstSet: 0, u, v);
         double[] steps = new double[ties.Length];
         double[] corrections = new double[ties.Length];
         for (int set = 0; set < ties.Length; set++)

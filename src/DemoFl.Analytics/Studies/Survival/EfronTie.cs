@@ -29,13 +29,13 @@ internal readonly record struct EfronTie(double Risk, double Weight, double Q, d
     {
         var ties = new EfronTie[sets.Count];
         double[] events = sets.Events;
-        double risk = 0;
+        var risk = default(RunningSum);
         double deviance = 0;
         for (int set = 0; set < ties.Length; set++)
         {
             foreach (int row in sets.Leaving(set))
             {
-                risk -= risks[row];
+                risk.Add(-risks[row]);
             }
 
             double tied = 0;
@@ -44,13 +44,13 @@ internal readonly record struct EfronTie(double Risk, double Weight, double Q, d
             var (first, end) = sets.Joining(set);
             for (int row = first; row < end; row++)
             {
-                risk += risks[row];
+                risk.Add(risks[row]);
                 tied += events[row];
                 tiedWeight += events[row] * weights[row];
                 tiedRisk += events[row] * risks[row];
             }
 
-            ties[set] = Of((int)tied, tiedWeight / tied, risk, tiedRisk, out double logRisks);
+            ties[set] = Of((int)tied, tiedWeight / tied, risk.Value, tiedRisk, out double logRisks);
             deviance += 2 * ties[set].Weight * logRisks;
         }
 

@@ -52,6 +52,8 @@ internal sealed class RiskSets
     /// <summary>The number of event times.</summary>
     public int Count => _ends.Length;
 
+    public bool HasDelayedEntry => _byEntry is not [];
+
     public double TimeOf(int set) => _times[_ends[set] - 1];
 
     /// <summary>The rows that a risk set has beyond the one before it. The events among them are those of its time.</summary>
@@ -63,26 +65,41 @@ internal sealed class RiskSets
     public ReadOnlySpan<int> Leaving(int set) =>
         _lateEnds is [] ? [] : _byEntry.AsSpan((set == 0 ? 0 : _lateEnds[set - 1]).._lateEnds[set]);
 
+    /// <summary>Divides the event times into runs, each of which ends once it has this many joining rows.</summary>
+    public List<(int First, int Count)> Batches(int rows)
+    {
+        List<(int First, int Count)> batches = [];
+        for (int first = 0; first < Count; first += batches[^1].Count)
+        {
+            int found = Array.BinarySearch(_ends, Joining(first).First + rows);
+            int last = Math.Min(found < 0 ? ~found : found, Count - 1);
+            batches.Add((first, last - first + 1));
+        }
+
+        return batches;
+    }
+
     /// <summary>For each row, the sum of a value over the risk sets that it is in, less another value of its own event's time.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public double[] SumsAtRisk(double[] steps, double[] corrections)
     {
         double[] events = Events;
         double[] sums = new double[events.Length];
-        double cumulative = 0;
+        var atEntry = new RunningSum[_byEntry.Length];
+        var cumulative = default(RunningSum);
         for (int set = Count - 1; set >= 0; set--)
         {
-            cumulative += steps[set];
+            cumulative.Add(steps[set]);
+            foreach (int row in Leaving(set))
+            {
+                atEntry[row] = cumulative;
+            }
+
             double correction = corrections[set];
             var (first, end) = Joining(set);
             for (int row = first; row < end; row++)
             {
-                sums[row] += cumulative - (events[row] * correction);
-            }
-
-            foreach (int row in Leaving(set))
-            {
-                sums[row] -= cumulative;
+                sums[row] = (HasDelayedEntry ? cumulative.Since(atEntry[row]) : cumulative.Value) - (events[row] * correction);
             }
         }
 
