@@ -73,16 +73,20 @@ internal sealed class NodeInbox(TimeProvider clock, bool receivesVectors)
     }
 
     /// <inheritdoc cref="LoopInbox{T}.NextAsync"/>
-    public ValueTask<object> NextAsync(TimeSpan? deadline, CancellationToken cancellation) =>
-        _own.TryDequeue(out var own) ? new ValueTask<object>(own) : _inbox.NextAsync(deadline, cancellation);
-
-    /// <summary>Called by the loop for each item that it has taken, which makes room for another piece.</summary>
-    public void Release(object item)
+    public async ValueTask<object> NextAsync(TimeSpan? deadline, CancellationToken cancellation)
     {
+        if (_own.TryDequeue(out object? own))
+        {
+            return own;
+        }
+
+        object item = await _inbox.NextAsync(deadline, cancellation);
         if (IsPiece(item))
         {
             _pieces.Reader.TryRead(out _);
         }
+
+        return item;
     }
 
     /// <summary>In other layouts, large envelopes are leaders' messages to each other, which the relay refuses if they must wait.</summary>

@@ -121,7 +121,6 @@ internal sealed class NodeLoop : IDisposable
             {
                 var deadline = _peers.HasStrangers ? new[] { _machine.NextDeadline, _inbox.Now + RosterPace }.Min() : _machine.NextDeadline;
                 object item = await _inbox.NextAsync(deadline, ended.Token);
-                _inbox.Release(item);
                 await StepAsync(item, ended.Token);
                 Renew();
                 await (_peers.HasStrangers ? ReviewStrangersAsync() : Task.CompletedTask);

@@ -22,7 +22,7 @@ public sealed class NodeInboxTests
         for (int taken = 1; taken <= Sent; taken++)
         {
             Assert.InRange(link.Read, 0, taken + NodeInbox.MaxPieces);
-            inbox.Release(await inbox.NextAsync(null, CancellationToken.None));
+            await inbox.NextAsync(null, CancellationToken.None);
         }
 
         await pump;
