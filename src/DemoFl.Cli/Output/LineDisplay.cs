@@ -30,7 +30,11 @@ internal sealed class LineDisplay(TextWriter output, bool json, bool withText = 
         }
     }
 
-    public void Round(ReportedRound row, string line) => output.WriteLine(json ? JsonOf(line, RoundTable.Line(row)) : RoundTable.Line(row));
+    public void Round(ReportedRound row, string line)
+    {
+        string text = string.Join(output.NewLine, RoundTable.HeldOutFigures(row).Prepend(RoundTable.Line(row)));
+        output.WriteLine(json ? JsonOf(line, RoundTable.Line(row)) : text);
+    }
 
     private string JsonOf(string line, string text)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Runs;
+using DemoFl.Learning;
 using DemoFl.Protocol;
 using Spectre.Console;
 
@@ -83,6 +84,7 @@ internal sealed class RoundTable : IRunDisplay
             }
 
             _pending.Clear();
+            _pending.AddRange(HeldOutFigures(row));
             _status = $"round {row.Round + 1} is under way{RunLines.ProgressNote(row.Progress, row.Round)}";
             Refresh();
         }
@@ -100,6 +102,12 @@ internal sealed class RoundTable : IRunDisplay
         return $"  round {cells[0],3}  {cells[1],7} parties  {cells[3],6} s  {cells[4],8} up  {cells[5],8} down  {judged}".TrimEnd()
             + RunLines.ProgressNote(row.Progress, row.Round);
     }
+
+    /// <summary>The lines that follow the round which evaluates a table's model, and none for another round.</summary>
+    public static IEnumerable<string> HeldOutFigures(ReportedRound row) =>
+        row is { Subject: TableRun.Evaluation, Plot: { } plot }
+            ? PlotText.Of(new Plot(plot.Title, [.. plot.Bars.Select(bar => new PlotBar(bar.Label, bar.Value))])).Select(line => $"  {line}")
+            : [];
 
     private static IEnumerable<string> Cells(ReportedRound row) =>
     [

@@ -48,5 +48,16 @@ public sealed class LineDisplayTests : IDisposable
         Assert.Equal(RoundTable.Line(row) + "\n", _output.ToString());
     }
 
+    [Theory]
+    [InlineData("evaluation", false, true)]
+    [InlineData("evaluation", true, false)]
+    [InlineData("histogram", false, false)]
+    public void Round_WithAPlot_ShowsOnlyTheHeldOutFiguresAndOnlyAsText(string subject, bool json, bool isShown)
+    {
+        var row = new ReportedRound { Subject = subject, Plot = new PlotRow("On 194 rows", [new BarRow("accuracy", 0.75)]) };
+        new LineDisplay(_output, json).Round(row, "{}");
+        Assert.Equal(isShown, _output.ToString().Contains("\n  On 194 rows\n    accuracy  0.75  #", StringComparison.Ordinal));
+    }
+
     public void Dispose() => _output.Dispose();
 }
