@@ -10,7 +10,7 @@ namespace DemoFl.Cli.Commands;
 internal sealed class NodeLogCommand
 {
     private readonly Option<string?> _name = new("--name") { Description = "The node's name; required if the folder has several nodes." };
-    private readonly Option<DirectoryInfo> _keys = NodeOwner.StateOption();
+    private readonly StateFolderOptions _state = new();
     private readonly Option<bool> _json = new("--json") { Description = "Print the raw JSON lines of the log, including message counts." };
     private readonly Option<bool> _verify = new("--verify") { Description = "Only verify the log's hash chain." };
     private readonly Option<(long First, long Last)?> _rounds = new("--rounds")
@@ -29,11 +29,11 @@ internal sealed class NodeLogCommand
             in the state folder, in node-log/NAME, unless the node runs with --no-log. It never contains update values or key material.
 
             Examples:
-              demofl node log
+              demofl node log --config node.yaml
               demofl node log --name alice --rounds 10..20
               demofl node log --name alice --verify
               demofl node log --name alice --json
-            """) { _name, _keys, _rounds, _json, _verify };
+            """) { _name, _state.Folder, _state.Config, _rounds, _json, _verify };
         command.SetAction(parsed =>
         {
             string folder = FolderOf(parsed);
@@ -109,7 +109,7 @@ internal sealed class NodeLogCommand
     /// <exception cref="CliException">There is none, or more than one.</exception>
     private string FolderOf(ParseResult parsed)
     {
-        string keys = parsed.GetValue(_keys)!.ToString();
+        string keys = _state.Read(parsed);
         string root = Path.Combine(keys, OwnerFolder.Root);
         string[] names = Directory.Exists(root) ? [.. Directory.GetDirectories(root).Select(d => Path.GetFileName(d)).Order(StringComparer.Ordinal)] : [];
         if (parsed.GetValue(_name) is { } name)

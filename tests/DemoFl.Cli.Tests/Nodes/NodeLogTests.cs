@@ -22,6 +22,14 @@ public sealed class NodeLogTests : FolderTests
     }
 
     [Fact]
+    public async Task Log_WithTheNodesConfiguration_ReadsTheFolderThatItNames()
+    {
+        Records.WriteSome(Folder);
+        string config = Folder.Write("node.yaml", "keys: keys");
+        Assert.Equal(await LogAsync(), await ConsoleRun.InvokeAsync(["node", "log", "--config", config]));
+    }
+
+    [Fact]
     public async Task Log_OfAReorganisedRound_SaysToWhomSeedsAndWordsWent()
     {
         Records.Write(
