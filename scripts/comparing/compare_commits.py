@@ -32,15 +32,21 @@ def comparisons_of(taken: dict[str, list[Figures]]) -> dict[str, Comparison]:
     """Of the figures that all trials have."""
     trials = taken["baseline"] + taken["candidate"]
     comparisons = {}
-    for figure in trials[0]:
+    for figure in dict.fromkeys(name for trial in trials for name in trial):
         if all(figure in trial for trial in trials):
             series = {side: [trial[figure] for trial in own] for side, own in taken.items()}
             comparisons[figure] = Comparison(**series)
+        else:
+            print(f"Warning: {figure} is left out, because some runs had no such process.", file=sys.stderr, flush=True)
     return comparisons
 
 
 def has_loss(figures: dict[str, Comparison]) -> bool:
     return any(comparison.is_loss for comparison in figures.values())
+
+
+def is_unclear(figures: dict[str, Comparison]) -> bool:
+    return not has_loss(figures) and any(comparison.is_unclear for comparison in figures.values())
 
 
 def compare(name: str, builds: dict[str, Build], pairs: int, data: Path) -> dict[str, Comparison]:
@@ -55,11 +61,11 @@ def compare(name: str, builds: dict[str, Build], pairs: int, data: Path) -> dict
         return comparisons_of(taken)
 
     figures = measure_up_to(pairs)
-    if not has_loss(figures):
-        return figures
-    # Among so many figures, one can lose a few pairs by chance.
-    print(f"{name} shows a loss, so it gets as many pairs again.", file=sys.stderr, flush=True)
-    return measure_up_to(2 * pairs)
+    # Among so many figures, one can lose a few pairs by chance. And one disturbed pair makes a loss of any size unclear.
+    if has_loss(figures) or is_unclear(figures):
+        print(f"{name} may have a loss, so it gets as many pairs again.", file=sys.stderr, flush=True)
+        figures = measure_up_to(2 * pairs)
+    return measure_up_to(3 * pairs) if is_unclear(figures) else figures
 
 
 def row_of(suite: str, figure: str, comparison: Comparison) -> str:
@@ -70,7 +76,8 @@ def row_of(suite: str, figure: str, comparison: Comparison) -> str:
         verdict = "unclear"
     before = statistics.median(comparison.baseline)
     after = statistics.median(comparison.candidate)
-    return f"{suite:16}{figure:24}{before:10.4g}{after:10.4g}{comparison.ratio:8.2f}{comparison.noise:8.2f}  {verdict}".rstrip()
+    noise = f"{comparison.noise:.2f}" if len(comparison.ratios) > 1 else "-"
+    return f"{suite:16}{figure:24}{before:10.4g}{after:10.4g}{comparison.ratio:8.2f}{noise:>8}  {verdict}".rstrip()
 
 
 def report(results: dict[str, dict[str, Comparison]], broken: list[str], accepted: list[str]) -> int:
@@ -82,7 +89,7 @@ def report(results: dict[str, dict[str, Comparison]], broken: list[str], accepte
     print()
 
     lost = [suite for suite, figures in results.items() if has_loss(figures)]
-    unclear = [suite for suite, figures in results.items() if suite not in lost and any(each.is_unclear for each in figures.values())]
+    unclear = [suite for suite, figures in results.items() if is_unclear(figures)]
     refused = [suite for suite in lost if suite not in accepted]
     loss = f"loss of over {100 * (MAX_RATIO - 1):.0f} % beyond the noise"
     if unclear:
@@ -160,6 +167,8 @@ def parse_options() -> argparse.Namespace:
         parser.error("this needs Linux, whose /proc lists a process's children and their memory")
     if options.pairs < 1:
         parser.error("--pairs needs 1 or more")
+    if options.baseline_program and not options.baseline:
+        parser.error("--baseline-program needs --baseline, the commit that it was built from, for that commit's Python package")
     for program in options.baseline_program, options.candidate_program:
         if program is not None and not program.is_file():
             parser.error(f"{program} is no file. Name a built demofl or demofl.dll, or leave the option out to build the commit.")

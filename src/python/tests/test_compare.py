@@ -85,6 +85,17 @@ def test_the_command_alternates_and_fails_on_a_confirmed_loss_of_a_childs_memory
 
 
 @on_linux
+def test_one_disturbed_pair_does_not_hide_a_loss(compare, tmp_path):
+    disturbed = f"[ -e '{tmp_path}/disturbed' ] || {{ touch '{tmp_path}/disturbed'; sleep 2; }}"
+
+    ended = compare(disturbed, "sleep 0.5", "--only=describe")
+
+    assert len((tmp_path / "order").read_text().split()) >= 12
+    assert next(line for line in ended.stdout.splitlines() if "time (s)" in line).endswith("LOSS")
+    assert ended.returncode == 1
+
+
+@on_linux
 def test_an_accepted_loss_passes(compare):
     ended = compare("", holding(20), "--only=describe", "--pairs=1", "--accept-loss=describe")
 
