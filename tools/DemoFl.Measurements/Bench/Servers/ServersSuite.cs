@@ -11,8 +11,8 @@ namespace DemoFl.Measurements.Bench.Servers;
 /// </summary>
 internal sealed class ServersSuite : ISuite
 {
-    /// <summary>The manual's bound on a process's memory beside its model.</summary>
-    private const double MostMegabytes = 300;
+    /// <summary>A single server's footprint, and a fifth more. It is read before the first restart and after the last.</summary>
+    private const double MostMegabytes = 180;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
@@ -35,6 +35,7 @@ internal sealed class ServersSuite : ISuite
         double peak = cluster.Servers.Max(PeakOf);
         int restarts = isQuick ? 2 : 2 * Moments.Length;
         int whole = await KillAllAsync(cluster, restarts);
+        peak = Math.Max(peak, cluster.Servers.Max(PeakOf));
         cluster.Succeeded();
         return
         [
