@@ -16,6 +16,10 @@ internal static class WebFailures
                 {
                     await next(http);
                 }
+                catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
+                {
+                    // Nobody waits for an answer. A stopping server aborts its long polls, and may free its buffers before they end.
+                }
                 catch (Exception e) when (!http.Response.HasStarted)
                 {
                     var (status, reason) = e switch
