@@ -37,6 +37,8 @@ public sealed class WebFailuresTests
         async Task PollAsync(HttpContext http)
         {
             await gone.Task;
+
+            // No time passes here: like a long poll, this ends when the server has aborted the call.
             await Task.Delay(Timeout.Infinite, http.RequestAborted);
         }
     }
