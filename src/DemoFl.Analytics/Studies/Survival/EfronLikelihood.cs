@@ -17,6 +17,9 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
     /// <summary>The rows whose median is a column's centre.</summary>
     private const int CentreSample = 63;
 
+    /// <summary>The event times whose means are held at once.</summary>
+    private const int TimesInBatch = 8_192;
+
     /// <summary>Centring changes no result, and avoids cancellation in the information. A constant column becomes exactly 0.</summary>
     private readonly double[] _centres = Array.ConvertAll(columns, CentreOf);
 
@@ -142,17 +145,16 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void SubtractMeanProducts(LikelihoodSums sums, EfronTie[] ties)
     {
-        // A batch's risks stay in the cache from one column to the next.
-        var batches = sets.Batches(RowSegments.Length);
-        int batch = batches.Select(times => times.Count).DefaultIfEmpty().Max();
+        int batch = Math.Min(ties.Length, TimesInBatch);
         double[][] u = BlockProducts.Matrix(columns.Length, batch);
         double[][] v = BlockProducts.Matrix(columns.Length, batch);
         var moments = new RunningSum[columns.Length];
         double[] shifts = new double[batch];
         double[] weightsOfU = new double[batch];
         double[] weightsOfV = new double[batch];
-        foreach (var (first, count) in batches)
+        for (int first = 0; first < ties.Length; first += batch)
         {
+            int count = Math.Min(batch, ties.Length - first);
             for (int i = 0; i < count; i++)
             {
                 var tie = ties[first + i];

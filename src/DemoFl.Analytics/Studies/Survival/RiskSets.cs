@@ -65,20 +65,6 @@ internal sealed class RiskSets
     public ReadOnlySpan<int> Leaving(int set) =>
         _lateEnds is [] ? [] : _byEntry.AsSpan((set == 0 ? 0 : _lateEnds[set - 1]).._lateEnds[set]);
 
-    /// <summary>Divides the event times into runs, each of which ends once it has this many joining rows.</summary>
-    public List<(int First, int Count)> Batches(int rows)
-    {
-        List<(int First, int Count)> batches = [];
-        for (int first = 0; first < Count; first += batches[^1].Count)
-        {
-            int found = Array.BinarySearch(_ends, Joining(first).First + rows);
-            int last = Math.Min(found < 0 ? ~found : found, Count - 1);
-            batches.Add((first, last - first + 1));
-        }
-
-        return batches;
-    }
-
     /// <summary>For each row, the sum of a value over the risk sets that it is in, less another value of its own event's time.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public double[] SumsAtRisk(double[] steps, double[] corrections)
