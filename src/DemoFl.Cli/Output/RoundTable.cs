@@ -103,11 +103,12 @@ internal sealed class RoundTable : IRunDisplay
             + RunLines.ProgressNote(row.Progress, row.Round);
     }
 
-    /// <summary>The lines that follow the round which evaluates a table's model, and none for another round.</summary>
-    public static IEnumerable<string> HeldOutFigures(ReportedRound row) =>
-        row is { Subject: TableRun.Evaluation, Plot: { } plot }
-            ? PlotText.Of(new Plot(plot.Title, [.. plot.Bars.Select(bar => new PlotBar(bar.Label, bar.Value))])).Select(line => $"  {line}")
-            : [];
+    /// <inheritdoc cref="RunLines.HeldOutFigures"/>
+    public static IEnumerable<string> HeldOutFigures(ReportedRound row)
+    {
+        var plot = row.Plot is { } own ? new Plot(own.Title, [.. own.Bars.Select(bar => new PlotBar(bar.Label, bar.Value))]) : null;
+        return RunLines.HeldOutFigures(row.Subject, plot).Select(line => $"  {line}");
+    }
 
     private static IEnumerable<string> Cells(ReportedRound row) =>
     [

@@ -25,12 +25,18 @@ internal sealed class RunLines(TextWriter output, NodeNames names) : IRunObserve
                 + ProgressNote(report.Progress, report.Round.Value)
         );
 
-        // A query prints its own result, and other plots change with every round.
-        if (report is { Subject: TableRun.Evaluation, Plot: { } metrics })
+        foreach (string line in HeldOutFigures(report.Subject, report.Plot))
         {
-            output.WriteLine(string.Join(output.NewLine, Reporting.PlotText.Of(metrics)));
+            output.WriteLine(line);
         }
     }
+
+    /// <summary>
+    /// The lines that follow the round which evaluates a table's model, and none for another round. A query prints its own result, and
+    /// other plots change with every round.
+    /// </summary>
+    public static IEnumerable<string> HeldOutFigures(string? subject, Plot? plot) =>
+        subject == TableRun.Evaluation && plot is not null ? Reporting.PlotText.Of(plot) : [];
 
     /// <summary>The progress in brackets; empty if there is none yet, or the round number already tells it.</summary>
     public static string ProgressNote(TaskProgress? progress, ulong round) =>
