@@ -43,7 +43,7 @@ public sealed class OwnTableTests : FolderTests
         Assert.Matches(@"Temperature\(°C\) +times 0.555556, minus 17.7778 +°F to °C\n", output);
         Assert.EndsWith(
             "The proposals are guesses. Review them before you use the mapping.\n"
-                + $"It fits with {MappingPath}. Next: demofl node --server URL --data {second},mapping={MappingPath}\n",
+                + $"It fits with {MappingPath}. Next: start your node with --data {second},mapping={MappingPath}\n",
             output,
             StringComparison.Ordinal
         );

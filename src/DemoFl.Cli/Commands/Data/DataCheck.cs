@@ -173,6 +173,6 @@ internal sealed class DataCheck
             return "It fits with what is proposed. Write that by --out mapping.json, and look at it.";
         }
 
-        return $"It fits{(mapping is null ? "" : $" with {mapping}")}. Next: demofl node --server URL {table.DataOption(mapping)}";
+        return $"It fits{(mapping is null ? "" : $" with {mapping}")}. Next: start your node with {table.DataOption(mapping)}";
     }
 }
