@@ -43,6 +43,8 @@ public sealed class StudyRowsTests
     [Theory]
     [InlineData(3.0)]
     [InlineData(-3.0)]
+    [InlineData(8.0)]
+    [InlineData(-8.0)]
     public void Likelihood_UnderDelayedEntry_IgnoresADriftThatAllRowsAtRiskShare(double drift)
     {
         const int PerPeriod = 40;

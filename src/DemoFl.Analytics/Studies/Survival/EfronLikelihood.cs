@@ -148,7 +148,7 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
         int batch = Math.Min(ties.Length, TimesInBatch);
         double[][] u = BlockProducts.Matrix(columns.Length, batch);
         double[][] v = BlockProducts.Matrix(columns.Length, batch);
-        var moments = new RunningSum[columns.Length];
+        var moments = new Moments?[columns.Length];
         double[] shifts = new double[batch];
         double[] weightsOfU = new double[batch];
         double[] weightsOfV = new double[batch];
@@ -165,7 +165,7 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
 
             RowSegments.Share(columns.Length, isParallel: risks.Length > RowSegments.Length, column =>
             {
-                moments[column] = FillMeans(column, moments[column], ties, first, u[column].AsSpan(0, count), v[column]);
+                FillMeans(column, moments[column] ??= MomentsOf(column), ties, first, u[column].AsSpan(0, count), v[column]);
                 Span<double> shifted = stackalloc double[count];
                 ColumnMath.Multiply(shifts.AsSpan(0, count), v[column], shifted);
                 LikelihoodSums.AddTo(u[column], -1, shifted);
@@ -193,28 +193,32 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
         LikelihoodSums.AddTo(sums.Values, -1, products.ToSums().Values);
     }
 
-    /// <summary>
-    /// Fills in one column's u and v from an event time on. The moment is the sum of risk times covariate over the risk set before that
-    /// time, and the last set's is returned.
-    /// </summary>
+    private Moments MomentsOf(int column)
+    {
+        if (sets.Intervals is not { } intervals)
+        {
+            return new Moments(underDelayedEntry: null);
+        }
+
+        double[] terms = new double[risks.Length];
+        ColumnMath.Subtract(columns[column], _centres[column], terms);
+        ColumnMath.Multiply(terms, risks, terms);
+        return new Moments(intervals.TotalsOfSets(terms));
+    }
+
+    /// <summary>Fills in one column's u and v for the next event times, which begin with the given set.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private RunningSum FillMeans(int column, RunningSum moment, EfronTie[] ties, int firstSet, Span<double> u, Span<double> v)
+    private void FillMeans(int column, Moments moments, EfronTie[] ties, int firstSet, Span<double> u, Span<double> v)
     {
         double[] x = columns[column];
         double[] events = sets.Events;
         double centre = _centres[column];
         for (int i = 0; i < u.Length; i++)
         {
-            foreach (int late in sets.Leaving(firstSet + i))
-            {
-                moment.Add(-risks[late] * (x[late] - centre));
-            }
-
             var (row, end) = sets.Joining(firstSet + i);
+            double ofJoining = 0;
             double ofEvents = 0;
-
-            // A row can only be taken out exactly if it was added on its own.
-            if (!sets.HasDelayedEntry && end - row >= Vector<double>.Count)
+            if (end - row >= Vector<double>.Count)
             {
                 var all = Vector<double>.Zero;
                 var tied = Vector<double>.Zero;
@@ -225,22 +229,20 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
                     tied += terms * new Vector<double>(events, row);
                 }
 
-                moment.Add(Vector.Sum(all));
+                ofJoining = Vector.Sum(all);
                 ofEvents = Vector.Sum(tied);
             }
 
             for (; row < end; row++)
             {
                 double term = risks[row] * (x[row] - centre);
-                moment.Add(term);
+                ofJoining += term;
                 ofEvents += term * events[row];
             }
 
-            u[i] = moment.Value / ties[firstSet + i].Risk;
+            u[i] = moments.Next(firstSet + i, ofJoining) / ties[firstSet + i].Risk;
             v[i] = ofEvents / ties[firstSet + i].Risk;
         }
-
-        return moment;
     }
 
     /// <summary>One column's part of each row's score residual.</summary>
@@ -249,7 +251,7 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
     {
         double[] u = new double[ties.Length];
         double[] v = new double[ties.Length];
-        FillMeans(column, moment: default, ties, firstSet: 0, u, v);
+        FillMeans(column, MomentsOf(column), ties, firstSet: 0, u, v);
         double[] steps = new double[ties.Length];
         double[] corrections = new double[ties.Length];
         for (int set = 0; set < ties.Length; set++)
@@ -278,5 +280,19 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
         }
 
         return residuals;
+    }
+
+    /// <summary>One column's sums of risk times covariate over the risk sets, which are taken in their order.</summary>
+    /// <param name="underDelayedEntry">All the sums; null if no row ever leaves, so that they are cumulative.</param>
+    private sealed class Moments(double[]? underDelayedEntry)
+    {
+        private double _joined;
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public double Next(int set, double ofJoining)
+        {
+            _joined += ofJoining;
+            return underDelayedEntry?[set] ?? _joined;
+        }
     }
 }

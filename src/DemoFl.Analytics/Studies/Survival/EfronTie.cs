@@ -29,28 +29,24 @@ internal readonly record struct EfronTie(double Risk, double Weight, double Q, d
     {
         var ties = new EfronTie[sets.Count];
         double[] events = sets.Events;
-        var risk = default(RunningSum);
+        double[]? underDelayedEntry = sets.Intervals?.TotalsOfSets(risks);
+        double joined = 0;
         double deviance = 0;
         for (int set = 0; set < ties.Length; set++)
         {
-            foreach (int row in sets.Leaving(set))
-            {
-                risk.Add(-risks[row]);
-            }
-
             double tied = 0;
             double tiedWeight = 0;
             double tiedRisk = 0;
             var (first, end) = sets.Joining(set);
             for (int row = first; row < end; row++)
             {
-                risk.Add(risks[row]);
+                joined += risks[row];
                 tied += events[row];
                 tiedWeight += events[row] * weights[row];
                 tiedRisk += events[row] * risks[row];
             }
 
-            ties[set] = Of((int)tied, tiedWeight / tied, risk.Value, tiedRisk, out double logRisks);
+            ties[set] = Of((int)tied, tiedWeight / tied, underDelayedEntry?[set] ?? joined, tiedRisk, out double logRisks);
             deviance += 2 * ties[set].Weight * logRisks;
         }
 

@@ -13,12 +13,6 @@ internal sealed class RiskSets
     /// <summary>For each event time, the number of rows whose time is not earlier.</summary>
     private readonly int[] _ends;
 
-    /// <summary>The rows by descending time of entry; empty if all are at risk from the start.</summary>
-    private readonly int[] _byEntry = [];
-
-    /// <summary>For each event time, the number of rows that enter too late for it; empty like <see cref="_byEntry"/>.</summary>
-    private readonly int[] _lateEnds = [];
-
     /// <param name="times">The times, descending. Tied ones are equal.</param>
     /// <param name="events">1 for an event, 0 for censoring.</param>
     /// <param name="starts">The times after which rows are at risk; null if all are from the start.</param>
@@ -27,23 +21,7 @@ internal sealed class RiskSets
         _times = times;
         Events = events;
         _ends = EndsOf(times, events);
-        if (starts is null)
-        {
-            return;
-        }
-
-        _byEntry = [.. Enumerable.Range(0, times.Length).OrderByDescending(row => starts[row])];
-        _lateEnds = new int[Count];
-        int late = 0;
-        for (int set = 0; set < Count; set++)
-        {
-            while (late < _byEntry.Length && starts[_byEntry[late]] >= TimeOf(set))
-            {
-                late++;
-            }
-
-            _lateEnds[set] = late;
-        }
+        Intervals = starts is null ? null : new RiskIntervals(FirstSets(), LastSets(starts), Count);
     }
 
     /// <summary>1 for a row with an event, 0 for a censored one.</summary>
@@ -52,7 +30,8 @@ internal sealed class RiskSets
     /// <summary>The number of event times.</summary>
     public int Count => _ends.Length;
 
-    public bool HasDelayedEntry => _byEntry is not [];
+    /// <summary>The sets that each row is in; null if all rows are at risk from the start.</summary>
+    public RiskIntervals? Intervals { get; }
 
     public double TimeOf(int set) => _times[_ends[set] - 1];
 
@@ -60,32 +39,21 @@ internal sealed class RiskSets
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public (int First, int End) Joining(int set) => (set == 0 ? 0 : _ends[set - 1], _ends[set]);
 
-    /// <summary>The rows that enter too late for a risk set, but not for the one before it.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public ReadOnlySpan<int> Leaving(int set) =>
-        _lateEnds is [] ? [] : _byEntry.AsSpan((set == 0 ? 0 : _lateEnds[set - 1]).._lateEnds[set]);
-
     /// <summary>For each row, the sum of a value over the risk sets that it is in, less another value of its own event's time.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public double[] SumsAtRisk(double[] steps, double[] corrections)
     {
         double[] events = Events;
-        double[] sums = new double[events.Length];
-        var atEntry = new RunningSum[_byEntry.Length];
-        var cumulative = default(RunningSum);
+        double[] sums = Intervals?.TotalsOfRows(steps) ?? new double[events.Length];
+        double cumulative = 0;
         for (int set = Count - 1; set >= 0; set--)
         {
-            cumulative.Add(steps[set]);
-            foreach (int row in Leaving(set))
-            {
-                atEntry[row] = cumulative;
-            }
-
+            cumulative += Intervals is null ? steps[set] : 0;
             double correction = corrections[set];
             var (first, end) = Joining(set);
             for (int row = first; row < end; row++)
             {
-                sums[row] = (HasDelayedEntry ? cumulative.Since(atEntry[row]) : cumulative.Value) - (events[row] * correction);
+                sums[row] += cumulative - (events[row] * correction);
             }
         }
 
@@ -108,5 +76,30 @@ internal sealed class RiskSets
         }
 
         return [.. ends];
+    }
+
+    /// <summary>The set that each row joins, or <see cref="Count"/> if it is censored before all events.</summary>
+    private int[] FirstSets()
+    {
+        int[] firsts = new int[Events.Length];
+        Array.Fill(firsts, Count);
+        for (int set = 0; set < Count; set++)
+        {
+            var (first, end) = Joining(set);
+            firsts.AsSpan(first..end).Fill(set);
+        }
+
+        return firsts;
+    }
+
+    /// <summary>The last set whose time is after each row's entry, or -1.</summary>
+    private int[] LastSets(double[] starts)
+    {
+        double[] ascending = [.. Enumerable.Range(0, Count).Select(set => -TimeOf(set))];
+        return Array.ConvertAll(starts, start =>
+        {
+            int found = Array.BinarySearch(ascending, -start);
+            return (found < 0 ? ~found : found) - 1;
+        });
     }
 }
