@@ -28,6 +28,19 @@ public sealed class NodeInboxTests
         await pump;
     }
 
+    [Fact]
+    public async Task Next_APieceFromTheNodeItself_MakesNoRoomForAnotherSendersPiece()
+    {
+        var inbox = new NodeInbox(TimeProvider.System, receivesVectors: true);
+        var link = new Link(WireLimits.PieceBytes, count: NodeInbox.MaxPieces);
+        await inbox.PumpAsync(link, CancellationToken.None);
+        inbox.Owe(link.Current);
+
+        await inbox.NextAsync(null, CancellationToken.None);
+
+        Assert.False(inbox.PumpAsync(new Link(WireLimits.PieceBytes, count: 1), CancellationToken.None).IsCompleted);
+    }
+
     [Theory]
     [InlineData(true, 1000)]
     [InlineData(false, WireLimits.PieceBytes)]
@@ -40,7 +53,7 @@ public sealed class NodeInboxTests
         Assert.Equal(Sent, link.Read);
     }
 
-    private sealed class Link(int bytes) : IAsyncStreamReader<Envelope>
+    private sealed class Link(int bytes, int count = Sent) : IAsyncStreamReader<Envelope>
     {
         public int Read { get; private set; }
 
@@ -48,7 +61,7 @@ public sealed class NodeInboxTests
 
         public Task<bool> MoveNext(CancellationToken cancellationToken)
         {
-            bool hasMore = Read < Sent;
+            bool hasMore = Read < count;
             Read += hasMore ? 1 : 0;
             return Task.FromResult(hasMore);
         }
