@@ -11,7 +11,7 @@ namespace DemoFl.Measurements.Bench.Servers;
 /// </summary>
 internal sealed class ServersSuite : ISuite
 {
-    /// <summary>A single server's footprint, and a fifth more. It is read before the first restart and after the last.</summary>
+    /// <summary>About a fifth above the footprint of <c>demofl.dll</c>. It is read before the first restart and after the last.</summary>
     private const double MostMegabytes = 180;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
