@@ -63,7 +63,8 @@ internal sealed record RegressionCounts(RegressionPlan Plan) : StudyRound(Plan.S
     {
         var table = rows.Table;
         var cells = new Dictionary<double, CellTally>();
-        double[] values = Array.ConvertAll(rows.Used, row => term.ValueOf(table[term.Field][row]));
+        double[] field = table[term.Field];
+        double[] values = Array.ConvertAll(rows.Used, row => term.ValueOf(field[row]));
         foreach (var (row, value) in rows.Used.Zip(values))
         {
             var cell = cells.GetValueOrDefault(value);
