@@ -2,7 +2,7 @@ using DemoFl.Analytics.Studies;
 
 namespace DemoFl.Learning.Tests.Subjects;
 
-/// <summary>Whole numbers add up exactly, so the sums must equal those of the definition.</summary>
+/// <summary>Integers add up exactly, so the sums must equal those of the definition.</summary>
 public sealed class RiskIntervalsTests
 {
     [Theory]

@@ -113,7 +113,7 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         double[] tied = rows.Prepared("exits", [times], () =>
             Array.TrueForAll(times, time => time >= 0)
                 ? TiedTimes.OfExits(times)
-                : throw new NoAnswerException($"'{Time.Name}' has negative values; exclude them with a filter")
+                : throw new NoAnswerException($"'{Time.Name}' has negative values; filter them out, or add a constant to all times")
         );
         return (tied, BinaryOutcome.ValuesOf(rows, Event));
     }
