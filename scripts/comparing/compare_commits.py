@@ -12,7 +12,7 @@ from pathlib import Path
 
 from compare_builds import Build, build_of, last_release
 from compare_meter import Meter, end_descendants
-from compare_rule import MAX_RATIO, Comparison
+from compare_rule import MAX_RATIO, Comparison, has_loss, is_unclear, measure_until_settled
 from compare_suites import SUITES, Figures, Suite, Trial
 from time_install import CHECKOUT, commit_of
 
@@ -41,18 +41,12 @@ def comparisons_of(taken: dict[str, list[Figures]]) -> dict[str, Comparison]:
     return comparisons
 
 
-def has_loss(figures: dict[str, Comparison]) -> bool:
-    return any(comparison.is_loss for comparison in figures.values())
-
-
-def is_unclear(figures: dict[str, Comparison]) -> bool:
-    return not has_loss(figures) and any(comparison.is_unclear for comparison in figures.values())
-
-
 def compare(name: str, builds: dict[str, Build], pairs: int, data: Path) -> dict[str, Comparison]:
     taken: dict[str, list[Figures]] = {side: [] for side in builds}
 
     def measure_up_to(last: int) -> dict[str, Comparison]:
+        if last > pairs:
+            print(f"{name} may have a loss, so it gets more pairs.", file=sys.stderr, flush=True)
         for pair in range(len(taken["baseline"]), last):
             # The commits take turns to go first, so that a drift of the machine favours neither.
             for side in reversed(builds) if pair % 2 else builds:
@@ -60,12 +54,7 @@ def compare(name: str, builds: dict[str, Build], pairs: int, data: Path) -> dict
                 taken[side].append(measure(SUITES[name], builds[side], data))
         return comparisons_of(taken)
 
-    figures = measure_up_to(pairs)
-    # Among so many figures, one can lose a few pairs by chance. And one disturbed pair makes a loss of any size unclear.
-    if has_loss(figures) or is_unclear(figures):
-        print(f"{name} may have a loss, so it gets as many pairs again.", file=sys.stderr, flush=True)
-        figures = measure_up_to(2 * pairs)
-    return measure_up_to(3 * pairs) if is_unclear(figures) else figures
+    return measure_until_settled(measure_up_to, pairs)
 
 
 def row_of(suite: str, figure: str, comparison: Comparison) -> str:

@@ -2,6 +2,7 @@
 
 import math
 import statistics
+from collections.abc import Callable
 from dataclasses import dataclass
 
 MAX_RATIO = 1.15
@@ -46,3 +47,23 @@ class Comparison:
     def is_unclear(self) -> bool:
         """The ratio exceeds the limit, but by less than its noise."""
         return self.ratio > MAX_RATIO and not self.is_loss
+
+
+def has_loss(figures: dict[str, Comparison]) -> bool:
+    return any(comparison.is_loss for comparison in figures.values())
+
+
+def is_unclear(figures: dict[str, Comparison]) -> bool:
+    return not has_loss(figures) and any(comparison.is_unclear for comparison in figures.values())
+
+
+def measure_until_settled(measure_up_to: Callable[[int], dict[str, Comparison]], pairs: int) -> dict[str, Comparison]:
+    """Takes up to three times the pairs while a ratio exceeds the limit.
+
+    Among so many figures, one can lose several pairs by chance. And one disturbed pair makes a loss of any size unclear.
+    """
+    for last in pairs, 2 * pairs, 3 * pairs:
+        figures = measure_up_to(last)
+        if not has_loss(figures) and not is_unclear(figures):
+            break
+    return figures

@@ -114,7 +114,7 @@ def python_run(trial: Trial) -> Figures:
     return trial.time_script("demofl.run (s)", "tiny_run")
 
 
-def rounds(trial: Trial, parameters: int, count: int, settings: tuple[str, ...] = (), is_distant: bool = False) -> Figures:
+def rounds(trial: Trial, parameters: int, count: int = 3, settings: tuple[str, ...] = (), is_distant: bool = False) -> Figures:
     """Three sites with Python trainers that only add a step. The first round includes their start, so it does not count."""
     links = [SiteLink(0.04, up=50, down=200) if is_distant else None for _ in range(3)]
     run = LinkedRun("secure", links, program=str(trial.build.program), package=trial.build.package)
@@ -172,13 +172,10 @@ SUITES = {
     "python-run": Suite("a script with one tiny round of `demofl.run`", python_run),
     "small-study": Suite(f"a Cox model on {FEW_ROWS} rows at each of three sites", partial(local_job, keys=MODELS["cox"], rows=FEW_ROWS)),
     "round-1m": Suite("rounds of 1 million parameters on loopback", partial(rounds, parameters=MILLION, count=10)),
-    "round-25m": Suite("rounds of 25 million parameters on loopback", partial(rounds, parameters=25 * MILLION, count=1)),
-    "link": Suite(
-        "rounds of 4 MB at 50 Mbit/s up, 200 down and 40 ms", partial(rounds, parameters=MILLION, count=3, is_distant=True)),
-    "ring-64": Suite(
-        "rounds of 15 million parameters with `ring: 64`", partial(rounds, parameters=15 * MILLION, count=1, settings=("ring=64",))),
-    "rotating": Suite(
-        "the same with `layout: rotating`", partial(rounds, parameters=15 * MILLION, count=1, settings=("layout=rotating",))),
+    "round-25m": Suite("rounds of 25 million parameters on loopback", partial(rounds, parameters=25 * MILLION)),
+    "link": Suite("rounds of 4 MB at 50 Mbit/s up, 200 down and 40 ms", partial(rounds, parameters=MILLION, is_distant=True)),
+    "ring-64": Suite("rounds of 15 million parameters with `ring: 64`", partial(rounds, parameters=15 * MILLION, settings=("ring=64",))),
+    "rotating": Suite("the same with `layout: rotating`", partial(rounds, parameters=15 * MILLION, settings=("layout=rotating",))),
     "many-parties": Suite("three rounds of 100 parties and 100,000 parameters", many_parties),
     "service": Suite("20 rounds and then one round of the default model, on a service with five nodes", service_jobs),
     "cox": Suite(f"a Cox model on {MANY_ROWS:,} rows at each of three sites", partial(local_job, keys=MODELS["cox"])),

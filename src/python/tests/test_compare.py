@@ -13,7 +13,7 @@ if sys.version_info < (3, 11):
 
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "scripts" / "comparing"))
-from compare_rule import Comparison, lower_bound  # noqa: E402
+from compare_rule import Comparison, lower_bound, measure_until_settled  # noqa: E402
 
 on_linux = pytest.mark.skipif(sys.platform != "linux" or not (ROOT / ".git").exists(), reason="the comparison needs Linux and a git clone")
 
@@ -52,6 +52,18 @@ def test_the_lower_bound_is_the_sign_tests(pairs, rank):
     assert lower_bound(list(range(pairs, 0, -1))) == rank
 
 
+@pytest.mark.parametrize("ratios, pairs, is_loss", [
+    ([1.0] * 9, 3, False),
+    ([1.2] * 3 + [1.0] * 6, 6, False),
+    ([1.2] * 5 + [1.0] * 4, 9, False),
+    ([1.2] * 7 + [1.0] * 2, 9, True),
+])
+def test_a_loss_is_reported_only_if_it_lasts_for_three_times_the_pairs(ratios, pairs, is_loss):
+    comparison = measure_until_settled(lambda last: {"time": with_ratios(*ratios[:last])}, pairs=3)["time"]
+
+    assert (len(comparison.ratios), comparison.is_loss) == (pairs, is_loss)
+
+
 @pytest.fixture
 def compare(tmp_path):
     """Runs the command on two shell scripts, each of which notes its name when it starts."""
@@ -81,7 +93,7 @@ def test_the_command_alternates_and_fails_on_a_confirmed_loss_of_a_childs_memory
     assert "Failed: a loss of over 15 % beyond the noise in describe." in ended.stdout
     before, after, _, _, verdict = next(line for line in ended.stdout.splitlines() if "memory (MB)" in line).split()[-5:]
     assert float(after) - float(before) == pytest.approx(40, abs=2) and verdict == "LOSS"
-    assert (tmp_path / "order").read_text().split() == ["baseline", "candidate", "candidate", "baseline"]
+    assert (tmp_path / "order").read_text().split() == ["baseline", "candidate", "candidate", "baseline", "baseline", "candidate"]
 
 
 @on_linux
