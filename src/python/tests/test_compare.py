@@ -56,7 +56,9 @@ def test_the_lower_bound_is_the_sign_tests(pairs, rank):
     ([1.0] * 9, 3, False),
     ([1.2] * 3 + [1.0] * 6, 6, False),
     ([1.2] * 5 + [1.0] * 4, 9, False),
+    ([1.2] * 6 + [1.0] * 3, 9, False),
     ([1.2] * 7 + [1.0] * 2, 9, True),
+    ([1.0] + [1.2] * 8, 9, True),
 ])
 def test_a_loss_is_reported_only_if_it_lasts_for_three_times_the_pairs(ratios, pairs, is_loss):
     comparison = measure_until_settled(lambda last: {"time": with_ratios(*ratios[:last])}, pairs=3)["time"]

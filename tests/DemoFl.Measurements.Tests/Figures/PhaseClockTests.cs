@@ -38,7 +38,7 @@ public sealed class PhaseClockTests : IDisposable
     private void ReportRound(Round round, Func<string, TimeSpan> shiftOf)
     {
         var trace = new RoundTrace(_run, round);
-        var node = trace.PartOf(default);
+        var node = ActivitySpanId.CreateRandom();
         var whole = new Stretch(TimeProvider.System);
         foreach (string step in new[] { "fetch", "train", "send" })
         {
