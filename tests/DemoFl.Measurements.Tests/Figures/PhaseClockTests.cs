@@ -52,6 +52,6 @@ public sealed class PhaseClockTests : IDisposable
         }
 
         KeyValuePair<string, object?>[] tags = [new("demofl.node.name", Party)];
-        trace.Add(_source, new RoundSpan("node", whole.Began, whole.Elapsed) { Id = node, Parent = trace.Whole, Tags = tags });
+        trace.Add(_source, new RoundSpan("node", whole.Began, whole.Elapsed) { Id = node, Tags = tags });
     }
 }
