@@ -31,10 +31,10 @@ public sealed class KeepAliveTests : IDisposable
         {
             await using var alice = Join(server, record);
             await AnsweredAsync(server, 1);
-            Pass(KeepAlives.LongestSilence);
-            await server.Heard.WhenAsync<NodeFrame>(f => f.IsKeepAlive());
-            await server.Heard.WhenAsync<Envelope>(e => e.IsKeepAlive());
-            await server.Heard.WhenAsync<BeatAnswered>(b => b.IsKeepAlive());
+            var frame = server.Heard.WhenAsync<NodeFrame>(f => f.IsKeepAlive());
+            var envelope = server.Heard.WhenAsync<Envelope>(e => e.IsKeepAlive());
+            var answer = server.Heard.WhenAsync<BeatAnswered>(b => b.IsKeepAlive());
+            await PassSilenceUntilAsync(Task.WhenAll(frame, envelope, answer));
             await FinishAsync(server, alice);
         }
 
@@ -123,6 +123,20 @@ public sealed class KeepAliveTests : IDisposable
             }
         );
         Assert.Equal((true, "done"), await node.Completion.WaitAsync(Timeouts.Hang));
+    }
+
+    /// <summary>
+    /// A stream skips its keep-alive while it is being opened or written to, and the other end cannot see when that is over. So the
+    /// silence is repeated if the keep-alives stay away.
+    /// </summary>
+    private async Task PassSilenceUntilAsync(Task keptAlive)
+    {
+        do
+        {
+            Pass(KeepAlives.LongestSilence);
+        } while (await Task.WhenAny(keptAlive, Task.Delay(TimeSpan.FromSeconds(5))) != keptAlive);
+
+        await keptAlive;
     }
 
     private void Pass(TimeSpan time)

@@ -23,11 +23,11 @@ public sealed class KeepAliveTests : FolderTests, IAsyncLifetime
 
         for (int i = 0; i < 3; i++)
         {
-            Pass(KeepAlives.LongestSilence);
-            Assert.Equal(
-                (new ServerFrame(), new Envelope(), new Beat()),
-                (await alice.NextAsync(), await NextAsync(link), await NextAsync(heartbeat))
-            );
+            var frame = alice.NextAsync();
+            var envelope = NextAsync(link);
+            var beat = NextAsync(heartbeat);
+            await PassSilenceUntilAsync(Task.WhenAll(frame, envelope, beat));
+            Assert.Equal((new ServerFrame(), new Envelope(), new Beat()), (await frame, await envelope, await beat));
         }
     }
 
@@ -78,6 +78,20 @@ public sealed class KeepAliveTests : FolderTests, IAsyncLifetime
         var alice = await _server.JoinAsync("alice");
         await alice.SayAsync(new NodeFrame());
         await _server.AuditedAsync("message_refused", "is not expected here");
+    }
+
+    /// <summary>
+    /// A stream skips its keep-alive while it is being opened or written to, and the other end cannot see when that is over. So the
+    /// silence is repeated if the keep-alives stay away.
+    /// </summary>
+    private async Task PassSilenceUntilAsync(Task keptAlive)
+    {
+        do
+        {
+            Pass(KeepAlives.LongestSilence);
+        } while (await Task.WhenAny(keptAlive, Task.Delay(TimeSpan.FromSeconds(5))) != keptAlive);
+
+        await keptAlive;
     }
 
     /// <summary>Advances the clock one second at a time.</summary>
