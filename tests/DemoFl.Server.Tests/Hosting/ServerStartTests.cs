@@ -6,6 +6,7 @@ using Grpc.Health.V1;
 
 namespace DemoFl.Relay.Tests.Hosting;
 
+[Collection(nameof(AloneCollection))]
 public sealed class ServerStartTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -8,6 +8,7 @@ using DemoFl.Relay.Presence;
 namespace DemoFl.Relay.Tests.Jobs;
 
 /// <summary>A job of north and south waits for south. The clock starts at midnight, and moves only where a test says so.</summary>
+[Collection(nameof(AloneCollection))]
 public sealed class WaitAccountTests : FolderTests
 {
     private const string NoDeadline = "it waits without a deadline unless you stop it";
