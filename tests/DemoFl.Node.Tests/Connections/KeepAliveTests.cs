@@ -35,6 +35,7 @@ public sealed class KeepAliveTests : IDisposable
             var envelope = server.Heard.WhenAsync<Envelope>(e => e.IsKeepAlive());
             var answer = server.Heard.WhenAsync<BeatAnswered>(b => b.IsKeepAlive());
             await PassSilenceUntilAsync(Task.WhenAll(frame, envelope, answer));
+            await FlushStreamsAsync(server);
             await FinishAsync(server, alice);
         }
 
@@ -51,22 +52,7 @@ public sealed class KeepAliveTests : IDisposable
         await using var alice = Join(server);
         await AnsweredAsync(server, 1);
         Pass(10 * KeepAlives.LongestSilence);
-
-        // Trigger a reply on each stream as a barrier: earlier messages arrive before it.
-        server.Frames.Writer.TryWrite(
-            new ServerFrame
-            {
-                ElectionOpened = new ElectionOpened
-                {
-                    Term = 1,
-                    Seats = 1,
-                    ByVotes = true,
-                },
-            }
-        );
-        await server.Heard.WhenAsync<NodeFrame>(f => f.Voted is not null);
-        await server.Heard.WhenAsync<Envelope>();
-        await AnsweredAsync(server, 2);
+        await FlushStreamsAsync(server);
         Assert.DoesNotContain(server.Heard.All, m => m.CalculateSize() == 0);
         await FinishAsync(server, alice);
     }
@@ -114,6 +100,25 @@ public sealed class KeepAliveTests : IDisposable
         await server.Heard.WhenAsync<BeatAnswered>(b => b.Number == number);
     }
 
+    /// <summary>Triggers a reply on each stream as a barrier: earlier messages arrive before it.</summary>
+    private static async Task FlushStreamsAsync(ScriptedServer server)
+    {
+        server.Frames.Writer.TryWrite(
+            new ServerFrame
+            {
+                ElectionOpened = new ElectionOpened
+                {
+                    Term = 1,
+                    Seats = 1,
+                    ByVotes = true,
+                },
+            }
+        );
+        await server.Heard.WhenAsync<NodeFrame>(f => f.Voted is not null);
+        await server.Heard.WhenAsync<Envelope>(e => !e.IsKeepAlive());
+        await AnsweredAsync(server, 2);
+    }
+
     private static async Task FinishAsync(ScriptedServer server, Member node)
     {
         server.Frames.Writer.TryWrite(
@@ -131,10 +136,11 @@ public sealed class KeepAliveTests : IDisposable
     /// </summary>
     private async Task PassSilenceUntilAsync(Task keptAlive)
     {
-        do
+        for (int silence = 0; silence < 3 && !keptAlive.IsCompleted; silence++)
         {
             Pass(KeepAlives.LongestSilence);
-        } while (await Task.WhenAny(keptAlive, Task.Delay(TimeSpan.FromSeconds(5))) != keptAlive);
+            await Task.WhenAny(keptAlive, Task.Delay(TimeSpan.FromSeconds(15)));
+        }
 
         await keptAlive;
     }

@@ -86,10 +86,11 @@ public sealed class KeepAliveTests : FolderTests, IAsyncLifetime
     /// </summary>
     private async Task PassSilenceUntilAsync(Task keptAlive)
     {
-        do
+        for (int silence = 0; silence < 3 && !keptAlive.IsCompleted; silence++)
         {
             Pass(KeepAlives.LongestSilence);
-        } while (await Task.WhenAny(keptAlive, Task.Delay(TimeSpan.FromSeconds(5))) != keptAlive);
+            await Task.WhenAny(keptAlive, Task.Delay(TimeSpan.FromSeconds(15)));
+        }
 
         await keptAlive;
     }
