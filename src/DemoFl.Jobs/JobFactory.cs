@@ -19,6 +19,7 @@ public static class JobFactory
         var job = task.Create(values);
         job = CodeKey.Apply(job, values);
         job = PartyLossKey.Apply(job, values);
+        var expressions = new JobExpressions(values);
         return job with
         {
             Settings = values.Texts,
@@ -30,11 +31,11 @@ public static class JobFactory
                 IsBuiltIn = true,
                 HasShortRounds = task.HasShortRounds,
                 IsDriven = task.IsDriven,
-                Requirements = task.Requirements,
+                Requirements = [.. task.Requirements, .. expressions.Requirements],
             },
             Description = QueueKeys.Apply(job.Description, values) with
             {
-                Diagnostics = [.. task.Diagnostics(values), .. job.Description.Diagnostics],
+                Diagnostics = [.. task.Diagnostics(values), .. expressions.Diagnostics, .. job.Description.Diagnostics],
             },
         };
     }

@@ -16,7 +16,7 @@ internal sealed class PlanCheck(Analysis analysis)
     private const int SampleRows = 200;
     private const double SampleRange = 1_000;
 
-    private static readonly string[] Piecewise = ["abs(", "floor(", "ns("];
+    private static readonly string[] Piecewise = ["abs(", "floor(", "ns(", "%%("];
 
     private readonly RowExpression? _filter = new Cohort(analysis).Filter;
 
@@ -139,12 +139,14 @@ internal sealed class PlanCheck(Analysis analysis)
 
     /// <summary>
     /// A row for each value of a field that the filter may keep; null if they cannot be listed. All other fields are missing, so in
-    /// three-valued logic a filter that is false is false whatever they hold, unless it asks whether they are missing.
+    /// three-valued logic a filter that is false is false whatever they hold, unless it asks whether they are missing, as the
+    /// cases of <c>case_when</c> do.
     /// </summary>
     private double[][]? RowsPassing(int field)
     {
         double[] unknown = RowWith(field, double.NaN);
-        if (Array.Exists(analysis.Scope.Conditions, condition => !double.IsNaN(condition.Evaluate(unknown))))
+        bool hasCases = _filter is not null && _filter.Key.Contains("case_when(", StringComparison.Ordinal);
+        if (hasCases || Array.Exists(analysis.Scope.Conditions, condition => !double.IsNaN(condition.Evaluate(unknown))))
         {
             return null;
         }

@@ -23,6 +23,7 @@ internal sealed class RepresentativeRows(Analysis analysis)
     [
         .. (string[])["and", "or", "not", "in", "not in", "==", "=", "!=", "<", "<=", ">", ">="],
         .. (string[])["c", "I", "cut", "ifelse", "missing", "is.na", "isna"],
+        .. (string[])["between", "if_else", "case_when", "~", "relevel", "addNA"],
     ];
 
     private readonly Dictionary<string, Syntax> _definitions = analysis.Question.Derive is { } derive
@@ -103,7 +104,7 @@ internal sealed class RepresentativeRows(Analysis analysis)
             return EdgesIn(body);
         }
 
-        bool isDate = syntax.Kind == SyntaxKind.Text && DateOnly.TryParseExact(syntax.Value, "yyyy-MM-dd", out _);
+        bool isDate = ExpressionScope.DateOf(syntax) is not null;
         if (isDate || syntax is { Kind: SyntaxKind.Number } or { Value: "-", Operands: [{ Kind: SyntaxKind.Number }] })
         {
             return [analysis.Scope.Bind(syntax).Evaluate([])];
@@ -119,6 +120,7 @@ internal sealed class RepresentativeRows(Analysis analysis)
         }
 
         double[]?[] parts = Array.ConvertAll(syntax.Operands, EdgesIn);
-        return Stepwise.Contains(syntax.Value) && !parts.Contains(null) ? [.. parts.SelectMany(edges => edges!)] : null;
+        bool isStepwise = syntax.Kind == SyntaxKind.Argument || Stepwise.Contains(syntax.Value);
+        return isStepwise && !parts.Contains(null) ? [.. parts.SelectMany(edges => edges!)] : null;
     }
 }

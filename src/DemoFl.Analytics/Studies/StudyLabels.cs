@@ -15,13 +15,18 @@ internal sealed class StudyLabels(TableSchema schema, ColumnNotes[]? notes) : IC
         categories.Length > 3 ? $"{categories[0]} to {categories[^1]}" : string.Join(" + ", categories);
 
     /// <summary>The notes of the categorical field that a variable's categories come from; null if they are computed.</summary>
-    public ColumnNotes? NotesOf(RowExpression factor) =>
-        factor.Fields.Count == 1 && schema.Fields[factor.Fields.Min] is { HasLevels: true } field && factor.Type == field.Type
-            ? NotesAt(factor.Fields.Min)
-            : null;
+    public ColumnNotes? NotesOf(RowExpression factor)
+    {
+        if (factor.Fields is not [int index] || factor.Origin is LevelOrigin.Labels or LevelOrigin.Texts)
+        {
+            return null;
+        }
 
-    /// <summary>Computed categories, such as those of <c>cut</c>, are ordered.</summary>
-    public bool IsOrdered(RowExpression factor) => NotesOf(factor)?.IsOrdered ?? true;
+        return schema.Fields[index] is { HasLevels: true } field && factor.Type == field.Type ? NotesAt(index) : null;
+    }
+
+    /// <summary>The categories of a condition or of a number are ordered.</summary>
+    public bool IsOrdered(RowExpression factor) => factor.IsOrdered ?? NotesOf(factor)?.IsOrdered ?? true;
 
     /// <summary>The schema's title with the unit, such as "Age (years)". A computed variable keeps its text.</summary>
     public string Of(RowExpression variable)

@@ -1,4 +1,5 @@
 using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -9,6 +10,7 @@ internal static class StudyProcedure
     public static async Task<CohortCounts> BeginAsync(Study study)
     {
         await study.Sums.AskAsync(StudyRound.DryRun);
+        study.Diagnostics.AddRange(NotationWarnings.OfArguments(study.State.Question.Expressions));
         if (!study.Rules.SupportsPropensityAndPhTest && study.State.Question is not { Propensity: null, PhTest: null })
         {
             throw new StudyRefusal("a node of an earlier release knows neither propensity nor ph-test; upgrade it, or leave the key out");

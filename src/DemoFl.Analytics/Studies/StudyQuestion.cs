@@ -66,6 +66,10 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     [JsonIgnore]
     public string Subject => SubjectOf(Task, IsStrict);
 
+    /// <summary>The keys that hold formulas or expressions.</summary>
+    [JsonIgnore]
+    public string?[] Expressions => [Where, Derive, Complete, Formula, Weights, Columns, By, Competing, Propensity, Score, Outcome];
+
     public static string SubjectOf(string task, bool isStrict) => $"{task}-{(isStrict ? "strict" : "audited")}";
 
     /// <summary>The question in one line, for the owner's log.</summary>

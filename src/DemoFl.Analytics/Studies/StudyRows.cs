@@ -204,13 +204,15 @@ internal sealed class StudyRows
         var tally = default(CellTally);
         for (int row = 0; row < Table.Rows; row++)
         {
-            if (double.IsNaN(valueAt(row)) && passes(row) != 0 && variable.Fields.All(field => !double.IsNaN(Table[field][row])))
+            if (RowExpression.IsUndefined(valueAt(row)) && passes(row) != 0 && HasAllCells(row))
             {
                 tally.Add(Table.RowHashes[row]);
             }
         }
 
         return tally.Count + (withNoise ? Noise.Of(DigestOf(label, variable.Fields) - Digest, 0, tally.Rows) : 0);
+
+        bool HasAllCells(int row) => variable.Fields.All(field => !double.IsNaN(Table[field][row]));
     }
 
     /// <summary>The table's row indices in each category.</summary>

@@ -164,6 +164,13 @@ internal static class StudyCodes
         "Use fewer groups, or combine the categories yourself."
     );
 
+    public static readonly DiagnosticCode NotationReadOtherwise = new(
+        "notation-read-otherwise",
+        Analyst,
+        "A part of an expression has another meaning than in R, such as `name = value` that is read as a comparison.",
+        "Use the spelling that the text gives, and start a new job. A stored job or model keeps its reading."
+    );
+
     public static readonly DiagnosticCode ReferenceChanged = new(
         "reference-changed",
         Analyst,

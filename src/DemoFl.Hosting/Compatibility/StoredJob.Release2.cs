@@ -17,9 +17,9 @@ internal static partial class StoredJob
         }
 
         values = WithStoredNotes(folder, values);
-        if (SubmittedExpressions.AreIn(values) && Matches(values.WithStoredExpressions()))
+        if (Array.Find(values.WithEarlierExpressions(), Matches) is { } begun)
         {
-            return values.WithStoredExpressions();
+            return begun;
         }
 
         var earlier = values.WithRelease2Schema();

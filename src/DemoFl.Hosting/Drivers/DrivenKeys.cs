@@ -61,7 +61,8 @@ internal static class DrivenKeys
     public static JobValues Of(JobEntry job, DriverOptions options)
     {
         var given = options.GivenKeys();
-        var values = SubmittedExpressions.Apply(options.Read(job.Settings));
+        var written = options.Read(job.Settings);
+        var values = SubmittedExpressions.Apply(Array.Find(written.WithEarlierExpressions(), HasCohortOfJob) ?? written);
         foreach (string key in given.Keys.Order(StringComparer.Ordinal))
         {
             RequireSame(job, values, key);
@@ -90,6 +91,12 @@ internal static class DrivenKeys
         }
 
         return values;
+
+        bool HasCohortOfJob(JobValues earlier)
+        {
+            var texts = SubmittedExpressions.Apply(earlier).Texts;
+            return CohortKeys.Settings.All(setting => texts[setting.Key] == job.Settings.GetValueOrDefault(setting.Key, setting.Default));
+        }
     }
 
     private static void RequireSame(JobEntry job, JobValues values, string key)

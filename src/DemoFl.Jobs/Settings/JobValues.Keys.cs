@@ -20,7 +20,7 @@ public sealed partial class JobValues
         _given = given ?? other._given;
         SchemaReader = other.SchemaReader;
         DrawsByRow = other.DrawsByRow;
-        KeepsExpressions = other.KeepsExpressions;
+        WriteOut = other.WriteOut;
     }
 
     /// <summary>Every key with its canonical value. Passed as overrides, they reproduce the job.</summary>

@@ -160,6 +160,9 @@ internal abstract class JobTask
     /// <summary>The error for keys of this task that contradict each other, or null. Keys with invalid values are absent.</summary>
     public virtual string? Objection(JobValues values) => null;
 
+    /// <summary>The settings of each question of a plan, with its name. Any other job is one question without a name.</summary>
+    public virtual IEnumerable<(string? Name, JobValues Values)> QuestionsIn(JobValues values) => [(null, values)];
+
     /// <summary>Valid settings that are unlikely to do what the user expects. A query's result has its own warnings.</summary>
     public virtual IEnumerable<Diagnostic> Diagnostics(JobValues values) =>
         HasModel && values.PreparesTable ? OpenQuestions.WarningsForModel(values.ReadSchema(values.Schema), values.IsPrivate) : [];

@@ -29,6 +29,7 @@ internal enum Capabilities : long
     AdaptiveTables = 1L << 18,
     CountsCategories = 1L << 19,
     SiteFunctions = 1L << 20,
+    Derivations = 1L << 21,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

@@ -7,31 +7,44 @@ internal static class ExpressionOperators
         (syntax.Value, syntax.Operands) switch
         {
             ("not", [var one]) => Not(scope.Bind(one).RequireCondition()),
-            ("-", [var one]) => Arithmetic(syntax, new RowExpression(FieldType.Integer, _ => 0), scope.Bind(one)),
+            ("-", [var one]) => Arithmetic(syntax, RowExpression.Constant(0), scope.Bind(one)),
             ("and", [var left, var right]) => Logic(scope.Bind(left), scope.Bind(right), decisive: 0),
             ("or", [var left, var right]) => Logic(scope.Bind(left), scope.Bind(right), decisive: 1),
             ("in" or "==" or "=", _) => Membership(scope, syntax),
             ("not in" or "!=", _) => Not(Membership(scope, syntax)),
-            ("<" or "<=" or ">" or ">=", [var left, var right]) => Order(syntax, scope.Bind(left), scope.Bind(right)),
+            ("<" or "<=" or ">" or ">=", _) => Order(scope, syntax),
             ("+" or "-" or "*" or "/" or "^", [var left, var right]) => Arithmetic(syntax, scope.Bind(left), scope.Bind(right)),
+            ("%%" or "%/%", [var left, var right]) => Arithmetic(syntax, scope.Bind(left), scope.Bind(right)),
             _ => throw syntax.Error($"'{syntax.Value}' is allowed only between the terms of a formula"),
         };
 
     /// <summary>Applies a function to known values. An undefined result, such as that of log(0), is missing.</summary>
-    public static RowExpression Map(FieldType type, RowExpression operand, Func<double, double> function) =>
-        new(type, row => operand.Evaluate(row) is var x and not double.NaN ? Finite(function(x)) : double.NaN);
+    public static RowExpression Map(FieldType type, RowExpression operand, Func<double, double> function) => new(type, row =>
+        {
+            double x = operand.Evaluate(row);
+            return double.IsNaN(x) ? x : Finite(function(x));
+        });
 
-    private static RowExpression Map(FieldType type, RowExpression left, RowExpression right, Func<double, double, double> function) =>
+    /// <inheritdoc cref="Map(FieldType, RowExpression, Func{double, double})"/>
+    public static RowExpression Map(FieldType type, RowExpression left, RowExpression right, Func<double, double, double> function) =>
         new(type, row =>
-            (left.Evaluate(row), right.Evaluate(row)) is (var x and not double.NaN, var y and not double.NaN)
-                ? Finite(function(x, y))
-                : double.NaN
-        );
+        {
+            double x = left.Evaluate(row);
+            double y = right.Evaluate(row);
+            return double.IsNaN(x) || double.IsNaN(y) ? MissingOf(x, y) : Finite(function(x, y));
+        });
 
-    private static double Finite(double value) => double.IsFinite(value) ? value + 0.0 : double.NaN;
+    /// <summary>Whether a comparison such as <c>&lt;=</c> holds for operands of which the first is smaller (-1), equal or larger.</summary>
+    public static bool Holds(string comparison, int order) =>
+        order == 0 ? comparison.EndsWith('=') : comparison.StartsWith('<') == order < 0;
 
     /// <summary>A column may come from a mapping's unit conversion, whose rounding must not show. Arithmetic rounds as in R.</summary>
-    private static bool AreEqual(RowExpression operand, double x, double y) => operand.Column is null ? x == y : Rounding.AreEqual(x, y);
+    public static bool AreEqual(RowExpression operand, double x, double y) => operand.Column is null ? x == y : Rounding.AreEqual(x, y);
+
+    /// <summary>The missing one of two operands, unchanged, so that a stated <c>NA</c> stays one.</summary>
+    private static double MissingOf(double x, double y) => double.IsNaN(x) ? x : y;
+
+    private static double Finite(double value) => double.IsFinite(value) ? value + 0.0 : double.NaN;
 
     private static RowExpression Not(RowExpression condition) => Map(FieldType.YesNo, condition, x => 1 - x);
 
@@ -44,7 +57,13 @@ internal static class ExpressionOperators
         {
             double x = first(row);
             double y = second(row);
-            return x == decisive || y == decisive ? decisive : Math.Max(x, y);
+            if (x == decisive || y == decisive)
+            {
+                return decisive;
+            }
+
+            // Each is now either missing or the other truth value.
+            return MissingOf(x, y);
         });
     }
 
@@ -54,7 +73,8 @@ internal static class ExpressionOperators
         var right = syntax.Operands[1];
         (left, right) = left.Kind == SyntaxKind.Text ? (right, left) : (left, right);
         var value = scope.Bind(left);
-        var choices = Array.ConvertAll(syntax.Value is "in" or "not in" ? right.Items : [right], item => Comparable(scope, value, item));
+        Syntax[] items = syntax.Value is "in" or "not in" ? ConstantList.ItemsOf(scope, right) : [right];
+        var choices = Array.ConvertAll(items, item => Comparable(scope, value, item));
         return new(FieldType.YesNo, row =>
         {
             double x = value.Evaluate(row);
@@ -67,7 +87,7 @@ internal static class ExpressionOperators
                     return 1;
                 }
 
-                otherwise = double.IsNaN(x) || double.IsNaN(y) ? double.NaN : otherwise;
+                otherwise = double.IsNaN(x) || double.IsNaN(y) ? MissingOf(x, y) : otherwise;
             }
 
             return otherwise;
@@ -76,6 +96,16 @@ internal static class ExpressionOperators
 
     private static Func<double[], double> Comparable(ExpressionScope scope, RowExpression value, Syntax item)
     {
+        if (scope.IsMissing(item))
+        {
+            throw item.Error($"a comparison with NA is missing in every row; write is.na({value.Name})");
+        }
+
+        if (item.Kind == SyntaxKind.Text && value.IsNumeric && !value.HasLevels)
+        {
+            throw item.Error($"'{value.Name}' is a number, so compare it with a number without quotes");
+        }
+
         // A yes/no column coded 1 and 2 is compared with its own codes; one coded in words also with 0 and 1.
         bool isCoded = value.Type == FieldType.Category || value.Levels.Any(level => level.All(char.IsAsciiDigit));
         if (value.HasLevels && (item.Kind == SyntaxKind.Text || (item.Kind == SyntaxKind.Number && isCoded)))
@@ -90,17 +120,35 @@ internal static class ExpressionOperators
             : throw item.Error($"it cannot be compared with '{value.Name}', which has another type");
     }
 
-    private static RowExpression Order(Syntax syntax, RowExpression left, RowExpression right)
+    private static RowExpression Order(ExpressionScope scope, Syntax syntax)
     {
-        if (!(left.IsNumeric && right.IsNumeric) && (left.Type, right.Type) != (FieldType.Date, FieldType.Date))
+        var operands = CategoryComparison.OperandsOf(scope, syntax);
+        if (CategoryComparison.Of(scope, syntax, operands) is { } ofCategories)
         {
-            throw syntax.Error("only two numbers or two dates have an order; list categories with 'in'");
+            return ofCategories.Bind();
         }
 
-        int sign = syntax.Value[0] == '<' ? -1 : 1;
-        bool orEqual = syntax.Value.EndsWith('=');
+        var left = operands[0] ?? scope.Bind(syntax.Operands[0]);
+        var right = operands[1] ?? scope.Bind(syntax.Operands[1]);
+        if (!(left.IsNumeric && right.IsNumeric) && (left.Type, right.Type) != (FieldType.Date, FieldType.Date))
+        {
+            throw syntax.Error("only two numbers, two dates, or an ordered category and one of its values can be compared so");
+        }
+
         var column = left.Column is null ? right : left;
-        return Map(FieldType.YesNo, left, right, (x, y) => (AreEqual(column, x, y) ? orEqual : x.CompareTo(y) == sign) ? 1 : 0);
+        double below = Holds(syntax.Value, -1) ? 1 : 0;
+        double equal = Holds(syntax.Value, 0) ? 1 : 0;
+        return Map(FieldType.YesNo, left, right, Compare);
+
+        double Compare(double x, double y)
+        {
+            if (AreEqual(column, x, y))
+            {
+                return equal;
+            }
+
+            return x < y ? below : 1 - below;
+        }
     }
 
     private static RowExpression Arithmetic(Syntax syntax, RowExpression left, RowExpression right)
@@ -119,8 +167,17 @@ internal static class ExpressionOperators
             "-" => (x, y) => x - y,
             "*" => (x, y) => x * y,
             "/" => (x, y) => x / y,
+            "%%" => Remainder,
+            "%/%" => (x, y) => Math.Round((x - Remainder(x, y)) / y),
             _ => Math.Pow,
         };
-        return Map(type, left, right, operation);
+        return Map(type, left, right, operation) with { Range = NumberRange.Of(left.Range, syntax.Value, right.Range) };
+    }
+
+    /// <summary>As in R, it has the sign of the divisor.</summary>
+    private static double Remainder(double x, double divisor)
+    {
+        double remainder = x % divisor;
+        return remainder != 0 && remainder < 0 != divisor < 0 ? remainder + divisor : remainder;
     }
 }

@@ -22,6 +22,9 @@ internal sealed partial class ExpressionParser
     private int _end;
     private int _nesting;
 
+    /// <summary>The <see cref="Syntax.ComparedIn"/> of the name that is read next.</summary>
+    private string? _comparedIn;
+
     private ExpressionParser(string text, bool defines)
     {
         _text = text;
@@ -30,6 +33,9 @@ internal sealed partial class ExpressionParser
     }
 
     private bool IsR { get; init; }
+
+    /// <summary>Whether <c>name = value</c> is an argument in every call, and not only where stored texts have it so.</summary>
+    private bool NamesAllArguments { get; init; }
 
     private string Symbol =>
         _token.Groups["token"].Value switch
@@ -56,9 +62,27 @@ internal sealed partial class ExpressionParser
     /// <exception cref="ExpressionException">The text is malformed, too long or too deeply nested.</exception>
     public static Syntax[] ParseList(string text, bool defines = false) => new ExpressionParser(text, defines).All();
 
+    /// <summary>The expressions or definitions of a list; none if it is malformed, as a column's name with spaces is.</summary>
+    public static Syntax[] ItemsOrNone(string text)
+    {
+        try
+        {
+            return ParseList(text, defines: true);
+        }
+        catch (ExpressionException)
+        {
+            return [];
+        }
+    }
+
     /// <summary>Parses a list of expressions or definitions in which <c>%in%</c> binds more tightly than arithmetic, as in R.</summary>
     /// <exception cref="ExpressionException">The text is malformed, too long or too deeply nested.</exception>
     public static Syntax[] ParseAsR(string text) => new ExpressionParser(text, defines: true) { IsR = true }.All();
+
+    /// <summary>The same, where every <c>name = value</c> in a call is an argument, too.</summary>
+    /// <exception cref="ExpressionException">The text is malformed, too long or too deeply nested.</exception>
+    public static Syntax[] ParseWithArguments(string text) =>
+        new ExpressionParser(text, defines: true) { IsR = true, NamesAllArguments = true }.All();
 
     private static int PrecedenceOf(string symbol) =>
         symbol switch
@@ -69,7 +93,7 @@ internal sealed partial class ExpressionParser
             "=" or "==" or "!=" or "<" or "<=" or ">" or ">=" or "in" or "not" => Comparison,
             "+" or "-" => 6,
             "*" or "/" => 7,
-            RMembership => 8,
+            RMembership or "%%" or "%/%" => 8,
             ":" => 9,
             "^" => Power,
             _ => 0,
@@ -78,31 +102,76 @@ internal sealed partial class ExpressionParser
     [GeneratedRegex(
         """
             \G\s*(?<token>
-                (?<number>([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?)
-              | (?<name>[\p{L}_][\w.]*|\.) | `(?<name>[^`]+)`
+                (?<number>([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?) L?
+              | (?<package>\p{L}[\w.]*::)? (?<name>\.?[\p{L}_][\w.]*|\.) | `(?<name>[^`]+)`
               | "(?<text>[^"]*)" | '(?<text>[^']*)'
-              | [<>=!]= | <> | && | \|\| | \*\* | %in% | \S)
+              | [<>=!]= | <> | && | \|\| | \|> | \*\* | %[\w/>*]*% | \S)
             """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
     )]
     private static partial Regex Token();
 
-    private Syntax[] All() =>
-        _text.Length <= MaxLength ? ListUntil("") : throw new ExpressionException(_text, $"it is longer than {MaxLength} characters");
+    private Syntax[] All()
+    {
+        if (_text.Length > MaxLength)
+        {
+            throw new ExpressionException(_text, $"it is longer than {MaxLength} characters");
+        }
 
-    private Syntax[] ListUntil(string closing)
+        return ListUntil("", _ => _defines && IsAtNameAndEquals() ? Definition() : Expression(1));
+    }
+
+    /// <param name="closing">The symbol that ends the list; empty for the end of the text.</param>
+    /// <param name="readItem">Reads an item, given its position.</param>
+    private Syntax[] ListUntil(string closing, Func<int, Syntax> readItem)
     {
         var items = new List<Syntax>();
         do
         {
-            items.Add(closing == "" && IsDefinition() ? Definition() : Expression(1));
+            items.Add(readItem(items.Count));
         } while (Take(",") || Take(";"));
         return Take(closing)
             ? [.. items]
             : throw Expected(closing == "" ? "an operator (put a name with spaces in `backticks`)" : $"'{closing}'");
     }
 
-    private bool IsDefinition() => _defines && _token.Groups["name"].Success && _token.NextMatch().Groups["token"].Value == "=";
+    private bool IsAtNameAndEquals() => _token.Groups["name"].Success && _token.NextMatch().Groups["token"].Value == "=";
+
+    private Syntax Call(string function, int start)
+    {
+        if (UnsupportedNotation.OfStatement(function) is { } problem)
+        {
+            throw new ExpressionException(_text, problem);
+        }
+
+        if (Symbol == ")")
+        {
+            throw new ExpressionException(_text, $"{function}() has no arguments; write out a value such as today's date");
+        }
+
+        var arguments = ListUntil(")", position => Argument(function, position));
+        return Node(SyntaxKind.Call, function, start, arguments);
+    }
+
+    private Syntax Argument(string function, int position)
+    {
+        if (!IsAtNameAndEquals())
+        {
+            return Expression(1);
+        }
+
+        if (!NamesAllArguments && Release7Expressions.ReadsComparison(function, position))
+        {
+            _comparedIn = function;
+            return Expression(1);
+        }
+
+        int start = Start;
+        string name = _token.Groups["name"].Value;
+        Advance();
+        Advance();
+        return Node(SyntaxKind.Argument, name, start, Expression(1));
+    }
 
     private Syntax Definition()
     {
@@ -153,7 +222,7 @@ internal sealed partial class ExpressionParser
 
         if (Take("(") || Take("["))
         {
-            var items = ListUntil(symbol == "(" ? ")" : "]");
+            var items = ListUntil(symbol == "(" ? ")" : "]", _ => Expression(1));
             return symbol == "(" && items is [var one] ? one : Node(SyntaxKind.Call, "c", start, items);
         }
 
@@ -179,10 +248,17 @@ internal sealed partial class ExpressionParser
 
         if (Take("("))
         {
-            return Node(SyntaxKind.Call, name.Value.Replace("np.", "", StringComparison.Ordinal), start, ListUntil(")"));
+            return Call(name.Value.Replace("np.", "", StringComparison.Ordinal), start);
         }
 
-        return Node(SyntaxKind.Name, name.Value, start);
+        if (groups["package"].Success)
+        {
+            throw Expected("'('");
+        }
+
+        var named = Node(SyntaxKind.Name, name.Value, start) with { ComparedIn = _comparedIn };
+        _comparedIn = null;
+        return named;
     }
 
     private Syntax Node(SyntaxKind kind, string value, int start, params Syntax[] operands) =>
@@ -205,8 +281,11 @@ internal sealed partial class ExpressionParser
         _token = _token.NextMatch();
     }
 
-    private ExpressionException Expected(string what) =>
-        new(_text, $"expected {what} {(_token.Success ? $"at character {Start + 1}" : "at the end")}");
+    private ExpressionException Expected(string what)
+    {
+        string place = _token.Success ? $"at character {Start + 1}" : "at the end";
+        return new(_text, UnsupportedNotation.OfSymbol(Symbol) ?? $"expected {what} {place}");
+    }
 
     private ExpressionException TooDeep() => new(_text, $"it is nested more than {MaxDepth} deep");
 }

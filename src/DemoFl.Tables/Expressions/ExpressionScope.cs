@@ -12,6 +12,9 @@ internal sealed class ExpressionScope(TableSchema schema)
     private readonly OrderedDictionary<string, RowExpression> _derived = [];
     private readonly OrderedDictionary<string, RowExpression> _conditions = [];
 
+    /// <summary>Functions look at an argument more than once, which would double the work with each level of nesting.</summary>
+    private readonly Dictionary<Syntax, RowExpression> _bound = new(ReferenceEqualityComparer.Instance);
+
     /// <summary>Every computed condition or category that has been bound, also inside another expression. Each can select rows.</summary>
     public RowExpression[] Conditions => [.. _conditions.Values];
 
@@ -50,6 +53,11 @@ internal sealed class ExpressionScope(TableSchema schema)
     /// <exception cref="ExpressionException">The expression is ill-typed.</exception>
     public RowExpression Bind(Syntax syntax)
     {
+        if (_bound.TryGetValue(syntax, out var known))
+        {
+            return known;
+        }
+
         var bound = syntax switch
         {
             { Kind: SyntaxKind.Name } => Named(syntax),
@@ -63,12 +71,18 @@ internal sealed class ExpressionScope(TableSchema schema)
                 Column = null,
             },
         };
-        if (bound is { HasLevels: true, Column: null, Fields.IsEmpty: false })
+        if (bound is { Column: null, Fields.IsEmpty: false } && (bound.HasLevels || bound.IsLogical))
         {
             _conditions.TryAdd(bound.Key, bound);
         }
 
-        return bound.Key.Length <= MaxExpandedLength ? bound : throw syntax.Error("it is too long once derived columns are written out");
+        if (bound.Key.Length > MaxExpandedLength)
+        {
+            throw syntax.Error("it is too long once derived columns are written out");
+        }
+
+        _bound[syntax] = bound;
+        return bound;
     }
 
     /// <summary>Binds a variable whose values only say which rows belong together. It may be the key column or free text.</summary>
@@ -86,15 +100,35 @@ internal sealed class ExpressionScope(TableSchema schema)
             ? value
             : throw syntax.Error("expected a constant number");
 
+    /// <summary>The value of an option such as <c>right = FALSE</c>, or its default if it is not given.</summary>
+    /// <exception cref="ExpressionException">It is no constant.</exception>
+    public bool Flag(Syntax? option, bool preset) => option is null ? preset : Constant(option) != 0;
+
+    /// <summary>The days since 1970 of a text such as <c>"2020-01-31"</c>; null for any other node.</summary>
+    public static double? DateOf(Syntax syntax) =>
+        syntax.Kind == SyntaxKind.Text && DateOnly.TryParseExact(syntax.Value, "yyyy-MM-dd", out var date)
+            ? date.DayNumber - DateFunctions.Epoch.DayNumber
+            : null;
+
+    /// <summary>Whether a node is <c>NA</c>, and no column has that name.</summary>
+    public bool IsMissing(Syntax syntax) => syntax.Kind == SyntaxKind.Name && Keywords.IsMissing(syntax.Value) && !Has(syntax.Value);
+
+    private static RowExpression NumberOf(Syntax literal)
+    {
+        double value = double.Parse(literal.Value, CultureInfo.InvariantCulture);
+        return double.IsFinite(value) ? RowExpression.Constant(value) : throw literal.Error("the number is too large");
+    }
+
     private RowExpression Compute(Syntax syntax) =>
         syntax.Kind switch
         {
-            SyntaxKind.Number => double.Parse(syntax.Value, CultureInfo.InvariantCulture) is var value && double.IsFinite(value)
-                ? new RowExpression(double.IsInteger(value) ? FieldType.Integer : FieldType.Number, _ => value)
-                : throw syntax.Error("the number is too large"),
-            SyntaxKind.Text => DateOnly.TryParseExact(syntax.Value, "yyyy-MM-dd", out var date)
-                ? new RowExpression(FieldType.Date, _ => date.DayNumber - DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber)
-                : throw syntax.Error("a text must be a date such as \"2020-01-31\", or be compared with a categorical column"),
+            SyntaxKind.Number => NumberOf(syntax),
+            SyntaxKind.Text when DateOf(syntax) is { } days => new RowExpression(FieldType.Date, _ => days),
+            SyntaxKind.Text => throw syntax.Error(
+                "a text must be a date such as \"2020-01-31\", be compared with a categorical column, or be a value of ifelse or case_when"
+            ),
+            SyntaxKind.Argument => throw syntax.Error($"the argument '{syntax.Value}' is not supported here"),
+            SyntaxKind.Call when Shorthands.Expand(this, syntax) is { } expanded => Compute(expanded),
             SyntaxKind.Call => ExpressionFunctions.Bind(this, syntax),
             _ => ExpressionOperators.Bind(this, syntax),
         };
@@ -109,15 +143,7 @@ internal sealed class ExpressionScope(TableSchema schema)
         int index = IndexOf(name.Value);
         if (index < 0)
         {
-            var known = Columns.Select(column => column.Name);
-            return bool.TryParse(name.Value, out bool truth)
-                ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0)
-                {
-                    Name = name.Value,
-                    Source = name.Value,
-                    Key = $"{truth}",
-                }
-                : throw name.Error($"there is no such column (a category needs quotes); known are {string.Join(", ", known)}");
+            return Keywords.Bind(name) ?? throw NoSuchColumn(name);
         }
 
         var field = schema.Fields[index];
@@ -134,10 +160,21 @@ internal sealed class ExpressionScope(TableSchema schema)
         return ColumnAt(index);
     }
 
+    private ExpressionException NoSuchColumn(Syntax name)
+    {
+        if (name.ComparedIn is { } function)
+        {
+            return name.Error(Signature.Of(function)!.OnComparison(name.Value));
+        }
+
+        string known = string.Join(", ", Columns.Select(column => column.Name));
+        return name.Error($"there is no such column (a category needs quotes); known are {known}");
+    }
+
     private RowExpression ColumnAt(int index)
     {
         var field = schema.Fields[index];
-        return new RowExpression(field.Type, RowExpression.ValueOf(index))
+        var column = new RowExpression(field.Type, RowExpression.ValueOf(index))
         {
             Name = field.Name,
             Source = field.Name,
@@ -146,20 +183,35 @@ internal sealed class ExpressionScope(TableSchema schema)
             Column = field,
             Levels = field.HasLevels ? field.Levels : [],
         };
+        return field is { IsNumeric: true, Minimum: { } low, Maximum: { } high } ? column with { Range = new(low, high) } : column;
     }
 
     private int IndexOf(string name) => Enumerable.Range(0, schema.Fields.Length).FirstOrDefault(i => schema.Fields[i].Name == name, -1);
 
     private RowExpression? ColumnOf(Syntax syntax) => syntax.Kind == SyntaxKind.Name && Has(syntax.Value) ? Named(syntax) : null;
 
-    /// <summary>The length prefix keeps a text from imitating other nodes.</summary>
-    private string KeyOf(Syntax syntax) =>
-        ColumnOf(syntax)?.Key
-        ?? (
-            syntax.Kind == SyntaxKind.Text
-                ? $"'{syntax.Value.Length}:{syntax.Value}"
-                : $"{syntax.Value}({string.Join(',', syntax.Operands.Select(KeyOf))})"
-        );
+    /// <summary>A shorthand has the key of its expansion, so that the conditions which it implies are found in it.</summary>
+    private string KeyOf(Syntax syntax)
+    {
+        if (ColumnOf(syntax) is { } column)
+        {
+            return column.Key;
+        }
+
+        if (syntax.Kind == SyntaxKind.Text)
+        {
+            // The length prefix keeps a text from imitating other nodes.
+            return $"'{syntax.Value.Length}:{syntax.Value}";
+        }
+
+        if (Shorthands.Expand(this, syntax) is { } expanded)
+        {
+            return KeyOf(expanded);
+        }
+
+        string prefix = syntax.Kind == SyntaxKind.Argument ? "=" : "";
+        return $"{prefix}{syntax.Value}({string.Join(',', syntax.Operands.Select(KeyOf))})";
+    }
 
     private ImmutableSortedSet<int> FieldsOf(Syntax syntax) => ColumnOf(syntax)?.Fields ?? [.. syntax.Operands.SelectMany(FieldsOf)];
 }

@@ -35,25 +35,31 @@ internal sealed class NaturalSpline
 
     /// <summary>Reads <c>ns(x, [knots])</c>, or R's <c>ns(x, knots = inner, Boundary.knots = outer)</c>.</summary>
     /// <exception cref="ExpressionException">The knots are missing or not ascending.</exception>
-    public static NaturalSpline Of(ExpressionScope scope, Syntax call)
+    public static NaturalSpline Of(ExpressionScope scope, MatchedArguments arguments)
     {
-        var inner = Named("knots");
-        var outer = Named("Boundary.knots");
-        Syntax[] listed = (call.Operands, inner, outer) switch
+        if (scope.Flag(arguments.Find("intercept"), preset: false))
         {
-            ([_, _, _], not null, [var low, var high]) => [low, .. inner, high],
-            ([_, var all], null, null) when all.IsCall("c") => all.Items,
+            throw arguments.Error("a spline cannot have its own intercept; leave that argument out");
+        }
+
+        double[] knots = (arguments.Find("df"), arguments.Find("knots"), arguments.Find("Boundary.knots")) switch
+        {
+            (null, { } inner, { } outer) when NumbersOf(outer) is [var low, var high] => [low, .. NumbersOf(inner), high],
+            ({ } all, null, null) when ConstantList.IsOne(all) => NumbersOf(all),
             _ => [],
         };
-        double[] knots = Array.ConvertAll(listed, scope.Constant);
-        return knots.Length is >= 3 and <= MaxKnots && knots.Zip(knots.Skip(1)).All(pair => pair.First < pair.Second)
-            ? new NaturalSpline(knots)
-            : throw call.Error(
-                $"quantiles are not public, so list 3 to {MaxKnots} ascending knots with the outer ones, as in ns(age, [30, 50, 65, 85])"
+        bool isAscending = knots.Zip(knots.Skip(1)).All(pair => pair.First < pair.Second);
+        if (knots.Length is < 3 or > MaxKnots || !isAscending || !Array.TrueForAll(knots, double.IsFinite))
+        {
+            throw arguments.Error(
+                $"quantiles and extremes of the pooled data are not public, so list 3 to {MaxKnots} ascending knots with the outer ones, "
+                    + "as in ns(age, knots = c(50, 65), Boundary.knots = c(30, 85))"
             );
+        }
 
-        Syntax[]? Named(string name) =>
-            call.Operands.Select(operand => operand.Argument(name)).FirstOrDefault(value => value is not null)?.Items;
+        return new NaturalSpline(knots);
+
+        double[] NumbersOf(Syntax list) => ConstantList.NumbersOf(scope, list);
     }
 
     /// <summary>One function of the basis, counted from 1.</summary>

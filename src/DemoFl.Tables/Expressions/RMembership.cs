@@ -22,10 +22,10 @@ internal sealed class RMembership
 
     private static bool IsMembership(Syntax node) => node is { Kind: SyntaxKind.Operator, Value: ExpressionParser.RMembership };
 
-    private static bool IsNa(Syntax node) => node is { Kind: SyntaxKind.Name, Source: "NA" };
+    private static bool IsNa(Syntax node) => node.Kind == SyntaxKind.Name && Keywords.IsMissing(node.Source);
 
     private static bool ReadsColumn(Syntax node) =>
-        node.Kind == SyntaxKind.Name ? !bool.TryParse(node.Value, out _) : Array.Exists(node.Operands, ReadsColumn);
+        node.Kind == SyntaxKind.Name ? Keywords.TruthOf(node.Value) is null : Array.Exists(node.Operands, ReadsColumn);
 
     private static IEnumerable<Syntax> ItemsOf(Syntax list) =>
         list.IsCall("c") || (list.IsCall("as.Date") && list.Operands is [_]) ? list.Operands.SelectMany(ItemsOf) : [list];
@@ -46,7 +46,9 @@ internal sealed class RMembership
         }
 
         var invariant = CultureInfo.InvariantCulture;
-        if (!short.TryParse(from.Source, invariant, out short first) || !short.TryParse(to.Source, invariant, out short last))
+        bool hasFirst = short.TryParse(from.Source.TrimEnd('L'), invariant, out short first);
+        bool hasLast = short.TryParse(to.Source.TrimEnd('L'), invariant, out short last);
+        if (!hasFirst || !hasLast)
         {
             throw item.Error("a range takes two small integers, such as 1:3; otherwise compare with >= and <=");
         }

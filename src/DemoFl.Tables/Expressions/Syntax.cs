@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace DemoFl.Tables.Expressions;
 
 internal enum SyntaxKind
@@ -7,6 +9,9 @@ internal enum SyntaxKind
     Name,
     Call,
     Operator,
+
+    /// <summary>A named argument of a call. Its only operand is the value.</summary>
+    Argument,
 }
 
 /// <summary>A node of a parsed expression or formula, before names and types are checked.</summary>
@@ -28,13 +33,55 @@ internal sealed record Syntax(SyntaxKind Kind, string Value, string Source, para
     public IEnumerable<Syntax> Conjuncts =>
         this is { Kind: SyntaxKind.Operator, Value: "and" } ? Operands.SelectMany(operand => operand.Conjuncts) : [this];
 
+    /// <summary>The node and all nodes below it.</summary>
+    public IEnumerable<Syntax> Descendants => Operands.SelectMany(operand => operand.Descendants).Prepend(this);
+
+    /// <summary>For a name that begins an argument <c>name = ...</c> which is read as a comparison, the function; otherwise null.</summary>
+    public string? ComparedIn { get; init; }
+
+    /// <summary>Whether it is a number with R's suffix for integers, as in <c>2L</c>.</summary>
+    public bool IsRInteger => Kind == SyntaxKind.Number && Source.EndsWith('L');
+
+    /// <summary>The text, in parentheses if an operator next to it could take it apart.</summary>
+    public string AsOperand => Kind == SyntaxKind.Operator ? $"({Source})" : Source;
+
+    public static Syntax Keyword(string name) => new(SyntaxKind.Name, name, name);
+
+    public static Syntax Binary(Syntax left, string symbol, Syntax right) =>
+        new(SyntaxKind.Operator, symbol, $"{left.AsOperand} {symbol} {right.AsOperand}", left, right);
+
+    public static Syntax Not(Syntax condition) => new(SyntaxKind.Operator, "not", $"not {condition.AsOperand}", condition);
+
+    public static Syntax Call(string function, params Syntax[] arguments)
+    {
+        string list = string.Join(", ", arguments.Select(argument => argument.Source));
+        return new(SyntaxKind.Call, function, $"{function}({list})", arguments);
+    }
+
     public bool IsCall(string function) => Kind == SyntaxKind.Call && Value == function;
 
-    /// <summary>The value of an argument written <c>name = value</c>; null for any other node.</summary>
-    public Syntax? Argument(string name) =>
-        this is { Kind: SyntaxKind.Operator, Value: "=", Operands: [{ Kind: SyntaxKind.Name } key, var value] } && key.Value == name
-            ? value
-            : null;
+    public bool IsOperator(string symbol) => Kind == SyntaxKind.Operator && Value == symbol;
+
+    public bool IsName(string name) => Kind == SyntaxKind.Name && Value == name;
+
+    /// <summary>The value of an argument with exactly this name; null for any other node.</summary>
+    public Syntax? Argument(string name) => Kind == SyntaxKind.Argument && Value == name ? Operands[0] : null;
+
+    /// <summary>The text of a parsed node, with other texts in place of its operands.</summary>
+    public string WithOperands(Func<Syntax, string> textOf)
+    {
+        var text = new StringBuilder();
+        int copied = 0;
+        foreach (var operand in Operands)
+        {
+            int start = operand.Start - Start;
+            text.Append(Source[copied..start]);
+            text.Append(textOf(operand));
+            copied = start + operand.Source.Length;
+        }
+
+        return text.Append(Source[copied..]).ToString();
+    }
 
     public ExpressionException Error(string problem) => new(Source, problem);
 }

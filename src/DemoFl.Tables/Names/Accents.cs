@@ -83,6 +83,8 @@ internal static class Accents
         .SelectMany(t => t.Pairs.Chunk(2).Select(p => KeyValuePair.Create((p[0], t.Mark), p[1])))
         .ToFrozenDictionary();
 
+    private static Dictionary<char, char> Bases => field ??= Composites.ToDictionary(pair => pair.Value, pair => pair.Key.Base);
+
     public static string Composed(string text)
     {
         if (!text.AsSpan().ContainsAnyExceptInRange('\0', '\u02FF'))
@@ -105,6 +107,9 @@ internal static class Accents
 
         return composed.ToString();
     }
+
+    /// <summary>A letter without its accents.</summary>
+    public static char BaseOf(char letter) => Bases.TryGetValue(letter, out char plainer) ? BaseOf(plainer) : letter;
 
     /// <summary>Hangul syllables compose by arithmetic, everything else by the table.</summary>
     private static char? Composite(char first, char second) =>

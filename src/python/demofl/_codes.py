@@ -195,6 +195,7 @@ CODES = {
     "no-disclosure-log": ("warning", "owner"),
     "no-spare-leader": ("note", "analyst"),
     "noise-exceeds-updates": ("warning", "analyst"),
+    "notation-read-otherwise": ("warning", "analyst"),
     "on-request-failed": ("warning", "owner"),
     "open-trees-allowed": ("warning", "owner"),
     "optimizer-state-stale": ("warning", "owner"),

@@ -5,15 +5,15 @@ using DemoFl.Relay.Jobs;
 
 namespace DemoFl.Cli.Tests.Runs;
 
-/// <summary>Every way of starting a job writes <c>%in%</c> out, and no way of resuming one does.</summary>
+/// <summary>Every way of starting a job writes R's notation out, and no way of resuming one does.</summary>
 public sealed class SubmittedExpressionTests : FolderTests
 {
-    private const string AsInR = "arm %in% c('a')";
-    private const string WrittenOut = "not missing(arm) and arm in ['a']";
+    private const string AsInR = "ifelse(test = died, 1, 0) %in% c(1)";
+    private const string WrittenOut = "not missing(ifelse(died, 1, 0)) and ifelse(died, 1, 0) in [1]";
 
     private const string Schema = """
         {"target": "died", "fields": [{"name": "arm", "type": "string", "categories": ["a", "b", "c"]},
-          {"name": "days", "type": "number"}, {"name": "died", "type": "boolean"}]}
+          {"name": "days", "type": "number"}, {"name": "died", "type": "boolean"}, {"name": "test", "type": "boolean"}]}
         """;
 
     public static TheoryData<string> Jobs =>
@@ -46,11 +46,14 @@ public sealed class SubmittedExpressionTests : FolderTests
 
     [Theory]
     [MemberData(nameof(Jobs))]
-    public void StoredRun_OfEitherReading_ResumesWithIt(string job)
+    public void StoredRun_OfAnyReading_ResumesWithIt(string job)
     {
         var values = ValuesOf(job, AsInR);
-        foreach (var (folder, begun) in new Dictionary<string, JobValues> { ["old"] = values.WithStoredExpressions(), ["new"] = values })
+        JobValues[] readings = [values, .. values.WithEarlierExpressions()];
+        Assert.Equal(3, readings.DistinctBy(reading => JobFactory.Make(reading).Text).Count());
+        foreach (var (index, begun) in readings.Index())
         {
+            string folder = $"run-{index}";
             var created = new V1.RunCreated { SchemaVersion = Journal.SchemaVersion, Job = JobFactory.Make(begun).Text };
             Directory.CreateDirectory(Folder[folder]);
             Journal.Create(Folder[folder, RunFiles.Journal], new V1.JournalRecord { RunCreated = created }).Dispose();

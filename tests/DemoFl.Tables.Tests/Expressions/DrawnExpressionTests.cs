@@ -15,7 +15,7 @@ public sealed class DrawnExpressionTests(ITestOutputHelper output) : FolderTests
             ? int.Parse(given, CultureInfo.InvariantCulture)
             : Effort.Of(300, 2_000);
 
-    [RFact]
+    [RPackagesFact("base")]
     public async Task Evaluate_AsSubmitted_EqualsR()
     {
         var drawn = new DrawnExpressions(TestSeeds.First);
@@ -29,7 +29,7 @@ public sealed class DrawnExpressionTests(ITestOutputHelper output) : FolderTests
         int undefined = 0;
         foreach (var (index, text) in texts.Index())
         {
-            var expression = new ExpressionScope(schema).Bind(RMembership.WriteOut(text));
+            var expression = new ExpressionScope(schema).Bind(RNotation.WriteOut(text));
             double[] values = Array.ConvertAll(rows, row => expression.Evaluate(row));
             undefined += FirstDifference(ofR[2 * index], values) is null ? 0 : 1;
             double[] expected = ofR[(2 * index) + 1];
@@ -74,16 +74,5 @@ public sealed class DrawnExpressionTests(ITestOutputHelper output) : FolderTests
 
         static string[] PartsOf(string text, char separator) =>
             text.Split(separator, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class RFactAttribute : FactAttribute
-    {
-        public RFactAttribute()
-        {
-            string[] folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
-            bool hasR = Array.Exists(folders, folder => File.Exists(Path.Combine(folder, "Rscript")));
-            Skip = hasR ? null : "There is no Rscript on PATH; scripts/test-deps --r installs it.";
-        }
     }
 }

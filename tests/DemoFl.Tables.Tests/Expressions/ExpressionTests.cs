@@ -58,15 +58,15 @@ public sealed class ExpressionTests
     [InlineData("missing(id)", "the key column")]
     [InlineData("arm == b", "a category needs quotes")]
     [InlineData("arm == 'd'", "has the categories")]
-    [InlineData("arm > 'a'", "a text must be a date")]
+    [InlineData("born > 'a'", "a text must be a date")]
     [InlineData("arm + 1", "expected a number")]
-    [InlineData("born > 2000", "two numbers or two dates")]
+    [InlineData("born > 2000", "two numbers, two dates")]
     [InlineData("age and gap", "expected a condition")]
     [InlineData("40 < age < 60", "between two comparisons")]
     [InlineData("body mass > 1", "backticks")]
     [InlineData("system('ls')", "known functions")]
     [InlineData("cut(age, [0, gap, 99])", "constant")]
-    [InlineData("ifelse(age > 1, born, 0)", "two numbers or two dates")]
+    [InlineData("ifelse(age > 1, born, 0)", "all numbers, all dates")]
     [InlineData("(age", "at the end")]
     public void Bind_AWrongExpression_SaysWhy(string text, string reason) => AssertRefused(reason, () => _scope.Bind(text));
 

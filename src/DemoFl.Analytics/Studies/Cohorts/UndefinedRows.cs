@@ -28,10 +28,10 @@ internal static class UndefinedRows
         {
             if (study.SmallCells.IsSome((long)count))
             {
-                if (variable.Source.Split('(')[0].Trim() is "factor" or "as.factor" or "C")
+                if (variable.Origin == LevelOrigin.Range)
                 {
                     throw new StudyRefusal(
-                        $"'{variable.Name}' has values that are not integers; use cut, or list them as categories in the schema"
+                        $"'{variable.Name}' has values that are not integers; use cut, or list them as the levels of factor"
                     );
                 }
 
@@ -53,7 +53,9 @@ internal static class UndefinedRows
         variable switch
         {
             { Source: "" } => "",
-            { Type: Tables.FieldType.Category } => " An interval of cut excludes its lower edge; use -inf and inf as the outer edges.",
-            _ => " Look for a logarithm of 0, a root of a negative number or a division by 0; log1p accepts 0.",
+            { Type: Tables.FieldType.Category } => " An interval of cut excludes its lower edge, so use -inf and inf as the outer edges. "
+                + "Give factor all levels, and case_when a .default, which may be NA.",
+            _ => " Look for a logarithm of 0, a root of a negative number, a division by 0 or a case_when without a .default; "
+                + "log1p accepts 0.",
         };
 }

@@ -236,13 +236,16 @@ internal sealed class DesignMatrix
     /// <summary>Merges rare categories, and puts each reference first. Neighbours on a scale are found before that.</summary>
     private static async Task<RowExpression[]> MergeAsync(Study study, ModelFormula formula)
     {
-        string?[] references = Array.ConvertAll(formula.Variables, formula.ReferenceOf);
         if (!study.Rules.MergesBeforeReleveling)
         {
-            return await RareCategories.MergeAsync(study, [.. formula.Variables.Zip(references, ModelFormula.Releveled)]);
+            var releveled = formula.Variables.Select(variable => ModelFormula.Releveled(variable, formula.ReferenceOf(variable)?.Category));
+            return await RareCategories.MergeAsync(study, [.. releveled]);
         }
 
-        return [.. (await RareCategories.MergeAsync(study, formula.Variables)).Zip(references, WithReference)];
+        var variables = await RareCategories.MergeAsync(study, formula.Variables);
+        return [.. formula.Variables.Zip(variables, (stated, merged) => WithReference(merged, ReferenceOf(stated, merged)))];
+
+        string? ReferenceOf(RowExpression stated, RowExpression merged) => formula.ReferenceOf(stated)?.CategoryIn(study, stated, merged);
 
         RowExpression WithReference(RowExpression merged, string? reference)
         {

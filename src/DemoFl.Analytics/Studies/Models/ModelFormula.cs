@@ -11,7 +11,7 @@ internal sealed class ModelFormula
 
     private readonly ExpressionScope _scope;
     private readonly string _text;
-    private readonly Dictionary<string, string> _references = [];
+    private readonly Dictionary<string, FactorReference> _references = [];
     private readonly HashSet<string> _scaled = [];
     private readonly List<RowExpression> _named = [];
 
@@ -55,7 +55,7 @@ internal sealed class ModelFormula
     public bool HasIntercept { get; private set; } = true;
 
     /// <summary>The reference category that the formula names for a variable, if any.</summary>
-    public string? ReferenceOf(RowExpression variable) => _references.GetValueOrDefault(variable.Key);
+    public FactorReference? ReferenceOf(RowExpression variable) => _references.GetValueOrDefault(variable.Key);
 
     /// <summary>Whether a variable is written <c>scale(x)</c>. Its values are those of x until the pooled moments are known.</summary>
     public bool IsScaled(RowExpression variable) => _scaled.Contains(variable.Key);
@@ -127,7 +127,7 @@ internal sealed class ModelFormula
                 (SyntaxKind.Call, "offset", [var value]) => Offset(value),
                 (SyntaxKind.Call, "ns", _) => [TermOf(Spline(syntax))],
                 _ when Groups.TryAdd(syntax) => [],
-                (SyntaxKind.Call, "C" or "factor" or "as.factor" or "relevel", { Length: <= 2 }) => [TermOf(Categorical(syntax))],
+                _ when FactorReference.IsTerm(syntax) => [TermOf(Categorical(syntax))],
                 _ => [TermOf(Bind(syntax))],
             }
         );
@@ -155,8 +155,9 @@ internal sealed class ModelFormula
 
     private RowExpression Spline(Syntax call)
     {
-        var x = _scope.Bind(call.Operands[0]).RequireNumber();
-        var spline = NaturalSpline.Of(_scope, call);
+        var arguments = Signature.Of("ns")!.Match(call);
+        var x = _scope.Bind(arguments["x"]).RequireNumber();
+        var spline = NaturalSpline.Of(_scope, arguments);
         var variable = x with
         {
             Name = call.Source,
@@ -195,10 +196,9 @@ internal sealed class ModelFormula
                 Name = plain.Name,
                 Source = $"factor({call.Operands[0].Source})",
             };
-        if (call.Operands is [_, var argument])
+        if (FactorReference.Of(factor, call) is { } reference)
         {
-            argument = argument.IsCall("Treatment") ? argument.Operands[0] : argument;
-            _references[factor.Key] = factor.Levels[factor.LevelOf(argument.Argument("ref") ?? argument.Argument("reference") ?? argument)];
+            _references[factor.Key] = reference;
         }
 
         return factor;

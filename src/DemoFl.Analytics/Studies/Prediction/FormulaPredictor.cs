@@ -69,6 +69,9 @@ internal sealed class FormulaPredictor
     /// <summary>With the offsets. It is missing if a value is, or if a category had no rows in the fit.</summary>
     public RowExpression LinearPredictor { get; }
 
+    /// <summary>The parts of the model's texts that are read otherwise than in R.</summary>
+    public IEnumerable<Diagnostic> Warnings => NotationWarnings.OfArguments(Model.Formula, Model.Derive, Model.Where);
+
     /// <summary>The schema fields that a prediction reads.</summary>
     public int[] Fields => [.. LinearPredictor.Fields];
 

@@ -14,7 +14,7 @@ internal sealed class SurvivalAnalysis : Analysis
     private readonly SurvivalOutcome _outcome;
     private readonly RowExpression[] _by;
     private readonly RowExpression[] _competing;
-    private readonly string? _reference;
+    private readonly FactorReference? _reference;
     private readonly double? _step;
     private readonly double[] _times;
 
@@ -128,7 +128,8 @@ internal sealed class SurvivalAnalysis : Analysis
         var result = WithCompetingNote(layout.ToResult(causes[0].Events, _times, test));
         if (Question.HazardRatio)
         {
-            result = await new CurveHazardRatio(study, by!, _reference).AddAsync(result, curves, layout.Plot, test);
+            string? reference = _reference?.CategoryIn(study, _by[0], by!);
+            result = await new CurveHazardRatio(study, by!, reference).AddAsync(result, curves, layout.Plot, test);
         }
 
         return new StudyFindings(study, result);

@@ -138,6 +138,7 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
     private void Warn(JsonObject facts, SchemaRows rows, int undefined, List<int> outside)
     {
         List<Diagnostic> warnings = [.. rows.Misfits.PredictionWarnings, .. TablePredictions.OutsideFilter(_model.Model.Where, outside)];
+        warnings.AddRange(_model.Warnings);
         if (undefined > 0)
         {
             warnings.Add(

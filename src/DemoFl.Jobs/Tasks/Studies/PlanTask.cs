@@ -88,6 +88,9 @@ internal sealed class PlanTask : QueryTask
         };
     }
 
+    public override IEnumerable<(string? Name, JobValues Values)> QuestionsIn(JobValues values) =>
+        QuestionsOf(values).Select(question => ((string?)question.Name, question.Values));
+
     public override IEnumerable<Diagnostic> Diagnostics(JobValues values)
     {
         if (SubmittedExpressions.Apply(values).TextOf(CohortKeys.Where) is not { } common)

@@ -24,7 +24,10 @@ internal sealed class ExpressionTarget() : Target("expressions", InputForm.Text)
     ];
 
     public override IReadOnlyList<string> Words { get; } =
-        "id|n|x|g|d|(|)|[|]|,|;|=|==|<|-|+|*|^|:|~| and | not | in |'a'|`|1e308|inf|true|log(|cut(|C(|I(|offset(|ifelse(".Split('|');
+        "id|n|x|g|d|(|)|[|]|,|;|=|==|<|-|+|*|^|:|~| and | not | in |'a'|`|1e308|inf|true|log(|cut(|C(|I(|offset(|ifelse("
+            .Split('|')
+            .Concat("NA|NULL|T|2L|%%|%in%|x = |labels = |levels = |factor(|relevel(|case_when(|pmin(|seq(|addNA(|as.integer(".Split('|'))
+            .ToArray();
 
     public override int MaxInputBytes => 2 * ExpressionParser.MaxLength;
 
@@ -35,6 +38,9 @@ internal sealed class ExpressionTarget() : Target("expressions", InputForm.Text)
                     "a = n >= 2 and not (g in ['a', 'b'] or missing(x)); b = ifelse(a, log(x + 1), -x^2)",
                     "a = cut(d - '2020-01-31', [-inf, 0, 365 / 12], right = false); b = factor(n) == 3",
                     "x ~ (n + x + C(g, Treatment('b')))^2 - 1 + g:I(x / 2) * factor(n) + offset(sqrt(x))",
+                    "a = case_when(pmin(x, n, na.rm = T) > 1L ~ 'a', .default = addNA(g)); b = factor(n %% 2, seq(0, 1), c('e', NA)) > 'e'",
+                    "a = interaction(relevel(g, 2L), format(d, '%Y') == 1970); b = as.integer(cut(round(x, 1), 0:2, labels = c(1, 1)))",
+                    "x ~ relevel(ref = 2, x = factor(n)) + poly(x, 2, raw = TRUE) + scale(n, 1, scale = 2) + I(x = coalesce(x, NA, 0))",
                     "x ~ . - d + g/n + scale(x) + ns(x, [0, 1, 5]) + strata(site, g) + cluster(n)",
                 ]
         ).Select(Encoding.UTF8.GetBytes);
@@ -42,14 +48,20 @@ internal sealed class ExpressionTarget() : Target("expressions", InputForm.Text)
     public override string Read(byte[] input)
     {
         string text = Encoding.UTF8.GetString(input);
+
+        // A server rewrites what it is sent, and a node gets either text.
+        string writtenOut = RNotation.WriteOut(text);
+        BrokenPromiseException.Unless(RNotation.WriteOut(writtenOut) == writtenOut, "a rewritten text is rewritten again");
+        text = input.Length % 2 == 0 ? text : writtenOut;
+
         var scope = new ExpressionScope(Schema);
-        var formula = text.Contains('~', StringComparison.Ordinal) ? new ModelFormula(scope, text) : null;
+        var formula = ExpressionParser.ParseList(text, defines: true)[0].IsOperator("~") ? new ModelFormula(scope, text) : null;
         if (formula is null)
         {
             scope.Define(text);
         }
 
-        var releveled = formula?.Variables.Select(variable => ModelFormula.Releveled(variable, formula.ReferenceOf(variable)));
+        var releveled = formula?.Variables.Select(variable => ModelFormula.Releveled(variable, formula.ReferenceOf(variable)?.Category));
         RowExpression[] bound = [.. releveled?.Concat(formula!.Offsets) ?? scope.Derived];
         foreach (var expression in bound)
         {

@@ -113,7 +113,7 @@ internal sealed class FittedScore : ScoreSource
         await study.LoggedWeights.DeclareAsync();
         bool hasOwnOutcome = study.State.Question.Outcome is null;
         int[] fields = [.. _inputs.Select(input => input.Field), .. hasOwnOutcome ? _modelled.Fields : []];
-        study.Diagnostics.AddRange([.. _columns.WarningsFor(fields), .. _columns.UnitWarningsFor(fields)]);
+        study.Diagnostics.AddRange([.. _columns.WarningsFor(fields), .. _columns.UnitWarningsFor(fields), .. _formula?.Warnings ?? []]);
         bool isCalibrated = _formula is not { IsRelative: true, Times: null };
         string model = _formula is null ? $"a trained model of {Outcome.Value.Name}" : $"the fitted formula {_formula.Model.Formula}";
         return new ScoredRows(

@@ -1,0 +1,75 @@
+using DemoFl.Coordinator.Definitions;
+using DemoFl.Protocol;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Jobs;
+
+/// <summary>
+/// The facts about a job's expressions that its nodes cannot find: they get the schema without its annotations, and may be of an earlier
+/// release. The job's task has already bound the expressions that it uses.
+/// </summary>
+internal sealed class JobExpressions
+{
+    private static readonly NodeRequirement Derivations = new(
+        Capabilities.Derivations,
+        "DERIVATIONS_UNKNOWN",
+        "has an expression with further notation of R, such as NA, case_when or labels"
+    )
+    {
+        IsOnlyForParties = true,
+    };
+
+    private bool _hasDerivations;
+
+    /// <exception cref="FormatException">An expression compares categories that have no order.</exception>
+    public JobExpressions(JobValues job)
+    {
+        foreach (var (question, values) in job.Task.QuestionsIn(job))
+        {
+            if (question is null)
+            {
+                Diagnostics.AddRange(Examine(values));
+                continue;
+            }
+
+            var warnings = PlanTask.Naming(question, () => Examine(values));
+            Diagnostics.AddRange(warnings.Select(warning => warning.Within(question)));
+        }
+    }
+
+    public List<Diagnostic> Diagnostics { get; } = [];
+
+    public NodeRequirement[] Requirements => _hasDerivations ? [Derivations] : [];
+
+    private List<Diagnostic> Examine(JobValues values)
+    {
+        string[] texts = [.. SubmittedExpressions.Settings.Select(setting => values.TextOf(setting.Key)).OfType<string>()];
+        if (texts is [] || !values.HasSchema)
+        {
+            return [];
+        }
+
+        var schema = values.ReadSchema(values.Schema);
+        var scope = new ExpressionScope(schema);
+        if (values.TextOf(CohortKeys.Derive) is { } definitions)
+        {
+            scope.Define(definitions);
+        }
+
+        // A column's name may look like an expression.
+        texts = Array.FindAll(texts, text => !ColumnList.Names(schema, text).TrueForAll(scope.Has));
+        List<Diagnostic> warnings = [.. NotationWarnings.OfArguments(texts)];
+        foreach (var item in texts.SelectMany(ExpressionParser.ItemsOrNone))
+        {
+            _hasDerivations |= !Release7Expressions.Knows(item, scope);
+            foreach (var node in item.Descendants)
+            {
+                CategoryComparison.Find(scope, node)?.RequireOrder(schema);
+                warnings.AddRange(NotationWarnings.OfTimes(node, scope));
+            }
+        }
+
+        return warnings;
+    }
+}
