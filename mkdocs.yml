@@ -55,6 +55,7 @@ nav:
       - guides/tables.md
       - guides/schemas.md
       - guides/plans.md
+      - guides/expressions.md
       - guides/statistics.md
       - guides/regression.md
       - guides/survival.md
