@@ -25,8 +25,9 @@ internal sealed class StudyLabels(TableSchema schema, ColumnNotes[]? notes) : IC
         return schema.Fields[index] is { HasLevels: true } field && factor.Type == field.Type ? NotesAt(index) : null;
     }
 
-    /// <summary>The categories of a condition or of a number are ordered.</summary>
-    public bool IsOrdered(RowExpression factor) => factor.IsOrdered ?? NotesOf(factor)?.IsOrdered ?? true;
+    /// <summary>A column's categories keep their order under other labels. Those of a condition or of a number are ordered.</summary>
+    public bool IsOrdered(RowExpression factor) =>
+        factor.IsOrdered ?? NotesOf(factor with { Origin = LevelOrigin.Column })?.IsOrdered ?? true;
 
     /// <summary>The schema's title with the unit, such as "Age (years)". A computed variable keeps its text.</summary>
     public string Of(RowExpression variable)

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace DemoFl.Tables.Expressions;
 
-/// <summary>The lists of values that R writes with <c>c</c>, <c>1:3</c> and <c>seq</c>.</summary>
+/// <summary>The lists of values that R writes with <c>c</c>, <c>1:3</c>, <c>seq</c> and <c>paste0</c>.</summary>
 internal static class ConstantList
 {
     /// <summary>Bounds the work per row, as the length of a text does for a list that is written out.</summary>
@@ -11,7 +11,8 @@ internal static class ConstantList
     /// <summary>The slack with which R counts the steps of a sequence.</summary>
     private const double StepTolerance = 1e-10;
 
-    public static bool IsOne(Syntax syntax) => syntax.IsCall("c") || syntax.IsCall("seq") || syntax.IsOperator(":");
+    public static bool IsOne(Syntax syntax) =>
+        syntax is { Kind: SyntaxKind.Call, Value: "c" or "seq" or "paste0" } || syntax.IsOperator(":");
 
     /// <summary>The items of a list, with ranges and inner lists written out; otherwise the node itself.</summary>
     /// <exception cref="ExpressionException">A range is malformed, or the list is too long.</exception>
@@ -22,9 +23,12 @@ internal static class ConstantList
             return [list];
         }
 
-        Syntax[] items = list.IsCall("c")
-            ? [.. list.Operands.SelectMany(item => ItemsOf(scope, item))]
-            : [.. Sequence(scope, list).Select(Literal)];
+        Syntax[] items = list.Value switch
+        {
+            "c" => [.. list.Operands.SelectMany(item => ItemsOf(scope, item))],
+            "paste0" => Pasted(scope, list),
+            _ => [.. Sequence(scope, list).Select(Literal)],
+        };
         return items.Length <= MaxItems ? items : throw TooLong(list);
     }
 
@@ -72,6 +76,20 @@ internal static class ConstantList
         };
 
     private static Syntax Literal(double number) => new(SyntaxKind.Number, TextOf(number), TextOf(number));
+
+    /// <summary>Labels such as <c>paste0("Q", 1:4)</c>. A shorter part is repeated.</summary>
+    private static Syntax[] Pasted(ExpressionScope scope, Syntax call)
+    {
+        string?[][] parts = Array.ConvertAll(call.Operands, part => LabelsOf(scope, part));
+        var texts = new Syntax[parts.Max(part => part.Length)];
+        for (int i = 0; i < texts.Length; i++)
+        {
+            string text = string.Concat(parts.Select(part => part[i % part.Length] ?? "NA"));
+            texts[i] = text.Length <= ExpressionParser.MaxLength ? new(SyntaxKind.Text, text, $"\"{text}\"") : throw TooLong(call);
+        }
+
+        return texts;
+    }
 
     private static IEnumerable<double> Sequence(ExpressionScope scope, Syntax range)
     {

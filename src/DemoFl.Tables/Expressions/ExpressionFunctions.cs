@@ -39,6 +39,7 @@ internal static class ExpressionFunctions
             "factor" or "as.factor" or "ordered" or "as.ordered" or "droplevels" => Factors.Factor(scope, arguments),
             "relevel" => Factors.Relevel(scope, call, arguments["x"], [arguments["ref"]]),
             "fct_relevel" => Factors.Relevel(scope, call, arguments[".f"], FirstLevels(scope, arguments)),
+            "fct_recode" or "fct_collapse" => Factors.Rename(scope, arguments),
             "addNA" => Factors.AddMissing(scope, call, arguments["x"], label: null),
             "fct_explicit_na" => Factors.AddMissing(scope, call, arguments["f"], arguments.Text("na_level") ?? "(Missing)"),
             "fct_na_value_to_level" => Factors.AddMissing(scope, call, arguments["f"], arguments.Text("level")),

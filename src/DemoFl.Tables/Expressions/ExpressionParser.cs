@@ -118,7 +118,7 @@ internal sealed partial class ExpressionParser
             throw new ExpressionException(_text, $"it is longer than {MaxLength} characters");
         }
 
-        return ListUntil("", _ => _defines && IsAtNameAndEquals() ? Definition() : Expression(1));
+        return ListUntil("", _ => IsDefinition() ? Definition() : Expression(1));
     }
 
     /// <param name="closing">The symbol that ends the list; empty for the end of the text.</param>
@@ -135,7 +135,9 @@ internal sealed partial class ExpressionParser
             : throw Expected(closing == "" ? "an operator (put a name with spaces in `backticks`)" : $"'{closing}'");
     }
 
-    private bool IsAtNameAndEquals() => _token.Groups["name"].Success && _token.NextMatch().Groups["token"].Value == "=";
+    private bool IsDefinition() => _defines && _token.Groups["name"].Success && IsBeforeEquals();
+
+    private bool IsBeforeEquals() => _token.NextMatch().Groups["token"].Value == "=";
 
     private Syntax Call(string function, int start)
     {
@@ -155,22 +157,23 @@ internal sealed partial class ExpressionParser
 
     private Syntax Argument(string function, int position)
     {
-        if (!IsAtNameAndEquals())
+        bool readsComparison = Release7Expressions.ReadsComparison(function, position);
+        var key = _token.Groups["text"].Success && !readsComparison ? _token.Groups["text"] : _token.Groups["name"];
+        if (!key.Success || !IsBeforeEquals())
         {
             return Expression(1);
         }
 
-        if (!NamesAllArguments && Release7Expressions.ReadsComparison(function, position))
+        if (readsComparison && !NamesAllArguments)
         {
             _comparedIn = function;
             return Expression(1);
         }
 
         int start = Start;
-        string name = _token.Groups["name"].Value;
         Advance();
         Advance();
-        return Node(SyntaxKind.Argument, name, start, Expression(1));
+        return Node(SyntaxKind.Argument, key.Value, start, Expression(1));
     }
 
     private Syntax Definition()

@@ -95,7 +95,7 @@ internal static class Factors
 
         RequirePositions(factor, call);
         var labelled = Relabel(factor, labels, [.. labels.OfType<string>().Distinct()]);
-        return labelled with { Origin = LevelOrigin.Labels, IsOrdered = factor.IsOrdered ?? factor.Origin == LevelOrigin.Range };
+        return labelled with { Origin = LevelOrigin.Labels, IsOrdered = factor.IsOrdered };
     }
 
     /// <summary>Whether the categories have this order in R, whether it holds their column as a factor or as text.</summary>
@@ -172,6 +172,24 @@ internal static class Factors
             : throw reference.Error($"a number is a position, and the categories are {Listed(factor)}; write one of them in quotes");
     }
 
+    /// <summary><c>fct_recode</c> and <c>fct_collapse</c>, whose arguments give new labels to some of the categories.</summary>
+    public static RowExpression Rename(ExpressionScope scope, MatchedArguments arguments)
+    {
+        arguments.Refuse("list the other categories too", "other_level");
+        var factor = Of(arguments.Call, scope.Bind(arguments[".f"]));
+        string?[] labels = [.. factor.Levels];
+        foreach (var (label, categories) in arguments.NamedRest)
+        {
+            foreach (var category in ConstantList.ItemsOf(scope, categories))
+            {
+                labels[factor.LevelOf(category)] = label == "NULL" ? null : label;
+            }
+        }
+
+        var renamed = Relabel(factor, labels, [.. labels.OfType<string>().Distinct()]);
+        return renamed with { Origin = LevelOrigin.Labels, IsOrdered = factor.IsOrdered };
+    }
+
     /// <summary>Every combination of the factors' categories, the first varying fastest.</summary>
     public static RowExpression Interaction(ExpressionScope scope, MatchedArguments arguments)
     {
@@ -188,7 +206,7 @@ internal static class Factors
 
             string[] labels = [.. slow.Levels.SelectMany(_ => fast.Levels, (second, first) => first + separator + second)];
             var cell = ExpressionOperators.Map(FieldType.Category, fast, slow, (i, j) => i + (j * fast.Levels.Length));
-            return Labelled(cell with { Levels = [.. labels] }, labels, arguments.Call);
+            return Labelled(cell with { Levels = [.. labels], IsOrdered = false }, labels, arguments.Call);
         }
     }
 

@@ -14,6 +14,13 @@ internal sealed class MatchedArguments(Syntax call, Dictionary<string, Syntax> v
     /// <summary>The values of <c>...</c>, without their names.</summary>
     public Syntax[] Rest => Array.ConvertAll(rest, argument => argument.Kind == SyntaxKind.Argument ? argument.Operands[0] : argument);
 
+    /// <summary>The arguments of <c>...</c>, each of which says <c>name = value</c>.</summary>
+    /// <exception cref="ExpressionException">One has no name.</exception>
+    public IEnumerable<(string Name, Syntax Value)> NamedRest =>
+        Array.TrueForAll(rest, argument => argument.Kind == SyntaxKind.Argument)
+            ? rest.Select(argument => (argument.Value, argument.Operands[0]))
+            : throw Error("write each further argument as new = \"old\"");
+
     /// <summary>The value of a parameter that the function needs.</summary>
     /// <exception cref="ExpressionException">It is not given.</exception>
     public Syntax this[string parameter] => values.GetValueOrDefault(parameter) ?? throw Error($"the argument '{parameter}' is missing");

@@ -38,6 +38,8 @@ internal sealed class Signature
         ("ordered", "x levels labels exclude"),
         ("relevel", "x ref"),
         ("fct_relevel", ".f ... after"),
+        ("fct_recode", ".f ..."),
+        ("fct_collapse", ".f ... other_level"),
         ("addNA", "x ifany"),
         ("fct_explicit_na", "f na_level"),
         ("fct_na_value_to_level", "f level"),

@@ -20,10 +20,7 @@ internal static class UnsupportedNotation
         ("grepl grep sub gsub substr substring str_detect startsWith endsWith", "works on text; list the categories with %in% instead"),
         ("tolower toupper trimws nchar", "works on text, and the schema has already made categories of it; name those instead"),
         ("paste paste0", "works on text; combine categories with interaction(a, b)"),
-        (
-            "recode recode_factor case_match switch fct_recode fct_collapse fcase",
-            "is not supported; write case_when(x == \"a\" ~ \"b\", ...)"
-        ),
+        ("recode recode_factor case_match switch fcase", "is not supported; write case_when(x == \"a\" ~ \"b\", ...)"),
         ("fct_rev rev levels", "is not supported; list the categories in factor(x, levels = c(...))"),
         ("findInterval cut_width", "is not supported; write cut(x, c(-Inf, 1, 5, Inf), labels = FALSE, right = FALSE)"),
         ("isTRUE isFALSE", "tests one value in R, and not each row; write x %in% TRUE"),
@@ -65,7 +62,7 @@ internal static class UnsupportedNotation
         symbol switch
         {
             "$" => "write a column's name alone, without a data frame and '$'",
-            "[" => "'[' selects rows in R, and an expression sees one row; use ifelse or replace, or the key where",
+            "[" => "indexing with '[' is not supported; choose a value with case_when or replace, and rows with the key where",
             "%>%" or "|>" => "a pipe is not supported; nest the calls",
             ['%', .., '%'] => $"the operator {symbol} is not supported; those with percent signs are %in%, %% and %/%",
             _ => null,

@@ -121,9 +121,16 @@ internal sealed class DrawnCalls(DrawnArguments draw)
         };
 
     private string Category(int depth) =>
-        draw.Next(13) switch
+        draw.Next(14) switch
         {
-            0 or 1 => draw.Call(Cut, Number(depth - 1), Breaks(), draw.Maybe("c('l', 'm', 'h')", "c(7, 8, 9)"), Flag(), Flag()),
+            0 or 1 => draw.Call(
+                Cut,
+                Number(depth - 1),
+                Breaks(),
+                draw.Maybe("c('l', 'm', 'h')", "c(7, 8, 9)", "paste0('Q', 1:3)"),
+                Flag(),
+                Flag()
+            ),
             2 => draw.Call(Factor, "n", draw.OneOf("0:2", "c(2, 0, 1)", "c('0', '2', '5')"), draw.Maybe("c('l', 'm', 'h')", "c(1, 0, 1)")),
             3 => draw.Call(Factor, draw.OneOf("arm", "as.character(arm)"), "c('c', 'a')", draw.Maybe("c('C', 'A')")),
             4 => draw.Call(Factor, Condition(depth - 1), draw.OneOf("c(TRUE, FALSE)", "c(F, T)"), "c('one', 'other')"),
@@ -133,6 +140,7 @@ internal sealed class DrawnCalls(DrawnArguments draw)
             8 => draw.Call("fct_explicit_na f na_level", "arm", draw.Maybe("'unknown'", "'a'")),
             9 => draw.OneOf("interaction(arm, test)", "interaction(n, stage, sep = '/')", "fct_relevel(arm, 'c', 'a')"),
             10 => draw.Call("factor x", draw.OneOf("ifelse(test, 1, 0)", "test + event", "pmin(n, 1)", "year(day)")),
+            11 => draw.OneOf("fct_recode(stage, T1 = 'early', 'T 3' = 'late')", "fct_collapse(arm, outer = c('c', 'b'))"),
             _ => Texts(depth),
         };
 

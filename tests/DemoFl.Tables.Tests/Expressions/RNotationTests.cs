@@ -100,7 +100,7 @@ public sealed class RNotationTests
     [InlineData("ifelse(event, NULL, 1)", "write a missing value as NA")]
     [InlineData("age < Inf", "only be an edge of cut")]
     [InlineData("patients$age", "without a data frame")]
-    [InlineData("age[event]", "selects rows in R")]
+    [InlineData("age[event]", "indexing with")]
     [InlineData("born < Sys.Date()", "today's date")]
     [InlineData("age %between% c(1, 2)", "the operator %between% is not supported")]
     [InlineData("size == c('small', 'large')", "compare with %in%")]
