@@ -6,9 +6,9 @@ namespace DemoFl.Cli.Tests.Code;
 /// <summary>The base of tests that write a job's code.</summary>
 public abstract class CodeFolderTests : FolderTests
 {
-    /// <summary>Starts a process in a session of its own, which has the test's mark in its command line.</summary>
+    /// <summary>Starts a process in a session of its own, which has the test's mark in its command line. It outlasts any wait.</summary>
     private protected string Daemon =>
-        $"import subprocess; subprocess.Popen(['{Mark}', '120'], executable='sleep', start_new_session=True)\n";
+        $"import subprocess; subprocess.Popen(['{Mark}', '900'], executable='sleep', start_new_session=True)\n";
 
     private string Mark { get; } = $"daemon-{Guid.NewGuid():N}";
 

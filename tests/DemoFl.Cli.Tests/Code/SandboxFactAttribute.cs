@@ -11,3 +11,10 @@ internal sealed class SandboxFactAttribute : FactAttribute
     public SandboxFactAttribute() =>
         Skip = Obstacle is null ? new PythonFactAttribute("grpc", "google.protobuf", "numpy").Skip : $"Needs bubblewrap: {Obstacle}.";
 }
+
+/// <inheritdoc cref="SandboxFactAttribute"/>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class SandboxTheoryAttribute : TheoryAttribute
+{
+    public SandboxTheoryAttribute() => Skip = new SandboxFactAttribute().Skip;
+}
