@@ -114,8 +114,7 @@ internal sealed class CategoryDraft
         var field = new SchemaField(_column.Name, FieldType.Category);
         if (_categories.Length is 1 or 2 && AnswersOf([.. _categories.Select(l => l.Text)]) is { } answers)
         {
-            field = field with { Levels = [answers.No, answers.Yes, .. _markers] };
-            return _markers is [] ? field with { Type = FieldType.YesNo } : DoubtfulValues.WithMarkers(field, _markers);
+            return WithAnswers(field, [answers.No, answers.Yes, .. _markers]);
         }
 
         var shown = _categories.Where(l => l.IsFrequent || (_isTarget && _categories.Length == 2)).ToArray();
@@ -143,6 +142,19 @@ internal sealed class CategoryDraft
         }
 
         return field;
+    }
+
+    /// <summary>A boolean always has its no first, so answers that the file declares in another order are categories.</summary>
+    private SchemaField WithAnswers(SchemaField field, string[] usualOrder)
+    {
+        string[] order = CategoryOrder.InDeclaredOrder(usualOrder, _column.Declared) ?? usualOrder;
+        if (!order.SequenceEqual(usualOrder))
+        {
+            return DoubtfulValues.WithMarkers(CategoryOrder.Drafted(field, order, _column.Declared), _markers);
+        }
+
+        field = field with { Levels = [.. usualOrder] };
+        return _markers is [] ? field with { Type = FieldType.YesNo } : DoubtfulValues.WithMarkers(field, _markers);
     }
 
     /// <summary>Asks which of a target's two categories is the event, unless their words say so.</summary>

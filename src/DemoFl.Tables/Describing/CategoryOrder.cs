@@ -47,10 +47,10 @@ internal static partial class CategoryOrder
         };
     }
 
-    /// <summary>Libraries sort undeclared categories alphabetically, so that order says nothing unless it is marked as ordinal.</summary>
+    /// <summary>Libraries sort undeclared categories alphabetically, so that order says nothing unless it is marked as binding.</summary>
     public static string[]? InDeclaredOrder(IReadOnlyCollection<string> categories, DeclaredCategories? declared) =>
         declared is { Values: var values }
-        && (declared.IsOrdered || !values.SequenceEqual(values.Order(StringComparer.Ordinal)))
+        && (declared.IsBinding || !values.SequenceEqual(values.Order(StringComparer.Ordinal)))
         && values.Select(v => Accents.Composed(v.Trim())).Intersect(categories).ToArray() is var listed
         && listed.Length == categories.Count
             ? listed

@@ -49,7 +49,8 @@ internal static class FieldDraft
         var kinds = column.Kinds;
         double enough =
             NearlyAll * Math.Max(1, column.Present - column.Cells.Where(c => MissingCodes.IsWord(c.Text)).Sum(c => (long)c.Count));
-        if (kinds.Dates >= enough && !isTarget)
+        bool declaresGroups = column.Declared is { Values.Length: > 0 and <= MaxGroups };
+        if (kinds.Dates >= enough && !isTarget && !declaresGroups)
         {
             return DateDraft.Of(column);
         }

@@ -37,10 +37,10 @@ parquet_column <- function(name, cells) {
     if (anyNA(levels(cells))) {
       fail("The factor '", name, "' has NA as a level. Name that level, or remove it with factor().")
     }
-    return(c(column, list(type = 6L, values = as.integer(values), texts = as_utf8(levels(cells)), ordered = is.ordered(cells))))
+    return(c(column, list(type = 6L, values = as.integer(values), texts = unescaped(levels(cells)), ordered = is.ordered(cells))))
   }
   texts <- switch(kind,
-    character = as_utf8(values),
+    character = unescaped(values),
     logical = tolower(values),
     IDate = ,
     Date = format(values, "%Y-%m-%d"),
@@ -89,7 +89,7 @@ parquet_footer <- function(columns, chunks, rows, bytes) {
     thrift_struct(`1` = column$type, `3` = 1L, `4` = column$name, `6` = if (!is.null(column$texts)) 0L)
   })
   factors <- Filter(function(column) !is.null(column$ordered), columns)
-  declared <- lapply(factors, function(column) list(name = column$name, metadata = list(ordered = column$ordered)))
+  declared <- lapply(factors, function(column) list(name = column$name, metadata = list(ordered = column$ordered, factor = TRUE)))
   hints <- thrift_struct(`1` = "pandas", `2` = json_of(list(columns = declared)))
   group <- thrift_struct(`1` = chunks, `2` = as.double(bytes), `3` = as.double(rows))
   thrift_struct(`1` = 1L, `2` = c(list(root), leaves), `3` = as.double(rows), `4` = list(group), `5` = list(hints), `6` = "demofl")

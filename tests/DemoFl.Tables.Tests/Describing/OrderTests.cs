@@ -120,6 +120,30 @@ public sealed class OrderTests : ValueTests
         Assert.Equal(["bush", "seed"], Describe(Parquet(isOrdered: false, 0, 1)).Fields[0].Levels.AsEnumerable());
     }
 
+    [Theory]
+    [InlineData("no|yes", 2, FieldType.YesNo)]
+    [InlineData("yes|no", 2, FieldType.Category)]
+    [InlineData("yes|no", 1, FieldType.Category)]
+    [InlineData("TRUE|FALSE", 2, FieldType.Category)]
+    [InlineData("positive|negative", 2, FieldType.Category)]
+    [InlineData("unknown|no|yes", 3, FieldType.Category)]
+    [InlineData("1|0", 2, FieldType.Category)]
+    [InlineData("3|1|2", 3, FieldType.Category)]
+    [InlineData("dead|alive", 2, FieldType.Category)]
+    [InlineData("2021-01-01|2020-01-01", 2, FieldType.Category)]
+    public void Describe_PandasCategorical_KeepsItsOrder(string declared, int used, FieldType expected)
+    {
+        var column = Categorical(declared.Split('|'), isOrdered: false, [.. Enumerable.Range(0, used)]);
+        var metadata = new Dictionary<string, string> { ["pandas"] = "{}" };
+        string path = ArrowFile.Write(Folder["table.parquet"], metadata, ("x", column), ("y", RowNumbers()));
+
+        var predictor = TableDescription.Of(path, "y").Fields[0];
+        var target = TableDescription.Of(path, "x").Fields[0];
+
+        Assert.Equal((declared, expected), (string.Join('|', predictor.Levels), predictor.Type));
+        Assert.Equal((declared, expected), (string.Join('|', target.Levels), target.Type));
+    }
+
     [Fact]
     public void ToFileJson_Labels_AreKeptOutsideTheCanonicalForm()
     {
@@ -136,11 +160,15 @@ public sealed class OrderTests : ValueTests
 
     private static SchemaField Field(string categories) => new("x", FieldType.Category) { Levels = [.. categories.Split('|')] };
 
-    private string Parquet(bool isOrdered, params int[] used)
+    private static Int64Array RowNumbers() => ArrowFile.Integers([.. Enumerable.Range(0, 36)]);
+
+    private static DictionaryArray Categorical(string[] categories, bool isOrdered, int[] used)
     {
-        var indices = new Int32Array.Builder().AppendRange(Enumerable.Range(0, 24).Select(i => used[i % used.Length])).Build();
-        var values = new StringArray.Builder().AppendRange(["seed", "bush", "tree"]).Build();
-        var column = new DictionaryArray(new DictionaryType(Int32Type.Default, StringType.Default, isOrdered), indices, values);
-        return ArrowFile.Write(Folder["table.parquet"], ("x", column), ("y", ArrowFile.Integers([.. Enumerable.Range(0, 24)])));
+        var indices = new Int32Array.Builder().AppendRange(Enumerable.Range(0, 36).Select(i => used[i % used.Length])).Build();
+        var values = new StringArray.Builder().AppendRange(categories).Build();
+        return new DictionaryArray(new DictionaryType(Int32Type.Default, StringType.Default, isOrdered), indices, values);
     }
+
+    private string Parquet(bool isOrdered, params int[] used) =>
+        ArrowFile.Write(Folder["table.parquet"], ("x", Categorical(["seed", "bush", "tree"], isOrdered, used)), ("y", RowNumbers()));
 }

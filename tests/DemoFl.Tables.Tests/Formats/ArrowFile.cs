@@ -9,10 +9,25 @@ internal static class ArrowFile
 {
     public static string Write(string path, params (string Name, IArrowArray Values)[] columns) => Write(path, _ => { }, columns);
 
-    public static string Write(string path, Action<WriterPropertiesBuilder> configure, params (string Name, IArrowArray Values)[] columns)
+    public static string Write(string path, Dictionary<string, string> metadata, params (string Name, IArrowArray Values)[] columns) =>
+        Write(path, _ => { }, metadata, columns);
+
+    public static string Write(
+        string path,
+        Action<WriterPropertiesBuilder> configure,
+        params (string Name, IArrowArray Values)[] columns
+    ) => Write(path, configure, null, columns);
+
+    private static string Write(
+        string path,
+        Action<WriterPropertiesBuilder> configure,
+        Dictionary<string, string>? metadata,
+        (string Name, IArrowArray Values)[] columns
+    )
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        var schema = new Schema(columns.Select(c => new Field(c.Name, c.Values.Data.DataType, nullable: c.Values.NullCount > 0)), null);
+        var fields = columns.Select(c => new Field(c.Name, c.Values.Data.DataType, nullable: c.Values.NullCount > 0));
+        var schema = new Schema(fields, metadata);
         using var builder = new WriterPropertiesBuilder();
         configure(builder);
         using var properties = builder.Build();

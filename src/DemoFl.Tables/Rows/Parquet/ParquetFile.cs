@@ -15,7 +15,7 @@ internal sealed class ParquetFile : IDisposable
     private readonly Queue<RowGroup> _groups;
     private readonly List<(string Name, Action<Row> AddNext)> _columns = [];
     private readonly List<(int Leaf, ParquetColumn Column)> _stored = [];
-    private readonly Dictionary<string, (ParquetColumn Column, bool IsOrdered)> _categorical = [];
+    private readonly Dictionary<string, (ParquetColumn Column, DeclaredCategories Declared)> _categorical = [];
     private long _rowsLeft;
 
     public ParquetFile(ParquetPart part)
@@ -65,7 +65,7 @@ internal sealed class ParquetFile : IDisposable
 
     /// <inheritdoc cref="IRowSource.CategoriesOf"/>
     public DeclaredCategories? CategoriesOf(string name) =>
-        _categorical.TryGetValue(name, out var found) ? new DeclaredCategories(found.Column.Dictionary, found.IsOrdered) : null;
+        _categorical.TryGetValue(name, out var found) ? found.Declared with { Values = found.Column.Dictionary } : null;
 
     public void Dispose() => _file.Dispose();
 
@@ -138,9 +138,9 @@ internal sealed class ParquetFile : IDisposable
                 var column = new ParquetColumn(_file, field, LogicalTypes.ConverterOf(field, hints));
                 _stored.Add((leaf, column));
                 _columns.Add((field.Name, column.AddNext));
-                if (hints.Categoricals.TryGetValue(field.Name, out bool isOrdered))
+                if (hints.Categoricals.TryGetValue(field.Name, out var declared))
                 {
-                    _categorical[field.Name] = (column, isOrdered);
+                    _categorical[field.Name] = (column, declared);
                 }
             }
 

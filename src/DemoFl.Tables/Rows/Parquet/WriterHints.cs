@@ -31,8 +31,8 @@ internal sealed class WriterHints
     /// <summary>Columns of pandas periods, whose integers count months, quarters or other units since 1970.</summary>
     public HashSet<string> Periods { get; } = [];
 
-    /// <summary>Columns whose dictionary lists declared categories, each with whether they are ordinal.</summary>
-    public Dictionary<string, bool> Categoricals { get; } = [];
+    /// <summary>Columns whose dictionary lists declared categories. The values are in that dictionary, and not here.</summary>
+    public Dictionary<string, DeclaredCategories> Categoricals { get; } = [];
 
     private static Apache.Arrow.Schema? ParseSchema(string base64, string path)
     {
@@ -62,7 +62,7 @@ internal sealed class WriterHints
             bool isEnum = field.Metadata?.Keys.Any(key => key.StartsWith("_PL_ENUM_VALUES", StringComparison.Ordinal)) == true;
             if (field.DataType is DictionaryType { Ordered: var isOrdered } && (isOrdered || isEnum || declaresCategories))
             {
-                Categoricals[field.Name] = isOrdered || isEnum;
+                Categoricals[field.Name] = new DeclaredCategories([], isOrdered || isEnum);
             }
 
             switch (field.DataType is DictionaryType dictionary ? dictionary.ValueType : field.DataType)
@@ -112,7 +112,10 @@ internal sealed class WriterHints
 
             if (column?["name"] is { } categorical && column["metadata"]?["ordered"] is { } ordered)
             {
-                Categoricals[categorical.ToString()] = ordered.ToString() == "true";
+                // The R package marks its factors.
+                bool isFactor = column["metadata"]!["factor"] is not null;
+                bool isOrdered = ordered.ToString() == "true";
+                Categoricals[categorical.ToString()] = new DeclaredCategories([], isOrdered) { IsBinding = isOrdered || isFactor };
             }
         }
     }
