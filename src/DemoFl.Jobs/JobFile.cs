@@ -39,6 +39,25 @@ public static class JobFile
         return given.Concat(overrides).Select(text => text.Split('=', 2)).GroupBy(p => p[0]).ToDictionary(g => g.Key, g => g.Last()[^1]);
     }
 
+    /// <summary>The keys that a file sets, each as <c>--set</c> would take it. The values are not validated.</summary>
+    /// <exception cref="SettingsException">The file is malformed.</exception>
+    internal static Dictionary<string, string> KeysIn(string path)
+    {
+        var errors = new List<SettingError>();
+        var texts = new Dictionary<string, (string Text, SettingPlace Where)>();
+        foreach (var entry in WithFilesBeside(path, ReadSome(path, errors)))
+        {
+            Take(entry, texts, errors);
+        }
+
+        if (errors.Count > 0)
+        {
+            throw new SettingsException([.. errors]);
+        }
+
+        return texts.ToDictionary(entry => entry.Key, entry => entry.Value.Text);
+    }
+
     /// <summary>
     /// Rejects an empty file, as left by a failed copy or full disk, instead of training the default model on synthetic data.
     /// </summary>

@@ -32,6 +32,12 @@ internal sealed class RunCommand
     private readonly Option<bool> _withText = SharedOptions.WithText();
     private readonly Option<bool> _exitWithInput = SharedOptions.ExitWithInput();
 
+    private readonly Option<bool> _printKeys = new("--print-keys")
+    {
+        Description = "Print the keys that the job file sets as JSON, and exit. For use by the R package.",
+        Hidden = true,
+    };
+
     private readonly Option<string[]> _party = new("--party")
     {
         HelpName = "[NAME=]DATA",
@@ -84,7 +90,7 @@ internal sealed class RunCommand
             6 done with warnings under --fail-on-warning, 130 interrupted.
             """)
         {
-            _jobPath, _set, _party, _trainer, _spares, _withText, _exitWithInput,
+            _jobPath, _set, _party, _trainer, _spares, _withText, _exitWithInput, _printKeys,
             _folder, _resume, _allowPlain, _minLeaders, _minKMin, _httpPort, _keepCheckpoints, _report, _dryRun, _listSettings, _format, _json, _verbose, _level,
         };
         _code.AddTo(command);
@@ -138,6 +144,18 @@ internal sealed class RunCommand
             new LocalRun(job, options, isQuiet ? new QuietDisplay(display) : display).ExecuteAsync(cancellation);
     }
 
+    private static int PrintKeys(TextWriter output, FileInfo? file)
+    {
+        var keys = new JsonObject();
+        foreach (var (key, text) in file is null ? [] : JobFile.KeysIn(file.FullName))
+        {
+            keys[key] = text;
+        }
+
+        output.WriteLine(keys.ToJsonString());
+        return ExitCode.Success;
+    }
+
     private async Task<int> RunAsync(ParseResult parsed)
     {
         if (parsed.GetValue(_listSettings))
@@ -152,6 +170,11 @@ internal sealed class RunCommand
         }
 
         var file = parsed.GetValue(_jobPath);
+        if (parsed.GetValue(_printKeys))
+        {
+            return PrintKeys(parsed.InvocationConfiguration.Output, file);
+        }
+
         string? given = parsed.GetValue(_folder)?.FullName;
         string first = given ?? Path.Combine(CommandContext.Current.Folder, "runs", Path.GetFileNameWithoutExtension(file?.Name ?? "job"));
         using var numbered = new DefaultFolder(first);
