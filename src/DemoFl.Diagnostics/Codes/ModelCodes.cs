@@ -51,6 +51,20 @@ internal static class ModelCodes
         Severity = DiagnosticSeverity.Note,
     };
 
+    public static readonly DiagnosticCode PredictionShifted = new(
+        "prediction-shifted",
+        Analyst,
+        "In R, `predict` lacks a term that stays at the sites: a Cox model's centre, or the intercept of a stratum or group.",
+        "Use only differences between rows, or add `reference = \"zero\"` for a Cox model and `re.form = NA` for a random intercept."
+    );
+
+    public static readonly DiagnosticCode CoefficientUndefined = new(
+        "coefficient-undefined",
+        Analyst,
+        "In R, `predict` counts an undefined coefficient as 0, which can mislead for a combination of categories that the fit lacks.",
+        "Leave out the interaction, or merge categories."
+    );
+
     public static readonly DiagnosticCode TestSplitAssumed = new(
         "test-split-assumed",
         Analyst,

@@ -220,6 +220,20 @@ internal static class StudyCodes
         "Name the event, as in `status == \"dead\"`."
     );
 
+    public static readonly DiagnosticCode FactorOrderDiffers = new(
+        "factor-order-differs",
+        Analyst,
+        "In a rehearsal from R, a data frame orders a factor otherwise than the schema, so the model is not the one that R would fit.",
+        "Give the factor the schema's order, or draft the schema from the data frames."
+    );
+
+    public static readonly DiagnosticCode WeightsNotRounded = new(
+        "weights-not-rounded",
+        Analyst,
+        "The log-likelihood of a weighted logistic model uses the weights as they are, whereas R's `glm` rounds them to integers.",
+        "Compare its log-likelihood and AIC only with those of other DemoFl results, unless the weights are integers."
+    );
+
     public static readonly DiagnosticCode EventNamedCensoring = new(
         "event-named-censoring",
         Analyst,

@@ -2,7 +2,7 @@
 
 # Raises a demofl_error. The exit codes are the program's: 1 failed, 2 wrong input, 3 refused, 4 server unreachable.
 fail <- function(..., exit_code = 2L, class = NULL) {
-  stop(errorCondition(paste0(...), exit_code = exit_code, class = c(class, "demofl_error")))
+  stop(errorCondition(native_text(paste0(...)), exit_code = exit_code, class = c(class, "demofl_error")))
 }
 
 # The diagnostics of one job. Each is issued once, however many commands and files repeat it.
@@ -15,6 +15,12 @@ add_diagnostic <- function(diagnostics, found) {
   if (is.null(diagnostics$found[[key]])) {
     diagnostics$found[[key]] <- found
   }
+}
+
+warn_now <- function(code, ...) {
+  diagnostics <- new_diagnostics()
+  add_diagnostic(diagnostics, list(code = code, severity = "warning", subject = "", text = paste0(...)))
+  issue_diagnostics(diagnostics, NULL, notes = FALSE)
 }
 
 # Evaluates `work`, and only then issues the new diagnostics. A handler that leaves at the first warning
@@ -34,11 +40,32 @@ issue_diagnostics <- function(diagnostics, result, notes) {
     diagnostics$issued <- c(diagnostics$issued, key)
     found <- diagnostics$found[[key]]
     fields <- list(call = NULL, code = found[["code"]], subject = found[["subject"]], result = result)
-    text <- paste0(found[["text"]], " [", found[["code"]], "]")
+    text <- native_text(paste0(found[["text"]], " [", found[["code"]], "]"))
     if (!identical(found[["severity"]], "note")) {
       warning(structure(c(message = text, fields), class = c(fields$code, "demofl_warning", "warning", "condition")))
     } else if (notes) {
       message(structure(c(message = paste0("Note: ", text, "\n"), fields), class = c(fields$code, "demofl_note", "message", "condition")))
     }
   }
+}
+
+is_c_locale <- function() {
+  Sys.getlocale("LC_CTYPE") %in% c("C", "POSIX")
+}
+
+# In the C locale, R writes marked text with escapes such as <U+00E9>, and unmarked text as it is.
+native_text <- function(texts) {
+  if (is_c_locale() && length(texts) > 0) {
+    Encoding(texts) <- "unknown"
+  }
+  texts
+}
+
+# Tables and plots also need the widths of letters, which the C locale lacks.
+in_utf8 <- function(work) {
+  if (is_c_locale()) {
+    on.exit(Sys.setlocale("LC_CTYPE", "C"))
+    Find(function(locale) nzchar(suppressWarnings(Sys.setlocale("LC_CTYPE", locale))), c("C.UTF-8", "en_US.UTF-8"))
+  }
+  work
 }

@@ -80,7 +80,7 @@ show_messages <- function(program, only_due = FALSE) {
   lines <- program$messages
   if (length(lines) > 0 && (!only_due || (Sys.time() > program$shown_at && program$process$is_alive()))) {
     program$messages <- character()
-    message(paste(lines, collapse = "\n"))
+    message(native_text(paste(lines, collapse = "\n")))
   }
 }
 
@@ -162,7 +162,7 @@ progress_printer <- function(progress) {
       done <<- step[["done"]]
       message(step[["unit"]], " ", done, " of ", step[["total"]])
     } else if (progress && !is_routine && isTRUE(nzchar(event[["text"]]))) {
-      message(event[["text"]])
+      message(native_text(event[["text"]]))
     }
   }
 }

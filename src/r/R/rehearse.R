@@ -1,6 +1,13 @@
 # A whole federation on this machine, and the tables that it reads.
 
 rehearse <- function(parties = NULL, job = NULL, ..., folder = NULL, resume = FALSE, progress = TRUE, options = list()) {
+  caller <- list(call = sys.call(), env = parent.frame())
+  request <- new_request(job, captured_keys(caller, ...), caller$env, parties)
+  request$origin <- rehearsal_origin(substitute(parties), substitute(list(...))[["data"]], progress, options)
+  run_rehearsal(parties, request, folder, resume, progress, options)
+}
+
+run_rehearsal <- function(parties, request, folder, resume, progress, options) {
   if (resume && is.null(folder)) {
     fail("resume = TRUE needs the folder of the run to continue.")
   }
@@ -10,12 +17,18 @@ rehearse <- function(parties = NULL, job = NULL, ..., folder = NULL, resume = FA
   folder <- if (is.null(folder)) new_folder(format(Sys.time(), "%Y%m%d-%H%M%S")) else made_folder(folder)
   on.exit(if (is_new && !has_begun(folder)) unlink(folder, recursive = TRUE), add = TRUE)
 
-  settings <- list(...)
-  if (is.data.frame(settings[["data"]])) {
-    settings[["data"]] <- table_source(settings[["data"]], "data", scratch)
+  frames <- frames_of(parties, request)
+  sent <- request
+  if (is.data.frame(request$keys[["data"]])) {
+    sent$keys[["data"]] <- table_source(request$keys[["data"]], "data", scratch)
+    request$keys[["data"]] <- NULL
   }
+  sources <- party_options(parties, scratch)
   run_options <- flags_of(c(options, list(folder = folder, resume = resume)))
-  arguments <- c("run", job_arguments(job, settings, folder), party_options(parties, scratch), run_options, follow_flags)
+  arguments <- c("run", request_arguments(sent, folder), sources, run_options, follow_flags)
+  if (progress) {
+    show_filled(request)
+  }
   say_how_to_resume <- function(interrupt) {
     if (has_begun(folder)) {
       message("Interrupted. To continue, add folder = ", deparse(folder), ", resume = TRUE.")
@@ -24,73 +37,26 @@ rehearse <- function(parties = NULL, job = NULL, ..., folder = NULL, resume = FA
   diagnostics <- new_diagnostics()
   with_diagnostics(diagnostics, notes = progress, work = {
     withCallingHandlers(run_program(arguments, diagnostics, progress_printer(progress)), interrupt = say_how_to_resume)
-    load_result(folder, diagnostics)
+    result <- load_result(folder, diagnostics)
+    if (has_model(result) || length(result$questions) > 0) {
+      request$checksums <- sort(checksums_of(c(sources, sent$keys[["data"]])))
+    }
+    result <- with_request(result, request)
+    warn_of_orders(result, frames, diagnostics)
+    result$diagnostics <- diagnostics_frame(diagnostics$found)
+    result
   })
 }
 
-draft_schema <- function(tables, target = NULL, person = NULL, file = NULL, public = NULL) {
-  scratch <- new_scratch()
-  on.exit(unlink(scratch, recursive = TRUE))
-  draft <- file.path(scratch, "schema.json")
-  tables <- if (is.data.frame(tables)) list(tables) else as.list(tables)
-  if (length(tables) == 0) {
-    fail("There are no tables. Give a data frame or a file, or a list of them.")
-  }
-  levels <- factor_levels(Filter(is.data.frame, tables))
-  for (name in setdiff(public, names(levels))) {
-    fail("public names factors of the data frames, and '", name, "' is none.")
-  }
-  labels <- if (is_named(tables)) names(tables) else paste0("table-", seq_along(tables))
-  diagnostics <- new_diagnostics()
-  with_diagnostics(diagnostics, {
-    for (i in seq_along(tables)) {
-      options <- if (i == 1) list(target = target) else list(with = draft)
-      options <- c(options, list(person = person, out = draft, no_accept = is.data.frame(tables[[i]])))
-      ask_program(c("data", "describe", table_source(tables[[i]], labels[i], scratch), flags_of(options)), diagnostics)
-    }
-    drafted <- jsonlite::read_json(draft)
-    schema <- drafted
-    schema$fields <- lapply(schema$fields, function(field) with_levels(field, levels[[field[["name"]]]], field[["name"]] %in% public))
-    if (!identical(schema, drafted)) {
-      write_text(json_of(schema, pretty = TRUE), draft)
-    }
-    if (!is.null(file) && !file.copy(draft, file, overwrite = TRUE)) {
-      fail("Cannot write the schema to ", file, ".")
-    }
-    for (field in Filter(function(field) !is.null(field[["question"]]), schema[["fields"]])) {
-      text <- paste0("Column '", field[["name"]], "' has an open question in the schema: ", field[["question"]])
-      if (field[["name"]] %in% names(levels) && identical(field[["type"]], "string")) {
-        text <- paste0(text, " To publish all of the factor's levels, add public = ", deparse(field[["name"]]), " to draft_schema().")
-      }
-      add_diagnostic(diagnostics, list(code = "schema-question-open", severity = "warning", subject = field[["name"]], text = text))
-    }
-    schema
-  })
+frames_of <- function(parties, request) {
+  Filter(is.data.frame, c(if (is.list(parties)) parties, list(request$keys[["data"]])))
 }
 
-# The levels of each factor, in the order in which the frames first list them.
-factor_levels <- function(frames) {
-  found <- list()
-  for (frame in frames) {
-    for (name in names(Filter(is.factor, frame))) {
-      found[[name]] <- union(found[[name]], as_utf8(levels(frame[[name]])))
-    }
-  }
-  found
-}
-
-# The program hides rare categories, and appends those that the first table lacks, which would change the reference category.
-with_levels <- function(field, levels, is_public) {
-  if (is.null(levels) || !identical(field[["type"]], "string")) {
-    return(field)
-  }
-  if (is_public) {
-    field[c("rareAs", "question")] <- NULL
-    field[["categories"]] <- as.list(setdiff(levels, c("", unlist(field[["missingValues"]]))))
-  } else if (!is.null(field[["categories"]])) {
-    field[["categories"]] <- field[["categories"]][order(match(field[["categories"]], levels))]
-  }
-  field
+# Tells anova() whether two rehearsals have read the same tables. A folder or a query has NA.
+checksums_of <- function(sources) {
+  paths <- sub(",[a-z]+=.*", "", sub("^--party=[^=]*=", "", sources))
+  is_file <- utils::file_test("-f", paths)
+  replace(rep(NA_character_, length(paths)), is_file, tools::md5sum(paths[is_file]))
 }
 
 party_options <- function(parties, scratch) {
@@ -120,7 +86,7 @@ table_source <- function(table, label, scratch) {
     fail("The table '", label, "' has the class ", class(table)[1], ". Give a data frame or a file's path.")
   }
   path <- file.path(made_folder(tempfile("frame-", scratch)), paste0(gsub("[^[:alnum:]-]", "_", label), ".parquet"))
-  write_parquet(table, path)
+  write_parquet(plain_frame(table), path)
   paste0(path, ",decimal=point")
 }
 

@@ -19,10 +19,19 @@ load_result <- function(folder, diagnostics) {
   }
   result <- new_result(json, normalizePath(folder, winslash = "/"), diagnostics$found)
   result$report <- report
+  keys <- report[["job"]]
+  questions <- if (length(json[["questions"]]) > 0 && !is.null(keys)) jsonlite::parse_json(keys[["questions"]])
+  attr(result, "keys") <- keys
+  attr(result, "sites") <- json[["sitesAsked"]]
   for (name in names(json[["questions"]])) {
     answer <- json[["questions"]][[name]]
     answer$shown <- Filter(function(table) startsWith(table[["name"]], paste0(name, "-")), json[["shown"]])
-    result$questions[[name]] <- new_result(answer, result$folder, stored_diagnostics(answer), question = name)
+    own_sites <- questions[[name]][["sites"]]
+    result$questions[[name]] <- structure(
+      new_result(answer, result$folder, stored_diagnostics(answer), question = name),
+      keys = utils::modifyList(as.list(keys), as.list(questions[[name]])),
+      sites = if (is.null(own_sites)) json[["sitesAsked"]] else own_sites
+    )
   }
   result
 }
@@ -38,11 +47,18 @@ stored_diagnostics <- function(stored) {
 new_result <- function(json, folder, found, question = NULL) {
   tables <- lapply(json[["tables"]], function(table) frame_of(unlist(table[["columns"]]), table[["rows"]]))
   names(tables) <- vapply(json[["tables"]], `[[`, "", "name")
+  fields <- list(tables = tables, questions = list(), notes = as.character(json[["notes"]]), diagnostics = diagnostics_frame(found))
+  # The fitted formula is read now, so that the result outlasts its folder.
+  file <- model_path(folder, question)
+  model <- if (file.exists(file)) paste(readLines(file, encoding = "UTF-8", warn = FALSE), collapse = "\n")
+  structure(c(fields, list(folder = folder, json = json)), question = question, model = model, class = "demofl_result")
+}
+
+diagnostics_frame <- function(found) {
   columns <- c("code", "severity", "subject", "text")
   diagnostics <- frame_of(columns, lapply(unname(found), `[`, columns))
   diagnostics[] <- lapply(diagnostics, as.character)
-  fields <- list(tables = tables, questions = list(), notes = as.character(json[["notes"]]), diagnostics = diagnostics)
-  structure(c(fields, list(folder = folder, json = json)), question = question, class = "demofl_result")
+  diagnostics
 }
 
 # Suppressed and undefined cells are null in JSON, and NA here. Counts are doubles, whose products do not overflow.
@@ -55,6 +71,14 @@ frame_of <- function(columns, rows) {
 }
 
 print.demofl_result <- function(x, ...) {
+  in_utf8({
+    print_report(x)
+    writeLines(filled_text(x[["filled"]]))
+  })
+  invisible(x)
+}
+
+print_report <- function(x) {
   report <- file.path(x$folder, "result.txt")
   if (!is.null(attr(x, "question"))) {
     print_question(x)
@@ -63,7 +87,6 @@ print.demofl_result <- function(x, ...) {
   } else {
     writeLines(c(x$report[["reason"]], paste("The model and its report are in", x$folder)))
   }
-  invisible(x)
 }
 
 print_question <- function(answer) {
@@ -81,65 +104,77 @@ print_remarks <- function(result) {
   writeLines(c("", result$notes, sprintf("Warning: %s [%s]", warnings$text, warnings$code)))
 }
 
-summary.demofl_result <- function(object, question = NULL, ...) {
+summary.demofl_result <- function(object, question = NULL, names = getOption("demofl.names", "demofl"), ...) {
   chkDots(...)
   if (!is.null(question)) {
     object <- question_of(object, question)
   }
-  table <- object$tables[["coefficients"]]
-  if (is.null(table)) {
+  if (is.null(object$tables[["coefficients"]])) {
     return(object)
   }
+  table <- coefficient_table(object, names)
   statistic <- if (is.finite(freedom_of(object))) "t" else "z"
   columns <- c("Estimate", "Std. Error", paste(statistic, "value"), sprintf("Pr(>|%s|)", statistic))
   coefficients <- as.matrix(table[c("coefficient", "std. error", "statistic", "p")])
   dimnames(coefficients) <- list(table$term, columns)
-  fields <- list(title = object$json[["title"]], coefficients = coefficients, notes = object$notes, diagnostics = object$diagnostics)
+  notes <- c(object$notes, filled_text(object[["filled"]]))
+  fields <- list(title = object$json[["title"]], coefficients = coefficients, notes = notes, diagnostics = object$diagnostics)
   structure(fields, class = "summary.demofl_result")
 }
 
 print.summary.demofl_result <- function(x, ...) {
-  writeLines(c(x$title, ""))
-  stats::printCoefmat(x$coefficients, ...)
-  print_remarks(x)
+  in_utf8({
+    writeLines(c(x$title, ""))
+    stats::printCoefmat(x$coefficients, ...)
+    print_remarks(x)
+  })
   invisible(x)
 }
 
-coef.demofl_result <- function(object, question = NULL, ...) {
-  table <- model_of(object, question)$tables[["coefficients"]]
+coef.demofl_result <- function(object, question = NULL, names = getOption("demofl.names", "demofl"), ...) {
+  table <- coefficient_table(model_of(object, question), names)
   stats::setNames(table$coefficient, table$term)
 }
 
-vcov.demofl_result <- function(object, question = NULL, ...) {
-  table <- model_of(object, question)$tables[["covariance"]]
+vcov.demofl_result <- function(object, question = NULL, names = getOption("demofl.names", "demofl"), ...) {
+  model <- model_of(object, question)
+  table <- model$tables[["covariance"]]
   if (is.null(table)) {
     fail(
       "This result has no covariance matrix. It needs a regression or Cox formula, and at level strict it can be withheld. ",
       "Ask the question in a study plan, or use the standard errors of summary()."
     )
   }
-  covariance <- as.matrix(table[-1])
-  dimnames(covariance) <- list(table[[1]], table[[1]])
+  terms <- coefficient_table(model, names)
+  covariance <- as.matrix(table[-1])[terms$position, terms$position, drop = FALSE]
+  dimnames(covariance) <- list(terms$term, terms$term)
   covariance
 }
 
-confint.demofl_result <- function(object, parm, level = 0.95, question = NULL, ...) {
+confint.demofl_result <- function(object, parm, level = 0.95, question = NULL, names = getOption("demofl.names", "demofl"), ...) {
   chkDots(...)
-  if (!is.numeric(level) || length(level) != 1 || !isTRUE(level > 0 && level < 1)) {
-    fail("level is a number between 0 and 1, such as 0.95.")
-  }
+  require_level(level, "level")
   model <- model_of(object, question)
-  table <- model$tables[["coefficients"]]
+  table <- coefficient_table(model, names)
   tails <- c(1 - level, 1 + level) / 2
   bounds <- table$coefficient + outer(table$`std. error`, stats::qt(tails, freedom_of(model)))
   dimnames(bounds) <- list(table$term, paste(format(100 * tails, trim = TRUE, scientific = FALSE, digits = 3), "%"))
   if (missing(parm)) {
     return(bounds)
   }
+  if (is.character(parm)) {
+    parm <- as_utf8(parm)
+  }
   if (is.character(parm) && !all(parm %in% table$term)) {
     fail("The model has no term '", setdiff(parm, table$term)[1], "'. Its terms are ", toString(table$term), ".")
   }
   bounds[parm, , drop = FALSE]
+}
+
+require_level <- function(level, name) {
+  if (!is.numeric(level) || length(level) != 1 || !isTRUE(level > 0 && level < 1)) {
+    fail(name, " is a number between 0 and 1, such as 0.95.")
+  }
 }
 
 # A linear model without a random intercept has t tests. Infinite degrees of freedom give the normal distribution.
@@ -156,7 +191,8 @@ question_of <- function(result, question) {
   result$questions[[question]]
 }
 
-model_of <- function(result, question) {
+# The result of one question that has been answered.
+answer_of <- function(result, question) {
   if (!is.null(question)) {
     result <- question_of(result, question)
   }
@@ -164,8 +200,13 @@ model_of <- function(result, question) {
     fail("The question ", attr(result, "question"), " has no answer: ", result$json[["failure"]], ".", exit_code = 1L)
   }
   if (length(result$questions) > 0) {
-    fail("This is the result of a plan. Choose one of its questions with question = : ", toString(names(result$questions)), ".")
+    fail("This is the result of a plan. Choose one of its questions from its $questions: ", toString(names(result$questions)), ".")
   }
+  result
+}
+
+model_of <- function(result, question) {
+  result <- answer_of(result, question)
   if (is.null(result$tables[["coefficients"]])) {
     fail("This result has no coefficients. Only a regression, a Cox model and survival curves with a hazard ratio have them.")
   }
@@ -174,9 +215,13 @@ model_of <- function(result, question) {
 
 # The file of a fitted formula, for the key `fitted`.
 model_file <- function(result) {
-  file <- file.path(result$folder, paste(c("result", attr(result, "question"), "model.json"), collapse = "-"))
+  file <- model_path(result$folder, attr(result, "question"))
   if (!file.exists(file)) {
     fail("This result has no fitted formula. Give a regression or a Cox model, such as one of a plan's $questions, or a model's file.")
   }
   file
+}
+
+model_path <- function(folder, question) {
+  file.path(folder, paste(c("result", question, "model.json"), collapse = "-"))
 }

@@ -77,15 +77,28 @@ nodes <- function(service) {
 }
 
 submit <- function(service, job = NULL, ..., name = NULL) {
+  caller <- list(call = sys.call(), env = parent.frame())
+  request <- new_request(job, captured_keys(caller, ...), caller$env)
+  request$origin <- service_origin(substitute(service), name)
+  submit_request(service, request, name, progress = TRUE)
+}
+
+submit_request <- function(service, request, name, progress) {
   scratch <- new_scratch()
   on.exit(unlink(scratch, recursive = TRUE))
-  settings <- list(...)
-  if (is.null(name) && !is_text(job)) {
-    name <- c(settings, job)[["task"]]
+  if (is.null(name) && is.null(request$file)) {
+    name <- request$keys[["task"]]
   }
-  arguments <- c("job", "submit", job_arguments(job, settings, scratch), flags_of(list(name = name)))
+  arguments <- c("job", "submit", request_arguments(request, scratch), flags_of(list(name = name)))
+  if (progress) {
+    show_filled(request)
+  }
   diagnostics <- new_diagnostics()
-  with_diagnostics(diagnostics, new_job(service, ask_service(service, arguments, diagnostics)[[1]][["number"]], diagnostics))
+  with_diagnostics(diagnostics, {
+    job <- new_job(service, ask_service(service, arguments, diagnostics)[[1]][["number"]], diagnostics)
+    job$request <- request
+    job
+  })
 }
 
 get_job <- function(service, number) {
@@ -172,7 +185,8 @@ fetch_result <- function(job, folder) {
     folder <- new_folder(paste0("job-", job$number))
     on.exit(if (length(dir(folder, all.files = TRUE, no.. = TRUE)) == 0) unlink(folder, recursive = TRUE))
   }
-  load_result(ask_about(job, "download", paste0("--out=", path.expand(folder)))[["folder"]], job$diagnostics)
+  downloaded <- ask_about(job, "download", paste0("--out=", path.expand(folder)))
+  with_request(load_result(downloaded[["folder"]], job$diagnostics), job[["request"]])
 }
 
 resume <- function(job) {

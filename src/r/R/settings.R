@@ -2,14 +2,7 @@
 
 # The options for a job file or a list of keys, and for further keys. A schema that is a list becomes a file in `folder`.
 job_arguments <- function(job, settings, folder) {
-  if (!is.null(job) && !is.list(job) && !is_text(job)) {
-    fail("job is a job file or a list of job keys. Name every other argument, as in formula = died ~ age.")
-  }
-  keys <- job_keys(settings)
-  if (is.list(job)) {
-    listed <- job_keys(job)
-    keys <- c(listed[setdiff(names(listed), names(keys))], keys)
-  }
+  keys <- job_keys(merged_keys(job, settings))
   if (is.list(keys[["schema"]])) {
     file <- file.path(folder, "job-schema.json")
     # A run that is resumed keeps its own.
@@ -22,17 +15,37 @@ job_arguments <- function(job, settings, folder) {
   c(if (is_text(job)) path.expand(job), sprintf("--set=%s=%s", names(keys), texts))
 }
 
-# The keys that are set, as a job file spells them. Each value is a text, or a list for JSON.
-job_keys <- function(settings) {
+# `settings` override those of a `job` that is a list.
+merged_keys <- function(job, settings) {
+  if (!is.null(job) && !is.list(job) && !is_text(job)) {
+    fail("job is a job file or a list of job keys. Name every other argument, as in formula = died ~ age.")
+  }
+  keys <- named_keys(settings)
+  listed <- if (is.list(job)) named_keys(job)
+  c(listed[setdiff(names(listed), names(keys))], keys)
+}
+
+# The keys that are set, as a job file spells them.
+named_keys <- function(settings) {
   settings <- Filter(Negate(is.null), settings)
   if (length(settings) > 0 && !is_named(settings)) {
     fail("Every job key needs a name, as in formula = died ~ age.")
   }
-  keys <- gsub("[_.]", "-", names(settings))
+  keys <- key_names(settings)
   if (anyDuplicated(keys)) {
     fail("The job key ", keys[anyDuplicated(keys)], " is given twice.")
   }
-  stats::setNames(Map(key_value, keys, settings), keys)
+  stats::setNames(settings, keys)
+}
+
+key_names <- function(settings) {
+  gsub("[_.]", "-", names(settings))
+}
+
+# Each value is a text, or a list for JSON.
+job_keys <- function(settings) {
+  keys <- named_keys(settings)
+  stats::setNames(Map(key_value, names(keys), keys), names(keys))
 }
 
 key_value <- function(key, value) {
@@ -43,10 +56,16 @@ key_value <- function(key, value) {
     fail("R has evaluated the condition of where. Put a tilde before it, as in where = ~ age >= 55.")
   }
   if (key == "questions" && is.list(value)) {
-    return(questions_value(value))
+    require_questions(value)
+    return(lapply(value, job_keys))
   }
   if (key == "derive" && is_named(value) && !is.language(value)) {
-    return(paste(names(value), "=", vapply(value, setting_text, "", key = key), collapse = "; "))
+    lapply(value, require_no_vector, key)
+    columns <- vapply(derived_names(value), quoted_name, "")
+    return(paste(columns, "=", vapply(value, setting_text, "", key = key), collapse = "; "))
+  }
+  if (key %in% c("by", "weights", "where", "score", "outcome")) {
+    require_no_vector(value, key)
   }
   is_several <- !is.language(value) && !is.function(value) && !is.object(value) && (is.list(value) || length(value) != 1)
   if (!is_several) {
@@ -58,11 +77,19 @@ key_value <- function(key, value) {
   lapply(unname(value), setting_text, key = key)
 }
 
-questions_value <- function(questions) {
+require_no_vector <- function(value, key) {
+  if (is.atomic(value) && length(value) > 1) {
+    fail(
+      "The job key ", key, " has ", length(value), " values, and takes one column or expression. ",
+      "A job cannot have a value for each row, so name the sites' column, as in ~ age."
+    )
+  }
+}
+
+require_questions <- function(questions) {
   if (!is_named(questions) || !all(vapply(questions, is.list, NA))) {
     fail("questions is a named list of lists, such as list(baseline = list(task = \"table-one\", by = \"arm\")).")
   }
-  lapply(questions, job_keys)
 }
 
 setting_text <- function(value, key) {
@@ -87,36 +114,7 @@ setting_text <- function(value, key) {
   } else if (is.logical(value)) {
     value <- tolower(value)
   }
-  paste(as_utf8(as.character(value)), collapse = ",")
-}
-
-# A formula without a left side stands for its right side, as in where = ~ age >= 55.
-expression_text <- function(expression) {
-  if (is.call(expression) && identical(expression[[1]], quote(`~`)) && length(expression) == 2) {
-    expression <- expression[[2]]
-  }
-  expression <- plain_expression(expression)
-  text_of <- function(control) paste(trimws(deparse(expression, width.cutoff = 500, backtick = TRUE, control = control)), collapse = " ")
-  # Owners read this text, so a number has 17 digits only if 15 would change it.
-  is_exact <- identical(str2lang(text_of(NULL)), str2lang(text_of("digits17")))
-  as_utf8(text_of(if (is_exact) NULL else "digits17"))
-}
-
-# Turns survival::Surv into Surv. A factor or a date that bquote() has inserted becomes text, and not the number that R stores.
-plain_expression <- function(expression) {
-  if (inherits(expression, c("factor", "Date", "POSIXt"))) {
-    return(as.character(expression))
-  }
-  if (inherits(expression, "difftime")) {
-    fail("An expression has a time difference. Choose its unit, as in as.numeric(x, units = \"days\").")
-  }
-  if (!is.call(expression)) {
-    return(expression)
-  }
-  if (identical(expression[[1]], quote(`::`)) && as.character(expression[[2]]) %in% c("base", "splines", "stats", "survival")) {
-    return(expression[[3]])
-  }
-  as.call(lapply(as.list(expression), plain_expression))
+  paste(unescaped(value), collapse = ",")
 }
 
 family_name <- function(family) {

@@ -8,6 +8,11 @@ open_sites <- function(code, parties = NULL, ..., service = NULL, sample = NULL,
   if (!is_text(code) || (basename(code) %in% c("sites.R", "sites.py") && !dir.exists(code))) {
     fail("code is the path of a folder with the file sites.R or sites.py.")
   }
+  caller <- list(call = sys.call(), env = parent.frame())
+  request <- new_request(NULL, c(list(code = path.expand(code)), captured_keys(caller, ...)), caller$env, parties)
+  if (progress) {
+    show_filled(request)
+  }
   driver <- list2env(list(scratch = new_scratch(), progress = progress, is_waiting = TRUE, is_kept = !is.null(c(service, folder))))
   on.exit(if (is.null(driver$job)) end_driver(driver))
   exchange <- driver$scratch
@@ -16,7 +21,7 @@ open_sites <- function(code, parties = NULL, ..., service = NULL, sample = NULL,
   }
   own <- list(exchange = exchange, job = job, name = name, sample = sample, folder = folder, code_rscript = own_rscript())
   arguments <- c(
-    "drive", job_arguments(NULL, list(code = path.expand(code), ...), exchange),
+    "drive", request_arguments(request, exchange),
     flags_of(c(options, own[setdiff(names(own), names(options))])),
     if (is.null(service)) party_options(parties, exchange) else service_options(service, exchange)
   )

@@ -11,7 +11,12 @@ of your own. The package needs the program \code{demofl}, which it takes from th
 Write a key's hyphens as underscores, as in \code{min_rows = 20}. The command \code{demofl run --list-settings} lists all keys.
 
 A model is a formula, and a condition or an expression is a formula without a left side, as in \code{where = ~ age >= 55}. Their names are
-the sites' columns. Insert a variable of your own with \code{bquote(age >= .(cutoff))}.
+the sites' columns, derived columns, or else your own variables, whose values are filled in. Others read the job, so a vector is filled in
+only as a list of up to 50 values, as for \code{\%in\%} or \code{cut}, and never if it is a column of a data frame. Insert a longer public
+list with \code{bquote(code \%in\% .(codes))}.
+
+As for \code{lm}, \code{subset} and \code{weights} need no tilde. A subset narrows the \code{where} that applies, and a plan's subset
+narrows every question.
 
 \code{derive} takes a named list of expressions, \code{questions} a named list of lists of keys, \code{family} one of R's families,
 \code{schema} a file or a list, and \code{fitted} a file or a result.

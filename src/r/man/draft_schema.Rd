@@ -19,5 +19,9 @@ draft_schema(tables, target = NULL, person = NULL, file = NULL,
 A factor's levels keep their order, so the first is the reference category. Categories of fewer than ten persons are left out, because everyone
 reads the schema, unless \code{public} names their factor.
 An ambiguous column gets a \code{question}, and gives a warning until you answer and remove it.
+
+An ordered factor gets \code{categoriesOrdered}. The attributes \code{label} and \code{units}, as haven, Hmisc and REDCap's exports set
+them, become the \code{title} and \code{unit}. If haven's value labels cover all values of a column, its codes become categories with those
+labels. Its declared missing values become \code{missingValues}; of a range that is wider than 20, only those with a label are listed.
 }
 \value{The schema as a list, which the job key \code{schema} takes.}

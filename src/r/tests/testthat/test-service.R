@@ -17,6 +17,7 @@ address_of <- function(server) {
   check_exit(server)
 }
 
+file_frame <- environment()
 address <- address_of(local_program("server", "--service", "--port=0", "--folder=service"))
 service <- connect(address, token = readLines("service/admin.token"))
 
@@ -34,11 +35,25 @@ test_that("a job outlasts a timeout and an interrupt, and is stopped, resumed, f
 
   for (name in names(sites)) {
     data <- table_source(sites[[name]], name, ".")
-    local_program("node", flags_of(list(server = address, name = name, data = data, allow = "regression", stay = TRUE)))
+    options <- list(server = address, name = name, data = data, allow = "regression", stay = TRUE)
+    local_program("node", flags_of(options), frame = file_frame)
   }
   fit <- suppressWarnings(follow(resume(get_job(service, 1)), progress = FALSE), classes = "site-confounding")
   expect_same(coef(fit), coef(lm(score ~ arm + age, pooled_rows(sites))))
   expect_equal(suppressWarnings(download(job, "copy"))$tables, fit$tables)
   expect_equal(jobs(service)[c("number", "name", "state")], data.frame(number = 1L, name = "regression", state = "succeeded"))
   expect_setequal(nodes(service)$name, names(sites))
+})
+
+test_that("a job takes variables, and update submits its question again without keeping the token", {
+  centre <- 60
+  centred <- function() submit(service, task = "regression", schema = trial_schema, formula = score ~ I(age - centre))
+  expect_message(expect_error(centred(), "'I(age - 60)': at level strict", fixed = TRUE), "centre = 60")
+
+  job <- submit(service, task = "regression", schema = trial_schema, formula = score ~ arm, sites = names(sites))
+  small <- suppressWarnings(follow(job, progress = FALSE))
+  large <- suppressWarnings(update(small, . ~ . + age, progress = FALSE))
+  expected <- anova(lm(score ~ arm, pooled_rows(sites)), lm(score ~ arm + age, pooled_rows(sites)))
+  expect_same(anova(small, large)$F, expected$F)
+  expect_no_match(rawToChar(serialize(large, NULL, ascii = TRUE)), readLines("service/admin.token"), fixed = TRUE)
 })

@@ -1,0 +1,57 @@
+# Warns if a rehearsal's data frames order a factor otherwise than its schema, so that R would fit another model to them.
+
+warn_of_orders <- function(result, frames, diagnostics) {
+  columns <- columns_of(frames)
+  for (fit in Filter(has_model, c(list(result), result$questions))) {
+    model <- stored_model(fit)
+    by_reference <- variables_by_reference(fit)
+    for (name in intersect(names(model$fields), names(columns))) {
+      factors <- lapply(Filter(is.factor, columns[[name]]), plain_column)
+      categories <- categories_of(model$fields[[name]])
+      is_ranked <- any(vapply(factors, is.ordered, NA)) && is_compared_by_rank(name, model)
+      if (is_ranked && !has_order(factors, categories, identity)) {
+        warn_of_order(name, factors, categories, "Comparisons follow", diagnostics)
+      }
+      if (name %in% by_reference && !has_order(factors, categories, function(levels) levels[1])) {
+        warn_of_order(name, factors, categories, "The reference category, or the event of an outcome, follows", diagnostics)
+      }
+    }
+  }
+}
+
+# The columns that the formula uses without naming a reference or an event.
+variables_by_reference <- function(fit) {
+  formula <- formula_call(fit)
+  if (is.null(formula)) {
+    model <- stored_model(fit)
+    return(c(model$outcome$name, model$variable_names))
+  }
+  unwrapped <- function(variable) if (is_call(variable, c("factor", "as.factor")) && length(variable) == 2) variable[[2]] else variable
+  variables <- lapply(c(formula[[2]], variables_of(formula)), unwrapped)
+  unescaped(vapply(Filter(is.name, variables), as.character, ""))
+}
+
+is_compared_by_rank <- function(name, model) {
+  column <- paste0("`?", literal_pattern(name), "`?")
+  pattern <- paste0("(?<![\\w.])", column, "\\s*[<>]|[<>]=?\\s*", column, "(?![\\w.])")
+  any(grepl(pattern, c(model[["formula"]], model[["where"]], model[["derive"]]), perl = TRUE))
+}
+
+# Each site's factor may lack levels, so the schema is also right if it agrees with every one of them.
+has_order <- function(factors, categories, part_of) {
+  used <- tolower(pooled_levels(lapply(factors, droplevels)))
+  agrees <- function(levels) {
+    shared <- intersect(intersect(tolower(levels), used), tolower(categories))
+    identical(part_of(shared), part_of(intersect(tolower(categories), shared)))
+  }
+  agrees(pooled_levels(factors)) || all(vapply(factors, function(factor) agrees(pooled_levels(list(factor))), NA))
+}
+
+warn_of_order <- function(name, factors, categories, consequence, diagnostics) {
+  text <- paste0(
+    "The factor '", name, "' has the levels ", toString(pooled_levels(factors)), ", and the schema has ", toString(categories), ". ",
+    consequence, " the schema, so R would fit another model to these data frames. ",
+    "Give the factor the schema's order, or draft the schema from the data frames."
+  )
+  add_diagnostic(diagnostics, list(code = "factor-order-differs", severity = "warning", subject = name, text = text))
+}

@@ -1,0 +1,21 @@
+\name{plot.demofl_result}
+\alias{plot.demofl_result}
+\title{Plot curves or a forest}
+\description{
+Draws survival curves, curves of cumulative incidence, or a model's ratios or coefficients with their 95 \% confidence intervals.
+}
+\usage{
+\method{plot}{demofl_result}(x, question = NULL, conf.int = NULL, col = NULL,
+     lty = 1, lwd = 1, legend = TRUE,
+     names = getOption("demofl.names", "demofl"), ...)
+}
+\arguments{
+\item{x}{A \link[=read_result]{result}.}
+\item{question}{The name of a question, if the result is that of a study plan.}
+\item{conf.int}{Whether curves show their log-log confidence intervals. By default only a single curve does.}
+\item{col, lty, lwd}{The colour, line type and width of each curve or interval.}
+\item{legend}{Whether several curves get a legend.}
+\item{names}{The names of the coefficients, as for \code{\link{coef.demofl_result}}.}
+\item{\dots}{Arguments of \code{plot.default}, such as \code{xlim}, \code{xlab} and \code{main}.}
+}
+\value{Invisibly, a data frame of the estimates and intervals that were drawn.}
