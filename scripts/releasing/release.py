@@ -112,6 +112,23 @@ def run_check(command: list[str | Path], source: Path, variables: dict[str, str]
         raise Refusal(f"`{' '.join(map(str, command))}` failed; see its output above.")
 
 
+def check_r_package(release: Path, program: Path) -> None:
+    """R exits with 0 after a warning or a note, so its log has to say that it has found none."""
+    package = next(release.glob("demofl_*.tar.gz"))
+    with tempfile.TemporaryDirectory(prefix="demofl-r-check-") as folder:
+        # Without an empty repository of its own, the check would fetch CRAN's list of packages.
+        repository = Path(folder, "src", "contrib")
+        repository.mkdir(parents=True)
+        (repository / "PACKAGES").touch()
+        profile = Path(folder, "profile.R")
+        profile.write_text(f'options(repos = c(CRAN = "{Path(folder).as_uri()}"))\n', encoding="utf-8")
+        variables = {"DEMOFL": str(program), "R_PROFILE_USER": str(profile)}
+        subprocess.run(["R", "CMD", "check", "--no-manual", package], cwd=folder, env={**os.environ, **variables})
+        log = Path(folder, "demofl.Rcheck", "00check.log")
+        if not log.is_file() or "Status: OK" not in log.read_text(encoding="utf-8").splitlines():
+            raise Refusal("`R CMD check` has found an error, a warning or a note; see its output above.")
+
+
 def run_slow_checks(source: Path, built: Path) -> None:
     """The checks that CI leaves out. They get the released files, and do not publish their own."""
     with step("the tests of packaging, installs and deployment"):
@@ -195,6 +212,8 @@ def make_release(options: argparse.Namespace) -> None:
         with keeping_if_refused(release, out):
             with step("trying the installs"):
                 try_install.try_release(release)
+            with step("R CMD check, with the R package's tests"):
+                check_r_package(release, program_in(built, try_install.native_runtime()))
             run_slow_checks(source, built)
             compare_with_last_release(built, commit, options.accept_loss)
         shutil.move(release, out)
