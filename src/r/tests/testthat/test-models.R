@@ -30,7 +30,7 @@ study <- suppressWarnings(rehearse(sites, task = "study", schema = schema, folde
   stratified = model_of_formula(died ~ age + strata(site), weights = ~ age / 60),
   robust = list(task = "cox", formula = Surv(days, died) ~ arm + offset(age / 50), robust = TRUE),
   random = model_of_formula(score ~ age + (1 | id)),
-  powers = model_of_formula(score ~ (age + I(age^2)) * stage),
+  powers = model_of_formula(score ~ poly(age, 2, raw = TRUE) * stage),
   curves = list(task = "survival", formula = Surv(days, died) ~ arm)
 )))
 fits <- study$questions
@@ -88,9 +88,7 @@ for (kind in c("linear", "logistic", "poisson", "cox")) {
 }
 
 test_that("the powers of a polynomial, which the program fits as separate terms, get R's names and order", {
-  fit <- fits$powers
-  attr(fit, "request")$keys$questions$powers$formula <- quote(score ~ poly(age, 2, raw = TRUE) * stage)
-  expect_as_in_r(coef(fit, names = "R"), coef(lm(score ~ poly(age, 2, raw = TRUE) * stage, pooled)))
+  expect_as_in_r(coef(fits$powers, names = "R"), coef(lm(score ~ poly(age, 2, raw = TRUE) * stage, pooled)))
 })
 
 test_that("predictions equal R's, with NA for an incomplete row", {
