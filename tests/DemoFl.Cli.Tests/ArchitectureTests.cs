@@ -42,11 +42,12 @@ public sealed class ArchitectureTests
         { "DemoFl.Node", [.. Keyless, "DemoFl.Analytics", "DemoFl.Privacy", "DemoFl.Channels", "DemoFl.Wire"] },
         { "DemoFl.Institution", [.. Keyless, "DemoFl.Ledger", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node"] },
         { "DemoFl.Jobs", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Ledger", "DemoFl.Trees", "DemoFl.Wire", "DemoFl.Coordinator"] },
-        { "DemoFl.Hosting", Hosted },
-        { "DemoFl.Sdk", [.. Hosted, "DemoFl.Hosting"] },
+        { "DemoFl.JobCode", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Node", "DemoFl.Jobs"] },
+        { "DemoFl.Hosting", [.. Hosted, "DemoFl.JobCode"] },
+        { "DemoFl.Sdk", [.. Hosted, "DemoFl.JobCode", "DemoFl.Hosting"] },
         { "DemoFl.TorchSharp", ["DemoFl.Sdk", "DemoFl.Learning"] },
         { "DemoFl.Lab", [.. Hosted, "DemoFl.Hosting", "DemoFl.Market", "DemoFl.Marketplace"] },
-        { "demofl", [.. Hosted, "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Market", "DemoFl.Marketplace"] },
+        { "demofl", [.. Hosted, "DemoFl.JobCode", "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Market", "DemoFl.Marketplace"] },
     };
 
     [Theory]

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 
 namespace DemoFl.Cli.Commands;
 

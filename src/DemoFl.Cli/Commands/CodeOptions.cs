@@ -1,6 +1,6 @@
 using System.CommandLine;
 using DemoFl.Cli.Configuration;
-using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 
 namespace DemoFl.Cli.Commands;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Configuration;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Runs;
+using DemoFl.JobCode;
 using DemoFl.Lab.Doctor;
 
 namespace DemoFl.Cli.Commands;

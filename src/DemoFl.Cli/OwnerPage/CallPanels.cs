@@ -1,6 +1,6 @@
 using DemoFl.Cli.Commands;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 
 namespace DemoFl.Cli.OwnerPage;
 

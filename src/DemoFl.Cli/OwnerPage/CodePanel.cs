@@ -1,5 +1,5 @@
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 
 namespace DemoFl.Cli.OwnerPage;
 

@@ -1,4 +1,5 @@
 using DemoFl.Hosting.Runs;
+using DemoFl.JobCode;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Code;

@@ -1,3 +1,4 @@
+using DemoFl.JobCode;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 using DemoFl.V1;

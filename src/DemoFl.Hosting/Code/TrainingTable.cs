@@ -1,5 +1,6 @@
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
+using DemoFl.JobCode;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Drivers;
@@ -52,7 +52,7 @@ internal sealed class RehearsalFolder : IDisposable
     {
         if (_lock is null)
         {
-            CodeSite.Remove(Path);
+            CodeFolders.Remove(Path);
         }
 
         _lock?.Dispose();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Storage;
 
@@ -110,7 +111,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
 
         if (_folder is not null)
         {
-            CodeSite.Remove(_folder);
+            CodeFolders.Remove(_folder);
         }
     }
 

@@ -1,5 +1,5 @@
-using DemoFl.Hosting.Code;
 using DemoFl.Identity;
+using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Wire;
@@ -56,7 +56,7 @@ internal sealed class ApprovalPlaces(string state)
         }
     }
 
-    private IEnumerable<ApprovalPlace> OfCode() => CodeStore.AllIn(state).Select(store => store.Place);
+    private IEnumerable<ApprovalPlace> OfCode() => CodeStore.AllIn(state).Select(ApprovalPlace.Of);
 
     private ApprovalPlace PlaceOf(string table, string beside)
     {
@@ -66,4 +66,7 @@ internal sealed class ApprovalPlaces(string state)
 }
 
 /// <summary>Approvals, with the node's name or the path by which their owner knows them.</summary>
-internal sealed record ApprovalPlace(string Name, Approvals Approvals);
+internal sealed record ApprovalPlace(string Name, Approvals Approvals)
+{
+    public static ApprovalPlace Of(CodeStore store) => new(store.Data, store.Approvals);
+}

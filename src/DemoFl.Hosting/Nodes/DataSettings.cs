@@ -1,5 +1,5 @@
-using DemoFl.Hosting.Code;
 using DemoFl.Identity;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Storage;

@@ -1,7 +1,7 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
-using DemoFl.Hosting.Code;
 using DemoFl.Identity;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node;
@@ -124,14 +124,14 @@ internal sealed class JobConsent(NodeHost host, string name)
 
     /// <summary>Returns if the owner has approved this version of a job's code for its dataset.</summary>
     /// <exception cref="NodeRefusedException">The code is denied, or waits for the owner.</exception>
-    public void RequireCode(CodeRun run) => RequireCode(run.Offer, run.Store, run.Code, run.Request);
+    public void RequireCode(CodeRun run) => RequireCode(run.Offer, run.Terms.Store, run.Terms.Code, run.Terms.Request);
 
     /// <inheritdoc cref="RequireCode(CodeRun)"/>
     public void RequireCode(JobOffer job, CodeStore store, CodeArchive code, OwnerRequest request) =>
         Storing(() =>
         {
             store.Keep(code);
-            RequireApproved(job, (store with { Arrived = Notify }).Place, request, isOutdated: () => false);
+            RequireApproved(job, ApprovalPlace.Of(store with { Arrived = Notify }), request, isOutdated: () => false);
 
             void Notify(OwnerRequest asked) => host.Owner.Notifier?.Call(asked.Id, asked.Kind, asked.Title, asked.Author, store.Data);
         });

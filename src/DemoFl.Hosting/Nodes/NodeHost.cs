@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Policies;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
@@ -140,11 +139,10 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Clock = Clock,
         };
         var keys = new List<IdentityKey>();
-        FunctionsJobs[] functions = [.. Enumerable.Range(0, Count).Select(party => new FunctionsJobs(this, datasets, party))];
+        PartyJobs[] owners = [.. Enumerable.Range(0, Count).Select(party => new PartyJobs(this, datasets, party, logging))];
         try
         {
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
-            await using var code = new CodeRuns(this, logging);
             var parties = new List<(Node.Node Node, JobAttendance Jobs)>();
             var boundaries = new JobBoundaries(Stays ? DiagnosticSink.Current : null);
 
@@ -156,7 +154,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
                 var trainer = Data.IsEmpty ? SpareJobs.Trainer : datasets.First.TrainerFor(party, default, MinRows, log: null);
                 var options = WithState(OptionsOf(party, keys[party], trainer, connections[0].Address, group, incarnation));
                 options = options with { Spares = spares };
-                IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : new PartyJobs(this, datasets, code, functions[party], party);
+                IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : owners[party];
                 var jobs = new JobAttendance(options, connections, owner, Stays) { Announced = boundaries.Announce };
                 var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
                 parties.Add((node, jobs));
@@ -190,7 +188,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         }
         finally
         {
-            await Task.WhenAll(functions.Select(jobs => jobs.DisposeAsync().AsTask()));
+            await Task.WhenAll(owners.Select(owner => owner.DisposeAsync().AsTask()));
             keys.ForEach(key => key.Dispose());
         }
     }

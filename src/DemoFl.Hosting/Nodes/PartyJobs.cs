@@ -1,20 +1,24 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Storage;
+using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Nodes;
 
 /// <summary>Supplies one party of a <see cref="NodeHost"/> with datasets and approvals, and keeps its models.</summary>
-internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns codeRuns, FunctionsJobs functions, int party) : IJobOwner
+internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int party, ILoggerFactory logging) : IJobOwner, IAsyncDisposable
 {
     private readonly string _name = host.NameOf(party);
 
     private JobConsent Consent { get; } = new(host, host.NameOf(party));
+
+    private PartyCode Code => LazyInitializer.EnsureInitialized(ref field, () => new PartyCode(host, Consent, datasets, party, logging));
 
     public IReadOnlyList<string> ListedDatasets => host.Data.Listed;
 
@@ -40,23 +44,23 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
         var dataset = datasets.Find(offer.Dataset) ?? throw MissingDataset(offer.Dataset);
         var lastWriteAtOpening = dataset.LastWrite();
         var budget = host.Owner.Budget;
-        var calls = FunctionsOf(offer);
-        var view = ViewOf(dataset, offer) with { Calls = calls };
+        var code = CodeOf(offer);
+        var view = ViewOf(dataset, offer) with { Calls = code as FunctionsJob };
         if (TaskRegistry.Answering(offer.Declaration)?.RefusalOf(view) is { } refusal)
         {
             throw new Holdup(refusal.Cause).ToException(_name, refusal.Text);
         }
 
         var log = LogOf(dataset, offer);
-        var code = calls is null ? codeRuns.Open(offer) : null;
-        var trainer = code?.Trainer ?? dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
+        var keptLog = host.KeepsBook ? log : null;
+        var trainer = code is CodeRun run ? run.Trainer : dataset.TrainerFor(party, offer.Run, host.MinRows, keptLog);
         var handlers = TaskRegistry.HandlersFor(AllowedTasks(offer, view), view);
         SpendingRule? spending = null;
         return new JobData(host.Owner.RulesOf(_name), host.FloorsNow, trainer, handlers, Spending, HasChanged)
         {
             BeforeAnswer = BeforeAnswer,
             SitePlace = () => SitePlaceOf(dataset, offer, log),
-            HasCodeOf = later => FunctionsOf(later) == calls && (calls is not null || codeRuns.Open(later) == code),
+            HasCodeOf = later => CodeOf(later) == code,
         };
 
         bool HasChanged() => dataset.LastWrite() != lastWriteAtOpening;
@@ -69,13 +73,13 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
         void BeforeAnswer(JobOffer current)
         {
-            if (calls is not null)
+            code?.Permit.Require();
+            if (code is FunctionsJob)
             {
-                calls.Consent.RequireApproved();
+                // Its permit covers the job too, and each call checks the data itself.
                 return;
             }
 
-            code?.RequireApproved();
             Consent.RequireStillApproved(current, view);
 
             // A plan reads the table for each question, and asks again if it has changed.
@@ -92,13 +96,14 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
     public void RequireApproval(JobOffer offer)
     {
-        if (FunctionsOf(offer) is { } calls)
+        var code = CodeOf(offer);
+        if (code is FunctionsJob functions)
         {
-            calls.Consent.Require(Consent);
+            functions.Consent.RequireToJoin();
         }
         else
         {
-            RequireCodeAndJob(offer);
+            RequireCodeAndJob(offer, code as CodeRun);
         }
 
         if (offer.IsRestricted)
@@ -119,8 +124,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
     public void Close(Func<string, uint, bool> hasEnded)
     {
-        codeRuns.Close(hasEnded);
-        functions.Close(hasEnded);
+        Code.Close(hasEnded);
         try
         {
             Consent.Forget(hasEnded);
@@ -132,7 +136,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
         }
     }
 
-    public void RemoveState(Func<uint, bool> isGone) => codeRuns.RemoveState(isGone);
+    public void RemoveState(Func<uint, bool> isGone) => Code.RemoveState(isGone);
 
     public void KeepModel(JobOffer offer, Blob checkpoint)
     {
@@ -157,10 +161,12 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
 
     public void TellOfEnd(string message) => (host.RunEnded ?? Tell)(message);
 
-    private void RequireCodeAndJob(JobOffer offer)
+    /// <summary>Ends the processes of the party's jobs.</summary>
+    public ValueTask DisposeAsync() => Code.DisposeAsync();
+
+    private void RequireCodeAndJob(JobOffer offer, CodeRun? code)
     {
         var dataset = datasets.Find(offer.Dataset)!;
-        var code = codeRuns.Open(offer);
         if (code is not null)
         {
             Consent.RequireCode(code);
@@ -170,18 +176,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, CodeRuns
         code?.RequireStarted(offer);
     }
 
-    /// <summary>The job's site functions; null if it has none.</summary>
-    private FunctionsJob? FunctionsOf(JobOffer offer)
+    /// <summary>The job's training code or site functions; null if it has neither.</summary>
+    private ISupervisedJob? CodeOf(JobOffer offer)
     {
-        if (!offer.Declaration.CallsFunctions())
-        {
-            const string Reason = "it has only site functions for this dataset";
-            bool hasNothingElse = host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed] == DataSettings.OwnFunctions;
-            return hasNothingElse ? throw new Holdup(Reason).ToException(_name, Reason) : null;
-        }
-
         var dataset = datasets.Find(offer.Dataset)!;
-        return functions.Open(offer, () => SitePlaceOf(dataset, offer, LogOf(dataset, offer)));
+        return Code.Open(offer, () => SitePlaceOf(dataset, offer, LogOf(dataset, offer)));
     }
 
     private PreparationLog LogOf(NodeDataset dataset, JobOffer offer)

@@ -3,6 +3,7 @@ using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Processes;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Storage;
 

@@ -1,6 +1,6 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Storage;

@@ -1,4 +1,4 @@
-using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 using DemoFl.Relay;
 using Microsoft.Extensions.Logging;
 

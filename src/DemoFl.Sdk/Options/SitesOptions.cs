@@ -1,5 +1,5 @@
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Drivers;
+using DemoFl.JobCode;
 
 namespace DemoFl.Sdk;
 

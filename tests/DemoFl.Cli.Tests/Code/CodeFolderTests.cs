@@ -1,5 +1,8 @@
 using DemoFl.Hosting.Code;
+using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 using DemoFl.Storage;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Tests.Code;
 
@@ -14,6 +17,9 @@ public abstract class CodeFolderTests : FolderTests
 
     /// <summary>An interpreter that counts its starts in the file <c>starts</c>.</summary>
     private protected CodeSettings Settings => field ??= new() { Python = WritePython() };
+
+    private protected static PartyCode CodeAt(NodeHost host) =>
+        new(host, new JobConsent(host, host.Name), datasets: null!, party: 0, NullLoggerFactory.Instance);
 
     private protected string Write(string name, string text)
     {

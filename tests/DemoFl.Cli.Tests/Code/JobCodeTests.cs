@@ -1,12 +1,11 @@
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests.Nodes;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
-using Microsoft.Extensions.Logging.Abstractions;
 using HoldKind = DemoFl.V1.HoldKind;
 
 namespace DemoFl.Cli.Tests.Code;
@@ -215,18 +214,18 @@ public sealed class JobCodeTests : CodeFolderTests
         var offer = new JobOffer(default, terms with { CodeSha256 = code.Hash }, new V1.JobBrief(), default) { Code = code.Bytes };
         using var owner = new DataOwner(null, Folder["state"]);
         var host = new NodeHost([], "alice", owner, DataOf($"code:{Folder["code"]}"), null!, null!);
-        await using var runs = new CodeRuns(host, NullLoggerFactory.Instance);
+        await using var runs = CodeAt(host);
 
-        Assert.Throws<NodeRefusedException>(() => runs.Open(offer with { Code = Pack("#2").Bytes }));
-        var run = runs.Open(offer)!;
+        Assert.Throws<NodeRefusedException>(() => runs.Open(offer with { Code = Pack("#2").Bytes }, () => null));
+        var run = (CodeRun)runs.Open(offer, () => null)!;
         Assert.Throws<NodeRefusedException>(() => new JobConsent(host, "alice").RequireCode(run));
-        await ApproveCommand.Create().RefusesAsync([run.Request.Id, "--state", Folder["state"]], ExitCode.Usage, "Read it first");
+        await ApproveCommand.Create().RefusesAsync([run.Terms.Request.Id, "--state", Folder["state"]], ExitCode.Usage, "Read it first");
         Approve(Requests[0]);
-        run.RequireApproved();
+        run.Permit.Require();
 
         var open = host with { Data = host.Data with { Code = Settings with { Sandbox = SandboxKind.None } } };
-        await using var unconfined = new CodeRuns(open, NullLoggerFactory.Instance);
-        Assert.Throws<NoAnswerException>(unconfined.Open(offer)!.RequireApproved);
+        await using var unconfined = CodeAt(open);
+        Assert.Throws<NoAnswerException>(unconfined.Open(offer, () => null)!.Permit.Require);
     }
 
     [Fact]

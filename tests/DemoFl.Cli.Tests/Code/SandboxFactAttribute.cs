@@ -1,4 +1,4 @@
-using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 
 namespace DemoFl.Cli.Tests.Code;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 
 namespace DemoFl.Cli.Tests.Code;
 

@@ -1,6 +1,4 @@
-using DemoFl.Cli.Commands;
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Node;
@@ -59,9 +57,7 @@ public sealed class SupervisionTests : CodeFolderTests
         };
         using var datasets = new DatasetCatalog(data, owner, ["north"]);
         await datasets.OpenAsync(isForOneJob: false, NullLoggerFactory.Instance, default);
-        await using var code = new CodeRuns(host, NullLoggerFactory.Instance);
-        await using var functions = new FunctionsJobs(host, datasets, 0);
-        var party = new PartyJobs(host, datasets, code, functions, party: 0);
+        await using var party = new PartyJobs(host, datasets, party: 0, NullLoggerFactory.Instance);
         var offer = OfferOf(isTraining, run: 1);
         var answer = Start(party, offer);
         await UntilDaemonsAsync(1);
@@ -79,8 +75,7 @@ public sealed class SupervisionTests : CodeFolderTests
                 party.Open(OfferOf(isTraining, run: 2));
                 break;
             default:
-                await code.DisposeAsync();
-                await functions.DisposeAsync();
+                await party.DisposeAsync();
                 break;
         }
 

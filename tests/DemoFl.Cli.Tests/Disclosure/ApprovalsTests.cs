@@ -49,13 +49,13 @@ public sealed class ApprovalsTests : FolderTests
     }
 
     /// <summary>
-    /// A plan's review and the store of code only find the approved version to compare with. A person request admits no job: its
+    /// A plan's review only finds the approved version to compare with. A person request admits no job: its
     /// decision only chooses the column that minimum counts go by.
     /// </summary>
     [Fact]
     public void Source_OutsideTheOwnersCommands_ReadsDecisionsOnlyWhereConsentIsEnforced() =>
         Assert.Equal(
-            "CodeRun CodeStore DatasetConsent FunctionsConsent JobConsent PersonRequest PlanReview RosterFollower SiteOwner".Split(' '),
+            "CodeStore DatasetConsent FunctionsConsent JobConsent PersonRequest PlanReview RosterFollower SiteOwner".Split(' '),
             FilesWith(@"\bRequestState\b", "/DemoFl.Cli/Commands/", "/DemoFl.Marketplace/")
         );
 

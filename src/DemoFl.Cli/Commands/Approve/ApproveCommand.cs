@@ -168,7 +168,7 @@ internal sealed class ApproveCommand
     private static ShownRequest[] RequestsIn(string state, ApprovalPlace[] places, bool isOneTable) =>
         isOneTable
         && !new DatasetIndex(state).All.Any(log => log.Table == places[0].Name)
-        && !Hosting.Code.CodeStore.AllIn(state).Any(store => store.Data == places[0].Name)
+        && !JobCode.CodeStore.AllIn(state).Any(store => store.Data == places[0].Name)
             ? ShownRequest.Unnumbered(state, places)
             : ShownRequest.In(state, places);
 

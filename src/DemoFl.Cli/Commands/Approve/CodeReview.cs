@@ -1,5 +1,5 @@
 using System.Text;
-using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 

@@ -1,6 +1,6 @@
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;

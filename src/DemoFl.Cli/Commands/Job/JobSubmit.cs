@@ -4,6 +4,7 @@ using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Commands.Job;
@@ -77,7 +78,7 @@ internal sealed class JobSubmit
         }
         finally
         {
-            CodeSite.Remove(scratch);
+            CodeFolders.Remove(scratch);
         }
     }
 

@@ -1,5 +1,5 @@
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 using DemoFl.Protocol;
 using Microsoft.Extensions.Time.Testing;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;

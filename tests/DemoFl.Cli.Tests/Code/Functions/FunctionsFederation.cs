@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Connections;

@@ -1,5 +1,5 @@
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 using DemoFl.Storage;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;
 

@@ -1,6 +1,7 @@
 using DemoFl.Functions;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
@@ -42,7 +43,7 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
         string spec = (obstacle == "file" ? "code:" : "") + Write("t.csv", "x\n1\n");
         var data = new DataSettings(new Dictionary<string, string> { [""] = spec }, new(), 1) { Code = settings };
         using var owner = new DataOwner(policy, Folder["state"]);
-        await using var jobs = new FunctionsJobs(new NodeHost([], "north", owner, data, null!, null!), datasets: null!, party: 0);
+        await using var jobs = CodeAt(new NodeHost([], "north", owner, data, null!, null!));
 
         var refusal = Assert.Throws<NodeRefusedException>(() => jobs.Open(OfferWith(obstacle), () => null));
         Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
@@ -81,7 +82,9 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
             SitePlace = () => null,
         };
 
-        Assert.Throws<NoAnswerException>(() => new FunctionsConsent(host, job).RequireSites(OrderOf(Layout.Masked, kMin: 3, ringBits: 64)));
+        var consent = new FunctionsConsent(host, new JobConsent(host, "a"), job);
+
+        Assert.Throws<NoAnswerException>(() => consent.RequireSites(OrderOf(Layout.Masked, kMin: 3, ringBits: 64)));
     }
 
     [Theory]

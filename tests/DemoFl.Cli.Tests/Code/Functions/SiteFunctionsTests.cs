@@ -1,7 +1,7 @@
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
+using DemoFl.JobCode;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;

@@ -1,0 +1,139 @@
+using DemoFl.Functions;
+using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Node.Standby;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>Checks an announced job of site functions against a party's datasets and policy, and makes its <see cref="FunctionsJob"/>.</summary>
+internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, DatasetCatalog datasets, int party)
+{
+    private readonly string _name = host.NameOf(party);
+
+    /// <param name="offer">The announcement.</param>
+    /// <param name="sitePlace">See <see cref="JobData.SitePlace"/>.</param>
+    /// <exception cref="NodeRefusedException">The job does not fit the dataset, or the policy rules it out.</exception>
+    public JobMaker Admit(JobOffer offer, Func<OwnerTableSource?> sitePlace)
+    {
+        var request = FunctionsRequest.Find(offer.Terms.Plan)
+            ?? throw Refusal("the job is invalid, or of a later release; upgrade the node");
+        RequireAcceptable(offer, request);
+        return idle =>
+        {
+            var terms = TermsOf(offer, request, sitePlace);
+            return new FunctionsJob(terms, new FunctionsConsent(host, consent, terms), idle);
+        };
+    }
+
+    /// <summary>No refusal here depends on the rows, because the owner has not approved anything yet.</summary>
+    private void RequireAcceptable(JobOffer offer, FunctionsRequest request)
+    {
+        if (offer.Terms is not { HasFixedParties: true, Delivery.HasLeaders: true, Noise: null })
+        {
+            throw Refusal("site functions need exact secure sums over a fixed set of parties, and the server has announced others");
+        }
+
+        string spec = SpecOf(offer);
+        bool hasCode = offer.Terms.CodeSha256 is not "";
+        if (!hasCode && host.OwnFunctions is null)
+        {
+            throw Refusal("the job has no code, and this party has no functions of its own; set code in the job");
+        }
+
+        if (hasCode && host.Data.PathForCode(spec) is null)
+        {
+            const string Remedy =
+                "the job brings site functions; to review and run them, name an interpreter with --code-python or "
+                + "--code-rscript, and offer a table or code:PATH";
+            throw Holdup.NoCode.ToException(_name, Remedy);
+        }
+
+        if (request.Schema is not null && !Datasets.IsTable(spec))
+        {
+            throw Refusal(CodeAdmission.NoTable);
+        }
+
+        if (request.Schema is null && hasCode && Datasets.IsTable(spec))
+        {
+            throw Refusal("its owner offers this dataset as a table, and the job has no schema; set schema");
+        }
+
+        if (request.Released is not [] && host.Owner.Policy?.BySite == false)
+        {
+            throw Refusal("its owner's policy releases no figures of its own site (by-site), and the job has released functions");
+        }
+
+        CodeAdmission.RequireEnforceable(
+            host,
+            offer,
+            hasCode ? host.Data.PathForCode(spec) : null,
+            handsOverTable: request.Schema is not null
+        );
+    }
+
+    private FunctionsOffer TermsOf(JobOffer offer, FunctionsRequest request, Func<OwnerTableSource?> sitePlace)
+    {
+        var code = CodeOf(offer);
+        string? path = code is null ? null : host.Data.PathForCode(SpecOf(offer));
+        var settings = path is null ? host.Data.Code : host.Data.CodeFor(host.Owner, path, showsData: request.Schema is null);
+        var data = new SiteData
+        {
+            Handover = HandoverOf(request),
+            Source = () => datasets.Find(offer.Dataset)!.ViewFor(party, host.MinRows, host.KeepsBook).LoggedSource(),
+            LastWrite = () => datasets.Find(offer.Dataset)!.LastWrite(),
+            Offered = request.Schema is null ? path : null,
+            Hidden = settings.Hidden,
+        };
+        return new FunctionsOffer(offer, request, host.Owner.State, _name)
+        {
+            Code = code,
+            DataPath = path,
+            Settings = settings,
+            Data = data,
+            MinRows = Math.Max(request.MinRows, host.MinRows),
+            SitePlace = sitePlace,
+            Threads = host.Data.Threads,
+            KeepsBook = host.KeepsBook,
+            OwnFunctions = host.OwnFunctions,
+            Rehearsal = host.Rehearsal,
+        };
+    }
+
+    private TableHandover? HandoverOf(FunctionsRequest request)
+    {
+        try
+        {
+            return request.Schema is null ? null : new TableHandover(request);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            throw new Holdup("it cannot read the job's schema or cohort").ToException(_name, Refusals.Line(e).TrimEnd('.'));
+        }
+    }
+
+    private CodeArchive? CodeOf(JobOffer offer)
+    {
+        if (offer.Terms.CodeSha256 is "")
+        {
+            return null;
+        }
+
+        var code = CodeAdmission.ArchiveOf(_name, offer);
+        bool isR = code.Entry == CodeArchive.RFunctions;
+        if ((isR ? host.Data.Code.Rscript : host.Data.Code.Python) is null)
+        {
+            string told = $"its owner has not opted in to code in {(isR ? "R" : "Python")}";
+            throw new Holdup(told).ToException(_name, $"{told}; to review and run it, set {(isR ? "--code-rscript" : "--code-python")}");
+        }
+
+        return code;
+    }
+
+    private string SpecOf(JobOffer offer) => host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed];
+
+    private NodeRefusedException Refusal(string reason) => CodeAdmission.Refusal(_name, reason);
+}

@@ -1,0 +1,152 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Functions;
+using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Node.Standby;
+using DemoFl.Privacy;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>Words the request for a job of site functions. It describes the owner's rows, and never leaves the site.</summary>
+internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
+{
+    private const string Unprotected =
+        "Small counts are not suppressed, and nobody reviews the arguments. With enough calls, the analyst can single out one person.";
+
+    private const string Advice = "Approve if you trust the analyst, and the limits fit the purpose.";
+
+    private volatile Survey? _survey;
+
+    private FunctionsRequest Request => job.Request;
+
+    /// <exception cref="UnreadTableException">The table must first be read, which takes too long for a join.</exception>
+    public JobRequest RequestOf(JobOffer offer)
+    {
+        if (_survey is not { } survey)
+        {
+            throw new UnreadTableException(null, offer.Terms) { Work = cancellation => _survey = Read(cancellation) };
+        }
+
+        // Another announcement of the job is compared with the table as it is then.
+        _survey = null;
+        var request = JobRequests.Of(offer);
+        string[] columns = job.Data.Handover?.ColumnNames ?? [];
+        string copying = Request.MaxNumbers >= survey.Table?.Cells ? " The limits allow copying your cohort." : "";
+        var finding = new RequestFinding(Risk.High, Unprotected + copying, Advice);
+        string pair = offer.HasTwoSites ? " Two sites can compute each other's totals." : "";
+        return request with
+        {
+            Columns = columns,
+            Reveals = [.. request.Reveals, .. Details(offer, survey)],
+            Summary = new RequestSummary(finding, survey.Persons, columns, AnswersOf(offer, survey), survey.Sites.Summary + pair),
+            Guarantee = new OwnerGuarantee(host, job.Site, offer).OfJob(),
+        };
+    }
+
+    private string AnswersOf(JobOffer offer, Survey survey)
+    {
+        string readers = offer.IsRestricted ? "Its readers and administrators" : "The server's users";
+        string limits = $"at most {Request.MaxCalls:N0} calls and {Request.MaxNumbers:N0} numbers.";
+        if (survey.Table is { } table)
+        {
+            limits += $" Copying your {Counted(table.Rows, "row")} of {Counted(table.Columns, "column")} takes {table.Cells:N0} numbers.";
+        }
+
+        if (Request.Released is [])
+        {
+            return $"{readers} get exact totals over all sites: {limits}";
+        }
+
+        string tables = $"{RequestWords.List(Request.Released, words: 3)} (up to {Counted(Request.ReleasedRows, "row")} each)";
+        return $"Your own tables from {tables} leave unmasked, and sums may then reveal your part. {readers} get {limits}";
+    }
+
+    private static string Counted(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count:N0} {noun}s";
+
+    private IEnumerable<string> Details(JobOffer offer, Survey survey)
+    {
+        if (Request.Released is not [])
+        {
+            yield return $"Released functions: {string.Join(", ", Request.Released)}. You can read each of their tables afterwards.";
+        }
+
+        if (Request.TextColumns is not [])
+        {
+            yield return $"The functions also get these identifiers or free texts: {string.Join(", ", Request.TextColumns)}.";
+        }
+
+        yield return job.Code is null
+            ? "The job calls this party's own functions."
+            : $"The job calls the functions of code {job.Code.Hash[..12]}, which needs an approval of its own.";
+        yield return "A total to which only your site contributes is your site's own. The analyst learns if your site fails or is slow.";
+        yield return "Your node enforces the limits, and counts failed and cancelled calls too. Revoking your approval ends the job.";
+        if (offer.IsRestricted)
+        {
+            yield return $"The job's readers are {TextTable.Printable(string.Join(", ", offer.Brief.Readers))}.";
+        }
+
+        foreach (string line in survey.Remarks.Concat(survey.Sites.Details))
+        {
+            yield return line;
+        }
+
+        if (Request.Schema is { } schema)
+        {
+            string oneLine = string.Join(' ', schema.Split('\n', StringSplitOptions.TrimEntries));
+            yield return $"Your table is read with this schema, whose bounds and missing values also select rows: {oneLine}";
+        }
+    }
+
+    private Survey Read(CancellationToken cancellation)
+    {
+        var survey = new Survey("The whole dataset, whose persons nobody counts", new SiteComparison(Summary: "", Details: []));
+        try
+        {
+            survey = survey with { Sites = SiteComparison.Of(job) };
+            if (job.Log.ReadCalls(out _) is [_, ..] calls)
+            {
+                survey.Remarks.Add($"The job is resumed, and has used {calls.Count:N0} calls and {calls.Sum(c => c.Numbers):N0} numbers.");
+            }
+
+            if (job.Data.Handover?.Read(job.Data.Source(), cancellation) is not { } table)
+            {
+                return survey;
+            }
+
+            string persons = $"{table.Persons:N0} of your {table.AllPersons:N0} persons";
+            if (table.Persons < job.MinRows)
+            {
+                survey.Remarks.Add($"The cohort has fewer than {job.MinRows} persons. If you approve, the job fails with that reason.");
+                return survey with { Persons = $"{persons}, too few for this job" };
+            }
+
+            return survey with
+            {
+                Persons = persons,
+                Table = new TableSize(table.Value.Rows, table.Value.Columns.Count),
+            };
+        }
+        catch (Exception e) when (e is NoAnswerException || Refusals.IsExpected(e))
+        {
+            survey.Remarks.Add($"Your node cannot read this dataset for the job: {Refusals.Line(e)}");
+            return survey with { Persons = "Unknown, because your node cannot read it for this job" };
+        }
+    }
+
+    /// <param name="Persons">See <see cref="RequestSummary.Persons"/>.</param>
+    /// <param name="Sites">The job's sites against the earlier ones.</param>
+    private sealed record Survey(string Persons, SiteComparison Sites)
+    {
+        /// <summary>The cohort's size; null if the node does not read the data.</summary>
+        public TableSize? Table { get; init; }
+
+        public List<string> Remarks { get; } = [];
+    }
+
+    private sealed record TableSize(int Rows, int Columns)
+    {
+        public long Cells => (long)Rows * Columns;
+    }
+}

@@ -1,0 +1,107 @@
+using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Node.Standby;
+using DemoFl.Node.Trainers;
+using DemoFl.Privacy;
+using DemoFl.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>Checks an announced job of training code against the node's datasets and policy, and makes its <see cref="CodeRun"/>.</summary>
+internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILoggerFactory logging)
+{
+    private const string OnlyForCode = "its dataset is only for jobs that bring their code; set code in the job";
+
+    /// <summary>Null if neither the job nor its dataset is for code.</summary>
+    /// <exception cref="NodeRefusedException">Only one of them is, or the policy rules the code out.</exception>
+    public JobMaker? Admit(JobOffer offer)
+    {
+        string spec = host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed];
+        if (offer.Terms.CodeSha256 is "")
+        {
+            return DataSettings.CodePathOf(spec) is null ? null : throw CodeAdmission.Refusal(host.Name, OnlyForCode);
+        }
+
+        bool asksForTable = TrainingTable.IsIn(offer);
+        string? data = asksForTable ? host.Data.PathForCode(spec) : DataSettings.CodePathOf(spec);
+        if (data is null || host.Data.Code.Python is null || host.Count > 1)
+        {
+            string offered = asksForTable ? "a table, without --count" : "the data as code:PATH";
+            string remedy = $"the job brings its own code; to review and run it, set --code-python and offer {offered}";
+            throw Holdup.NoCode.ToException(host.Name, remedy);
+        }
+
+        if (asksForTable && !Datasets.IsTable(spec))
+        {
+            throw CodeAdmission.Refusal(host.Name, CodeAdmission.NoTable);
+        }
+
+        CodeAdmission.RequireEnforceable(host, offer, data, asksForTable);
+        return _ => Make(offer, data);
+    }
+
+    private CodeRun Make(JobOffer offer, string data)
+    {
+        var code = CodeAdmission.ArchiveOf(host.Name, offer);
+        try
+        {
+            var table = TrainingTable.IsIn(offer) ? new TrainingTable(host, offer) : null;
+            var terms = TermsOf(offer, code, data, table);
+            var settings = host.Data.CodeFor(host.Owner, data, showsData: table is null);
+            var site = new CodeSite(settings, data, terms.Folder.FullName)
+            {
+                Threads = host.Data.Threads,
+                Table = table is null ? null : table.Read,
+                EarlierState = StateOfStart(offer, terms.Folder),
+            };
+            return new CodeRun(offer, terms, site, PermitOf, logging.CreateLogger<ExternalTrainer>(), host.Clock);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            throw CodeAdmission.CannotUnpack(host.Name, e);
+        }
+    }
+
+    private TrainingTerms TermsOf(JobOffer offer, CodeArchive code, string data, TrainingTable? table)
+    {
+        var request = CodeRequest.Of(code, offer.Brief, host.Data.Code.Sandbox);
+        request = table?.AddTo(request) ?? request;
+        if (offer.HasTwoSites)
+        {
+            request = request with { Summary = TwoSites.AddTo(request.Summary!) };
+        }
+
+        var store = new CodeStore(host.Owner.State, data);
+        string ofTable = table is null ? "" : $"-{OwnerRequest.IdOf(offer.Terms.Plan)}";
+        var folder = new CodeJobFolder(store, host.Name, offer.Run, code.Hash, ofTable);
+        return new TrainingTerms(host.Name, code, store, request, folder);
+    }
+
+    private CodePermit PermitOf(CodeRun run)
+    {
+        var terms = run.Terms;
+        return new CodePermit(
+            isApproved: () => terms.Store.Approves(terms.Request) && consent.Allows(run.Offer),
+            logStart: () => CodeAdmission.LogStart(host, run.Offer, terms.Code, terms.Store.Data)
+        );
+    }
+
+    /// <summary>Under the policy's <c>columns</c> there is none, because an earlier job may have stored a withheld column in it.</summary>
+    private string? StateOfStart(JobOffer offer, CodeJobFolder folder)
+    {
+        string model = offer.Terms.StartSha256;
+        string? state = folder.StateOf(model);
+        if (state is null || host.Owner.Policy?.Columns is null)
+        {
+            return state;
+        }
+
+        const string Text =
+            "Under the policy's columns, code gets no earlier job's state. Any local tensors start from their initial values.";
+        DiagnosticSink.Report(TrainerCodes.LocalTensorsReset.Of(model, Text).ForOwner());
+        return null;
+    }
+}

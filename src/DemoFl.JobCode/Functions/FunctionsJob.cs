@@ -1,0 +1,311 @@
+using DemoFl.Functions;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Node.Standby;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.JobCode;
+
+/// <summary>
+/// One job of site functions at one party. Each call is checked, charged, computed, checked again and stored, in that order. The process
+/// starts with the first call. Thread-safe.
+/// </summary>
+internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
+{
+    /// <summary>The level of the job's entry in the disclosure log, as for a study plan.</summary>
+    private const string Level = "approved";
+
+    /// <summary>A short call-deadline must still leave time to start the interpreter and load the code.</summary>
+    private static readonly TimeSpan LeastTimeToLoad = TimeSpan.FromMinutes(2);
+
+    private readonly FunctionsOffer _job;
+    private readonly RunningCall _running;
+    private readonly FunctionsProcess? _process;
+
+    private volatile bool _isClosed;
+
+    // Only the running call uses these.
+    private CallAccount? _account;
+    private ISiteFunctions? _own;
+    private bool _isEntered;
+
+    /// <param name="job">The job, with its data at this party.</param>
+    /// <param name="consent">The owner's approvals.</param>
+    /// <param name="idle">Completes when no earlier instance of the job writes its files.</param>
+    public FunctionsJob(FunctionsOffer job, IFunctionsConsent consent, Task idle)
+    {
+        _job = job;
+        _running = new RunningCall(idle, TimeProvider.System);
+        Consent = consent;
+        if (job.Code is { } code)
+        {
+            _process = new FunctionsProcess(code, job.Settings)
+            {
+                Data = job.Data.Offered,
+                Threads = job.Threads,
+                Output = job.Rehearsal,
+                Starting = Permit.BeforeStart,
+            };
+        }
+    }
+
+    public IFunctionsConsent Consent { get; }
+
+    public CodePermit Permit => Consent.Permit;
+
+    /// <inheritdoc cref="FunctionsOffer.Offer"/>
+    public JobOffer Offer
+    {
+        get => _job.Offer;
+        set => _job.Offer = value;
+    }
+
+    public bool IsRunning => _running.IsBusy || _process is { IsRunning: true };
+
+    public Hash256 Terms => CallBroadcast.TermsOf(_job.Offer.Terms.CodeSha256, _job.Offer.Terms.Plan, _job.Offer.Brief.Dataset);
+
+    private FunctionsRequest Request => _job.Request;
+
+    public async Task<CallValue> ResultOfAsync(FunctionCall call, RoundOrder order, CancellationToken cancellation)
+    {
+        Permit.Require();
+        Consent.RequireSites(order);
+        try
+        {
+            return await _running.AwaitAsync(call.Hash, abandon => AnswerAsync(call, order, abandon), cancellation);
+        }
+        catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
+        {
+            Permit.Require();
+            throw new NoAnswerException("it has abandoned the call", e) { Cause = DeclineCause.Failed };
+        }
+    }
+
+    public void Halt()
+    {
+        _ = _running.AbandonAsync();
+        _process?.Stop();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _isClosed = true;
+        await _running.AbandonAsync();
+        if (_process is not null)
+        {
+            await _process.DisposeAsync();
+        }
+    }
+
+    private async Task<CallValue> AnswerAsync(FunctionCall call, RoundOrder order, CancellationToken abandon)
+    {
+        try
+        {
+            if (_isClosed)
+            {
+                throw new OperationCanceledException();
+            }
+
+            // Otherwise a call could take a summed function's result by site, or sum what the owner expects to read afterwards.
+            if (call.Layout.IsReleased != Request.Released.Contains(call.Function))
+            {
+                string kind = call.Layout.IsReleased ? "does not name" : "names";
+                throw new CallFaultException(CallFault.UnknownFunction, $"the job's key released {kind} {call.Function}");
+            }
+
+            _account ??= new CallAccount(_job.Log, _job.Results);
+            if (_account.StoredResultOf(call) is { } stored)
+            {
+                call.Layout.Check(stored, order.Participants.Length);
+                return stored;
+            }
+
+            var arguments = call.ArgumentsFor(_job.Site);
+            Enter(_account, order, abandon);
+            _account.Charge(call, arguments);
+            return await ComputeAsync(_account, call, arguments, order.Participants.Length, abandon);
+        }
+        catch (CallFaultException failure)
+        {
+            Report(call, failure);
+            throw;
+        }
+        catch (CodeException failure)
+        {
+            Tell(nameof(CodeException), failure.Message, details: failure.Message);
+            throw new NoAnswerException(failure.Told, failure);
+        }
+    }
+
+    private async Task<CallValue> ComputeAsync(
+        CallAccount account,
+        FunctionCall call,
+        MapValue arguments,
+        int sites,
+        CancellationToken stop
+    )
+    {
+        try
+        {
+            var functions = await StartAsync(call, stop);
+            var labels = (call.Layout as SummedLayout)?.Labels;
+            var result = await WithinAsync(Request.CallDeadline, CallAsync, stop);
+            call.Layout.Check(result, sites);
+            if (result is TableValue { Rows: var rows } && rows > Request.ReleasedRows)
+            {
+                string detail = $"the table has {rows} rows, and released-rows is {Request.ReleasedRows}";
+                throw new CallFaultException(CallFault.TooManyRows, detail);
+            }
+
+            // Code that reads its own files may have seen a part of a change.
+            RequireUnchanged(account.Job!, stop);
+            account.Store(result!);
+            return result!;
+
+            Task<CallValue?> CallAsync(CancellationToken limit) =>
+                functions.CallAsync(call.Function, call.Layout.IsReleased, arguments, labels, limit);
+        }
+        catch (CallFaultException failure) when (!stop.IsCancellationRequested)
+        {
+            account.Fail(failure.Fault);
+            throw;
+        }
+        catch (CallFaultException)
+        {
+            // Ending the process of an abandoned call is no fault of the code.
+            throw new OperationCanceledException(stop);
+        }
+    }
+
+    private async Task<ISiteFunctions> StartAsync(FunctionCall call, CancellationToken abandon)
+    {
+        var table = _job.Data.Table?.Value;
+        if (_process is null)
+        {
+            return _own ??= new InProcessFunctions(() => _job.OwnFunctions!(table));
+        }
+
+        _process.Table = table;
+        _process.Expect(call);
+        return await WithinAsync(Request.CallDeadline + LeastTimeToLoad, LoadAsync, abandon);
+
+        async Task<ISiteFunctions> LoadAsync(CancellationToken limit)
+        {
+            await _process.StartAsync(limit);
+            return _process;
+        }
+    }
+
+    private static async Task<T> WithinAsync<T>(TimeSpan deadline, Func<CancellationToken, Task<T>> work, CancellationToken abandon)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(abandon);
+        limit.CancelAfter(deadline);
+        try
+        {
+            return await work(limit.Token);
+        }
+        catch (OperationCanceledException) when (!abandon.IsCancellationRequested)
+        {
+            throw new CallFaultException(CallFault.Timeout, $"the function was ended after {DurationText.Show(deadline)}");
+        }
+    }
+
+    /// <summary>Pins the data at the first call, and enters the job in the disclosure log before any call is charged.</summary>
+    private void Enter(CallAccount account, RoundOrder order, CancellationToken cancellation)
+    {
+        if (account.Job is { } pinned)
+        {
+            RequireUnchanged(pinned, cancellation);
+        }
+
+        string digest = account.Job?.Data ?? _job.Data.Digest(cancellation);
+        if (_job.Data.Table?.Persons < _job.MinRows)
+        {
+            throw new NoAnswerException(TableHandover.TooFew(_job.MinRows));
+        }
+
+        if (account.Job is null)
+        {
+            account.Begin(_job.ToLog(digest));
+        }
+
+        if (!_isEntered && _job.KeepsBook)
+        {
+            ExactGroup.Enter(() => EnterInDisclosureLog(order));
+            _isEntered = true;
+        }
+    }
+
+    private void EnterInDisclosureLog(RoundOrder order)
+    {
+        var place = _job.SitePlace()!;
+        string run = $"{order.Run}";
+        var book = OwnerBook.Open(place.Book);
+        new AskedQuestion(run, place.Author, _job.Text, Request.Schema ?? "").AppendTo(place.Book);
+        if (_job.Data.Table is not { } table)
+        {
+            book.UpdateBeside(() => true);
+            return;
+        }
+
+        string[] sites = QueryLevels.PartiesOf(order);
+        var names = sites.ToDictionary(site => site, place.NameOfSite);
+        var question = new LoggedQuestion(run, place.Author, _job.Text, Level, _job.MinRows, sites, [table.Sketch]);
+        book.EnterQuestion(question with { SiteNames = names.Values.Any(name => name is not null) ? names : null });
+    }
+
+    private void RequireUnchanged(LoggedJob job, CancellationToken cancellation)
+    {
+        try
+        {
+            if (_job.Data.Digest(cancellation) != job.Data)
+            {
+                throw new CallFaultException(CallFault.DataChanged, "the data differs from that of the job's first call");
+            }
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            throw new CallFaultException(CallFault.DataChanged, $"the data cannot be read as at the job's first call: {Refusals.Line(e)}");
+        }
+    }
+
+    private void Report(FunctionCall call, CallFaultException failure)
+    {
+        string[] detail = failure.Detail.TrimEnd().Split('\n');
+        string heading = $"The call of {call.Function} failed ({failure.Fault.Code})";
+        string text = $"the call of {call.Function} failed ({TextTable.Printable(detail[^1]).TrimEnd('.')})";
+        if (_job.Rehearsal is null && _account?.Job is not null && TryStore([heading, .. detail, .. _process?.Lines ?? []]))
+        {
+            text += $"; the details are on the owner's page and in {_job.Log.FailurePath}";
+        }
+
+        Tell(failure.Fault.Code, text, $"{heading}:\n{failure.Detail.TrimEnd()}");
+    }
+
+    /// <summary>The owner is warned once of each kind of fault. A rehearsal's user gets all details of each one.</summary>
+    private void Tell(string kind, string text, string details)
+    {
+        if (_job.Rehearsal is { } show)
+        {
+            Array.ForEach(details.Split('\n'), show);
+        }
+        else
+        {
+            DiagnosticSink.Report(NodeCodes.CodeFailed.Of($"{_job.Offer.Run} {kind}", text).Within(_job.Site));
+        }
+    }
+
+    private bool TryStore(string[] lines)
+    {
+        try
+        {
+            File.WriteAllLines(_job.Log.FailurePath, lines.Select(TextTable.Printable));
+            return true;
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,266 @@
+using DemoFl.Functions;
+using DemoFl.Storage;
+
+namespace DemoFl.JobCode;
+
+/// <summary>
+/// A job's site functions in a runner process, with which it exchanges one file each way. The replies are the code's own, and are not
+/// trusted. A process that has ended is started again for the next call. One call at a time; <see cref="Stop"/> is thread-safe.
+/// </summary>
+/// <param name="code">Code with site functions.</param>
+/// <param name="settings">The interpreters and the sandbox.</param>
+internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) : ISiteFunctions, IAsyncDisposable
+{
+    private const string ReplyLine = "demofl-reply";
+    private const string Summed = "summed";
+    private const string Released = "released";
+
+    /// <summary>Room for names, a traceback or the list of functions.</summary>
+    private const long SpareBytes = 1 << 20;
+
+    private static readonly CallFault[] RunnerFaults =
+    [
+        CallFault.Exception,
+        CallFault.UnknownFunction,
+        CallFault.BadArguments,
+        CallFault.BadResult,
+    ];
+
+    private static readonly DiagnosticCode[] RunnerWarnings = [FunctionCodes.NeverEqual, FunctionCodes.OrderBySite];
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("demofl.").FullName;
+
+    private volatile CodeProcess? _process;
+    private volatile TaskCompletionSource _replied = new();
+    private string _exchange = "";
+    private long _maxReplyBytes = ReplyBytesFor(ResultLayout.MaxNumbers, FunctionCall.MaxBytes);
+
+    /// <summary>The table that the functions get from the next start on, or null.</summary>
+    public TableValue? Table { get; set; }
+
+    /// <summary>The full path that they get instead of a table, or null.</summary>
+    public string? Data { get; init; }
+
+    /// <inheritdoc cref="RunnerCommand.Threads"/>
+    public int Threads { get; init; } = Environment.ProcessorCount;
+
+    /// <summary>Receives each line of the code's output; null to keep only the <see cref="Lines"/>.</summary>
+    public Action<string>? Output { get; init; }
+
+    /// <summary>Called after all checks, just before the code starts. An exception prevents that.</summary>
+    public Action Starting { get; init; } = () => { };
+
+    /// <summary>
+    /// Whether the data is the analyst's own sample. The runner then looks for mistakes that raise no error, and a released table is not
+    /// held to its mark's max_rows, since only its columns matter.
+    /// </summary>
+    public bool IsSample { get; init; }
+
+    /// <summary>The marked functions, once the code has been loaded.</summary>
+    public IReadOnlyList<MarkedFunction> Functions { get; private set; } = [];
+
+    /// <summary>Whether a process lives, and has not been asked to end.</summary>
+    public bool IsRunning => _process is { IsStopped: false, Exit.IsCompleted: false };
+
+    /// <summary>The end of the last process's output.</summary>
+    public string[] Lines => Array.FindAll(_process?.Lines ?? [], line => line != ReplyLine);
+
+    /// <summary>Bounds the next replies by what this call's layout can hold.</summary>
+    public void Expect(FunctionCall call) => _maxReplyBytes = ReplyBytesFor(call.Layout.Numbers, call.Content.Length);
+
+    /// <summary>Starts the process and loads the code, unless it runs.</summary>
+    /// <exception cref="CodeException">The interpreter, a package or the sandbox is missing.</exception>
+    /// <exception cref="CallFaultException">The code cannot be loaded.</exception>
+    public async Task StartAsync(CancellationToken cancellation)
+    {
+        if (IsRunning)
+        {
+            return;
+        }
+
+        await EndAsync();
+        Array.ForEach(Directory.GetDirectories(_folder), CodeFolders.Remove);
+        string own = Directory.CreateDirectory(Path.Combine(_folder, Path.GetRandomFileName())).FullName;
+        var runner = new RunnerCommand(settings, own) { Data = Data, Threads = Threads };
+        var (runtime, command) = await runner.PrepareAsync(code, cancellation);
+        _exchange = runner.Exchange;
+        Starting();
+        _process = runtime.Start(command with { OnLine = OnLine });
+        try
+        {
+            var path = runner.ShownData is null ? null : new TextValue(runner.ShownData);
+            var request = new MapValue
+            {
+                ["op"] = new TextValue("load"),
+                ["table"] = Table,
+                ["path"] = path,
+                ["isSample"] = ArrayValue.Of(IsSample ? 1L : 0L),
+            };
+            Functions = await AskAsync(request, SpareBytes, FunctionsIn, cancellation);
+        }
+        catch
+        {
+            await EndAsync();
+            throw;
+        }
+    }
+
+    public async Task<CallValue?> CallAsync(
+        string function,
+        bool isReleased,
+        MapValue arguments,
+        MapValue? labels,
+        CancellationToken cancellation
+    )
+    {
+        await StartAsync(cancellation);
+        var request = new MapValue
+        {
+            ["op"] = new TextValue("call"),
+            ["function"] = new TextValue(function),
+            ["kind"] = new TextValue(isReleased ? Released : Summed),
+            ["arguments"] = arguments,
+            ["layout"] = labels,
+        };
+        var result = await AskAsync(request, _maxReplyBytes, ResultIn, cancellation);
+
+        // The owner has reviewed the mark's max_rows, and a call's layout may state more.
+        int maxRows = Functions.FirstOrDefault(marked => marked.Name == function)?.MaxRows ?? 0;
+        return !IsSample && result is TableValue table && table.Rows > maxRows
+            ? throw new CallFaultException(CallFault.TooManyRows, $"the table has {table.Rows} rows, and max_rows is {maxRows}")
+            : result;
+    }
+
+    /// <summary>Ends the process without waiting for it. A call that is under way fails.</summary>
+    public void Stop() => _ = EndAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        await EndAsync();
+        CodeFolders.Remove(_folder);
+    }
+
+    /// <summary>A released text has 68 bytes and counts as eight numbers. R returns labels as text, which can triple them.</summary>
+    private static long ReplyBytesFor(long numbers, long callBytes) => (9 * numbers) + (4 * callBytes) + SpareBytes;
+
+    private static MarkedFunction[] FunctionsIn(MapValue reply) =>
+        [
+            .. from item in reply.List("functions")
+            let function = CallValue.As<MapValue>(item)
+            let maxRows = (int)function.Integer("maxRows", max: int.MaxValue)
+            select new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows),
+        ];
+
+    private CallValue? ResultIn(MapValue reply)
+    {
+        if (IsSample && reply["warnings"] is ListValue warnings)
+        {
+            DiagnosticSink.Report(warnings.Items.Select(item => WarningOf(CallValue.As<MapValue>(item))));
+        }
+
+        return reply["result"];
+    }
+
+    private static Diagnostic WarningOf(MapValue warning)
+    {
+        var code = Array.Find(RunnerWarnings, known => known.Name == warning.Text("code"));
+        return code?.Of(TextTable.Printable(warning.Text("subject")), TextTable.Printable(warning.Text("text")))
+            ?? throw new InvalidDataException("The reply has an unknown warning. Install this release's package demofl.");
+    }
+
+    private async Task EndAsync()
+    {
+        if (_process is { } process)
+        {
+            await process.DisposeAsync();
+        }
+    }
+
+    private void OnLine(string line)
+    {
+        if (line == ReplyLine)
+        {
+            _replied.TrySetResult();
+        }
+        else
+        {
+            Output?.Invoke(line);
+        }
+    }
+
+    /// <summary>Any failure but the runner's own fault ends the process, which may still be working on this request.</summary>
+    private async Task<T> AskAsync<T>(MapValue request, long maxBytes, Func<MapValue, T> read, CancellationToken cancellation)
+    {
+        CallFaultException fault;
+        try
+        {
+            await ExchangeAsync(request, cancellation);
+            var reply = TakeReply(maxBytes, isReleased: request["kind"] is TextValue { Text: Released });
+            if (reply["fault"] is not TextValue kind)
+            {
+                return read(reply);
+            }
+
+            var known = Array.Find(RunnerFaults, other => other.Code == kind.Text) ?? CallFault.Exception;
+            fault = new CallFaultException(known, reply.Text("detail"));
+        }
+        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            await EndAsync();
+            throw new CallFaultException(CallFault.Crashed, $"the node cannot exchange files with the process: {e.Message}");
+        }
+        catch
+        {
+            await EndAsync();
+            throw;
+        }
+
+        throw fault;
+    }
+
+    private async Task ExchangeAsync(MapValue request, CancellationToken cancellation)
+    {
+        var process = _process!;
+        var replied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _replied = replied;
+
+        // Renaming replaces a link that the code may have left, where opening the file would follow it.
+        string written = $"{_exchange}.request";
+        string shown = Path.Combine(_exchange, "request");
+        using (var file = new FileStream(written, FileMode.CreateNew))
+        {
+            ValueFormat.Write(file, request);
+        }
+
+        File.Move(written, shown, overwrite: true);
+        _ = process.SendLineAsync();
+        await Task.WhenAny(replied.Task, process.Exit).WaitAsync(cancellation);
+        File.Delete(shown);
+        if (!replied.Task.IsCompleted)
+        {
+            string last = TextTable.Printable(Lines.LastOrDefault("no output"));
+            throw new CallFaultException(CallFault.Crashed, $"the process ended with exit code {await process.Exit} ({last})");
+        }
+    }
+
+    /// <summary>Moves the reply out of the code's reach before it looks at it. A pipe has the length 0, and is not opened.</summary>
+    private MapValue TakeReply(long maxBytes, bool isReleased)
+    {
+        string taken = $"{_exchange}.reply";
+        Directory.Move(Path.Combine(_exchange, "reply"), taken);
+        if (new FileInfo(taken) is not { LinkTarget: null, Exists: true, Length: > 0 and var length })
+        {
+            throw new InvalidDataException("The reply is no regular file.");
+        }
+
+        if (length > maxBytes)
+        {
+            string detail = $"the result has {Bytes.Show(length)}, which is more than the call's layout can hold";
+            throw new CallFaultException(isReleased ? CallFault.TooManyRows : CallFault.Layout, detail);
+        }
+
+        var reply = ValueReader.ReadFile(taken, maxBytes);
+        File.Delete(taken);
+        return CallValue.As<MapValue>(reply);
+    }
+}

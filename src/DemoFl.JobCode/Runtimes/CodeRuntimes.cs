@@ -1,0 +1,67 @@
+using System.Diagnostics;
+
+namespace DemoFl.JobCode;
+
+/// <summary>Opens the runtime that the owner's settings name.</summary>
+internal static class CodeRuntimes
+{
+    /// <summary>Tries the runtime with a program that has no job's code, so that a fault of the one is not taken for the other's.</summary>
+    /// <param name="settings">The owner's settings, with the paths to hide.</param>
+    /// <param name="needs">The interpreter and the data.</param>
+    /// <param name="cancellation">Interrupts the trial.</param>
+    /// <exception cref="CodeException">The runtime cannot start, or cannot hide a secret.</exception>
+    public static async Task<ICodeRuntime> OpenAsync(CodeSettings settings, RuntimeNeeds needs, CancellationToken cancellation)
+    {
+        if (settings.Sandbox == SandboxKind.None)
+        {
+            return new Unconfined(settings.Variables);
+        }
+
+        string[] searched = needs.Data is null ? [.. settings.Folders] : [needs.Data, .. settings.Folders];
+        string[] shown = [.. needs.InterpreterFolders, .. settings.Folders];
+        var sandbox = new Sandbox(settings.Hidden, searched, shown) { Variables = settings.Variables };
+        sandbox.AddNames(needs.Scratch);
+        sandbox.AddDevices(NvidiaGpu.WithDriver(settings.Devices));
+        await sandbox.RequireAsync(needs.TrialProgram, cancellation);
+        return sandbox;
+    }
+
+    /// <summary>The path that a dataset should have for the code. A file keeps its extension, by which readers choose a format.</summary>
+    public static string TargetOfData(string data) => Directory.Exists(data) ? "/job/data" : $"/job/data{Path.GetExtension(data)}";
+
+    /// <summary>Completes a process's description with a command's arguments and variables, and starts it.</summary>
+    public static CodeProcess Start(ProcessStartInfo start, CodeCommand command, IReadOnlyDictionary<string, string> ownersVariables)
+    {
+        start.WorkingDirectory = "/";
+        foreach (string argument in command.Arguments)
+        {
+            start.ArgumentList.Add(argument);
+        }
+
+        foreach (var (name, value) in command.Variables.Concat(ownersVariables))
+        {
+            start.Environment[name] = value;
+        }
+
+        return new CodeProcess(start, command.Grace, command.OnLine);
+    }
+
+    /// <summary>The runtime of <c>sandbox: none</c>, in which the code has the node's own rights, paths and environment.</summary>
+    private sealed class Unconfined(IReadOnlyDictionary<string, string> ownersVariables) : ICodeRuntime
+    {
+        public bool IsConfined => false;
+
+        public string Show(string path, string target) => path;
+
+        public string Share(string folder, string target) => folder;
+
+        public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(StartInfo.Of(command.Program, []), command, ownersVariables);
+    }
+}
+
+/// <summary>What a runtime has to provide besides the owner's settings.</summary>
+/// <param name="InterpreterFolders">The paths that the interpreter reads.</param>
+/// <param name="Data">The dataset's full path, in and beside which nodes may have left secrets; null if there is none.</param>
+/// <param name="Scratch">A private folder that lasts as long as the process.</param>
+/// <param name="TrialProgram">A program that succeeds with the argument <c>-cpass</c>.</param>
+internal sealed record RuntimeNeeds(string[] InterpreterFolders, string? Data, string Scratch, string TrialProgram);

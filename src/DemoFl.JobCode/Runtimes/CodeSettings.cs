@@ -1,0 +1,47 @@
+namespace DemoFl.JobCode;
+
+internal enum SandboxKind
+{
+    Bubblewrap,
+    None,
+}
+
+/// <summary>The owner's settings for running a job's code.</summary>
+internal sealed record CodeSettings
+{
+    /// <summary>The interpreter; null if none is named.</summary>
+    public string? Python { get; init; }
+
+    /// <summary>The interpreter for site functions in R; null if none is named.</summary>
+    public string? Rscript { get; init; }
+
+    /// <summary>Whether the owner has opted in to code in any language.</summary>
+    public bool HasInterpreter => Python is not null || Rscript is not null;
+
+    /// <summary>The command that starts a script in place of the interpreter, or empty.</summary>
+    public string Launcher { get; init; } = "";
+
+    public SandboxKind Sandbox { get; init; }
+
+    /// <summary>Whether the user has named the sandbox. Otherwise a rehearsal may do without it.</summary>
+    public bool NamesSandbox { get; init; }
+
+    /// <summary>Further paths that the sandbox shows read-only.</summary>
+    public IReadOnlyList<string> Folders { get; init; } = [];
+
+    public IReadOnlyList<string> Devices { get; init; } = [];
+
+    /// <summary>Environment variables for the code, with or without a sandbox.</summary>
+    public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Paths that the sandbox never shows, even inside a folder that it does show.</summary>
+    public IReadOnlyList<string> Hidden { get; init; } = [];
+}
+
+/// <summary>A job's code cannot run here.</summary>
+/// <param name="told">The reason for the server. The code has no influence on it.</param>
+/// <param name="message">The cause and the remedy for the owner, without a full stop.</param>
+internal sealed class CodeException(string told, string message) : IOException(message)
+{
+    public string Told => told;
+}

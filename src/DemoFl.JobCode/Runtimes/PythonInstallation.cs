@@ -1,0 +1,66 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace DemoFl.JobCode;
+
+/// <summary>The owner's interpreter, as <c>demofl/_installation.py</c> describes it. That process sees no job's code and no data.</summary>
+/// <param name="Executable">Its full path.</param>
+/// <param name="Folders">The folders that it needs.</param>
+/// <param name="SearchPath">Its PYTHONPATH in a sandbox.</param>
+/// <param name="Missing">The indexes of the requirements that it does not meet.</param>
+internal sealed record PythonInstallation(string Executable, string[] Folders, string[] SearchPath, int[] Missing)
+{
+    /// <summary>For training code, which the node reaches through a Unix socket.</summary>
+    /// <exception cref="CodeException">The interpreter does not start, or lacks a package.</exception>
+    public static Task<PythonInstallation> RequireAsync(string python, IReadOnlyList<string> packages, CancellationToken cancellation) =>
+        DescribeAsync(python, options: [], packages, cancellation);
+
+    /// <summary>For site functions, which need no socket.</summary>
+    /// <inheritdoc cref="RequireAsync" path="/exception"/>
+    public static Task<PythonInstallation> ForFunctionsAsync(
+        string python,
+        IReadOnlyList<string> packages,
+        CancellationToken cancellation
+    ) => DescribeAsync(python, ["--functions"], packages, cancellation);
+
+    /// <summary>The environment in which it runs a job's code.</summary>
+    public Dictionary<string, string> Variables() =>
+        new()
+        {
+            ["PYTHONPATH"] = string.Join(Path.PathSeparator, SearchPath),
+            ["PYTHONDONTWRITEBYTECODE"] = "1",
+            ["PYTHONUNBUFFERED"] = "1",
+        };
+
+    private static async Task<PythonInstallation> DescribeAsync(
+        string python,
+        string[] options,
+        IReadOnlyList<string> packages,
+        CancellationToken cancellation
+    )
+    {
+        var start = StartInfo.Of(CodeProcess.Find(python), ["-m", "demofl._installation", .. options, .. packages]);
+        start.WorkingDirectory = "/";
+        await using var process = new CodeProcess(start);
+        if (
+            await process.Exit.WaitAsync(cancellation) != 0
+            || Array.FindLast(process.Lines, line => line is ['{', .., '}']) is not { } json
+        )
+        {
+            throw new CodeException(
+                "its Python cannot run a job's code",
+                $"{python} cannot run a job's code ({process.LastLine}); install this release's package demofl there, or set --code-python"
+            );
+        }
+
+        var found = JsonSerializer.Deserialize(json, InstallationJson.Default.PythonInstallation)!;
+        string missing = string.Join("; ", found.Missing.Select(index => packages[index]));
+        return missing is ""
+            ? found
+            : throw new CodeException($"its Python lacks {missing}", $"the job's code needs {missing}; install that for {python}");
+    }
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(PythonInstallation))]
+internal sealed partial class InstallationJson : JsonSerializerContext;

@@ -1,0 +1,103 @@
+using DemoFl.Storage;
+
+namespace DemoFl.JobCode;
+
+/// <summary>The owner's R, as a short script describes it. That process sees no job's code and no data.</summary>
+/// <param name="Executable">The full path of Rscript.</param>
+/// <param name="Folders">The paths that it needs in a sandbox.</param>
+/// <param name="Libraries">The folders of its packages.</param>
+internal sealed record RInstallation(string Executable, string[] Folders, string[] Libraries)
+{
+    private const string CannotRun = "its R cannot run a job's code";
+
+    /// <summary>Debian's R has links to this folder in its home.</summary>
+    private const string Configuration = "/etc/R";
+
+    /// <summary>The arguments are each package's name and its lowest version. The runner itself stands in for the package demofl.</summary>
+    private const string Script = """
+        wanted <- matrix(commandArgs(trailingOnly = TRUE), nrow = 2)
+        is_met <- function(name, lowest) {
+          name == "demofl" || tryCatch(utils::packageVersion(name) >= numeric_version(lowest), error = function(error) FALSE)
+        }
+        missing <- Filter(function(i) !is_met(wanted[1, i], wanted[2, i]), seq_len(ncol(wanted)))
+        parts <- c(R.home("etc"), R.home("share"), R.home("include"), R.home("doc"))
+        writeLines(c(sprintf("home %s", R.home()), sprintf("part %s", parts), sprintf("library %s", .libPaths())))
+        writeLines(sprintf("missing %d", as.integer(missing) - 1L))
+        """;
+
+    /// <param name="settings">Settings that name an Rscript.</param>
+    /// <param name="packages">The declared packages, such as <c>lme4>=1.1</c>.</param>
+    /// <param name="scratch">A private folder.</param>
+    /// <param name="cancellation">Interrupts the check.</param>
+    /// <exception cref="CodeException">R does not start, or lacks a package.</exception>
+    public static async Task<RInstallation> RequireAsync(
+        CodeSettings settings,
+        IReadOnlyList<string> packages,
+        string scratch,
+        CancellationToken cancellation
+    )
+    {
+        string executable = CodeProcess.Find(settings.Rscript!);
+        string script = Path.Combine(scratch, "installation.R");
+        await File.WriteAllTextAsync(script, Script + "\n", cancellation);
+        var wanted = packages.SelectMany(package => $"{package}>=0".Split(">=", StringSplitOptions.TrimEntries).Take(2));
+        var start = StartInfo.Of(executable, ["--vanilla", script, .. wanted]);
+        start.WorkingDirectory = scratch;
+        foreach (var (name, value) in settings.Variables)
+        {
+            start.Environment[name] = value;
+        }
+
+        List<string> lines = [];
+        await using var process = new CodeProcess(start, onLine: Keep);
+        if (await process.Exit.WaitAsync(cancellation) != 0 || ValuesOf("home") is not [var home])
+        {
+            throw new CodeException(
+                CannotRun,
+                $"{settings.Rscript} cannot run a job's code ({process.LastLine}); install R, or set --code-rscript to its Rscript"
+            );
+        }
+
+        string missing = string.Join("; ", packages.Where((_, index) => ValuesOf("missing").Contains($"{index}")));
+        if (missing is not "")
+        {
+            throw new CodeException($"its R lacks {missing}", $"the job's code needs {missing}; install that for {settings.Rscript}");
+        }
+
+        string real = Links.RealPath(executable);
+        string[] folders = [real, home, Configuration, .. PrefixOf(home), .. ValuesOf("part"), .. ValuesOf("library")];
+        return new RInstallation(real, Array.FindAll(folders, Path.Exists), ValuesOf("library"));
+
+        void Keep(string line)
+        {
+            lock (lines)
+            {
+                lines.Add(line);
+            }
+        }
+
+        string[] ValuesOf(string key) =>
+            [.. lines.Where(line => line.StartsWith($"{key} ", StringComparison.Ordinal)).Select(line => line[(key.Length + 1)..])];
+    }
+
+    /// <summary>Starts the runner with empty code and no data, as a job would.</summary>
+    /// <exception cref="CodeException">R or the sandbox fails.</exception>
+    public static async Task TryRunnerAsync(CodeSettings settings, CancellationToken cancellation)
+    {
+        await using var process = new FunctionsProcess(new CodeArchive("demofl code 1\n0 sites.R\n\n"u8), settings);
+        try
+        {
+            await process.StartAsync(cancellation);
+        }
+        catch (Functions.CallFaultException failure)
+        {
+            throw new CodeException(CannotRun, $"{settings.Rscript} cannot run a job's code ({failure.Detail}); try --sandbox-folder");
+        }
+    }
+
+    /// <summary>An R in PREFIX/lib/R, such as conda's, uses the libraries and programs of that prefix.</summary>
+    private static string[] PrefixOf(string home) =>
+        Directory.GetParent(home) is { Name: "lib" or "lib64", Parent: { } prefix } libraries
+            ? [libraries.FullName, Path.Combine(prefix.FullName, "bin")]
+            : [];
+}

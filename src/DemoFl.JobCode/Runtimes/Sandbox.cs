@@ -1,0 +1,227 @@
+using System.Diagnostics;
+using DemoFl.Storage;
+
+namespace DemoFl.JobCode;
+
+/// <summary>Builds a command line of bubblewrap. The sandbox has the system's programs, and otherwise only the paths added here.</summary>
+internal sealed class Sandbox : ICodeRuntime
+{
+    private const string AppArmorProfile = "bwrap-userns-restrict";
+
+    private const string GeneralRemedy =
+        "install bubblewrap and allow it user namespaces, under systemd with the drop-in job-code.conf; "
+        + "in a restricted pod, install the code as a trainer, or set sandbox to none";
+
+    private const string Told = "its sandbox for a job's code cannot start";
+    private const string Home = "/run/home";
+    private const int NamesShown = 10;
+
+    /// <summary>Bubblewrap takes 9,000 arguments, and each entry needs three.</summary>
+    private const int MaxArguments = 6000;
+
+    /// <summary>Without its own mount, /proc/sys would be writable for the code of a node that runs as root.</summary>
+    private const string Isolation =
+        "--unshare-all --unshare-user --uid 1000 --gid 1000 --cap-drop ALL --hostname localhost --die-with-parent --new-session "
+        + $"--proc /proc --ro-bind /proc/sys /proc/sys --dev /dev --tmpfs /dev/shm --tmpfs /tmp --tmpfs {Home} --chdir /";
+
+    private const string SystemPaths =
+        "/usr /bin /sbin /lib /lib64 /etc/alternatives /etc/ld.so.cache /etc/localtime /sys/devices/system/cpu";
+
+    private readonly List<string> _arguments = [.. Isolation.Split(' ')];
+    private readonly List<string> _shown = [];
+    private readonly HashSet<string> _hidden;
+
+    /// <summary>Finds all secrets before it shows any folder, because the data may lie inside one of the system's.</summary>
+    /// <param name="hidden">Paths that stay out of sight inside any folder.</param>
+    /// <param name="searched">The owner's files and folders, where other nodes may have left secrets.</param>
+    /// <param name="shown">Paths to show besides the system's.</param>
+    /// <exception cref="CodeException">A secret cannot be left out.</exception>
+    public Sandbox(IEnumerable<string> hidden, IEnumerable<string> searched, IEnumerable<string> shown)
+    {
+        _hidden = [.. hidden.Select(Links.RealPath)];
+        foreach (string path in searched)
+        {
+            HideSecretsIn(path);
+        }
+
+        Show([.. SystemPaths.Split(' ').Where(Path.Exists), .. shown]);
+    }
+
+    /// <summary>The owner's environment variables, which every command gets.</summary>
+    public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
+
+    public bool IsConfined => true;
+
+    /// <summary>What to do if bubblewrap cannot start on the machine with this root folder.</summary>
+    public static string Remedy(string root = "/")
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            return "run the node on Linux, which on Windows can be WSL 2, or install the code as a trainer";
+        }
+
+        string restriction = Path.Combine(root, "proc/sys/kernel/apparmor_restrict_unprivileged_userns");
+        bool isRestricted = File.Exists(restriction) && File.ReadAllText(restriction).Trim() == "1";
+        if (!isRestricted || Path.Exists(Path.Combine(root, "etc/apparmor.d", AppArmorProfile)))
+        {
+            return GeneralRemedy;
+        }
+
+        return "AppArmor restricts user namespaces here, as on Ubuntu 24.04: install bubblewrap and apparmor-profiles, "
+            + $"copy /usr/share/apparmor/extra-profiles/{AppArmorProfile} to /etc/apparmor.d, and run `systemctl reload apparmor`; "
+            + "under systemd, also add the drop-in job-code.conf";
+    }
+
+    /// <summary>The reason why bubblewrap cannot start on this machine, or null.</summary>
+    public static async Task<string?> ObstacleAsync(CancellationToken cancellation)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            return "bubblewrap needs Linux";
+        }
+
+        await using var process = new Sandbox([], [], []).Start(new CodeCommand("/bin/true", []));
+        return await process.Exit.WaitAsync(cancellation) == 0 ? null : process.LastLine;
+    }
+
+    /// <summary>Shows paths read-only, under their own names.</summary>
+    public void Show(IEnumerable<string> paths)
+    {
+        foreach (string path in paths.Select(Path.TrimEndingDirectorySeparator).Order(StringComparer.Ordinal))
+        {
+            if (!_shown.Exists(outer => path == outer || IsInside(path, outer)))
+            {
+                Show(path, path);
+                _shown.Add(path);
+            }
+        }
+    }
+
+    public string Show(string path, string target)
+    {
+        Bind(path, target);
+        return target;
+    }
+
+    public string Share(string folder, string target)
+    {
+        _arguments.AddRange("--bind", folder, target);
+        return target;
+    }
+
+    public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(Command(command.Program), command, Variables);
+
+    /// <summary>Binds a path read-only, without the hidden paths in it.</summary>
+    /// <exception cref="CodeException">They cannot be left out.</exception>
+    private void Bind(string path, string target)
+    {
+        string real = Links.RealPath(path);
+        if (_hidden.Contains(real) || real == "/")
+        {
+            throw new CodeException(Told, $"the sandbox cannot show {path}, which is the node's own or another dataset; separate them");
+        }
+
+        if (!_hidden.Any(hidden => IsInside(hidden, real)))
+        {
+            _arguments.AddRange("--ro-bind", real, target);
+            return;
+        }
+
+        // A mount that covers a file ends when the file is replaced, so the folder is rebuilt from its other entries.
+        _arguments.AddRange("--dir", target);
+        foreach (var entry in new DirectoryInfo(real).EnumerateFileSystemInfos().Where(entry => !IsHidden(entry.FullName)))
+        {
+            if (_arguments.Count > MaxArguments)
+            {
+                throw new CodeException(Told, $"{path} has too many entries to hide the node's files among them; move those out");
+            }
+
+            if (entry.LinkTarget is { } link)
+            {
+                _arguments.AddRange("--symlink", link, Path.Combine(target, entry.Name));
+            }
+            else
+            {
+                Bind(entry.FullName, Path.Combine(target, entry.Name));
+            }
+        }
+    }
+
+    /// <summary>Shows devices, and for a GPU also the parts of /sys that CUDA reads.</summary>
+    /// <exception cref="CodeException">One does not exist.</exception>
+    public void AddDevices(string[] paths)
+    {
+        if (Array.Find(paths, path => !Path.Exists(path)) is { } absent)
+        {
+            throw new CodeException(Told, $"there is no device {absent}; correct --sandbox-device, or {SandboxDevices.UnitRemedy}");
+        }
+
+        Array.ForEach(paths, path => _arguments.AddRange("--dev-bind", path, path));
+        Show(paths.Any(NvidiaGpu.Is) ? NvidiaGpu.FoldersIn() : []);
+    }
+
+    /// <summary>Names the user and the loopback address, by files that it writes into a folder.</summary>
+    public void AddNames(string folder)
+    {
+        Add("passwd", $"job:x:1000:1000::{Home}:/bin/sh\n");
+        Add("group", "job:x:1000:\n");
+        Add("hosts", "127.0.0.1 localhost\n::1 localhost\n::ffff:127.0.0.1 localhost\n");
+
+        void Add(string name, string text)
+        {
+            File.WriteAllText(Path.Combine(folder, name), text);
+            Show(Path.Combine(folder, name), $"/etc/{name}");
+        }
+    }
+
+    /// <summary>Bubblewrap's own environment can be read inside, so it has none of the node's either.</summary>
+    public ProcessStartInfo Command(string program)
+    {
+        // Bubblewrap's own first process could outlive it. With this one, it exits only once the whole namespace has ended.
+        string[] first = ["--as-pid-1", "--", "/bin/sh", "-c", "\"$@\"; exit $?", "sh"];
+        var start = StartInfo.Of(CodeProcess.Find("bwrap"), [.. _arguments, "--remount-ro", "/", .. first, program]);
+        start.Environment.Clear();
+        start.Environment["PATH"] = $"{Path.GetDirectoryName(program)}:/usr/local/bin:/usr/bin:/bin";
+        start.Environment["HOME"] = Home;
+        start.Environment["USER"] = "job";
+        start.Environment["LANG"] = "C.UTF-8";
+        return start;
+    }
+
+    /// <summary>Starts the interpreter once, so that a fault of the sandbox is not taken for one of the code.</summary>
+    /// <exception cref="CodeException">It does not start.</exception>
+    public async Task RequireAsync(string python, CancellationToken cancellation)
+    {
+        await using var process = Start(new CodeCommand(python, ["-cpass"]));
+        if (await process.Exit.WaitAsync(cancellation) != 0)
+        {
+            bool isGeneral = await ObstacleAsync(cancellation) is not null;
+            string remedy = isGeneral ? Remedy() : "correct --sandbox-folder, --sandbox-device or --code-env";
+            throw new CodeException(Told, $"the sandbox cannot start ({process.LastLine}); {remedy}");
+        }
+    }
+
+    private static bool IsInside(string path, string folder) => path.StartsWith($"{folder}/", StringComparison.Ordinal);
+
+    /// <summary>Hides the keys and disclosure logs that any node has left in a folder, or beside a file.</summary>
+    private void HideSecretsIn(string path)
+    {
+        string real = Links.RealPath(path);
+        bool isFolder = Directory.Exists(real);
+        string folder = isFolder ? real : Path.GetDirectoryName(real)!;
+        var options = new EnumerationOptions { RecurseSubdirectories = isFolder, AttributesToSkip = FileAttributes.ReparsePoint };
+        var entries = Directory.Exists(folder) ? Directory.EnumerateFileSystemEntries(folder, "*", options) : [];
+        _hidden.UnionWith(entries.Where(entry => entry != real && Path.GetExtension(entry) is ".book" or ".key" or ".sock" or ".requests"));
+        string[] left = [.. _hidden.Where(hidden => IsInside(hidden, real) && Path.Exists(hidden)).Order(StringComparer.Ordinal)];
+        if (left is not [])
+        {
+            string names = string.Join(", ", left.Take(NamesShown).Select(hidden => Path.GetRelativePath(real, hidden)));
+            DiagnosticSink.Report(NodeCodes.CodeFilesHidden.Of(path, $"The sandbox hides {left.Length} of the entries in {path}: {names}"));
+        }
+    }
+
+    /// <summary>The companions of a hidden file, such as a log's questions or an editor's backup, begin with its name.</summary>
+    private bool IsHidden(string path) =>
+        _hidden.Contains(path.TrimEnd('~'))
+        || _hidden.Any(hidden => Path.HasExtension(hidden) && path.StartsWith($"{hidden}.", StringComparison.Ordinal));
+}

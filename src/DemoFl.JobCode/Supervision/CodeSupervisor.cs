@@ -1,0 +1,138 @@
+using DemoFl.Learning;
+using DemoFl.Node.Standby;
+
+namespace DemoFl.JobCode;
+
+/// <summary>Makes a job that has been admitted.</summary>
+/// <param name="idle">Completes when the jobs that were closed before no longer write their files.</param>
+internal delegate ISupervisedJob JobMaker(Task idle);
+
+/// <summary>
+/// The open jobs with code at one party, of training and of site functions alike. A job keeps its process while others have their turns.
+/// It loses that process when its approval is revoked, when it ends, when another announcement takes its run or number, when too many
+/// jobs of its kind are open, and when the node stops. Thread-safe.
+/// </summary>
+/// <param name="clock">Paces the watch for revoked approvals.</param>
+internal sealed class CodeSupervisor(TimeProvider clock) : IAsyncDisposable
+{
+    /// <summary>Bounds the processes, archives and tables of each kind that a server can make a party hold.</summary>
+    public const int MaxOpen = 8;
+
+    public static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly Lock _gate = new();
+
+    /// <summary>Least recently announced first.</summary>
+    private readonly List<ISupervisedJob> _open = [];
+
+    /// <summary>The disposals that may still be under way.</summary>
+    private readonly List<Task> _closing = [];
+
+    /// <summary>Null until the first job is opened, because a simulation has thousands of parties without code.</summary>
+    private ITimer? _watch;
+
+    public ISupervisedJob[] OpenJobs
+    {
+        get
+        {
+            using var scope = _gate.EnterScope();
+            return [.. _open];
+        }
+    }
+
+    /// <summary>The announced job, of which this call starts nothing; null if it has no code.</summary>
+    /// <param name="offer">Any announcement. It replaces the others of its run or number, also if it has no code or is refused.</param>
+    /// <param name="admit">Checks the announcement against the present policy. It returns null for a job without code.</param>
+    /// <exception cref="Node.NodeRefusedException">The job is not admitted, or cannot be made.</exception>
+    public ISupervisedJob? Open(JobOffer offer, Func<JobMaker?> admit)
+    {
+        using var scope = _gate.EnterScope();
+        var known = _open.Find(job => IsSameJob(job.Offer, offer));
+        CloseAll(job => job != known && Replaces(offer, job.Offer));
+
+        JobMaker? make = null;
+        try
+        {
+            make = admit();
+        }
+        finally
+        {
+            CloseAll(job => job == known && make is null);
+        }
+
+        if (make is null)
+        {
+            return null;
+        }
+
+        var opened = known ?? make(Task.WhenAll(_closing));
+        _open.Remove(opened);
+        MakeRoomFor(offer);
+        _open.Add(opened);
+        _watch ??= clock.CreateTimer(_ => HaltRevoked(), null, WatchInterval, WatchInterval);
+        return opened;
+    }
+
+    /// <summary>Closes the jobs that have ended, given by run id and job number.</summary>
+    public void Close(Func<string, uint, bool> hasEnded)
+    {
+        using var scope = _gate.EnterScope();
+        CloseAll(job => hasEnded($"{job.Offer.Run}", job.Offer.Brief.Number));
+    }
+
+    /// <summary>Ends all processes. The jobs' files stay, because they may continue after a restart.</summary>
+    public ValueTask DisposeAsync()
+    {
+        using var scope = _gate.EnterScope();
+        _watch?.Dispose();
+        CloseAll(_ => true);
+        return new ValueTask(Task.WhenAll(_closing));
+    }
+
+    private static bool Replaces(JobOffer later, JobOffer earlier) =>
+        later.Run == earlier.Run || later.Brief.Number == earlier.Brief.Number;
+
+    /// <summary>Whether two announcements give the same code the same input, so that one process can serve both.</summary>
+    private static bool IsSameJob(JobOffer one, JobOffer other)
+    {
+        bool isSameRun = one.Run == other.Run && one.Brief.Number == other.Brief.Number;
+        bool isSameCode = IsSameKind(one, other) && one.Terms.CodeSha256 == other.Terms.CodeSha256;
+        bool isSameData = one.Dataset == other.Dataset && one.Terms.Plan == other.Terms.Plan;
+        return isSameRun && isSameCode && isSameData && one.Terms.StartSha256 == other.Terms.StartSha256;
+    }
+
+    private static bool IsSameKind(JobOffer one, JobOffer other) => one.Declaration.CallsFunctions() == other.Declaration.CallsFunctions();
+
+    /// <summary>A job without a process is closed first, since it loses no work.</summary>
+    private void MakeRoomFor(JobOffer offer)
+    {
+        var alike = _open.FindAll(job => IsSameKind(job.Offer, offer));
+        if (alike.Count >= MaxOpen)
+        {
+            var evicted = alike.Find(job => !job.IsRunning) ?? alike[0];
+            CloseAll(job => job == evicted);
+        }
+    }
+
+    private void CloseAll(Predicate<ISupervisedJob> isToClose)
+    {
+        _closing.RemoveAll(closing => closing.IsCompleted);
+        foreach (var job in _open.FindAll(isToClose))
+        {
+            _open.Remove(job);
+            _closing.Add(job.DisposeAsync().AsTask());
+        }
+    }
+
+    /// <summary>Reads the approvals outside the lock, so that a slow disk holds up no announcement.</summary>
+    private void HaltRevoked()
+    {
+        foreach (var job in OpenJobs)
+        {
+            if (job.IsRunning && !job.Permit.Holds())
+            {
+                job.Halt();
+            }
+        }
+    }
+}

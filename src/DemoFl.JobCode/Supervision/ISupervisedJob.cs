@@ -1,0 +1,18 @@
+using DemoFl.Node.Standby;
+
+namespace DemoFl.JobCode;
+
+/// <summary>One job's code at one party, as the <see cref="CodeSupervisor"/> sees it. Disposal ends its processes, and waits for that.</summary>
+internal interface ISupervisedJob : IAsyncDisposable
+{
+    /// <summary>An announcement of the job.</summary>
+    JobOffer Offer { get; }
+
+    CodePermit Permit { get; }
+
+    /// <summary>Whether a process or a computation is starting or running.</summary>
+    bool IsRunning { get; }
+
+    /// <summary>Ends them without waiting. The job stays open, and starts again if its permit holds again.</summary>
+    void Halt();
+}

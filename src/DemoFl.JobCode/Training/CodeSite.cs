@@ -1,0 +1,268 @@
+using System.Text.Json.Nodes;
+using DemoFl.Functions;
+using DemoFl.Storage;
+
+namespace DemoFl.JobCode;
+
+/// <summary>
+/// Starts a job's code on one party's data, at a node or in a rehearsal. Its side is <c>demofl/_job_code.py</c>. One start at a time.
+/// </summary>
+/// <param name="settings">The interpreter and the sandbox.</param>
+/// <param name="data">The full path of the data.</param>
+/// <param name="folder">A folder for this job and party, which outlasts a restart.</param>
+internal sealed class CodeSite(CodeSettings settings, string data, string folder) : IDisposable
+{
+    public const string StateName = "state";
+
+    private const string SocketName = "trainer.sock";
+    private const string StartName = "start.safetensors";
+    private const string SharedMemory = "/dev/shm";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
+
+    /// <summary>Longer than <c>demofl/_supervisor.py</c> takes to end all processes.</summary>
+    private static readonly TimeSpan SupervisorGrace = TimeSpan.FromSeconds(15);
+
+    private readonly string _private = Directory.CreateTempSubdirectory("demofl.").FullName;
+
+    /// <summary>The trainer's address, which is the same after every start.</summary>
+    public string Address => $"unix:{Path.Combine(_private, SocketName)}";
+
+    /// <inheritdoc cref="Node.Trainers.ITrainerProcess.WindowFolder"/>
+    public string? WindowFolder { get; private set; }
+
+    /// <summary>The cores for training.</summary>
+    public int Threads { get; init; } = Environment.ProcessorCount;
+
+    /// <summary>Receives the output of a rehearsal, in which the first failure ends the run. Null at a node.</summary>
+    public Action<string>? Rehearsal { get; init; }
+
+    /// <summary>The path to which the code's start model is saved, or null.</summary>
+    public string? StartFile { get; init; }
+
+    /// <summary>Reads the table that the code gets in place of the data's file, which is then hidden; null to show the file.</summary>
+    public Func<CancellationToken, TableValue>? Table { get; init; }
+
+    /// <summary>The state folder of an earlier job whose local tensors this one continues, or null.</summary>
+    public string? EarlierState { get; set; }
+
+    /// <summary>In a rehearsed evaluation: the state folders of earlier runs, by the hashes of their final models.</summary>
+    public Dictionary<string, string> StatesOfModels { get; init; } = [];
+
+    private string Exchange => Path.Combine(_private, "out");
+
+    /// <summary>Whether the sandbox keeps this machine's GPUs from the code.</summary>
+    public bool HidesGpus => settings.Sandbox != SandboxKind.None && !settings.Devices.Any(NvidiaGpu.Is) && NvidiaGpu.IsInstalled();
+
+    /// <summary>Tries the interpreter, the sandbox and its devices, without any code. Returns null if there are no devices.</summary>
+    /// <exception cref="CodeException">The interpreter or the sandbox fails.</exception>
+    public async Task<SandboxDevices?> CheckAsync(CancellationToken cancellation)
+    {
+        var python = await PythonInstallation.RequireAsync(settings.Python!, [], cancellation);
+        var runtime = await OpenRuntimeAsync(python, cancellation);
+        runtime.Show(data, CodeRuntimes.TargetOfData(data));
+        return await ProbeDevicesAsync(runtime, python, cancellation);
+    }
+
+    /// <summary>Unpacks the code afresh, and starts it. The caller disposes of the process.</summary>
+    /// <param name="code">The code.</param>
+    /// <param name="starting">Called after all checks, just before the code starts. An exception prevents that.</param>
+    /// <param name="cancellation">Interrupts the checks.</param>
+    /// <exception cref="CodeException">The interpreter, the launcher or the sandbox cannot run it.</exception>
+    public async Task<CodeProcess> StartAsync(CodeArchive code, Action starting, CancellationToken cancellation)
+    {
+        if (settings.Launcher is not "" && code.Entry != CodeArchive.Script)
+        {
+            const string Reason = $"its launcher needs a script, and the job's code has no {CodeArchive.Script}";
+            throw new CodeException(Reason, Reason);
+        }
+
+        var python = await PythonInstallation.RequireAsync(settings.Python!, code.Requirements, cancellation);
+        var runtime = await OpenRuntimeAsync(python, cancellation);
+        ReportDevices(await ProbeDevicesAsync(runtime, python, cancellation));
+        string files = Renew(Path.Combine(folder, "code"));
+        code.Unpack(files);
+
+        var variables = python.Variables();
+        AddInputs(variables, runtime, cancellation);
+        string entry = Path.Combine(runtime.Show(files, "/job/code"), code.Entry);
+        var command = new CodeCommand(python.Executable, ArgumentsOf(entry, runtime))
+        {
+            Variables = variables,
+            Grace = runtime.IsConfined ? TimeSpan.Zero : SupervisorGrace,
+            OnLine = Rehearsal,
+        };
+        starting();
+        return runtime.Start(command);
+    }
+
+    /// <summary>Waits until the trainer listens at <see cref="Address"/>. Returns false if it has failed instead.</summary>
+    public async Task<bool> ListensAsync(CodeProcess process, CancellationToken cancellation)
+    {
+        while (!File.Exists(Path.Combine(Exchange, SocketName)))
+        {
+            if (process.Exit.IsCompleted)
+            {
+                return false;
+            }
+
+            await Task.Delay(PollInterval, cancellation);
+        }
+
+        if (StartFile is not null && !TryTake(StartName, StartFile))
+        {
+            return false;
+        }
+
+        return TryTake(SocketName, Path.Combine(_private, SocketName));
+    }
+
+    public void Dispose()
+    {
+        CodeFolders.Remove(_private);
+        if (WindowFolder is not null)
+        {
+            CodeFolders.Remove(WindowFolder);
+        }
+    }
+
+    /// <summary>Gives the code its data and its folders, and names them in its environment.</summary>
+    private void AddInputs(Dictionary<string, string> variables, ICodeRuntime runtime, CancellationToken cancellation)
+    {
+        string state = Directory.CreateDirectory(Path.Combine(folder, StateName)).FullName;
+        if (Table is null)
+        {
+            variables["DEMOFL_DATA"] = runtime.Show(data, CodeRuntimes.TargetOfData(data));
+        }
+        else
+        {
+            string table = WriteTable(Table(cancellation));
+            variables["DEMOFL_TABLE"] = runtime.Show(table, "/job/table");
+        }
+
+        variables["DEMOFL_STATE"] = runtime.Share(state, "/job/state");
+        if (WindowFolder is not null)
+        {
+            variables["DEMOFL_WINDOWS"] = runtime.Share(WindowFolder, "/job/windows");
+        }
+
+        if (Rehearsal is not null)
+        {
+            variables["DEMOFL_REHEARSAL"] = ShowStatesOfModels(runtime);
+        }
+
+        // A launcher divides the cores among its own processes.
+        if (settings.Launcher is "")
+        {
+            variables["OMP_NUM_THREADS"] = $"{Threads}";
+        }
+    }
+
+    private string ShowStatesOfModels(ICodeRuntime runtime)
+    {
+        var shown = new JsonObject();
+        foreach (var (model, path) in StatesOfModels)
+        {
+            shown[model] = runtime.Show(path, $"/job/earlier/{model}");
+        }
+
+        return shown.ToJsonString();
+    }
+
+    private List<string> ArgumentsOf(string entry, ICodeRuntime runtime)
+    {
+        // Without a sandbox, a further process adopts the code's children, and ends them.
+        List<string> words = runtime.IsConfined ? [] : ["-m", "demofl._supervisor"];
+        string exchange = runtime.Share(Renew(Exchange), "/job/out");
+        words.AddRange("-m", "demofl._job_code", entry, exchange, $"--launcher={settings.Launcher}");
+        if (Directory.Exists(EarlierState))
+        {
+            words.AddRange("--earlier", runtime.Show(EarlierState, "/job/earlier"));
+        }
+
+        if (Rehearsal is not null)
+        {
+            words.Add("--rehearse");
+        }
+
+        if (StartFile is not null)
+        {
+            words.Add("--save-start");
+        }
+
+        return words;
+    }
+
+    private string WriteTable(TableValue table)
+    {
+        string path = Path.Combine(_private, "table");
+        using var file = File.Create(path);
+        ValueFormat.Write(file, table);
+        return path;
+    }
+
+    private async Task<ICodeRuntime> OpenRuntimeAsync(PythonInstallation python, CancellationToken cancellation)
+    {
+        var own = Table is null ? settings : settings with { Hidden = [.. settings.Hidden, data] };
+        var needs = new RuntimeNeeds(python.Folders, data, _private, TrialProgram: python.Executable);
+        var runtime = await CodeRuntimes.OpenAsync(own, needs, cancellation);
+        bool needsWindows = runtime.IsConfined && Rehearsal is null && !Directory.Exists(WindowFolder);
+        if (OperatingSystem.IsLinux() && needsWindows && Directory.Exists(SharedMemory))
+        {
+            const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+            WindowFolder = Directory.CreateDirectory(Path.Combine(SharedMemory, $"demofl.{Guid.NewGuid():N}"), Private).FullName;
+        }
+
+        return runtime;
+    }
+
+    private async Task<SandboxDevices?> ProbeDevicesAsync(ICodeRuntime runtime, PythonInstallation python, CancellationToken cancellation)
+    {
+        if (!runtime.IsConfined || settings.Devices is [])
+        {
+            return null;
+        }
+
+        return await SandboxDevices.ProbeAsync(runtime, python, NvidiaGpu.WithDriver(settings.Devices), cancellation);
+    }
+
+    /// <summary>Most scripts use the CPU without a word if they find no GPU.</summary>
+    private void ReportDevices(SandboxDevices? devices)
+    {
+        if (devices?.Fault() is { } fault)
+        {
+            string text = $"The code may fall back to the CPU: {fault.Cause}. Fix: {fault.Remedy}.";
+            DiagnosticSink.Report(NodeCodes.CodeDeviceUnusable.Of(text));
+        }
+        else if (HidesGpus)
+        {
+            const string Text = "The sandbox hides this machine's GPU from the code. To offer it, pass --sandbox-device /dev/nvidia0.";
+            DiagnosticSink.Report(NodeCodes.CodeWithoutGpu.Of(Text));
+        }
+    }
+
+    /// <summary>Moves a file out of the code's reach before it looks at it. A link would lead the node to another socket or file.</summary>
+    private bool TryTake(string name, string target)
+    {
+        string taken = Path.Combine(_private, "taken");
+        Directory.Move(Path.Combine(Exchange, name), taken);
+        if (new FileInfo(taken) is not { LinkTarget: null, Exists: true })
+        {
+            File.Delete(taken);
+            return false;
+        }
+
+        File.Move(taken, target, overwrite: true);
+        return true;
+    }
+
+    private static string Renew(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            Directory.Delete(path, recursive: true);
+        }
+
+        return Directory.CreateDirectory(path).FullName;
+    }
+}

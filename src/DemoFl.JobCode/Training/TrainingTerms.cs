@@ -1,0 +1,12 @@
+using DemoFl.Privacy;
+using DemoFl.Storage;
+
+namespace DemoFl.JobCode;
+
+/// <summary>An admitted job of training code, with the code and the places that it has at one party.</summary>
+/// <param name="Node">The party's name.</param>
+/// <param name="Code">The announced code, whose hash has been checked.</param>
+/// <param name="Store">The dataset's approvals and folders.</param>
+/// <param name="Request">The request that the owner has to approve.</param>
+/// <param name="Folder">The job's folder in that store.</param>
+internal sealed record TrainingTerms(string Node, CodeArchive Code, CodeStore Store, OwnerRequest Request, CodeJobFolder Folder);
