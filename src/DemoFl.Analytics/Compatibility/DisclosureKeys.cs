@@ -1,3 +1,5 @@
+using DemoFl.Privacy;
+
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
@@ -7,6 +9,13 @@ namespace DemoFl.Analytics.Disclosure;
 internal static class DisclosureKeys
 {
     public const string TooLarge = "There are too many groups and columns to check what the answers reveal about single rows.";
+
+    /// <summary>Not a finding: the request has mentioned cohort flows. A site withholds them under an approval without this key.</summary>
+    public const string CohortFlows = "The conditions of each filter are counted.";
+
+    public static bool MentionsFlows(OwnerRequest request) => request.Disclosures?.Contains(CohortFlows) == true;
+
+    public static string CloseFlows(int row) => $"The counts of the filters' conditions set apart the person of row {row}.";
 
     public static string Combined(DisclosureFinding found, string unit) =>
         $"{Listed(found.Sources)} {(found.Sources is [_] ? "reveals" : "together reveal")} "

@@ -51,6 +51,7 @@ internal static class Release3Study
         SignalsPersons = false,
         OffersSiteChecks = false,
         OffersFurtherCounts = false,
+        OffersFlowAndQuartiles = false,
     };
 
     /// <summary>The signal needs only a coordinator that reads it, so it does not depend on the format.</summary>

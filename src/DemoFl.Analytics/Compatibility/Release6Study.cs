@@ -5,7 +5,7 @@ internal static class Release6Study
 {
     public const int Revision = 2;
 
-    private static readonly StudyRules Rules = StudyRules.Current with { OffersFurtherCounts = false };
+    private static readonly StudyRules Rules = Release7Study.Rules with { OffersFurtherCounts = false };
 
-    public static StudyRules RulesOf(StudyState state) => state.Revision == Revision ? Rules : StudyRules.Current;
+    public static StudyRules RulesOf(StudyState state) => state.Revision == Revision ? Rules : Release7Study.RulesOf(state);
 }

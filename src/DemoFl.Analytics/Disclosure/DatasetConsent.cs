@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
@@ -85,6 +86,10 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     /// <summary>The version of the table for which the owner has approved a plan; null without an approval.</summary>
     public string? ApprovedVersionOf(OwnerRequest plan) =>
         source.Approvals.Find(plan) is { State: RequestState.Approved } approved && approved.Terms == plan.Terms ? approved.Version : null;
+
+    /// <summary>Whether the owner has approved a plan whose request mentioned its cohort flows.</summary>
+    public bool CoversFlowsOf(OwnerRequest plan) =>
+        source.Approvals.Find(plan) is { State: RequestState.Approved } approved && DisclosureKeys.MentionsFlows(approved);
 
     /// <summary>Withdraws the approval of a plan that now reveals more than its owner was told, and returns the refusal.</summary>
     public string AskAgain(OwnerRequest plan)

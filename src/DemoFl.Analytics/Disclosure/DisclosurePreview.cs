@@ -71,10 +71,12 @@ internal sealed class DisclosurePreview
             }
         );
         var earlier = WeightLog.Read(_source);
+        var log = new WeightLog(_source, _book);
         return
         [
             .. After(earlier),
             .. includesKnown && earlier is not [] ? After([]) : [],
+            .. new FlowFindings(log, _table, _cancellation).Find(log.ApprovedOf(earlier), _questions),
             .. _questions.SelectMany(question =>
                 new ExpressionFindings(question.Name, question.Study, _table).Find(RowsOf(question.Study).Used)
             ),
@@ -91,8 +93,6 @@ internal sealed class DisclosurePreview
         ];
 
         DisclosureFinding[] After(QuestionWeights[] answers) =>
-            new LinearFindings(new WeightLog(_source, _book), answers, asked, _table, _cancellation).Find(
-                _questions.Max(question => question.Study.MinRows)
-            );
+            new LinearFindings(log, answers, asked, _table, _cancellation).Find(_questions.Max(question => question.Study.MinRows));
     }
 }

@@ -11,9 +11,10 @@ internal static class StatisticsPage
     public static string Of(TableStatistics statistics)
     {
         var page = new StringBuilder();
+        string note = StatisticsText.Note(statistics) + StatisticsText.NoisyQuantilesNote(statistics);
         page.Append(
             CultureInfo.InvariantCulture,
-            $"<h1>{statistics.Rows} rows of all tables</h1>\n<p>{Text(StatisticsText.Note(statistics))}</p>\n<h2>Columns</h2>\n<div class=\"columns\">\n"
+            $"<h1>{statistics.Rows} rows of all tables</h1>\n<p>{Text(note)}</p>\n<h2>Columns</h2>\n<div class=\"columns\">\n"
         );
         foreach (var field in statistics.Fields)
         {

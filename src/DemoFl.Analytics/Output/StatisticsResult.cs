@@ -20,7 +20,7 @@ internal static class StatisticsResult
             Notes =
             [
                 $"Counts that are not exact (~) have noise of about {statistics.Noise:0} rows.{StatisticsText.EmptyCellNote(statistics)}",
-                StatisticsText.QuantileNote,
+                StatisticsText.NoteOnQuantiles(statistics),
             ],
             Details = StatisticsJson.Of(statistics),
             Text = output => StatisticsText.Write(statistics, output),

@@ -7,7 +7,7 @@ namespace DemoFl.Analytics.Output;
 /// <summary>Formats statistics as text tables.</summary>
 internal static class StatisticsText
 {
-    public const string QuantileNote =
+    private const string QuantileNote =
         "Quantiles are given as a range (a..b) or a bound, because an exact one would be a single row's value.";
 
     private const string Missing = "(missing)";
@@ -31,8 +31,18 @@ internal static class StatisticsText
         }
 
         output.WriteLine();
-        output.WriteLine(QuantileNote);
+        output.WriteLine(NoteOnQuantiles(statistics));
         output.WriteLine(Note(statistics));
+    }
+
+    public static string NoteOnQuantiles(TableStatistics statistics) => QuantileNote + NoisyQuantilesNote(statistics);
+
+    /// <summary>A further sentence if the bins of some column have noisy counts; otherwise empty.</summary>
+    public static string NoisyQuantilesNote(TableStatistics statistics)
+    {
+        var ranked = statistics.Fields.Where(field => !field.Field.HasLevels && field.QuantileRange(0.5) is not null);
+        string[] noisy = [.. ranked.Where(field => field.Cells.Any(bin => !bin.Rows.IsExact)).Select(field => field.Field.Name)];
+        return noisy is [] ? "" : $" The quantiles of {Prose.List(noisy)} come from noisy counts, and can lie outside their ranges.";
     }
 
     /// <summary>The tables that people see.</summary>

@@ -257,6 +257,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
                 IsForPlan = true,
                 Runner = Runner,
                 RequireOwnEstimates = RequireOwnEstimates,
+                MayCountFlows = () => !Offer.NeedsApproval || source().Consent.CoversFlowsOf(Offer.Request),
             },
             UncheckedVersion: null
         );

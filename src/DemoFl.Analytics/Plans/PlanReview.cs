@@ -15,6 +15,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 {
     private readonly StudyPlan _plan = offer.Plan;
 
+    private bool HasFlows => offer.Own.Any(question => _plan.QuestionOf(question).Where is not null);
+
     /// <summary>The request for the table as it is now. If the owner has approved a similar plan, it has only what is new.</summary>
     public OwnerRequest ToRequest()
     {
@@ -54,6 +56,12 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             lines = [.. Changes(version, amended, findings, readings), .. lines];
         }
 
+        bool knowsOfFlows = earlier is { State: RequestState.Approved } && DisclosureKeys.MentionsFlows(earlier);
+        if (HasFlows && !knowsOfFlows)
+        {
+            lines = [.. lines, PlanWords.Flows];
+        }
+
         int failing = failures.Length + evaluation.Unreadable;
         string[] also =
         [
@@ -68,6 +76,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
                 + $"for {PlanWords.Count(offer.Own.Count(), "question")}.",
             Also = string.Join(' ', also.Where(sentence => sentence is not "")),
         };
+        string[] disclosures = DisclosureFinding.KeysOf(Evaluate(offer, version, skipsAnswered: true).Findings);
         return offer.Request with
         {
             Version = version.Digest,
@@ -75,7 +84,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             Details = Array.ConvertAll(lines, TextTable.Printable),
             Purpose = _plan.Purpose,
             Summary = offer.Own.Any(question => question.Sites.Length == TwoSites.Count) ? TwoSites.AddTo(summary) : summary,
-            Disclosures = DisclosureFinding.KeysOf(Evaluate(offer, version, skipsAnswered: true).Findings),
+            Disclosures = HasFlows ? [.. disclosures, DisclosureKeys.CohortFlows] : disclosures,
             Sketch = version.Sketch,
             ApprovedSketch = SketchOfApproval(known),
         };
@@ -102,6 +111,12 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     {
         var evaluation = Evaluate(offer, version, skipsAnswered: true);
         var relevant = Array.FindAll(evaluation.Findings, found => (found.Kind == FindingKind.OwnEstimate) == ofOwnEstimates);
+        if (!DisclosureKeys.MentionsFlows(known))
+        {
+            // Under such an approval, the site withholds its flows.
+            relevant = Array.FindAll(relevant, found => found.Kind != FindingKind.CloseFlows);
+        }
+
         var added = Array.FindAll(relevant, found => found.Key is { } key && known.Disclosures?.Contains(key) != true);
         if (FindingWords.Worst(added) is not { } worst)
         {

@@ -8,6 +8,9 @@ namespace DemoFl.Analytics.Plans;
 /// <summary>Describes a plan to a data owner.</summary>
 internal static class PlanWords
 {
+    public const string Flows =
+        "An answer with a filter also counts all persons in the tables, and those whom each condition removes. Small steps are merged.";
+
     /// <summary>The members that the plan supplies, or that the sentence begins with.</summary>
     private static readonly string[] NoKeys = ["task", "schema", "isStrict", "isApproved", "minRows"];
 

@@ -32,6 +32,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
     /// <summary>Throws unless the plan's approval has told the owner that an estimate may be the site's own.</summary>
     public Action? RequireOwnEstimates { get; init; }
 
+    /// <summary>Whether the plan's approval has told the owner of cohort flows; null outside a plan.</summary>
+    public Func<bool>? MayCountFlows { get; init; }
+
     /// <summary>Runs the trained model of a validation.</summary>
     public ModelRunner? Runner { get; init; }
 
@@ -153,6 +156,17 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         if (round.ShowsOwnEstimate)
         {
             RequireOwnEstimates?.Invoke();
+        }
+
+        if (round.WithoutConsent is { } withheld && MayCountFlows?.Invoke() == false)
+        {
+            round = withheld;
+        }
+
+        if (round.CountedSets is { } setsOf)
+        {
+            var query = selection.Query with { Subsets = [.. setsOf(rows)] };
+            selection = selection with { Query = query };
         }
 
         if (round.OwnFinding?.Invoke(rows) is { } finding)

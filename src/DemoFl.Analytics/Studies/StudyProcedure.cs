@@ -44,6 +44,7 @@ internal static class StudyProcedure
         if (!analysis.CountsOwnRows)
         {
             result = study.InformingSites.AddTo(result, study);
+            result = await CohortFlow.AddAsync(study, result);
             result = WithProvenance(result, study);
         }
 

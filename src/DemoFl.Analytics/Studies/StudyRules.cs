@@ -38,6 +38,7 @@ internal sealed record StudyRules
         SignalsPersons = true,
         OffersSiteChecks = true,
         OffersFurtherCounts = true,
+        OffersFlowAndQuartiles = true,
     };
 
     /// <summary>Whether level strict tests that a model's columns single out no row and no event.</summary>
@@ -123,4 +124,7 @@ internal sealed record StudyRules
 
     /// <summary>Whether nodes say that they know the rounds of <see cref="CohortCounts.HasFurtherCounts"/>.</summary>
     public required bool OffersFurtherCounts { get; init; }
+
+    /// <summary>Whether nodes say that they know the rounds of <see cref="CohortCounts.HasFlowAndQuartiles"/>.</summary>
+    public required bool OffersFlowAndQuartiles { get; init; }
 }

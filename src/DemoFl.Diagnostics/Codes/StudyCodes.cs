@@ -149,6 +149,24 @@ internal static class StudyCodes
         "Ask at level `audited` for exact ones."
     );
 
+    public static readonly DiagnosticCode QuartilesCoarse = new(
+        "quartiles-coarse",
+        Analyst,
+        "Table 1 shows a quartile as a range, because the counts have noise, a node is of an earlier release, or the search for it "
+            + "ran out of rounds.",
+        "Ask in a plan or at level `audited`, with every node upgraded. Otherwise report the range."
+    );
+
+    public static readonly DiagnosticCode CohortFlowWithheld = new(
+        "cohort-flow-withheld",
+        Analyst,
+        "A question with a filter has no cohort flow, because a node or a plan's approval is of an earlier release.",
+        "Upgrade every node. For a plan, change its `purpose`, so that the owners are asked again."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode ColumnSuppressed = new(
         "column-suppressed",
         Analyst,

@@ -14,6 +14,7 @@ internal static class StudyDeclarations
     /// <summary>The counts that the server sees in every question.</summary>
     private const string CohortCounts =
         "the numbers of rows used and left out, of those without follow-up, "
+        + "of persons in all and after each condition of a filter (with noise at level strict; it does not store small steps), "
         + "of used and incomplete rows by outcome and group, "
         + "of sites with rows, and of those that inform each comparison; "
         + AnalyticsDeclarations.Persons;
@@ -24,6 +25,8 @@ internal static class StudyDeclarations
 
     public const string BySite = "with by-site and every owner's consent, also each site's own figures";
 
+    private const string Flow = "with a filter, the numbers of persons in all and of those whom its conditions remove";
+
     private const string SiteTests = "sums of squares that test whether sites differ";
 
     public static readonly Declaration[] All =
@@ -32,8 +35,9 @@ internal static class StudyDeclarations
             subject: "table-one",
             task: "table-one",
             title: "Table 1",
-            sums: "counts and moments by group, and numbers of sites with values",
-            result: $"the table, with quartiles on a public grid; {BySite}",
+            sums: "counts and moments by group, and numbers of sites with values; the numbers of values between points of a grid, "
+                + "which it does not store (with noise at level strict)",
+            result: $"the table, whose quartiles can be single persons' values (at level strict, only from noisy counts); {BySite}",
             strictCaveat: "An extreme outlier shows in the standard deviation."
         ),
         .. AtBothLevels(
@@ -73,7 +77,7 @@ internal static class StudyDeclarations
             Result =
                 "the pooled measures, outcomes and predictions in up to ten groups by score, and a cross-validated formula's fit; "
                 + "a score or model that is made to single out a row can reveal that row's outcome; "
-                + BySite,
+                + $"{BySite}; {Flow}",
             Caveat = AnalyticsDeclarations.Differencing,
         },
         new("study", "study", Protection.Approved)
@@ -105,7 +109,7 @@ internal static class StudyDeclarations
                 Title = title,
                 Server = $"exact cell sizes, which it does not store, then exact {sums}; also {CommonSums}",
                 Parties = "the same without the cell sizes, but whether a merged category has a frequent part",
-                Result = task == "survival" ? $"{result}, down to single events" : result,
+                Result = (task == "survival" ? $"{result}, down to single events" : result) + $"; {Flow}",
                 Caveat = AnalyticsDeclarations.Differencing,
             },
             new($"{subject}-strict", task, Protection.Strict)
@@ -114,7 +118,7 @@ internal static class StudyDeclarations
                 Server =
                     "noisy cell sizes, what the linear test needs (counts of differing rows up to m, at times X'X), then "
                     + $"exact {sums}; also {CommonSums}{ofClusters}",
-                Result = result,
+                Result = $"{result}; {Flow}, with noise",
                 Caveat = strictCaveat,
             },
         ];

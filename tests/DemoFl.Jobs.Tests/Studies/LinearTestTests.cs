@@ -1,6 +1,5 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
-using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -195,11 +194,10 @@ public sealed class LinearTestTests : InMemoryFolderTests
     {
         Sites.Rows[0].AddRange(Enumerable.Repeat("no,no,no,0,0,no,no,no,no,f,,0", 40));
 
-        Assert.Contains(
-            "complete cases",
-            Assert.Single((await Sites.AskAsync("table-one | columns=sex,load")).Diagnostics.WarningTexts()),
-            StringComparison.Ordinal
-        );
+        var result = await Sites.AskAsync("table-one | columns=sex,load");
+
+        var warning = Assert.Single(result.Diagnostics, found => found.Code != "quartiles-coarse");
+        Assert.Contains("complete cases", warning.Text, StringComparison.Ordinal);
     }
 
     [Fact]

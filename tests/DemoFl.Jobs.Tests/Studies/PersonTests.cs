@@ -51,7 +51,7 @@ public sealed class PersonTests : InMemoryFolderTests
 
         Assert.Contains(result.Column("numbers", "mean"), mean => mean > 300);
         Assert.Null(result.Details["persons"]);
-        Assert.Empty(result.Diagnostics);
+        Assert.All(result.Diagnostics, found => Assert.Equal("quartiles-coarse", found.Code));
     }
 
     [Fact]

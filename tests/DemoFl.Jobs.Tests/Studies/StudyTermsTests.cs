@@ -68,8 +68,8 @@ public sealed class StudyTermsTests : InMemoryFolderTests
             .Seen.Select(round => StudyState.In(round.State.Content))
             .First(state => StudyReplay.Run(state).Study.Counts.ChecksSites);
 
-        // The last value of the row counts says that all nodes check the sites, and the first one's sign that they know further counts.
-        var unmarked = counted with { Sums = [.. counted.Sums[..^1], [-counted.Sums[^1][0], .. counted.Sums[^1][1..^1]]] };
+        // The sign of the count of rows says that all nodes know the optional rounds.
+        var unmarked = counted with { Sums = [.. counted.Sums[..^1], [-counted.Sums[^1][0], .. counted.Sums[^1][1..]]] };
 
         await AssertRefusedAsync(Downgrade, Formula, unmarked.ToState());
     }

@@ -22,6 +22,9 @@ internal enum FindingKind
     RareValue,
     SmallDifference,
     RareCondition,
+
+    /// <summary>The cohort flows of several filters together count a few persons.</summary>
+    CloseFlows,
     DoubtfulReading,
     FittedModel,
     CombinedColumns,

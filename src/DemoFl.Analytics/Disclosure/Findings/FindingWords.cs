@@ -92,6 +92,12 @@ internal static class FindingWords
                 $"A condition on {columns} sets apart only {fewest} persons here. That can expose their combined totals {ToWhom}.",
                 AskWhy
             ),
+            FindingKind.CloseFlows => new(
+                Risk.Medium,
+                $"Together, the counts of the filters' conditions set apart {singles} of your persons. That can show whether they meet "
+                    + $"the conditions on {columns} {ToWhom}.",
+                "Approve if the purpose explains every condition. Otherwise deny, and ask why it is needed."
+            ),
             FindingKind.DoubtfulReading => new(
                 Risk.Medium,
                 $"The analyst's schema reads {columns} in a way that you have not accepted. Regrouping values, dropping them or reading "

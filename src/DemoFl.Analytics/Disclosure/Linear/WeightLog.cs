@@ -17,6 +17,14 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
     public static QuestionWeights[] Read(OwnerTableSource source) =>
         [.. JsonLines.Read(OwnerBook.WeightsPathOf(source.Book), StudyJson.Default.QuestionWeights, out _)];
 
+    /// <summary>Those of the entries that were answered in an approved plan.</summary>
+    public QuestionWeights[] ApprovedOf(QuestionWeights[] entries)
+    {
+        var approved = QuestionLog.Read(source.Book).Where(question => question.Level == "approved");
+        var texts = approved.Select(question => question.Text).ToHashSet();
+        return Array.FindAll(entries, entry => texts.Contains(entry.Name));
+    }
+
     /// <summary>Tests new questions against the earlier ones that share a column; null if there are too many vectors.</summary>
     /// <param name="earlier">The log's entries.</param>
     /// <param name="asked">The new questions.</param>
@@ -58,8 +66,10 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
         return (vectors.Count > LinearTest.MaxVectors ? null : new LinearTest(vectors, firstNew, table.ByPerson, cancellation), all);
     }
 
-    /// <summary>Null if the table no longer fits. It has then changed, which the rule on changed columns covers.</summary>
-    private OwnerTable? ReadFurther(TableSchema schema, int[] fields, CancellationToken cancellation)
+    /// <summary>
+    /// Reads other columns. Null if the table no longer fits. It has then changed, which the rule on changed columns covers.
+    /// </summary>
+    public OwnerTable? ReadFurther(TableSchema schema, int[] fields, CancellationToken cancellation)
     {
         if (fields is [])
         {

@@ -40,6 +40,9 @@ internal sealed record CohortCounts(PersonFindings PersonFindings)
     /// <summary>Whether every node knows the round of <see cref="MissingRows"/>, and the further counts of curves.</summary>
     public bool HasFurtherCounts { get; init; }
 
+    /// <summary>Whether every node knows the round of <see cref="CohortFlow"/>, and those that bound quartiles closely.</summary>
+    public bool HasFlowAndQuartiles { get; init; }
+
     public static CohortCounts BeforeCounting(StudyState state) =>
         new(state.Sums is [[var signal], ..] ? (PersonFindings)(int)signal : PersonFindings.None);
 }

@@ -1,17 +1,17 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using DemoFl.Privacy;
 using DemoFl.Tables;
-using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// Finds a group's quartiles one decimal digit per round, from counts of rows up to the points of a public grid. Values are rounded up
-/// to the grid and then interpolated as by default in R and NumPy, so exact counts leave an error below one step.
+/// Finds a group's quartiles one decimal digit per round, from counts of rows up to the points of a public grid. It serves level strict,
+/// whose counts have noise, and nodes that lack the <see cref="ExactQuartileSearch"/>. Values are rounded up to the grid.
 /// </summary>
 internal sealed class QuartileSearch
 {
-    /// <summary>The most counts of a round: nine grid points for each of six order statistics.</summary>
+    /// <summary>Nine grid points for each of six order statistics. A round has room for six times as many counts.</summary>
     public const int MaxCounts = 54;
 
     private const int MaxRounds = 7;
@@ -19,9 +19,19 @@ internal sealed class QuartileSearch
     /// <summary>The search ends once the interquartile range spans this many steps.</summary>
     private const int Resolution = 20;
 
-    private readonly RowExpression _variable;
-    private readonly Tabulation _group;
-    private readonly double[] _positions;
+    /// <summary>A range of more steps than this is due to the noise, so that a finer grid would not narrow it.</summary>
+    private const int NoiseSteps = 3;
+
+    /// <summary>The noise of at most one in this many counts exceeds the margin.</summary>
+    private const double Rarity = 1_000;
+
+    private readonly GroupValues _values;
+
+    /// <summary>The ranks that noise can add to a count or take from it; 0 if the counts are exact.</summary>
+    private readonly long _margin;
+
+    /// <summary>Whether the ranks at that margin are searched too, which bound each quartile closely.</summary>
+    private readonly bool _searchesMargins;
 
     /// <summary>For each order statistic by rank, the grid point that bounds it from above.</summary>
     private readonly Dictionary<long, double> _upper;
@@ -31,51 +41,53 @@ internal sealed class QuartileSearch
     /// <summary>The grid points that the next round probes below each bound.</summary>
     private int _probes;
 
-    /// <param name="variable">A numeric variable.</param>
-    /// <param name="group">One cell: the group's rows.</param>
-    /// <param name="moments">By Cantelli's inequality, the quartiles are within two standard deviations of the mean.</param>
-    public QuartileSearch(RowExpression variable, Tabulation group, GroupMoments moments)
+    private QuartileSearch(Study study, GroupValues values)
     {
-        _variable = variable;
-        _group = group;
-        double spread = 2 * moments.StandardDeviation;
-        _exponent = (int)Math.Clamp(Math.Ceiling(Math.Log10(spread / 4)), variable.Type == FieldType.Number ? -30 : 0, 30);
-        double top = Math.Ceiling((moments.Mean + spread) / Step);
-        _probes = (int)Math.Clamp(top - Math.Ceiling((moments.Mean - spread) / Step), 1, 9);
-        _positions = [.. Enumerable.Range(1, 3).Select(quartile => 1 + ((moments.Count - 1) * quartile / 4.0))];
-        _upper = _positions.SelectMany(p => new[] { (long)p, (long)Math.Ceiling(p) }).Distinct().ToDictionary(rank => rank, _ => top);
+        _values = values;
+        _margin = study.IsStrict ? SmallestCount.Noise.Bound(study.State.Parties.Length, Rarity) - 1 : 0;
+        _searchesMargins = study.IsStrict && study.Counts.HasFlowAndQuartiles;
+        _exponent = (int)Math.Clamp(Math.Ceiling(Math.Log10(values.Radius / 4)), HasFractions ? -30 : 0, 30);
+        double mean = values.Moments.Mean;
+        double top = Math.Ceiling((mean + values.Radius) / Step);
+        _probes = (int)Math.Clamp(top - Math.Ceiling((mean - values.Radius) / Step), 1, 9);
+
+        // A bound tells of the values beyond it, so it needs m of them, like a quartile.
+        var margins = values.Positions.SelectMany(p => new[] { RankBelow(p), RankAbove(p) });
+        var allowed = margins.Where(rank => _searchesMargins && rank > study.MinRows && rank <= values.Moments.Count - study.MinRows);
+        var neighbours = values.Positions.SelectMany(p => new[] { (long)p, (long)Math.Ceiling(p) });
+        _upper = neighbours.Union(allowed).ToDictionary(rank => rank, _ => top);
     }
 
-    /// <summary>One cell: the group's rows that have a value.</summary>
-    public Tabulation Rows => _group.Where(_variable, "known", value => !double.IsNaN(value));
+    private bool HasFractions => _values.Variable.Type == FieldType.Number;
 
-    public double Step => ValueOf(1);
-
-    public double[] Quartiles =>
-        [.. _positions.Select(p => ValueOf(double.Lerp(_upper[(long)p], _upper[(long)Math.Ceiling(p)], p % 1))).Order()];
+    private double Step => ValueOf(1);
 
     private double[] Points => [.. _upper.Values.SelectMany(Below).Distinct().Order()];
 
-    /// <summary>Runs searches side by side.</summary>
-    public static async Task RunAsync(PooledCells cells, QuartileSearch[] searches)
+    /// <summary>Runs the searches of several groups side by side.</summary>
+    public static async Task<Quartiles[]> RunAsync(Study study, GroupValues[] groups)
     {
+        var searches = Array.ConvertAll(groups, values => new QuartileSearch(study, values));
         for (int round = 1; round <= MaxRounds; round++)
         {
-            var open = searches.Where(search => search._probes > 0);
-            var counts = new Queue<long>((await cells.EstimateAsync([.. open.Select(s => s.UpToPoints())])).SelectMany(own => own));
-            foreach (var search in searches)
+            var open = Array.FindAll(searches, search => search._probes > 0);
+            long[][] counts = await study.Cells.EstimateAsync(Array.ConvertAll(open, search => search.UpToPoints()));
+            foreach (var (search, own) in open.Zip(counts))
             {
-                search.Narrow(search.Points.ToDictionary(point => point, _ => counts.Dequeue()), isLast: round == MaxRounds);
+                search.Narrow(search.Points.Zip(own).ToDictionary(), isLast: round == MaxRounds);
             }
         }
+
+        return Array.ConvertAll(searches, search => search.ToQuartiles());
     }
 
     /// <summary>Counts the rows up to each point. Neighbours differ by few rows, so only the highest rank reached is kept.</summary>
-    public Tabulation UpToPoints()
+    private Tabulation UpToPoints()
     {
+        var (variable, group, _) = _values;
         double[] edges = Array.ConvertAll(Points, ValueOf);
-        string[] labels = Array.ConvertAll(edges, edge => $"{_group.Labels[0]} <= {edge}");
-        return new Tabulation([.. _group.Variables, _variable], labels, Classify)
+        string[] labels = Array.ConvertAll(edges, edge => $"{group.Labels[0]} <= {edge}");
+        return new Tabulation([.. group.Variables, variable], labels, Classify)
         {
             IsCumulative = true,
             Redact = counts => Array.ConvertAll(counts, count => _upper.Keys.Where(rank => rank <= count).DefaultIfEmpty().Max()),
@@ -83,16 +95,63 @@ internal sealed class QuartileSearch
 
         Func<int, int> Classify(StudyRows rows)
         {
-            var groupOf = _group.Classify(rows);
-            double[] values = rows[_variable];
+            var groupOf = group.Classify(rows);
+            double[] values = rows[variable];
             return row => groupOf(row) < 0 ? -1 : FirstEdgeFrom(values[row], edges);
         }
     }
 
     private IEnumerable<double> Below(double upper) => Enumerable.Range(1, _probes).Select(steps => upper - steps);
 
-    /// <summary>Division gives the double nearest to the decimal value, as parsing a cell does.</summary>
-    private double ValueOf(double point) => _exponent < 0 ? point / Math.Pow(10, -_exponent) : point * Math.Pow(10, _exponent);
+    private double ValueOf(double point) => GroupValues.GridPoint(point, _exponent);
+
+    private long RankBelow(double position) => (long)position - _margin;
+
+    private long RankAbove(double position) => (long)Math.Ceiling(position) + _margin;
+
+    /// <summary>The least value that is rounded up to a grid point.</summary>
+    private double LeastOf(double point) => ValueOf(point - 1) + (HasFractions ? 0 : 1);
+
+    private Quartiles ToQuartiles() => new(Array.ConvertAll(_values.Positions, QuartileAt), Step, _values.Moments.StandardDeviation);
+
+    private Quartile QuartileAt(double position)
+    {
+        double point = double.Lerp(_upper[(long)position], _upper[(long)Math.Ceiling(position)], position % 1);
+        double value = ValueOf(point);
+
+        // A site refuses a table with a value below the schema's minimum.
+        double minimum = Math.Min(_values.Variable.Column?.Minimum ?? double.NegativeInfinity, value);
+        double least = Math.Max(LeastOf(point), minimum);
+        if (_margin == 0)
+        {
+            return new Quartile(value, least, value);
+        }
+
+        // A count that has reached a rank at the margin has reached the quartile's rank without its noise.
+        var lower = _upper.Where(known => known.Key <= RankBelow(position)).Select(known => LeastOf(known.Value));
+        var higher = _upper.Where(known => known.Key >= RankAbove(position)).Select(known => ValueOf(known.Value));
+        double from = lower.Append(minimum).Max();
+        double to = higher.DefaultIfEmpty(double.PositiveInfinity).Min();
+
+        // Without those ranks only the other quartiles bound this one, and only the grid's share of the error is known.
+        double error = _searchesMargins ? Math.Max(value - from, to - value) : value - least;
+        return new Quartile(value, from, to) { Error = error };
+    }
+
+    /// <summary>Whether the grid has the resolution, and no quartile is shown as a range because of the grid alone.</summary>
+    private bool IsFineEnough()
+    {
+        double first = _upper[(long)_values.Positions[0]];
+        double third = _upper[(long)Math.Ceiling(_values.Positions[2])];
+        if (third - first < Resolution)
+        {
+            return false;
+        }
+
+        var quartiles = ToQuartiles();
+        var ranges = quartiles.All.Where(quartiles.IsRange);
+        return !_searchesMargins || ranges.All(quartile => Math.Round((quartile.To - quartile.From) / Step) > NoiseSteps);
+    }
 
     /// <summary>The first of the ascending edges that a value exceeds by rounding at most; -1 if there is none.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -128,7 +187,7 @@ internal sealed class QuartileSearch
             _upper[rank] = upper - Below(upper).Count(point => counts[point] >= rank);
         }
 
-        if (isLast || _upper.Values.Max() - _upper.Values.Min() >= Resolution || (_exponent == 0 && _variable.Type != FieldType.Number))
+        if (isLast || IsFineEnough() || (_exponent == 0 && !HasFractions))
         {
             _probes = 0;
             return;

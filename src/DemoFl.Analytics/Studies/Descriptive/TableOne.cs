@@ -82,13 +82,7 @@ internal sealed class TableOne : Analysis
 
         long[][] cells = await study.Cells.CountAsync([groups, .. factors.Select(factor => Tabulation.Of([.. by, factor]))]);
         var moments = await GroupMoments.OfAsync(study.Sums, numbers, groups);
-        QuartileSearch?[][] quartiles = [.. numbers.Zip(moments, (number, ofGroups) => SearchesOf(study, number, by, ofGroups))];
-        if (study.Counts.CountsPersons)
-        {
-            await DropSearchesOfFewPersonsAsync(study, quartiles);
-        }
-
-        await QuartileSearch.RunAsync(study.Cells, [.. quartiles.SelectMany(searches => searches).OfType<QuartileSearch>()]);
+        var quartiles = await QuartilesAsync(study, [.. numbers.Zip(moments, (number, ofGroups) => ValuesOf(number, by, ofGroups))]);
 
         RowExpression[] incomplete =
         [
@@ -196,27 +190,28 @@ internal sealed class TableOne : Analysis
         IEnumerable<long> Flags(StudyRows rows) => columns.Select(c => rows.Count > 0 && Array.TrueForAll(rows[c], double.IsNaN) ? 1L : 0);
     }
 
-    private static async Task DropSearchesOfFewPersonsAsync(Study study, QuartileSearch?[][] quartiles)
+    /// <summary>The quartiles by number and then by group; null where one would have fewer than m persons on a side.</summary>
+    private static async Task<Quartiles?[][]> QuartilesAsync(Study study, GroupValues[][] numbers)
     {
-        QuartileSearch[] searches = [.. quartiles.SelectMany(ofNumber => ofNumber).OfType<QuartileSearch>()];
-        Func<long, bool> suffice = persons => persons >= 4L * study.MinRows;
-        bool[][] passed = await study.Cells.TestAsync([.. searches.Select(search => (search.Rows, suffice))]);
-        var kept = searches.Where((_, i) => passed[i][0]).ToHashSet<QuartileSearch?>();
-        for (int number = 0; number < quartiles.Length; number++)
+        Func<long, bool> suffice = count => count >= 4L * study.MinRows;
+        GroupValues[] groups = [.. numbers.SelectMany(ofNumber => ofNumber).Where(group => suffice(group.Moments.Count))];
+        if (study.Counts.CountsPersons)
         {
-            quartiles[number] = Array.ConvertAll(quartiles[number], search => kept.Contains(search) ? search : null);
+            bool[][] passed = await study.Cells.TestAsync([.. groups.Select(group => (group.Known, suffice))]);
+            groups = [.. groups.Where((_, i) => passed[i][0])];
         }
+
+        bool isExact = study.Counts.HasFlowAndQuartiles && !study.IsStrict;
+        var found = await (isExact ? ExactQuartileSearch.RunAsync(study.Sums, groups) : QuartileSearch.RunAsync(study, groups));
+        var byGroup = groups.Zip(found).ToDictionary();
+        return [.. numbers.Select(ofNumber => Array.ConvertAll(ofNumber, byGroup.GetValueOrDefault))];
     }
 
-    /// <summary>One for all rows, then one per group; null where a quartile would have fewer than m rows on one side.</summary>
-    private static QuartileSearch?[] SearchesOf(Study study, RowExpression number, RowExpression[] by, GroupMoments[] moments)
+    /// <summary>A number's values in all rows, and then in each group.</summary>
+    private static GroupValues[] ValuesOf(RowExpression number, RowExpression[] by, GroupMoments[] moments)
     {
-        var groups = by.SelectMany(b => b.Levels.Select((_, level) => (Rows: Tabulation.Of().InGroup(b, level), Moments: moments[level])));
-        return
-        [
-            .. groups
-                .Prepend((Rows: Tabulation.Of(), Moments: GroupMoments.Pool(moments)))
-                .Select(group => group.Moments.Count >= 4L * study.MinRows ? new QuartileSearch(number, group.Rows, group.Moments) : null),
-        ];
+        var all = new GroupValues(number, Tabulation.Of(), GroupMoments.Pool(moments));
+        var groups = by.SelectMany(factor => factor.Levels.Select((_, level) => Tabulation.Of().InGroup(factor, level)));
+        return [all, .. groups.Zip(moments, (group, own) => new GroupValues(number, group, own))];
     }
 }

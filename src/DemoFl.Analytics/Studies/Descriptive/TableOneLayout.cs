@@ -1,5 +1,4 @@
 using System.Globalization;
-using DemoFl.Protocol;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -10,6 +9,12 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="sizes">The rows of each group.</param>
 internal sealed class TableOneLayout(Study study, RowExpression? by, long[] sizes)
 {
+    private static readonly string[] QuartileColumns =
+    [
+        .. (string[])["q1", "median", "q3", "grid step"],
+        .. (string[])["q1 from", "q1 to", "median from", "median to", "q3 from", "q3 to"],
+    ];
+
     private readonly (string Name, long Rows)[] _groups = [("Overall", sizes.Sum()), .. (by?.Levels ?? []).Zip(sizes)];
     private readonly List<object?[]> _lines = [];
     private readonly List<object?[]> _numbers = [];
@@ -19,24 +24,19 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
     /// <summary>Two significant digits of the standard deviation, and at least one decimal.</summary>
     public static string FormatOf(GroupMoments all) => $"F{(int)Math.Clamp(1 - Math.Floor(Math.Log10(all.StandardDeviation)), 1, 15)}";
 
-    public void Add(RowExpression number, GroupMoments[] groups, QuartileSearch?[] searches)
+    public void Add(RowExpression number, GroupMoments[] groups, Quartiles?[] quartiles)
     {
         GroupMoments[] all = by is null ? groups : [GroupMoments.Pool(groups), .. groups];
-        foreach (var (group, m, search) in _groups.Zip(all, searches))
+        foreach (var (group, m, own) in _groups.Zip(all, quartiles))
         {
-            double[]? q = search?.Quartiles;
-            _numbers.Add([
-                number.Name,
-                group.Name,
-                m.Count,
-                group.Rows - m.Count,
-                m.Mean,
-                m.StandardDeviation,
-                q?[0],
-                q?[1],
-                q?[2],
-                search?.Step,
-            ]);
+            _numbers.Add([number.Name, group.Name, m.Count, group.Rows - m.Count, m.Mean, m.StandardDeviation, .. CellsOf(own)]);
+        }
+
+        if (Array.Exists(quartiles, own => own is { HasRange: true }))
+        {
+            study.Diagnostics.Add(
+                StudyCodes.QuartilesCoarse.Of(number.Name, $"A quartile of '{number.Name}' is shown as a range, because {CauseOfRanges()}.")
+            );
         }
 
         string format = FormatOf(all[0]);
@@ -50,11 +50,10 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
             Compare(number, () => (Inference.Smd(present), Inference.OfMeans(present)));
         }
 
-        AddLine("  median [Q1, Q3]", searches.Select(s => s?.Quartiles is { } q ? $"{Exact(q[1])} [{Exact(q[0])}, {Exact(q[2])}]" : "-"));
+        AddLine("  median [Q1, Q3]", quartiles.Select(own => own?.ToString() ?? "-"));
         AddMissing([.. all.Select(m => m.Count)]);
 
         string Fixed(double value) => value.ToString(format, CultureInfo.InvariantCulture);
-        static string Exact(double value) => NumberText.Trimmed(value, 10);
     }
 
     public void Add(RowExpression factor, long[][] groups)
@@ -97,18 +96,16 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         ResultTable[] tables =
         [
             printed,
-            new(
-                "numbers",
-                "Numeric variables",
-                ["variable", "group", "n", "missing", "mean", "sd", "q1", "median", "q3", "grid step"],
-                _numbers
-            ),
+            new("numbers", "Numeric variables", ["variable", "group", "n", "missing", "mean", "sd", .. QuartileColumns], _numbers),
             new("categories", "Categorical variables", ["variable", "category", "group", "n", "percent", "missing"], _categories),
             new("tests", "Tests", ["variable", "smd", .. TestResult.Columns], _tests),
         ];
-        string quartiles =
-            $"Quartiles are rounded up to a public grid{(study.IsStrict ? " by noisy counts" : "")}, "
-            + $"and need {4L * study.MinRows} {(study.Counts.CountsPersons ? "persons" : "values")}.";
+        string quartiles = $"Quartiles need {4L * study.MinRows} {(study.Counts.CountsPersons ? "persons" : "values")}.";
+        if (study.IsStrict)
+        {
+            quartiles += " Those with ~ come from noisy counts, so their last digit is uncertain; the table 'numbers' has their ranges.";
+        }
+
         string tests =
             $"SMD: standardised mean difference. Tests: {(sizes.Length == 2 ? "Welch's t" : "ANOVA")}; chi-squared without correction.";
         return new TaskResult(
@@ -122,11 +119,37 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         };
     }
 
+    /// <summary>The cells of <see cref="QuartileColumns"/>. The open end of a range is null.</summary>
+    private static object?[] CellsOf(Quartiles? quartiles)
+    {
+        if (quartiles is null)
+        {
+            return new object?[QuartileColumns.Length];
+        }
+
+        var ends = quartiles.All.SelectMany(quartile => new[] { quartile.From, quartile.To });
+        var finiteEnds = ends.Select(end => double.IsFinite(end) ? end : (double?)null);
+        return [.. quartiles.All.Select(quartile => quartile.Value), quartiles.Step, .. finiteEnds];
+    }
+
+    private string CauseOfRanges()
+    {
+        if (study.IsStrict)
+        {
+            return "level strict adds noise to the counts; for its digits, ask in a plan or at level audited";
+        }
+
+        return study.Counts.HasFlowAndQuartiles
+            ? "the search ran out of rounds; round the column, or subtract a constant from it"
+            : "a node or the server was of an earlier release; upgrade them, and ask again";
+    }
+
     private IEnumerable<string> Methods()
     {
         if (_numbers.Count > 0)
         {
-            yield return "Numeric variables were summarised by means, standard deviations and quartiles on a grid"
+            yield return "Numeric variables were summarised by means, standard deviations and quartiles"
+                + (study.IsStrict ? " from noisy counts" : "")
                 + (by is null ? "" : $", and compared by {(sizes.Length == 2 ? "Welch's t-test" : "analysis of variance")}");
         }
 

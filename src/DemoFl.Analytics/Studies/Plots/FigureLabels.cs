@@ -106,15 +106,9 @@ internal sealed class FigureLabels(Study study) : ICategoryLabels
         condition.Conjuncts.ToArray() switch
         {
             [{ Kind: SyntaxKind.Operator, Value: "in" } only] => only,
-            [var known, { Kind: SyntaxKind.Operator, Value: "in", Operands: [var member, _] } second] when IsNotMissing(known, member) =>
-                second,
+            [var first, var second] when FilterSteps.IsMembership(first, second) => second,
             _ => null,
         };
-
-    private static bool IsNotMissing(Syntax condition, Syntax value) =>
-        condition is { Kind: SyntaxKind.Operator, Value: "not", Operands: [{ Operands: [var tested] } negated] }
-        && negated.IsCall("missing")
-        && tested.Source == value.Source;
 
     /// <summary>The column of a condition that reads one categorical column; otherwise null.</summary>
     private RowExpression? CategoricalIn(RowExpression variable)

@@ -27,6 +27,12 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// <summary>Finds a sentence about a site's rows for its owner alone, or null.</summary>
     public Func<StudyRows, Diagnostic?>? OwnFinding { get; init; }
 
+    /// <summary>For the round of a cohort flow: the one that a site answers instead if its owner's approval lacks flows.</summary>
+    public StudyRound? WithoutConsent { get; init; }
+
+    /// <summary>Finds the further sets of a site's rows that the round counts exactly, for its disclosure log. Null for none.</summary>
+    public Func<StudyRows, IEnumerable<int[]>>? CountedSets { get; init; }
+
     /// <summary>Whether the first word carries a <see cref="PersonSignal"/>.</summary>
     public bool SignalsPersons { get; init; }
 
@@ -52,7 +58,12 @@ internal abstract record StudyRound(int Values, bool IsExact)
         /// <inheritdoc cref="Tabulation.Redact"/>
         public Func<long[], long[]> Redact { get; init; } = counts => counts;
 
+        /// <summary>The length of the result of <see cref="Redact"/>, if that is not <see cref="StudyRound.Values"/>.</summary>
+        public int? StoredValues { get; init; }
+
         public override int Words => Values;
+
+        public override bool Fits(double[] stored) => StoredValues is { } length ? stored.Length == length : base.Fits(stored);
 
         public override long[] Answer(StudyRows rows) => [.. Count(rows)];
 

@@ -17,18 +17,44 @@ expect_comparison <- function(cohort, name, groups, smd, test) {
   smd
 }
 
+unit_of <- function(text) {
+  decimals <- nchar(sub("^[^.]*\\.?([0-9]*).*", "\\1", text))
+  as.numeric(sub("^[-0-9.]+", "1", text)) / 10^decimals
+}
+
+# Each printed quartile is R's to its last digit, and has three significant digits unless it is exact.
+check_printed_quartiles <- function(result, name, truth) {
+  line <- which(result$`summary:variable` == "  median [Q1, Q3]")[match(name, unique(result$`numbers:variable`))]
+  for (group in names(which(!is.na(truth$median)))) {
+    path <- names(result)[startsWith(names(result), paste0("summary:", group, " (n = "))]
+    if (length(path) != 1) next # The heading has the group's label.
+    texts <- strsplit(result[[path]][line], " \\[|, |\\]")[[1]]
+    true <- sapply(truth[c("median", "q1", "q3")], `[[`, group)
+    error <- abs(as.numeric(texts) - true)
+    check(error <= pmin(0.5001 * unit_of(texts), 0.005 * abs(true)), path, " prints ", toString(texts), ", and R has ", toString(true))
+  }
+}
+
 expect_number <- function(cohort, result, name, x, by) {
   groups <- c(list(Overall = x), if (!is.null(by)) split(x, by))
   each <- function(f, ...) sapply(groups, function(values) f(values[!is.na(values)], ...))
   known <- cohort$rows[!is.na(x), , drop = FALSE]
   sizes <- sapply(c(list(known), if (!is.null(by)) split(known, known$by)), count_persons)
   is_shown <- ifelse(sizes >= 4 * MIN_ROWS, 1, NA)
-  step <- result$`numbers:grid step`[result$`numbers:variable` == name]
-  quartile <- function(share) between(is_shown * each(quantile, share), each(quantile, share) + step, scale = 1e-3 * step)
-  coarsest <- pmax(each(sd) / 4, all(x %% 1 == 0, na.rm = TRUE))
-  expect_rows("numbers", cohort, variable = name, group = names(groups), n = each(length), missing = lengths(groups) - each(length),
-              mean = between(each(mean), scale = each(sd)), sd = each(sd), q1 = quartile(0.25), median = quartile(0.5), q3 = quartile(0.75),
-              "grid step" = between(0 * is_shown, coarsest))
+  stated <- function(column) result[[paste0("numbers:", column)]][result$`numbers:variable` == name]
+  truth <- sapply(c(q1 = 0.25, median = 0.5, q3 = 0.75), function(share) is_shown * each(quantile, share), simplify = FALSE)
+  quartiles <- list()
+  for (key in names(truth)) {
+    # The range holds the quartile, and is narrower than its third significant digit. Integers have exact quartiles.
+    width <- if (all(x %% 1 == 0, na.rm = TRUE)) 0 else pmin(stated("grid step"), abs(truth[[key]]) / 100)
+    quartiles[[key]] <- between(truth[[key]], truth[[key]] + width)
+    quartiles[[paste(key, "from")]] <- between(truth[[key]] - width, truth[[key]])
+    quartiles[[paste(key, "to")]] <- quartiles[[key]]
+  }
+  moments <- list(n = each(length), missing = lengths(groups) - each(length), mean = between(each(mean), scale = each(sd)), sd = each(sd))
+  do.call(expect_rows, c(list("numbers", cohort, variable = name, group = names(groups)), moments, quartiles,
+                         list("grid step" = between(0 * is_shown, each(sd)))))
+  check_printed_quartiles(result, name, truth)
   if (is.null(by)) return()
   by <- factor(by, levels(droplevels(known$by)))
   if (nlevels(by) < 2) return()
@@ -61,9 +87,8 @@ check_summary <- function(result) {
     group <- sub("^summary:(.*) \\(n = .*", "\\1", path)
     known <- if (group == path) c(0.001, unlist(of_table("tests"))) else c(of_group("numbers", group), of_group("categories", group))
     for (text in unlist(regmatches(result[[path]], gregexpr("-?[0-9.]+([eE][-+]?[0-9]+)?", result[[path]])))) {
-      digits <- nchar(sub("^[^.]*\\.?([0-9]*).*", "\\1", text))
-      unit <- as.numeric(sub("^[-0-9.]+", "1", text)) / 10^digits
-      check(any(abs(known - as.numeric(text)) <= 0.5001 * unit, na.rm = TRUE), path, " prints ", text, ", which is none of its numbers")
+      is_known <- abs(known - as.numeric(text)) <= 0.5001 * unit_of(text)
+      check(any(is_known, na.rm = TRUE), path, " prints ", text, ", which is none of its numbers")
     }
   }
 }

@@ -57,6 +57,33 @@ varying <- function(x, site, units = seq_along(x)) {
   length(unique(units[which(unsplit(differs, site))]))
 }
 
+conjuncts_of <- function(call) {
+  operator <- if (is.call(call)) as.character(call[[1]]) else ""
+  if (operator %in% c("&", "(")) unlist(lapply(as.list(call)[-1], conjuncts_of)) else list(call)
+}
+
+# The persons in the table, and after each condition of the filter. A row whose condition is missing stays.
+stages_of <- function(question, rows) {
+  if (is.null(question$where)) return(NULL)
+  keep <- function(kept, condition) kept[!eval(condition, kept) %in% FALSE, ]
+  sapply(Reduce(keep, conjuncts_of(str2lang(question$where)), rows, accumulate = TRUE), count_persons)
+}
+
+# The flow has R's counts. Its lines join steps only around a small one, and none is small unless it repeats the rows missing.
+expect_flow <- function(cohort, result) {
+  stages <- c(cohort$stages, count_persons(cohort$rows))
+  ends <- cumsum(lengths(strsplit(result$`flow:step`, "; ", fixed = TRUE)))
+  check(max(ends) == length(stages), "the flow has the steps ", toString(result$`flow:step`))
+  steps <- -diff(stages)
+  remaining <- stages[ends]
+  if (sum(head(steps, -1)) < MIN_ROWS) remaining[1] <- NA
+  removed <- -diff(remaining)
+  expect_rows("flow", cohort, removed = c(NA, removed), remaining = remaining)
+  is_known <- result$`flow:step`[-1] == "missing values" & (removed == 0 | !anyDuplicated(persons))
+  check(is.na(removed) | removed >= MIN_ROWS | is_known, "the flow has a small step: ", toString(removed))
+  for (line in which(diff(ends) > 1)) check(any(steps[ends[line]:(ends[line + 1] - 1)] < MIN_ROWS), "the flow joins large steps")
+}
+
 # The question's variables in the rows that pass its filter and are complete. Categories without rows vanish.
 cohort_of <- function(question) {
   rows <- pooled
@@ -66,6 +93,7 @@ cohort_of <- function(question) {
   }
   for (name in names(question$derive)) rows[[name]] <- value_of(question$derive[[name]])
   passes <- if (is.null(question$where)) rep(TRUE, nrow(rows)) else eval(str2lang(question$where), rows)
+  stages <- stages_of(question, rows)
   rows <- rows[passes | is.na(passes), ]
   eligible <- nrow(rows)
   values <- function() data.frame(lapply(question$variables, function(variable) value_of(variable$code)), site = rows$site,
@@ -78,7 +106,7 @@ cohort_of <- function(question) {
   })
   rows <- rows[complete.cases(frame[c(required, "site")]) & !is.na(passes[passes | is.na(passes)]), ]
   counts <- list("rows used" = nrow(rows), "rows missing" = eligible - nrow(rows), sites = length(unique(pooled$site)))
-  list(rows = droplevels(values()), counts = counts, lost = lost[lost > 0], variables = question$variables)
+  list(rows = droplevels(values()), counts = counts, lost = lost[lost > 0], variables = question$variables, stages = stages)
 }
 
 # Merges a variable's categories as the result says, and checks that this was needed, sufficient and sensible.
@@ -121,6 +149,7 @@ answered_cohort <- function(question, result, merged, compared = names(question$
   cohort <- weighed(question, cohort)
   check_truncation(question, cohort, result)
   Map(expect, c("rows", "missing", "sites"), cohort$counts)
+  if (!is.null(question$where)) expect_flow(cohort, result)
   expect("sitesWithRows", length(unique(cohort$rows$site)))
   if (anyDuplicated(persons_of(cohort$rows))) expect("persons", count_persons(cohort$rows))
   for (key in names(cohort$lost)) {

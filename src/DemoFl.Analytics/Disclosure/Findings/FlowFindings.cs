@@ -1,0 +1,165 @@
+using System.Collections;
+using System.Text;
+using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>
+/// The linear test for the exact counts of cohort flows. The coordinator merges the small steps of one flow, but the counts of two filters
+/// can differ by a few persons. If a combination of counts covers g persons, one of them has a leverage of at least 1 / g.
+/// </summary>
+/// <param name="log">The dataset's weight log.</param>
+/// <param name="table">The snapshot that the new questions read.</param>
+/// <param name="cancellation">Ends the work.</param>
+internal sealed class FlowFindings(WeightLog log, OwnerTable table, CancellationToken cancellation)
+{
+    private int Persons => table.ByPerson?.Count ?? table.Rows;
+
+    /// <summary>One finding for each person who is set apart, so that an approval covers exactly those persons.</summary>
+    /// <param name="approved">The earlier answers in plans, whose flows were exact.</param>
+    /// <param name="asked">The new questions.</param>
+    public IEnumerable<DisclosureFinding> Find(QuestionWeights[] approved, (string Name, Study Study)[] asked)
+    {
+        Filter[] added = [.. asked.Where(question => question.Study.State.Question.Where is not null).Select(FilterOf)];
+        Filter[] filters = added is [] ? [] : [.. EarlierFilters(approved), .. added];
+        Filter[] distinct = [.. filters.DistinctBy(filter => filter.Text)];
+        if (distinct.Length < 2 || !Array.Exists(filters, filter => filter.HasFlow))
+        {
+            return [];
+        }
+
+        // At level strict, only the count after the whole filter can be exact.
+        BitArray[] sets = [.. filters.SelectMany(filter => filter.HasFlow ? filter.Stages : filter.Stages[^1..])];
+        int minRows = asked.Max(question => question.Study.MinRows);
+        string[] sources = [.. distinct.Select(filter => filter.Source)];
+        string[] columns = [.. distinct.SelectMany(filter => filter.Columns).Distinct()];
+        return Exposed(sets, minRows).Select(FindingOf);
+
+        DisclosureFinding FindingOf(int person)
+        {
+            int row = table.ByPerson is null ? person : Array.IndexOf(table.ByPerson.PersonOf, person);
+            return new(FindingKind.CloseFlows, sources, columns, Persons: 1) { Rows = [row], Key = DisclosureKeys.CloseFlows(row) };
+        }
+    }
+
+    private static double[][] GramOf(List<int>[] atoms, BitArray[] sets)
+    {
+        double[][] gram = Array.ConvertAll(sets, _ => new double[sets.Length]);
+        foreach (var atom in atoms)
+        {
+            double[] memberships = MembershipsOf(atom[0], sets);
+            for (int i = 0; i < sets.Length; i++)
+            {
+                LikelihoodSums.AddTo(gram[i], atom.Count * memberships[i], memberships);
+            }
+        }
+
+        return gram;
+    }
+
+    private static double[] MembershipsOf(int person, BitArray[] sets) => Array.ConvertAll(sets, set => set[person] ? 1.0 : 0);
+
+    /// <summary>The persons whose leverage in these sets is that of a group of fewer than m.</summary>
+    private IEnumerable<int> Exposed(BitArray[] sets, int minRows)
+    {
+        var atoms = AtomsOf(sets);
+        var projection = new Projection(GramOf(atoms, sets));
+        double limit = 1 / (minRows - 0.5);
+        var small = atoms.Where(atom => atom.Count < minRows);
+        return small.Where(atom => projection.LeverageOf(MembershipsOf(atom[0], sets)) > limit).SelectMany(atom => atom);
+    }
+
+    /// <summary>The groups of persons that no set divides.</summary>
+    private List<int>[] AtomsOf(BitArray[] sets)
+    {
+        List<int>[] atoms =
+            Persons == 0
+                ? []
+                :
+                [
+                    [.. Enumerable.Range(0, Persons)],
+                ];
+        foreach (var set in sets)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            atoms = [.. atoms.SelectMany(atom => atom.GroupBy(set.Get, (_, persons) => persons.ToList()))];
+        }
+
+        return atoms;
+    }
+
+    private Filter FilterOf((string Name, Study Study) asked)
+    {
+        var study = asked.Study;
+        string source = DisclosureKeys.Source(asked.Name, isEarlier: false);
+        var steps = FilterSteps.Of(study.Analysis.Scope, study.State.Question.Where!);
+        return FilterOf(source, steps, table) with { HasFlow = !study.IsStrict };
+    }
+
+    /// <summary>Those that the table no longer fits are left out. It has then changed, which the rule on changed columns covers.</summary>
+    private IEnumerable<Filter> EarlierFilters(QuestionWeights[] approved)
+    {
+        var filtered = approved.Where(entry => entry.Where is not null).DistinctBy(entry => (entry.Schema, entry.Derive, entry.Where));
+        foreach (var entries in filtered.GroupBy(entry => entry.Schema))
+        {
+            var schema = TableSchema.Parse(Encoding.UTF8.GetBytes(entries.Key));
+            var steps = entries.Select(entry => StepsOf(entry, schema)).ToArray();
+            int[] fields = [.. FieldsOf(steps.SelectMany(ofEntry => ofEntry)).Order()];
+            if (log.ReadFurther(schema, fields, cancellation) is not { } read || read.Rows != table.Rows)
+            {
+                continue;
+            }
+
+            foreach (var (entry, ofEntry) in entries.Zip(steps))
+            {
+                yield return FilterOf(DisclosureKeys.Source(entry.Name, isEarlier: true), ofEntry, read);
+            }
+        }
+    }
+
+    private static FilterStep[] StepsOf(QuestionWeights entry, TableSchema schema)
+    {
+        var scope = new ExpressionScope(schema);
+        if (entry.Derive is { } definitions)
+        {
+            scope.Define(definitions);
+        }
+
+        return FilterSteps.Of(scope, entry.Where!);
+    }
+
+    private static IEnumerable<int> FieldsOf(IEnumerable<FilterStep> steps) =>
+        steps.SelectMany(step => step.Conditions).SelectMany(condition => condition.Fields).Distinct();
+
+    private Filter FilterOf(string source, FilterStep[] steps, OwnerTable read)
+    {
+        string[] columns = [.. FieldsOf(steps).Select(read.NameOf)];
+        var keys = steps.SelectMany(step => step.Conditions).Select(condition => condition.Key);
+        BitArray[] stages = [.. FilterSteps.Remaining(steps, read).Select(PersonsOf)];
+        return new Filter(source, string.Join('\n', keys.Concat(columns)), columns, stages);
+    }
+
+    private BitArray PersonsOf(int[] rows)
+    {
+        var persons = new BitArray(Persons);
+        foreach (int row in rows)
+        {
+            persons[table.ByPerson?.PersonOf[row] ?? row] = true;
+        }
+
+        return persons;
+    }
+
+    /// <param name="Source">The question, for the owner.</param>
+    /// <param name="Text">Equal for the same conditions on the same columns in the same order.</param>
+    /// <param name="Columns">The columns that it reads.</param>
+    /// <param name="Stages">All persons, and those who remain after each step.</param>
+    private sealed record Filter(string Source, string Text, string[] Columns, BitArray[] Stages)
+    {
+        /// <summary>Whether the counts of all its stages are exact. At level strict they have noise.</summary>
+        public bool HasFlow { get; init; } = true;
+    }
+}
