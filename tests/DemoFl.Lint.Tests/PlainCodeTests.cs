@@ -1,3 +1,5 @@
+using Microsoft.CodeAnalysis.CSharp;
+
 namespace DemoFl.Lint.Tests;
 
 public sealed class PlainCodeTests
@@ -12,7 +14,7 @@ public sealed class PlainCodeTests
     [InlineData("return p ? 1 : q ? 2 : 3;", PlainCode.ChainedConditionals)]
     [InlineData("return p ? (q ? 1 : 2) : 3;", PlainCode.ChainedConditionals)]
     public void Check_CompressedStatement_NamesItsLineAndRule(string statement, string message) =>
-        Assert.Equal([new Finding(2, message)], PlainCode.Check($"Begin();\n{statement}"));
+        Assert.Equal([new Finding(2, message)], Check($"Begin();\n{statement}"));
 
     [Theory]
     [InlineData("(a[i], a[j]) = (a[j], a[i]);")]
@@ -22,5 +24,7 @@ public sealed class PlainCodeTests
     [InlineData("a = new Point { X = 1, Y = 2 };")]
     [InlineData("return p ? 1 : 2;")]
     [InlineData("// (a, b) = (x, y);")]
-    public void Check_SwapDeconstructionOrSingleStep_FindsNothing(string statement) => Assert.Empty(PlainCode.Check(statement));
+    public void Check_SwapDeconstructionOrSingleStep_FindsNothing(string statement) => Assert.Empty(Check(statement));
+
+    private static IEnumerable<Finding> Check(string source) => PlainCode.Check(CSharpSyntaxTree.ParseText(source).GetRoot());
 }

@@ -7,15 +7,15 @@ namespace DemoFl.Lint;
 /// <summary>A broken rule. Lines count from 1.</summary>
 internal sealed record Finding(int Line, string Message);
 
-/// <summary>The two rules of style that the SDK's analyzers lack: one assignment in a statement, and no chain of conditionals.</summary>
+/// <summary>Two rules of style that the SDK's analyzers lack: one assignment in a statement, and no chain of conditionals.</summary>
 internal static class PlainCode
 {
     public const string SeveralAssignments = "This statement makes several assignments. Write a statement for each.";
     public const string ChainedConditionals = "This conditional expression has another as a branch. Use if statements or a switch.";
 
-    public static IEnumerable<Finding> Check(string source)
+    public static IEnumerable<Finding> Check(SyntaxNode root)
     {
-        foreach (var node in CSharpSyntaxTree.ParseText(source).GetRoot().DescendantNodes())
+        foreach (var node in root.DescendantNodes())
         {
             if (node is AssignmentExpressionSyntax assignment && AssignsSeveral(assignment))
             {
