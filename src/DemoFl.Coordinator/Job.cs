@@ -20,6 +20,8 @@ public sealed record Job(
     Dataset? HeldOut = null
 )
 {
+    private static readonly TaskTraits TrainingTraits = new(Declarations.Training, HasModel: true, RunsBetweenRounds: false);
+
     /// <summary>The task of a non-training job; null for training.</summary>
     public IRoundSubject? Subject { get; init; }
 
@@ -61,7 +63,7 @@ public sealed record Job(
     }
 
     /// <summary>Set from the task registry; a job that a program builds itself has those of training.</summary>
-    internal TaskTraits Traits { private get; init; } = new(Declarations.Training, HasModel: true, RunsBetweenRounds: false);
+    internal TaskTraits Traits { private get; init; } = TrainingTraits;
 
     /// <inheritdoc cref="JobDescription"/>
     internal JobDescription Description { get; init; } = new();
@@ -102,7 +104,8 @@ public sealed record Job(
     {
         get
         {
-            var facts = new Dictionary<string, string>(Parameters.Buffers.Metadata) { ["model"] = Rules.Training.Model };
+            var facts = new Dictionary<string, string>(Parameters.Buffers.Metadata);
+            facts["model"] = Rules.Training.Model;
             if (Table is not null)
             {
                 facts[TableTask.Fact] = Table.Text;
@@ -118,8 +121,11 @@ public sealed record Job(
     /// <param name="begin">The task's initial state.</param>
     /// <param name="longestAnswer">Maximum number of values in a party's answer.</param>
     /// <param name="rules">The protocol's rules. Their training settings are ignored, except the model name.</param>
-    public static Job Of(string text, IRoundSubject subject, SubjectState begin, int longestAnswer, CoordinatorRules rules) =>
-        new(text, AnswerTensor.Of(longestAnswer), default, rules) { Subject = subject, Begin = begin };
+    public static Job Of(string text, IRoundSubject subject, SubjectState begin, int longestAnswer, CoordinatorRules rules)
+    {
+        var layout = AnswerTensor.Of(longestAnswer);
+        return new Job(text, layout, Start: default, rules) { Subject = subject, Begin = begin };
+    }
 
     /// <summary>Creates a job that trains an embedded model, initialised from <paramref name="seed"/>.</summary>
     public static Job Of(string text, Model model, ulong seed, CoordinatorRules rules, Dataset? heldOut = null) =>

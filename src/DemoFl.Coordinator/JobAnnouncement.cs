@@ -32,15 +32,8 @@ internal static class JobAnnouncement
 
     public static V1.Job Of(Job job, bool withBrief, bool withSettings)
     {
-        var layout = AnswerTensor.OrWeightsOf(job);
-        var input = job.Model?.Input ?? default;
-        return new V1.Job
+        var announced = new V1.Job
         {
-            Model = job.Rules.Training.Model,
-            Channels = (uint)input.Channels,
-            Height = (uint)input.Height,
-            Width = (uint)input.Width,
-            Classes = (uint)(job.Model?.Classes ?? 0),
             Dimension = (uint)job.Definition.LongestAnswer,
             Layout = (V1.Layout)job.Rules.Layout,
             Leaders = (uint)job.Rules.EffectiveLeaders,
@@ -55,14 +48,29 @@ internal static class JobAnnouncement
             AveragingKeys = { AveragingKeysOf(job) },
             GivenKeys = { job.Submission.GivenKeys ?? [] },
             KnowsGivenKeys = job.Submission.GivenKeys is not null,
-            StartSha256 = job.Description.StartHash?.ToString() ?? "",
-            FrozenFingerprint = layout.Buffers.FrozenFingerprint,
-            StartIsTrained = layout.Buffers.IsOfTrainedModel,
             ExtendedFigures = true,
             LeastUploadMs = job.Rules.DeadlineCap is null ? 0 : (ulong)job.Rules.UploadDeadline.TotalMilliseconds,
             Brief = withBrief ? BriefOf(job, withSettings) : null,
-            Tensors = { layout.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
         };
+        DescribeModel(job, announced);
+        return announced;
+    }
+
+    /// <summary>Adds the model's name, its shape and the origin of its initial weights.</summary>
+    private static void DescribeModel(Job job, V1.Job announced)
+    {
+        var input = job.Model?.Input ?? default;
+        announced.Model = job.Rules.Training.Model;
+        announced.Channels = (uint)input.Channels;
+        announced.Height = (uint)input.Height;
+        announced.Width = (uint)input.Width;
+        announced.Classes = (uint)(job.Model?.Classes ?? 0);
+
+        var layout = AnswerTensor.OrWeightsOf(job);
+        announced.Tensors.AddRange(layout.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)));
+        announced.StartSha256 = job.Description.StartHash?.ToString() ?? "";
+        announced.FrozenFingerprint = layout.Buffers.FrozenFingerprint;
+        announced.StartIsTrained = layout.Buffers.IsOfTrainedModel;
     }
 
     /// <summary>The job keys by which the next model differs from the exact mean of all parties' models.</summary>

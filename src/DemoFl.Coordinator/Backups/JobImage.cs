@@ -32,11 +32,17 @@ internal static class JobImage
 
         var final = job?.Results.FirstOrDefault(f => JobFolder.IsCheckpoint(f.Name));
         var commit = RunProgress.Replay(Journal.Peek(journal).Records, journal).LastCommit;
-        return final is null
-            || (
-                commit?.Checkpoint == Path.GetFileName(final.Name)
-                && (commit.Moments.Length == 0 || File.Exists(Path.Combine(folder, RunFiles.Moments, commit.Moments)))
-            );
+        if (final is null)
+        {
+            return true;
+        }
+
+        if (commit?.Checkpoint != Path.GetFileName(final.Name))
+        {
+            return false;
+        }
+
+        return commit.Moments.Length == 0 || File.Exists(Path.Combine(folder, RunFiles.Moments, commit.Moments));
     }
 
     /// <summary>The record, and then the files that it lists.</summary>
@@ -54,9 +60,12 @@ internal static class JobImage
     public static IEnumerable<string> Damaged(IReadOnlyList<ImageEntry> entries)
     {
         var listed = JobFolder.Listed(RecordIn(entries)).ToArray();
-        var wrong = listed.Where(file => entries.FirstOrDefault(e => e.Name == file.Name)?.Content.Hash.ToString() != file.Sha256);
+        var mismatched = listed.Where(file => HashOf(file.Name) != file.Sha256);
         var unlisted = entries.Where(entry => listed.All(file => file.Name != entry.Name));
-        return wrong.Select(file => file.Name).Concat(unlisted.Where(entry => !Parses(entry)).Select(entry => entry.Name));
+        var malformed = unlisted.Where(entry => !Parses(entry)).Select(entry => entry.Name);
+        return mismatched.Select(file => file.Name).Concat(malformed);
+
+        string? HashOf(string name) => entries.FirstOrDefault(entry => entry.Name == name)?.Content.Hash.ToString();
     }
 
     /// <exception cref="InvalidDataException">There are <see cref="Damaged"/> files; the message names them.</exception>

@@ -26,8 +26,10 @@ internal static class RestoreTarget
     public static void RequireEmpty(string folder)
     {
         string marker = Path.Combine(folder, Marker);
-        string[] own = File.Exists(marker) ? [Marker, Staging, .. File.ReadAllLines(marker)] : [];
-        if (File.Exists(folder) || (Directory.Exists(folder) && NamesIn(folder).Except([PrivateFolder.LostAndFound, .. own]).Any()))
+        string[] leftovers = File.Exists(marker) ? [Marker, Staging, .. File.ReadAllLines(marker)] : [];
+        string[] tolerated = [PrivateFolder.LostAndFound, .. leftovers];
+        bool hasOtherEntries = Directory.Exists(folder) && NamesIn(folder).Except(tolerated).Any();
+        if (File.Exists(folder) || hasOtherEntries)
         {
             throw new IOException($"{folder} is not an empty folder, and nothing is overwritten. Name a new one.");
         }

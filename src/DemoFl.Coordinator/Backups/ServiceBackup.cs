@@ -126,19 +126,28 @@ public static class ServiceBackup
     }
 
     /// <summary>Without them, a restored server would admit the members and people that were removed since its first roster.</summary>
-    private static IEnumerable<ImageEntry> RostersIn(string folder) =>
-        new DirectoryInfo(Path.Combine(folder, RosterStore.FolderName)) is { Exists: true } rosters
-            ? rosters
-                .EnumerateFiles()
-                .Select(file => $"{RosterStore.FolderName}/{file.Name}")
-                .Where(IsRosterEntry)
-                .Select(name => RunImage.Read(folder, name))
-            : [];
+    private static IEnumerable<ImageEntry> RostersIn(string folder)
+    {
+        var rosters = new DirectoryInfo(Path.Combine(folder, RosterStore.FolderName));
+        if (!rosters.Exists)
+        {
+            return [];
+        }
 
-    private static bool IsRosterEntry(string entry) =>
-        entry.Split('/') is [RosterStore.FolderName, var name]
-        && name.EndsWith(".roster", StringComparison.Ordinal)
-        && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
+        var names = rosters.EnumerateFiles().Select(file => $"{RosterStore.FolderName}/{file.Name}");
+        return names.Where(IsRosterEntry).Select(name => RunImage.Read(folder, name));
+    }
+
+    private static bool IsRosterEntry(string entry)
+    {
+        if (entry.Split('/') is not [RosterStore.FolderName, var name])
+        {
+            return false;
+        }
+
+        bool isPlainName = name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
+        return isPlainName && name.EndsWith(".roster", StringComparison.Ordinal);
+    }
 
     private static Func<string, string> EntryOf(string file, string job) => name => $"{file}: its entry {Jobs}/{job}/{name}";
 
@@ -230,11 +239,16 @@ public static class ServiceBackup
         Path.GetExtension(backup) == ImageExtension ? JobImage.Read(backup) : [new(Record, File.ReadAllBytes(backup))];
 
     /// <summary>The entry name becomes a path, so it is validated strictly.</summary>
-    private static bool IsJobEntry(string entry) =>
-        Path.GetFileNameWithoutExtension(entry) is { Length: > 0 } name
-        && name.All(char.IsAsciiDigit)
-        && Path.GetExtension(entry) is RunExtension or RecordExtension or ImageExtension or NumberExtension or JobFolder.TraceExtension
-        && entry == $"{Jobs}/{name}{Path.GetExtension(entry)}";
+    private static bool IsJobEntry(string entry)
+    {
+        string number = Path.GetFileNameWithoutExtension(entry);
+        string extension = Path.GetExtension(entry);
+        bool isNumbered = number.Length > 0 && number.All(char.IsAsciiDigit);
+        bool isKnownKind = extension is RunExtension or RecordExtension or ImageExtension or NumberExtension or JobFolder.TraceExtension;
+        return isNumbered && isKnownKind && entry == $"{Jobs}/{number}{extension}";
+    }
+
+    private static bool IsKnownEntry(string entry) => IsJobEntry(entry) || IsRosterEntry(entry) || AuditImage.Names.Contains(entry);
 
     /// <summary>Extracts and verifies each entry. A job's backup goes to the callback and is deleted; the other entries stay.</summary>
     private static List<JobBackup> Each(string file, string scratch, Func<string, string, JobBackup?> take)
@@ -249,14 +263,14 @@ public static class ServiceBackup
             var jobs = new List<JobBackup?>();
             foreach (string[] sum in sums.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.Split("  ", 2)))
             {
-                if (
-                    sum is not [var digest, var entryName]
-                    || !(IsJobEntry(entryName) || IsRosterEntry(entryName) || AuditImage.Names.Contains(entryName))
-                    || tar.GetNextEntry() is not { DataStream: { } content } entry
-                    || entry.Name != entryName
-                )
+                if (sum is not [var digest, var entryName] || !IsKnownEntry(entryName))
                 {
                     throw Damaged(file, sum[^1]);
+                }
+
+                if (tar.GetNextEntry() is not { DataStream: { } content } entry || entry.Name != entryName)
+                {
+                    throw Damaged(file, entryName);
                 }
 
                 string job = Path.Combine(scratch, IsJobEntry(entryName) ? Path.GetFileName(entryName) : entryName);

@@ -38,7 +38,8 @@ internal static class SettingChecks
             );
         }
 
-        if (round.Trained == 1 && spec.Training.Server.Method != ServerMethod.None && job.Parameters.Buffers.Doubtful is [_, ..] names)
+        bool hasServerOptimizer = spec.Training.Server.Method != ServerMethod.None;
+        if (round.Trained == 1 && hasServerOptimizer && job.Parameters.Buffers.Doubtful is [_, ..] names)
         {
             yield return TrainingCodes.BuffersUndeclared.Of(
                 "the server optimiser is applied to tensors that sound like running statistics, which it would damage: "
@@ -48,10 +49,19 @@ internal static class SettingChecks
         }
     }
 
-    /// <summary>A trainer that is a solver marks all its tensors as buffers, and its figures are those of the global model.</summary>
-    private static bool HasOnlyLocalFigures(Job job, CheckedRound round) =>
-        round.Spec.Training.Model == TrainingPlan.ExternalModel
-        && round.Step.Totals.Source == MetricSource.Training
-        && round.After.History is { CanValidate: false }
-        && job.Parameters.Buffers.Names.Count < job.Parameters.Tensors.Count;
+    private static bool HasOnlyLocalFigures(Job job, CheckedRound round)
+    {
+        if (round.Spec.Training.Model != TrainingPlan.ExternalModel)
+        {
+            return false;
+        }
+
+        if (round.Step.Totals.Source != MetricSource.Training || round.After.History is not { CanValidate: false })
+        {
+            return false;
+        }
+
+        // A trainer that is a solver marks all its tensors as buffers, and its figures are those of the global model.
+        return job.Parameters.Buffers.Names.Count < job.Parameters.Tensors.Count;
+    }
 }

@@ -18,11 +18,18 @@ internal sealed class StandstillCheck(Job job)
     private double _largestMove;
     private int _idle;
 
-    public void OnSum(RoundSpec spec, RoundSum sum) =>
-        _magnitude =
-            spec.Details is { IsExact: true, Purpose: RoundPurpose.Update } && sum.Lanes is { } lanes
-                ? new ExactEncoding(spec.Participants.Length, job.Parameters.Ranges()).TotalMagnitude(lanes)
-                : null;
+    public void OnSum(RoundSpec spec, RoundSum sum)
+    {
+        bool isExactUpdate = spec.Details is { IsExact: true, Purpose: RoundPurpose.Update };
+        if (!isExactUpdate || sum.Lanes is not { } lanes)
+        {
+            _magnitude = null;
+            return;
+        }
+
+        var encoding = new ExactEncoding(spec.Participants.Length, job.Parameters.Ranges());
+        _magnitude = encoding.TotalMagnitude(lanes);
+    }
 
     public Diagnostic? Check(CheckedRound round)
     {

@@ -24,10 +24,15 @@ internal static class EarlierRuns
             : history;
 
     /// <summary>A table run's final evaluation was unmarked: it is the commit after training with no examples.</summary>
-    public static TrainingHistory? HistoryOf(RunProgress progress, Job job) =>
-        job is { Table.IsAgreed: true, Rules.Noise: null }
-        && progress.CommittedRounds > job.Rules.PreparationRounds + 1
-        && progress.LastCommit is { Totals.SampleCount: 0 }
-            ? new TrainingHistory(IsExact: false) { IsFinal = true, FinalEvaluations = 1 }
-            : null;
+    public static TrainingHistory? HistoryOf(RunProgress progress, Job job)
+    {
+        if (job is not { Table.IsAgreed: true, Rules.Noise: null })
+        {
+            return null;
+        }
+
+        bool followsTraining = progress.CommittedRounds > job.Rules.PreparationRounds + 1;
+        bool isFinalEvaluation = followsTraining && progress.LastCommit is { Totals.SampleCount: 0 };
+        return isFinalEvaluation ? new TrainingHistory(IsExact: false) { IsFinal = true, FinalEvaluations = 1 } : null;
+    }
 }

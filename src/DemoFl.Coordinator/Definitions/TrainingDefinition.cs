@@ -53,13 +53,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
             return noise.Plan is null ? new PrivateTraining(Rules, job.Model!, job.HeldOut) : new PrivateTrainerRun(Rules, job.Parameters);
         }
 
-        IRoundSubject averaging = job.Table is { IsAgreed: true } table
-            ? new TableRun(Rules, table, job.Model!, job.HeldOut, job.IsJudgedByOwners)
-            {
-                Strategy = job.Strategy,
-                Level = job.PreparationLevel,
-            }
-            : new TrainingRun(Rules, job.Model, job.HeldOut) { Strategy = job.Strategy, Tensors = job.Parameters };
+        var averaging = CreateAveraging();
         return job.Rule is { } rule ? rule(averaging) : averaging;
     }
 
@@ -125,4 +119,18 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
         CheckpointFile.Write(path, job.Parameters, () => state.Parameters, metadata);
 
     public override ModelSnapshot ReadState(string path) => new(StateFiles.ReadTensors(path, job.Parameters, "the job's model"));
+
+    private IRoundSubject CreateAveraging()
+    {
+        if (job.Table is { IsAgreed: true } table)
+        {
+            return new TableRun(Rules, table, job.Model!, job.HeldOut, job.IsJudgedByOwners)
+            {
+                Strategy = job.Strategy,
+                Level = job.PreparationLevel,
+            };
+        }
+
+        return new TrainingRun(Rules, job.Model, job.HeldOut) { Strategy = job.Strategy, Tensors = job.Parameters };
+    }
 }

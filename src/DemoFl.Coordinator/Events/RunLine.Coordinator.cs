@@ -10,11 +10,11 @@ internal abstract partial record RunLine
     /// <summary>Null for an event that is not printed.</summary>
     public static RunLine? Of(CoordinatorEvent happened)
     {
-        var line = RecordOf(happened);
+        var line = RecordOfWait(happened) ?? RecordOfLeaders(happened) ?? RecordOfRound(happened) ?? RecordOfFinding(happened);
         return line is Finding finding ? finding with { Diagnostic = DiagnosticOf(finding) } : line;
     }
 
-    private static RunLine? RecordOf(CoordinatorEvent happened) =>
+    private static RunLine? RecordOfWait(CoordinatorEvent happened) =>
         happened switch
         {
             CoordinatorEvent.WaitingForNodes m => new WaitingForNodes(m.Present, m.Needed),
@@ -25,6 +25,13 @@ internal abstract partial record RunLine
                 m.Pause?.TotalSeconds,
                 m.AttemptsLeft
             ),
+            CoordinatorEvent.Held m => new Held(m.CommittedRounds),
+            _ => null,
+        };
+
+    private static RunLine? RecordOfLeaders(CoordinatorEvent happened) =>
+        happened switch
+        {
             CoordinatorEvent.ElectionStarted m => new ElectionStarted(m.Term.Value),
             CoordinatorEvent.LeadersSeated m => new LeadersSeated(
                 m.Leaders.Term.Value,
@@ -32,47 +39,55 @@ internal abstract partial record RunLine
                 Ids(m.Leaders.Seats.Select(seat => seat.Holder))
             ),
             CoordinatorEvent.KeysReady m => new KeysReady(m.Term.Value, m.Nodes, m.Absent, m.Took.TotalSeconds),
+            CoordinatorEvent.LeaderLost m => new LeaderLost(m.Term.Value, m.Slot.Index, $"{m.Node}", m.Reason),
+            CoordinatorEvent.Reorganising m => new Reorganising(m.Round.Value, m.Term.Value, m.Slot.Index),
+            CoordinatorEvent.Replaced m => new Replaced(m.Round.Value, m.Term.Value, m.Slot.Index, $"{m.Holder}", m.Took.TotalSeconds),
+            CoordinatorEvent.Resumed m => new Resumed(m.Round.Value, m.Term.Value, m.Resealed, m.Took.TotalSeconds),
+            CoordinatorEvent.TenureOver m => new TenureOver(m.Term.Value, m.Slot.Index, $"{m.Holder}"),
+            _ => null,
+        };
+
+    private static RunLine? RecordOfRound(CoordinatorEvent happened) =>
+        happened switch
+        {
             CoordinatorEvent.RoundStarted m => new RoundStarted(m.Spec.Round.Value, m.Spec.Participants.Length),
             CoordinatorEvent.StageReached m => new StageReached(m.Round.Value, m.Stage.ToString(), m.Parties),
             CoordinatorEvent.Evaluated m => new Evaluated(EvaluationRow.Of(m)),
-            CoordinatorEvent.Dropped { IsRepeat: false } m when DroppedRow.Of(m) is var row => new Dropped(
-                m.Round.Value,
-                $"{m.Node}",
-                m.Name,
-                row.Cause,
-                row.Reason,
-                Declined: m.Cause == OutCause.Declined
-            )
-            {
-                JobRound = row.JobRounds?[0],
-            },
+            CoordinatorEvent.Dropped { IsRepeat: false } m => RecordOfDrop(m),
             CoordinatorEvent.Refused { IsRepeat: true } m => new Refused(m.Round.Value, $"{m.Node}", m.Reason) { Repeat = true },
             CoordinatorEvent.Refused m => new Refused(m.Round.Value, $"{m.Node}", m.Reason) { Final = m.IsFinal },
             CoordinatorEvent.Aborted m => new Aborted(m.Round.Value, m.Reason) { Overflow = m.IsOverflow },
             CoordinatorEvent.TurnedAway m => new TurnedAway($"{m.Node}", m.Name, m.Reason),
+            CoordinatorEvent.Calibrated m => new Calibrated(m.Round.Value, m.Parties, m.Took.TotalSeconds) { Counted = m.IsCount },
+            CoordinatorEvent.GroupsLost m => new GroupsLost(Ids(m.Parties), m.Left),
+            CoordinatorEvent.RoundTakenUp m => new RoundTakenUp(m.Round.Value, m.Leaders),
+            _ => null,
+        };
+
+    private static RunLine? RecordOfFinding(CoordinatorEvent happened) =>
+        happened switch
+        {
             CoordinatorEvent.ClassicalKeys m => new ClassicalKeys($"{m.Node}", m.Name),
             CoordinatorEvent.LegacyNodes m => new LegacyNodes([.. m.Names]),
             CoordinatorEvent.PreparationLimited m => new PreparationLimited(m.Reason) { Diagnostic = m.Diagnostic },
             CoordinatorEvent.Warning { Diagnostic.IsWarning: false } m => Of(m.Diagnostic),
             CoordinatorEvent.Warning m => new Warning(m.Reason) { Diagnostic = m.Diagnostic },
             CoordinatorEvent.SgdFallback m => new SgdFallback(m.Reason) { Diagnostic = TrainingCodes.SgdFallback.Of(m.Reason) },
-            CoordinatorEvent.Calibrated m => new Calibrated(m.Round.Value, m.Parties, m.Took.TotalSeconds) { Counted = m.IsCount },
             CoordinatorEvent.Clipped m => new Clipped(m.Round.Value, ClippingRow.Of(m.Clipping))
             {
                 Harmless = m.Clipping.IsHarmless,
                 JobRound = m.JobRound,
             },
             CoordinatorEvent.StatisticsClipped m => new StatisticsClipped(m.Round.Value, EventJson.StageOf(m.Stage), m.Values, m.Clip),
-            CoordinatorEvent.GroupsLost m => new GroupsLost(Ids(m.Parties), m.Left),
-            CoordinatorEvent.LeaderLost m => new LeaderLost(m.Term.Value, m.Slot.Index, $"{m.Node}", m.Reason),
-            CoordinatorEvent.Reorganising m => new Reorganising(m.Round.Value, m.Term.Value, m.Slot.Index),
-            CoordinatorEvent.Replaced m => new Replaced(m.Round.Value, m.Term.Value, m.Slot.Index, $"{m.Holder}", m.Took.TotalSeconds),
-            CoordinatorEvent.Resumed m => new Resumed(m.Round.Value, m.Term.Value, m.Resealed, m.Took.TotalSeconds),
-            CoordinatorEvent.RoundTakenUp m => new RoundTakenUp(m.Round.Value, m.Leaders),
-            CoordinatorEvent.TenureOver m => new TenureOver(m.Term.Value, m.Slot.Index, $"{m.Holder}"),
-            CoordinatorEvent.Held m => new Held(m.CommittedRounds),
             _ => null,
         };
+
+    private static Dropped RecordOfDrop(CoordinatorEvent.Dropped drop)
+    {
+        var row = DroppedRow.Of(drop);
+        bool declined = drop.Cause == OutCause.Declined;
+        return new Dropped(drop.Round.Value, $"{drop.Node}", drop.Name, row.Cause, row.Reason, declined) { JobRound = row.JobRounds?[0] };
+    }
 
     private static string[] Ids(IEnumerable<NodeId> nodes) => [.. nodes.Select(node => node.ToString())];
 

@@ -69,8 +69,12 @@ internal sealed class DroppedParties
     /// <summary>Its rounds are the job's, by the protocol's.</summary>
     private sealed record Entry(string Cause, string Reason, SortedList<ulong, ulong> Rounds, bool TakesAnyReason = false)
     {
-        public DroppedRow RowOf(string name) =>
-            new(name, Cause, Reason, [.. Rounds.Keys]) { JobRounds = Rounds.Keys.SequenceEqual(Rounds.Values) ? null : [.. Rounds.Values] };
+        public DroppedRow RowOf(string name)
+        {
+            bool isNumberedAlike = Rounds.Keys.SequenceEqual(Rounds.Values);
+            var row = new DroppedRow(name, Cause, Reason, [.. Rounds.Keys]);
+            return isNumberedAlike ? row : row with { JobRounds = [.. Rounds.Values] };
+        }
 
         public void ForgetFrom(ulong round)
         {

@@ -7,8 +7,12 @@ namespace DemoFl.Coordinator.Reports;
 public static class MetricText
 {
     /// <summary>The values of the named metrics that were measured; null for none.</summary>
-    public static IReadOnlyDictionary<string, double>? Measured(ValueList<MetricSum> metrics) =>
-        metrics.Where(m => double.IsFinite(m.Value)).ToDictionary(m => m.Name, m => m.Value) is { Count: > 0 } values ? values : null;
+    public static IReadOnlyDictionary<string, double>? Measured(ValueList<MetricSum> metrics)
+    {
+        var measured = metrics.Where(metric => double.IsFinite(metric.Value));
+        var values = measured.ToDictionary(metric => metric.Name, metric => metric.Value);
+        return values.Count > 0 ? values : null;
+    }
 
     /// <summary>Lists the metrics, each after <paramref name="prefix"/>. Null and NaN stand for a metric that was not measured.</summary>
     public static string Of(string prefix, double? loss, double? accuracy, IReadOnlyDictionary<string, double>? named = null)

@@ -9,8 +9,19 @@ internal sealed record ModelSites(
 )
 {
     /// <summary>Whether a stored list has no null in it.</summary>
-    internal bool IsComplete =>
-        TookPart?.All(name => name is not null) == true && Absent?.All(member => member is { Name: not null, Reason: not null }) == true;
+    internal bool IsComplete
+    {
+        get
+        {
+            if (TookPart is null || Absent is null)
+            {
+                return false;
+            }
+
+            bool areSitesNamed = TookPart.All(name => name is not null);
+            return areSitesNamed && Absent.All(member => member is { Name: not null, Reason: not null });
+        }
+    }
 
     /// <summary>Adds a round, and returns this instance if nothing changes. A member that was once left out on purpose stays so.</summary>
     public ModelSites With(Participation round)

@@ -147,7 +147,8 @@ public sealed record RunReport
         string text = JsonChecksum.Verify(Encoding.UTF8.GetString(json)) ?? throw new JsonException("It does not match its checksum.");
         var report = JsonSerializer.Deserialize<RunReport>(text) ?? new RunReport();
         var lists = JsonSerializer.Deserialize<StoredLists>(text) ?? new StoredLists(null, null);
-        var diagnostics = lists.Records?.OfType<Diagnostic>() ?? (lists.Texts ?? []).OfType<string>().Select(GeneralCodes.OfText);
+        var uncoded = (lists.Texts ?? []).OfType<string>().Select(GeneralCodes.OfText);
+        var diagnostics = lists.Records?.OfType<Diagnostic>() ?? uncoded;
 
         // Treat null fields as absent.
         return report.WithDiagnostics(diagnostics) with
@@ -158,12 +159,11 @@ public sealed record RunReport
             Rounds = [.. (report.Rounds ?? []).OfType<ReportedRound>()],
             Evaluations = [.. (report.Evaluations ?? []).OfType<EvaluationRow>()],
             IsUncoded = lists.Records is null,
-            Dropped =
-            [
-                .. (report.Dropped ?? []).Where(row => row is { Name: not null, Cause: not null, Reason: not null, Rounds.Count: > 0 }),
-            ],
+            Dropped = [.. (report.Dropped ?? []).Where(IsComplete)],
             Reorganisations = [.. (report.Reorganisations ?? []).OfType<ReorganisationRow>()],
         };
+
+        static bool IsComplete(DroppedRow? row) => row is { Name: not null, Cause: not null, Reason: not null, Rounds.Count: > 0 };
     }
 
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this);

@@ -43,16 +43,24 @@ internal static partial class JobFolder
         }
     }
 
-    public static IEnumerable<string> InputsIn(string folder) => JobInput.All.Where(i => i.CopyIn(folder) is not null).Select(i => i.Name);
+    public static IEnumerable<string> InputsIn(string folder)
+    {
+        var copied = JobInput.All.Where(input => input.CopyIn(folder) is not null);
+        return copied.Select(input => input.Name);
+    }
 
     /// <summary>The results in a folder, with the given checkpoint.</summary>
-    public static IEnumerable<string> ResultsIn(string folder, string? checkpoint) =>
-        Directory
-            .GetFiles(folder)
-            .Select(path => Path.GetFileName(path))
-            .Where(name => ResultName().IsMatch(name))
-            .Concat(checkpoint is null ? [] : [$"{RunFiles.Checkpoints}/{Path.GetFileName(checkpoint)}"])
-            .Order(StringComparer.Ordinal);
+    public static IEnumerable<string> ResultsIn(string folder, string? checkpoint)
+    {
+        var names = Directory.GetFiles(folder).Select(path => Path.GetFileName(path));
+        var results = names.Where(name => ResultName().IsMatch(name));
+        if (checkpoint is not null)
+        {
+            results = results.Append($"{RunFiles.Checkpoints}/{Path.GetFileName(checkpoint)}");
+        }
+
+        return results.Order(StringComparer.Ordinal);
+    }
 
     /// <summary>The path of the last committed checkpoint; null if there is none, or the folder lags behind the job's record.</summary>
     public static string? LastCheckpoint(string folder, uint committedRounds)
@@ -135,7 +143,12 @@ internal static partial class JobFolder
     public static uint LastNumberIn(string jobs)
     {
         string path = Path.Combine(jobs, LastNumber);
-        return File.Exists(path) && File.ReadAllText(path) is [.. var digits, '\n'] && uint.TryParse(digits, out uint last) ? last : 0;
+        if (!File.Exists(path) || File.ReadAllText(path) is not [.. var digits, '\n'])
+        {
+            return 0;
+        }
+
+        return uint.TryParse(digits, out uint last) ? last : 0;
     }
 
     [GeneratedRegex(@"\Acheckpoints/round-[0-9]+\.(safetensors|state)\z")]

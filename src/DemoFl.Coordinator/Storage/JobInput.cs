@@ -22,12 +22,18 @@ internal sealed record JobInput(string Key, string Name, string Absent)
     public int? Item { get; private init; }
 
     /// <summary>The inputs of a job, with their paths as the settings have them.</summary>
-    public static IEnumerable<(JobInput Input, string Path)> NamedBy(IReadOnlyDictionary<string, string> settings) =>
-        from input in All
-        let text = settings.GetValueOrDefault(input.Key, input.Absent)
-        let path = input.Item is null ? text : NamedFile.ListIn(text).ElementAtOrDefault(input.Item.Value)?.Path
-        where text != input.Absent && path is not null
-        select (input, path);
+    public static IEnumerable<(JobInput Input, string Path)> NamedBy(IReadOnlyDictionary<string, string> settings)
+    {
+        foreach (var input in All)
+        {
+            string text = settings.GetValueOrDefault(input.Key, input.Absent);
+            string? path = input.Item is { } item ? NamedFile.ListIn(text).ElementAtOrDefault(item)?.Path : text;
+            if (text != input.Absent && path is not null)
+            {
+                yield return (input, path);
+            }
+        }
+    }
 
     /// <summary>The path of the folder's copy, or null if it has none.</summary>
     public string? CopyIn(string folder) => Path.Combine(folder, Name) is var path && File.Exists(path) ? path : null;
@@ -66,8 +72,15 @@ internal sealed record NamedFile(string Name, string Path)
 {
     public static NamedFile[] ListIn(string text) => Array.ConvertAll(text.Split(',', StringSplitOptions.TrimEntries), Parse);
 
-    private static NamedFile Parse(string item) =>
-        item.Split('=', 2) is [var name, var path] && !name.AsSpan().ContainsAny('/', '\\')
-            ? new NamedFile(name, path)
-            : new NamedFile(System.IO.Path.GetFileNameWithoutExtension(item.Replace('\\', '/')), item);
+    private static NamedFile Parse(string item)
+    {
+        // After a slash, an equals sign is part of a path.
+        if (item.Split('=', 2) is [var name, var path] && !name.AsSpan().ContainsAny('/', '\\'))
+        {
+            return new NamedFile(name, path);
+        }
+
+        string stem = System.IO.Path.GetFileNameWithoutExtension(item.Replace('\\', '/'));
+        return new NamedFile(stem, item);
+    }
 }
