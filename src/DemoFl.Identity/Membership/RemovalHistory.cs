@@ -40,11 +40,13 @@ internal sealed class RemovalHistory(IReadOnlyDictionary<string, int> counts)
     }
 
     /// <summary>The ids of the keys, tokens and roles that a roster lists.</summary>
-    public static IEnumerable<string> IdsIn(RosterContent content) =>
-        content
-            .Members.Entries.Select(entry => IdOf(entry.PublicKey.Span))
-            .Concat(content.People.Select(person => IdOf(person.TokenHash)))
-            .Concat(content.People.Select(person => IdOf($"{person.TokenHash} {person.Role}")));
+    public static IEnumerable<string> IdsIn(RosterContent content)
+    {
+        var keys = content.Members.Entries.Select(entry => IdOf(entry.PublicKey.Span));
+        var tokens = content.People.Select(person => IdOf(person.TokenHash));
+        var roles = content.People.Select(person => IdOf($"{person.TokenHash} {person.Role}"));
+        return keys.Concat(tokens).Concat(roles);
+    }
 
     public bool Revokes(RosterPerson person) => int.IsOddInteger(CountOf(IdOf(person.TokenHash)));
 

@@ -33,8 +33,15 @@ public sealed record RosterContent(string Federation, Roster Members)
     internal RemovalHistory History { get; init; } = RemovalHistory.Empty;
 
     /// <summary>The entries of the servers that form a cluster.</summary>
-    internal HashSet<RosterEntry> Cluster =>
-        [.. Servers.Where(s => s.PeerUrl is not null).Select(s => Members.Find(s.Name)).OfType<RosterEntry>()];
+    internal HashSet<RosterEntry> Cluster
+    {
+        get
+        {
+            var peers = Servers.Where(server => server.PeerUrl is not null);
+            var entries = peers.Select(server => Members.Find(server.Name));
+            return [.. entries.OfType<RosterEntry>()];
+        }
+    }
 
     /// <summary>The first reason that this cannot be signed, or null.</summary>
     internal string? Error() =>
@@ -96,11 +103,16 @@ public sealed record RosterServer(string Name, Uri Url, Uri? PeerUrl = null);
 /// <param name="TokenHash">The SHA-256 of the token's UTF-8 bytes, as <see cref="JoinTokens.HashOf"/> gives it.</param>
 public sealed record RosterPerson(string Name, PersonRole Role, string TokenHash)
 {
-    internal static bool IsName(string name) =>
-        name.Length is > 0 and <= 64
-        && char.IsAsciiLetterOrDigit(name[0])
-        && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '@')
-        && !name.Equals("admin", StringComparison.OrdinalIgnoreCase);
+    internal static bool IsName(string name)
+    {
+        if (name.Length is 0 or > 64 || !char.IsAsciiLetterOrDigit(name[0]))
+        {
+            return false;
+        }
+
+        bool isReserved = name.Equals("admin", StringComparison.OrdinalIgnoreCase);
+        return !isReserved && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '@');
+    }
 }
 
 /// <summary>The rights of a user. Each role includes those before it.</summary>

@@ -134,16 +134,8 @@ public sealed class SignedRoster
         }
 
         int end = text.LastIndexOf('\n') + 1;
-        byte[] signature = new byte[Signature.Size];
-        if (
-            !text.AsSpan(end).StartsWith(SignedRosterText.SignatureMark, StringComparison.Ordinal)
-            || !Convert.TryFromBase64Chars(text.AsSpan(end + SignedRosterText.SignatureMark.Length), signature, out int size)
-            || size != signature.Length
-        )
-        {
-            throw new FormatException("The roster does not end with a signature: it was truncated or edited after it was signed.");
-        }
-
+        byte[] signature = ParseSignature(text.AsSpan(end))
+            ?? throw new FormatException("The roster does not end with a signature: it was truncated or edited after it was signed.");
         string statement = text[..end];
         var (federation, version, organiser) = SignedRosterText.ParseHead(statement);
         if (pinned?.Mismatch(organiser, federation) is { } mismatch)
@@ -154,6 +146,20 @@ public sealed class SignedRoster
         return Signature.Verify(organiser, Domain, Encoding.UTF8.GetBytes(statement), signature)
             ? new SignedRoster(SignedRosterText.ParseContent(statement, federation), version, organiser, statement, signature)
             : throw new FormatException("The roster's signature does not match: it was changed after it was signed.");
+    }
+
+    /// <summary>The signature on a roster's last line; null if that line has no whole one.</summary>
+    private static byte[]? ParseSignature(ReadOnlySpan<char> line)
+    {
+        if (!line.StartsWith(SignedRosterText.SignatureMark, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var base64 = line[SignedRosterText.SignatureMark.Length..];
+        byte[] signature = new byte[Signature.Size];
+        bool isDecoded = Convert.TryFromBase64Chars(base64, signature, out int size);
+        return isDecoded && size == signature.Length ? signature : null;
     }
 
     /// <summary>Loads and verifies a file.</summary>
@@ -172,11 +178,12 @@ public sealed class SignedRoster
     public bool Revokes(ReadOnlySpan<byte> publicKey) => _revoked.Contains(Roster.KeyOf(publicKey));
 
     /// <summary>The names under which another membership lists a key or token that this roster has revoked.</summary>
-    public IEnumerable<string> RevokedIn(RosterContent content) =>
-        content
-            .Members.Entries.Where(entry => Revokes(entry.PublicKey.Span))
-            .Select(entry => entry.Name)
-            .Concat(content.People.Where(Content.History.Revokes).Select(person => person.Name));
+    public IEnumerable<string> RevokedIn(RosterContent content)
+    {
+        var members = content.Members.Entries.Where(entry => Revokes(entry.PublicKey.Span));
+        var people = content.People.Where(Content.History.Revokes);
+        return members.Select(entry => entry.Name).Concat(people.Select(person => person.Name));
+    }
 
     /// <summary>Whether this roster is the other one, or a successor that knows all of its members and removals.</summary>
     public bool Includes(SignedRoster other)

@@ -35,29 +35,58 @@ internal static partial class SignedRosterText
     }
 
     /// <summary>Reads the lines before the entries.</summary>
-    public static (string Federation, long Version, byte[] Organiser) ParseHead(string text) =>
-        Head().Match(text) is { Success: true, Groups: var parts }
-            ? (parts[1].Value, long.Parse(parts[2].Value, CultureInfo.InvariantCulture), Convert.FromBase64String(parts[3].Value))
-            : throw new FormatException("The roster's first four lines are damaged, or are those of a later release.");
+    public static (string Federation, long Version, byte[] Organiser) ParseHead(string text)
+    {
+        var head = Head().Match(text);
+        if (!head.Success)
+        {
+            throw new FormatException("The roster's first four lines are damaged, or are those of a later release.");
+        }
+
+        string federation = head.Groups[1].Value;
+        long version = long.Parse(head.Groups[2].Value, CultureInfo.InvariantCulture);
+        byte[] organiser = Convert.FromBase64String(head.Groups[3].Value);
+        return (federation, version, organiser);
+    }
 
     /// <summary>Reads the rest. Unknown lines are skipped, so that a later release can add some.</summary>
     public static RosterContent ParseContent(string text, string federation)
     {
-        string[][] lines = [.. text.Split('\n').Where(l => l.StartsWith("#: ", StringComparison.Ordinal)).Select(l => l[3..].Split(' '))];
+        var marked = text.Split('\n').Where(line => line.StartsWith("#: ", StringComparison.Ordinal));
+        string[][] lines = [.. marked.Select(line => line[3..].Split(' '))];
         var content = new RosterContent(federation, Roster.Of(RosterText.Parse(text)))
         {
-            Servers = [.. Of("address", 3).Select(w => new RosterServer(w[1], new Uri(w[2]), w.Length > 3 ? new Uri(w[3]) : null))],
+            Servers = [.. Of("address", 3).Select(ParseServer)],
             HasChangedCluster = Of(ChangedCluster, 1).Any(),
             Candidates = [.. Of("candidate", 2).Select(w => w[1])],
-            People = [.. Of("person", 4).Select(w => new RosterPerson(w[1], RoleOf(w[2]), w[3]))],
+            People = [.. Of("person", 4).Select(ParsePerson)],
             Revoked = [.. Of("revoked", 2).Select(w => (ReadOnlyMemory<byte>)Convert.FromBase64String(w[1]))],
             History = HistoryOf(Of("history", 3)),
         };
         return content.Error() is { } error ? throw new FormatException(error) : content;
 
-        IEnumerable<string[]> Of(string kind, int words) =>
-            lines.Where(w => w[0] == kind).Select(w => w.Length >= words ? w : throw new FormatException($"A line '{kind}' is too short."));
+        IEnumerable<string[]> Of(string kind, int minWords)
+        {
+            foreach (string[] words in lines.Where(line => line[0] == kind))
+            {
+                if (words.Length < minWords)
+                {
+                    throw new FormatException($"A line '{kind}' is too short.");
+                }
+
+                yield return words;
+            }
+        }
     }
+
+    private static RosterServer ParseServer(string[] words)
+    {
+        var url = new Uri(words[2]);
+        var peerUrl = words.Length > 3 ? new Uri(words[3]) : null;
+        return new RosterServer(words[1], url, peerUrl);
+    }
+
+    private static RosterPerson ParsePerson(string[] words) => new(words[1], RoleOf(words[2]), words[3]);
 
     private static RemovalHistory HistoryOf(IEnumerable<string[]> lines)
     {

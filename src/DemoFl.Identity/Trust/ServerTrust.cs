@@ -110,15 +110,20 @@ public sealed class ServerTrust
 
     private static string HostsOf(X509Certificate2 certificate)
     {
-        string[] hosts =
-        [
-            .. certificate
-                .Extensions.OfType<X509SubjectAlternativeNameExtension>()
-                .SelectMany(names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString())))
-                .Select(CertificateProfile.Shown),
-        ];
-        return hosts.Length == 0
-            ? $"'{CertificateProfile.NameOf(certificate)}'"
-            : string.Join(", ", hosts.Take(HostsNamed)) + (hosts.Length > HostsNamed ? $" and {hosts.Length - HostsNamed} more" : "");
+        List<string> hosts = [];
+        foreach (var names in certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>())
+        {
+            var dnsNames = names.EnumerateDnsNames();
+            var addresses = names.EnumerateIPAddresses().Select(address => address.ToString());
+            hosts.AddRange(dnsNames.Concat(addresses).Select(CertificateProfile.Shown));
+        }
+
+        if (hosts.Count == 0)
+        {
+            return $"'{CertificateProfile.NameOf(certificate)}'";
+        }
+
+        string named = string.Join(", ", hosts.Take(HostsNamed));
+        return hosts.Count > HostsNamed ? $"{named} and {hosts.Count - HostsNamed} more" : named;
     }
 }
