@@ -83,8 +83,10 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
         var next = job.Definition.NextAfter(reached);
         var question = (next as NextStep.Ask)?.Question;
         var skipped = (question as TrainingQuestion)?.IfSkipped ?? (question as SubjectQuestion)?.IfSkipped;
-        NextStep?[] earlyEnds = [skipped, question?.Until?.End, _announced];
-        var end = next as NextStep.End ?? earlyEnds.OfType<NextStep.End>().FirstOrDefault(e => Agreement.RunEnded.For(e.Reason) == entry);
+        NextStep?[] alternatives = [skipped, question?.Until?.End, _announced];
+        var earlyEnds = alternatives.OfType<NextStep.End>();
+        var end = next as NextStep.End;
+        end ??= earlyEnds.FirstOrDefault(early => Agreement.RunEnded.For(early.Reason) == entry);
         if (end is not null)
         {
             _outcome.TrySetResult((end.Succeeded, end.Reason));

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Identity;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Protocol;
 using DemoFl.Relay.Members;
@@ -136,19 +137,7 @@ public sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
         var journal = new AgreedJournal(place, subject, take, beginsWithMajority, LoggerFactory.Create(logging));
         try
         {
-            await journal._host.ListenAsync(
-                (keys, greeting) =>
-                    new AgreementService(
-                        keys,
-                        greeting,
-                        journal._host.Others,
-                        journal._loop,
-                        journal.Propose,
-                        find: _ => null,
-                        journal._stop.Token
-                    ),
-                logging
-            );
+            await journal._host.ListenAsync(journal.CreateService, logging);
             journal._running = journal.RunAsync();
             journal._host.Others.Start();
             return journal;
@@ -242,6 +231,9 @@ public sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
         new(
             $"{_place.Folder} is too far behind: the others have compacted the log entries that it needs. Copy the file 'notes' of another institution there, and start this one again."
         );
+
+    private AgreementService CreateService(PinnedKeys keys, Greeting greeting) =>
+        new(keys, greeting, _host.Others, _loop, Propose, find: _ => null, _stop.Token);
 
     private async Task RunAsync()
     {

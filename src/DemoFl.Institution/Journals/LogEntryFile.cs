@@ -27,21 +27,15 @@ internal sealed class LogEntryFile : IDisposable
         long last = 0;
         foreach (var line in lines)
         {
-            string[] fields = Encoding.ASCII.GetString(line.Span).Split(' ');
-            byte[] note = new byte[line.Length];
-            if (
-                fields.Length != 2
-                || !long.TryParse(fields[0], NumberStyles.None, CultureInfo.InvariantCulture, out long index)
-                || index <= last
-                || !Convert.TryFromBase64String(fields[1], note, out int length)
-            )
+            string text = Encoding.ASCII.GetString(line.Span);
+            if (ParseLine(text) is not var (index, note) || index <= last)
             {
                 throw new InvalidDataException(
                     $"{path}:{notes.Count + 1} is damaged. Copy the file from another institution that is stopped, or from a backup."
                 );
             }
 
-            notes.Add(note[..length]);
+            notes.Add(note);
             last = index;
         }
 
@@ -59,4 +53,21 @@ internal sealed class LogEntryFile : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();
+
+    /// <summary>Null if the line is malformed.</summary>
+    private static (long Index, byte[] Note)? ParseLine(string line)
+    {
+        if (line.Split(' ') is not [var digits, var base64])
+        {
+            return null;
+        }
+
+        if (!long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long index))
+        {
+            return null;
+        }
+
+        byte[] buffer = new byte[line.Length];
+        return Convert.TryFromBase64String(base64, buffer, out int length) ? (index, buffer[..length]) : null;
+    }
 }

@@ -36,13 +36,8 @@ public sealed class LedgerMember : IAsyncDisposable
         _host.Others.LedgerStep = StepAgreement.AnnouncementOf(settings);
         var judge = new BlockJudge(settings.Terms);
         var memory = new FolderMemory(ledger, settings.Folder, start);
-        _transport = new PeerLedgerTransport(
-            _host.Others,
-            _host.Self.Id,
-            [.. settings.Peers.Members.Select(m => m.Id).OrderBy(id => id.Value)],
-            settings.Terms,
-            _stop.Token
-        );
+        var parties = settings.Peers.Members.Select(peer => peer.Id).OrderBy(id => id.Value);
+        _transport = new PeerLedgerTransport(_host.Others, _host.Self.Id, [.. parties], settings.Terms, _stop.Token);
         _chain = new LedgerChain(start, memory, judge, observer);
         _transport.Node = new LedgerNode(
             new LedgerNodeSettings

@@ -45,6 +45,9 @@ public sealed record LedgerMemberSettings : PeerPlace
     public Action<IReadOnlyList<string>>? Reaches { get; init; }
 
     /// <summary>The peers as ledger parties, in canonical order (by id).</summary>
-    public static ImmutableArray<LedgerHolder> HoldersOf(PeerList peers) =>
-        [.. peers.Members.OrderBy(m => m.Id.Value).Select(m => new LedgerHolder(m.Name, [.. m.PublicKey.Span]))];
+    public static ImmutableArray<LedgerHolder> HoldersOf(PeerList peers)
+    {
+        var byId = peers.Members.OrderBy(peer => peer.Id.Value);
+        return [.. byId.Select(peer => new LedgerHolder(peer.Name, [.. peer.PublicKey.Span]))];
+    }
 }

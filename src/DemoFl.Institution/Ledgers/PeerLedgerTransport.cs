@@ -116,10 +116,12 @@ internal sealed class PeerLedgerTransport(
     public Task<PassAnswer?> AdmitAsync(NodeId holder, Hash256 last, ReadOnlyMemory<byte> blinded) =>
         Node.AdmitAsync(holders.IndexOf(holder), last, blinded);
 
-    private async Task<Block?> FetchFullAsync(int from, LedgerContent content, Hash256 hash, CancellationToken cancellation) =>
-        await FetchAsync(holders[from], content, hash, (MostVectorBytes * holders.Length) + (1 << 20), cancellation) is { } bytes
-            ? Read(() => Block.Read(bytes, terms))
-            : null;
+    private async Task<Block?> FetchFullAsync(int from, LedgerContent content, Hash256 hash, CancellationToken cancellation)
+    {
+        long maxBytes = (MostVectorBytes * holders.Length) + (1 << 20);
+        byte[]? bytes = await FetchAsync(holders[from], content, hash, maxBytes, cancellation);
+        return bytes is null ? null : Read(() => Block.Read(bytes, terms));
+    }
 
     private async Task TakeVectorAsync(NodeId from, Hash256 last, Hash256 hash)
     {
@@ -131,12 +133,17 @@ internal sealed class PeerLedgerTransport(
         _underWay.TryRemove((from, last, hash), out _);
     }
 
-    private async Task<Contribution?> FetchVectorAsync(NodeId from, Hash256 hash, CancellationToken cancellation) =>
-        await FetchAsync(from, LedgerContent.Vector, hash, MostVectorBytes, cancellation) is { } bytes
-        && Read(() => Contribution.Read(bytes, terms)) is { } vector
-        && vector.Hash == hash
-            ? vector
-            : null;
+    private async Task<Contribution?> FetchVectorAsync(NodeId from, Hash256 hash, CancellationToken cancellation)
+    {
+        byte[]? bytes = await FetchAsync(from, LedgerContent.Vector, hash, MostVectorBytes, cancellation);
+        if (bytes is null)
+        {
+            return null;
+        }
+
+        var vector = Read(() => Contribution.Read(bytes, terms));
+        return vector?.Hash == hash ? vector : null;
+    }
 
     /// <summary>Fetches content by hash; null if the peer does not supply it or it exceeds the size limit.</summary>
     private async Task<byte[]?> FetchAsync(
