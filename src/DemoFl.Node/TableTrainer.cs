@@ -18,23 +18,13 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 {
     internal const string CannotFilter = "the job has a filter (where), which only a node with a table as --data can apply";
 
-    /// <summary>Holds the rows; null until the table is read. It is set last, so the fields below belong to its job.</summary>
-    private EmbeddedTrainer? _trainer;
+    private static readonly Dictionary<string, IPartySubject> NoSubjects = [];
 
-    /// <summary>The terms under which the rows were read. A job with equal ones reuses them.</summary>
-    private ReadingTerms _readUnder;
-
-    /// <summary>Checks each round's sites against the disclosure log; null with noise, without leaders or without a log.</summary>
-    private FitSites? _sites;
-
-    /// <summary>Whether every training round has all of the job's sites, and not a sample.</summary>
-    private bool _trainsWithAll;
-
-    /// <summary>The handlers of preprocessing and evaluation; empty unless the job's columns are agreed by name.</summary>
-    private Dictionary<string, IPartySubject> _auxiliary = [];
+    /// <summary>Null until the table is read. A job with other reading terms replaces it whole.</summary>
+    private LoadedTable? _table;
 
     /// <summary>Handlers of the current job's auxiliary tasks: federated preprocessing and evaluation.</summary>
-    public IReadOnlyDictionary<string, IPartySubject> Subjects => _trainer is { Subjects.Count: > 0 } ? _trainer.Subjects : _auxiliary;
+    public IReadOnlyDictionary<string, IPartySubject> Subjects => _table?.Subjects ?? NoSubjects;
 
     /// <inheritdoc cref="EmbeddedTrainer.Spending"/>
     public SpendingRule? Spending { get; init; }
@@ -42,7 +32,15 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     /// <summary>The disclosure log for the preparation; by default that of <see cref="Spending"/>. Set it before the table is read.</summary>
     internal PreparationLog? Log
     {
-        get => field ?? (Spending is { } rule ? new PreparationLog(() => rule.Book, SmallestCount.Usual, Author: "") : null);
+        get
+        {
+            if (field is not null || Spending is not { } rule)
+            {
+                return field;
+            }
+
+            return new PreparationLog(() => rule.Book, SmallestCount.Usual, Author: "");
+        }
         set;
     }
 
@@ -55,10 +53,12 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     internal int MinRows { get; set; } = SmallestCount.Usual;
 
     /// <inheritdoc/>
-    public bool HasValidationData => _trainer is { HasValidationData: true };
+    public bool HasValidationData => _table is { Trainer.HasValidationData: true };
+
+    private LoadedTable Loaded => _table ?? throw new InvalidOperationException("The dataset is not loaded yet.");
 
     /// <summary>Whether the table was read for a job with these columns.</summary>
-    internal bool HasRead(JobTerms job) => _trainer is not null && _readUnder == ReadingTerms.Of(job);
+    internal bool HasRead(JobTerms job) => _table?.ReadUnder == ReadingTerms.Of(job);
 
     /// <summary>Reads the table, unless it was read for a job with these columns.</summary>
     /// <exception cref="InvalidDataException">The table does not fit the job; the message lists every mismatch.</exception>
@@ -74,54 +74,71 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
             return;
         }
 
-        var (rows, heldOut) = await HeavyWork.OnThreadOfItsOwn(() => ReadAdmitted(job, run, level));
-        _sites = SitesOf(job, level);
-        _trainsWithAll = !job.SamplesParties;
-        _auxiliary = job.Table is { IsAgreed: true } table ? SubjectsOf(table, job.Model, rows, heldOut) : [];
-        _readUnder = ReadingTerms.Of(job);
-        _trainer = new EmbeddedTrainer(name, rows, turns) { Validation = heldOut };
+        var rows = await HeavyWork.OnThreadOfItsOwn(() => ReadAdmitted(job, run, level));
+        var sites = CreateSiteCheck(job, level);
+        var auxiliary = CreateAuxiliarySubjects(job, rows, sites);
+        var trainer = new EmbeddedTrainer(name, rows.Train, turns) { Validation = rows.Test };
+        var terms = ReadingTerms.Of(job);
+        _table = new LoadedTable(trainer, terms, auxiliary) { Sites = sites, TrainsWithAll = !job.SamplesParties };
     }
 
     /// <inheritdoc/>
-    public Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation) => Loaded.ObjectionAsync(job, cancellation);
+    public Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation) => Loaded.Trainer.ObjectionAsync(job, cancellation);
 
     /// <inheritdoc/>
     public Task<TrainingResult> TrainAsync(Memory<float> parameters, RoundSpec spec, CancellationToken cancellation)
     {
-        _sites?.AdmitTraining(spec, _trainsWithAll);
-        return Loaded.TrainAsync(parameters, spec, cancellation);
+        var table = Loaded;
+        table.Sites?.AdmitTraining(spec, table.TrainsWithAll);
+        return table.Trainer.TrainAsync(parameters, spec, cancellation);
     }
 
     /// <inheritdoc/>
     public Task<TrainingResult> EvaluateAsync(ReadOnlyMemory<float> parameters, RoundSpec spec, CancellationToken cancellation)
     {
-        _sites?.AdmitEvaluation(spec);
-        return Loaded.EvaluateAsync(parameters, spec, cancellation);
+        var table = Loaded;
+        table.Sites?.AdmitEvaluation(spec);
+        return table.Trainer.EvaluateAsync(parameters, spec, cancellation);
     }
 
-    private FitSites? SitesOf(JobTerms job, ProtectionLevel level)
+    private FitSites? CreateSiteCheck(JobTerms job, ProtectionLevel level)
     {
-        if (job is not { Noise: null, Delivery.HasLeaders: true, Table: { IsAgreed: true } task } || Log is not { } log || Source is null)
+        if (job is not { Noise: null, Delivery.HasLeaders: true, Table.IsAgreed: true })
+        {
+            return null;
+        }
+
+        if (Log is not { } log || Source is null)
         {
             return null;
         }
 
         bool isAudited = level == ProtectionLevel.Audited;
-        return new FitSites(() => log.ForJob(Source()) with { IsAudited = isAudited }, task.ColumnNames, job.KMin);
+        var logOfJob = () => log.ForJob(Source()) with { IsAudited = isAudited };
+        return new FitSites(logOfJob, job.Table.ColumnNames, job.KMin);
     }
 
     /// <summary>Reads the rows. For a job without noise, the disclosure log must admit its reading of the columns.</summary>
     private TrainTest ReadAdmitted(JobTerms job, RunId run, ProtectionLevel level)
     {
-        if (job is not { Noise: null, Table: { IsAgreed: true } task } || Log is not { } log || Source is null)
+        bool needsAdmission = job is { Noise: null, Table.IsAgreed: true };
+        if (!needsAdmission || Log is not { } log || Source is null)
         {
             return ReadRows();
         }
 
         var source = Source() with { IsAudited = level == ProtectionLevel.Audited };
-        return log.ReadAdmitted(source, run, task, ReadRows);
+        return log.ReadAdmitted(source, run, job.Table!, ReadRows);
 
-        TrainTest ReadRows() => job.Filter is null ? read(job) : ReadFiltered(job, run, level);
+        TrainTest ReadRows()
+        {
+            if (job.Filter is null)
+            {
+                return read(job);
+            }
+
+            return ReadFiltered(job, run, level);
+        }
     }
 
     /// <summary>Checks a filter here and not in the preparation round, which a job or a late party may skip.</summary>
@@ -153,28 +170,53 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         return rows;
     }
 
-    private Dictionary<string, IPartySubject> SubjectsOf(TableTask table, string model, Dataset rows, Dataset heldOut)
+    private Dictionary<string, IPartySubject> CreateAuxiliarySubjects(JobTerms job, TrainTest rows, FitSites? sites)
     {
-        var preparation = new PreparationParty(table, rows)
+        if (job.Table is not { IsAgreed: true } table)
         {
-            Log = Log is { } log ? log with { HeldOut = heldOut.PersonCount, IsFiltered = table.FilterText is not null } : null,
-            Sites = _sites,
-        };
+            return [];
+        }
+
+        var log = Log;
+        if (log is not null)
+        {
+            log = log with { HeldOut = rows.Test.PersonCount, IsFiltered = table.FilterText is not null };
+        }
+
+        var preparation = new PreparationParty(table, rows.Train) { Log = log, Sites = sites };
         return new()
         {
             [TableRun.Preparation] = preparation,
             [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Audited)] = preparation,
             [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Strict)] = preparation,
             [TableRun.Filling] = preparation,
-            [TableRun.Evaluation] = new EvaluationParty(table, model, heldOut) { Sites = _sites },
+            [TableRun.Evaluation] = new EvaluationParty(table, job.Model, rows.Test) { Sites = sites },
         };
     }
-
-    private EmbeddedTrainer Loaded => _trainer ?? throw new InvalidOperationException("The dataset is not loaded yet.");
 
     /// <summary>The parts of a job that decide which rows and columns are read, and which checks they pass.</summary>
     private readonly record struct ReadingTerms(string? Table, bool HasNoise)
     {
-        public static ReadingTerms Of(JobTerms job) => new(job.Table?.Text, job.Noise is not null);
+        public static ReadingTerms Of(JobTerms job)
+        {
+            bool hasNoise = job.Noise is not null;
+            return new ReadingTerms(job.Table?.Text, hasNoise);
+        }
+    }
+
+    /// <summary>The rows as one job has read them, with that job's checks and handlers.</summary>
+    /// <param name="Trainer">Holds the rows.</param>
+    /// <param name="ReadUnder">A job with equal terms reuses the rows.</param>
+    /// <param name="Auxiliary">The handlers of preprocessing and evaluation; empty unless the job's columns are agreed by name.</param>
+    private sealed record LoadedTable(EmbeddedTrainer Trainer, ReadingTerms ReadUnder, Dictionary<string, IPartySubject> Auxiliary)
+    {
+        /// <summary>Checks each round's sites against the disclosure log; null with noise, without leaders or without a log.</summary>
+        public required FitSites? Sites { get; init; }
+
+        /// <summary>Whether every training round has all of the job's sites, and not a sample.</summary>
+        public required bool TrainsWithAll { get; init; }
+
+        /// <summary>The trainer's own handlers, which it has for a job with noise, or else the auxiliary ones.</summary>
+        public IReadOnlyDictionary<string, IPartySubject> Subjects => Trainer.Subjects.Count > 0 ? Trainer.Subjects : Auxiliary;
     }
 }

@@ -36,12 +36,15 @@ internal static class JoinRequests
         var owner = options.Jobs?.Owner;
         var trainer = options.Jobs?.Trainer ?? options.Trainer;
         bool hasCustomTrainer = options.HasData && trainer is not (TableTrainer or EmbeddedTrainer);
-        return JoinCapabilities
+        bool wantsSettings = owner is { ApprovesJobs: true } or { KeepsModels: true } or { TakesCode: true };
+
+        var ofTasks = JoinCapabilities
             .All.With(Capabilities.SgdOnly, hasCustomTrainer)
             .With(Capabilities.Checksums | Capabilities.Locks, !HasUndeclaredSecretSums(options))
-            .With(Capabilities.Datasets, options.Jobs is not null)
+            .With(Capabilities.Datasets, options.Jobs is not null);
+        return ofTasks
             .With(Capabilities.TakesCode, owner is { TakesCode: true })
-            .With(Capabilities.WantsSettings, owner is { ApprovesJobs: true } or { KeepsModels: true } or { TakesCode: true })
+            .With(Capabilities.WantsSettings, wantsSettings)
             .With(Capabilities.KeepsModel, owner is { KeepsModels: true });
     }
 

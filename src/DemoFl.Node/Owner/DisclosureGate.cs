@@ -43,8 +43,10 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     private IReadOnlyDictionary<string, IPartySubject> Allowed { get; init; } = new Dictionary<string, IPartySubject>();
 
     /// <summary>The gate of a node and its dataset. All state is in the options, so any number of instances agree.</summary>
-    public static DisclosureGate Of(NodeOptions options) =>
-        new(options.Owner, options.Record, options.Spending ?? (options.Trainer as IAnswersSubjects)?.Spending)
+    public static DisclosureGate Of(NodeOptions options)
+    {
+        var spending = options.Spending ?? (options.Trainer as IAnswersSubjects)?.Spending;
+        return new DisclosureGate(options.Owner, options.Record, spending)
         {
             Self = new NodeId(new Hash256(options.Key.Id.Span)),
             Dataset = options.Dataset,
@@ -58,6 +60,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             Allowed = options.Subjects,
             AllowedByName = [.. options.AllowedByName, .. options.Owner?.Policy.Subjects ?? []],
         };
+    }
 
     /// <summary>Why the node takes no role in a job, not even a leader's; or null.</summary>
     public PartyRefusal? AtJoin(string server, Hash256 serverKey, RunId run, JobTerms job)
@@ -68,11 +71,18 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         // A query's level is refused in its first round, so that the analyst hears the cause and does not wait for parties.
         var refusals = declared.TrainsWeights ? _rules.Policy.Refuses(facts) : _rules.Policy.RefusesTerms(facts);
         var unbound = LeaderNames.Unbound(_rules.Policy, Trust);
-        return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals, .. unbound])
-            ?? BelowFloors(facts)
-            ?? Downgrade(declared)
-            ?? (job is { HasWeights: true, Filter: not null } && HasData && !ReadsTables ? CannotFilter : null)
-            ?? (declared.SumsStaySecret ? NotAllowed(declared) : null);
+        var byPolicy = OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals, .. unbound]);
+        if ((byPolicy ?? BelowFloors(facts) ?? Downgrade(declared)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (job is { HasWeights: true, Filter: not null } && HasData && !ReadsTables)
+        {
+            return CannotFilter;
+        }
+
+        return declared.SumsStaySecret ? NotAllowed(declared) : null;
     }
 
     /// <summary>Why the node would decline the rounds of a job that it may join, or null.</summary>
@@ -164,7 +174,9 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
         var book = OwnerBook.Open(spending.Book);
         var cost = GaussianRounds.Cost(noise, answer is BlankAnswer ? 0 : 1);
-        ExactGroup.Enter(() => book.Spend(cost, spending.Cap, GaussianRounds.Cost(noise, noise.Rounds - (long)order.Round.Value)));
+        long roundsLeft = noise.Rounds - (long)order.Round.Value;
+        var remainingCost = GaussianRounds.Cost(noise, roundsLeft);
+        ExactGroup.Enter(() => book.Spend(cost, spending.Cap, remainingCost));
         return book;
     }
 

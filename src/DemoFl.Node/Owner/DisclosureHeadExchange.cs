@@ -65,11 +65,11 @@ internal sealed class DisclosureHeadExchange(OtherBooks others, RoundTasks round
             Signature = UnsafeByteOperations.UnsafeWrap(head.Signature),
         };
 
-    private static BookHead FromWire(V1.BookState head) =>
-        new(
-            Field.Bytes(head.Key, "book.key", BookHead.BookBytes),
-            Field.Int(head.Entries, "book.entries", int.MaxValue),
-            head.Mark,
-            Field.Bytes(head.Signature, "book.signature", BookHead.SignatureBytes)
-        );
+    private static BookHead FromWire(V1.BookState head)
+    {
+        var key = Field.Bytes(head.Key, "book.key", BookHead.BookBytes);
+        int entries = Field.Int(head.Entries, "book.entries", int.MaxValue);
+        var signature = Field.Bytes(head.Signature, "book.signature", BookHead.SignatureBytes);
+        return new BookHead(key, entries, head.Mark, signature);
+    }
 }

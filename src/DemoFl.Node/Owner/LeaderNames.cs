@@ -22,10 +22,16 @@ internal static class LeaderNames
     }
 
     /// <summary>The list for the server, without names that a certified node outside the roster could have.</summary>
-    public static IEnumerable<string>? ForServer(OwnerPolicy? policy, ITrustPolicy trust) =>
-        trust is RosterTrust { Authority: not null, Roster: var roster }
-            ? policy?.Leaders?.Where(entry => !NodeName.IsValid(entry) || roster.Find(entry) is not null)
-            : policy?.Leaders;
+    public static IEnumerable<string>? ForServer(OwnerPolicy? policy, ITrustPolicy trust)
+    {
+        var leaders = policy?.Leaders;
+        if (trust is not RosterTrust { Authority: not null, Roster: var roster })
+        {
+            return leaders;
+        }
+
+        return leaders?.Where(entry => !NodeName.IsValid(entry) || roster.Find(entry) is not null);
+    }
 
     /// <summary>The refusal of every job, if the policy has names and no roster binds them to keys.</summary>
     public static IEnumerable<PolicyRefusal> Unbound(OwnerPolicy policy, ITrustPolicy? trust)

@@ -80,13 +80,14 @@ public sealed class OtherBooks : IDisposable
     /// <summary>Closes the file.</summary>
     public void Dispose() => _file?.Dispose();
 
-    private static BookHead Parse(ReadOnlySpan<byte> line) =>
-        new(
-            line[..BookHead.BookBytes].ToArray(),
-            BinaryPrimitives.ReadInt32LittleEndian(line[BookHead.BookBytes..]),
-            BinaryPrimitives.ReadUInt64LittleEndian(line[(BookHead.BookBytes + sizeof(int))..]),
-            line[^BookHead.SignatureBytes..].ToArray()
-        );
+    private static BookHead Parse(ReadOnlySpan<byte> line)
+    {
+        byte[] key = line[..BookHead.BookBytes].ToArray();
+        int entries = BinaryPrimitives.ReadInt32LittleEndian(line[BookHead.BookBytes..]);
+        ulong mark = BinaryPrimitives.ReadUInt64LittleEndian(line[(BookHead.BookBytes + sizeof(int))..]);
+        byte[] signature = line[^BookHead.SignatureBytes..].ToArray();
+        return new BookHead(key, entries, mark, signature);
+    }
 
     /// <summary>Loads the file. The last record of each log wins; a torn final record is discarded.</summary>
     /// <returns>The length to keep; 0 if most records are superseded, so that the newest are written again.</returns>

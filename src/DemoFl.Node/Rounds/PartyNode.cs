@@ -13,12 +13,18 @@ internal sealed class PartyNode(NodeOptions options) : IPartyNode
 
     public NodeId Id => new(new Hash256(options.Key.Id.Span));
 
-    public byte[] Sign(Hash256 result) => [.. options.Key.PublicKey.Span, .. options.Key.Sign(ResultDomain, result.ToArray())];
+    public byte[] Sign(Hash256 result)
+    {
+        byte[] signature = options.Key.Sign(ResultDomain, result.ToArray());
+        return [.. options.Key.PublicKey.Span, .. signature];
+    }
 
-    public NodeId? SignerOf(Hash256 result, ReadOnlySpan<byte> signature) =>
-        Signature.Verify(signature[..IdentityPublicKey.Size], ResultDomain, result.ToArray(), signature[IdentityPublicKey.Size..])
-            ? new NodeId(Hash256.Of(signature[..IdentityPublicKey.Size]))
-            : null;
+    public NodeId? SignerOf(Hash256 result, ReadOnlySpan<byte> signature)
+    {
+        var publicKey = signature[..IdentityPublicKey.Size];
+        bool isValid = Signature.Verify(publicKey, ResultDomain, result.ToArray(), signature[IdentityPublicKey.Size..]);
+        return isValid ? new NodeId(Hash256.Of(publicKey)) : null;
+    }
 
     public void DeriveSecret(Hash256 context, Span<byte> secret) => options.Key.DeriveSecret(SecretDomain, context.ToArray(), secret);
 

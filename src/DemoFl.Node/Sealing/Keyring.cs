@@ -27,11 +27,15 @@ public sealed class Keyring(string name, IdentityKey identity, ReadOnlyMemory<by
         Signature.Verify(publicKey.Span, domain, statement, signature.Span);
 
     /// <inheritdoc/>
-    public string? Refusal(NodeId node, Credentials signer) =>
-        new NodeId(Hash256.Of(signer.PublicKey.Span)) != node
-            ? "its signer is not the node it names"
-            : (
-                trust.Judge(new IdentityClaim(signer.Name, signer.PublicKey, signer.Certificate), clock.GetUtcNow())
-                as TrustDecision.Refused
-            )?.Reason;
+    public string? Refusal(NodeId node, Credentials signer)
+    {
+        if (new NodeId(Hash256.Of(signer.PublicKey.Span)) != node)
+        {
+            return "its signer is not the node it names";
+        }
+
+        var claim = new IdentityClaim(signer.Name, signer.PublicKey, signer.Certificate);
+        var decision = trust.Judge(claim, clock.GetUtcNow());
+        return (decision as TrustDecision.Refused)?.Reason;
+    }
 }

@@ -85,16 +85,11 @@ public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId
     public OpenedMessage Open(NodeId sender, Sealed message)
     {
         using var taken = _gate.EnterScope();
-        var place = new SealContext(
-            run,
-            new Term(message.Term),
-            new Round(message.Round),
-            Field.Attempt(message.Attempt, "sealed.attempt"),
-            sender,
-            keyring.Id,
-            Field.Slot(message.Slot, "sealed.slot"),
-            (SealedKind)message.Kind
-        );
+        var term = new Term(message.Term);
+        var round = new Round(message.Round);
+        var attempt = Field.Attempt(message.Attempt, "sealed.attempt");
+        var slot = Field.Slot(message.Slot, "sealed.slot");
+        var place = new SealContext(run, term, round, attempt, sender, keyring.Id, slot, (SealedKind)message.Kind);
         var (channel, objection) = _channels.Find(place, message.ToHolder);
         if (channel is null)
         {
@@ -120,8 +115,18 @@ public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId
     }
 
     /// <summary>The seeds of <see cref="ChannelBook{TKeys}.OwnMasks"/>, which the caller clears.</summary>
-    public byte[][]? OwnSeeds(RoundOrder order, LeaderSet? leaders, Nonce nonce) =>
-        Ask(b => b.OwnMasks(order, leaders, nonce)?.Where(m => m.Context is not null).Select(m => Seed(m, order)!).ToArray());
+    public byte[][]? OwnSeeds(RoundOrder order, LeaderSet? leaders, Nonce nonce)
+    {
+        using var taken = _gate.EnterScope();
+        if (_channels.OwnMasks(order, leaders, nonce) is not { } masks)
+        {
+            return null;
+        }
+
+        // The slot that keeps the vector has no context, and needs no seed.
+        var seeded = masks.Where(mask => mask.Context is not null);
+        return [.. seeded.Select(mask => Seed(mask, order)!)];
+    }
 
     /// <summary>
     /// The seed of <see cref="ChannelBook{TKeys}.OwnMask"/>, which the caller clears; empty where that slot keeps the vector.
@@ -140,12 +145,16 @@ public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId
         Slot own,
         Attempt attempt,
         IReadOnlyList<(NodeId Party, Nonce Nonce)> parties
-    ) =>
-        Ask<(byte[], byte[])?>(b =>
-            b.JointPairs(order, leaders, own, attempt, parties) is var (previous, next)
-                ? (Seed(previous, order)!, Seed(next, order)!)
-                : null
-        );
+    )
+    {
+        using var taken = _gate.EnterScope();
+        if (_channels.JointPairs(order, leaders, own, attempt, parties) is not var (previous, next))
+        {
+            return null;
+        }
+
+        return (Seed(previous, order)!, Seed(next, order)!);
+    }
 
     /// <summary>Copies the bytes into a mask seed and zeroes the array.</summary>
     public static MaskSeed Taken(byte[] seed)

@@ -40,10 +40,15 @@ internal sealed class PeerVerdicts(ITrustPolicy trust) : ITrustPolicy
     public bool TrustsAStranger(DateTimeOffset now) => _strangers.Values.Any(claim => trust.Judge(claim, now) is TrustDecision.Trusted);
 
     /// <summary>Whether the signed roster has revoked the key of one of a round's leaders or parties.</summary>
-    public bool HasRemoved(LeaderSet? leaders, IEnumerable<NodeId> parties) =>
-        trust is RosterTrust { Store.Current.Content.Revoked: [_, ..] revoked }
-        && parties
-            .Concat(leaders?.Seats.Select(seat => seat.Holder) ?? [])
-            .Intersect(revoked.Select(key => new NodeId(Hash256.Of(key.Span))))
-            .Any();
+    public bool HasRemoved(LeaderSet? leaders, IEnumerable<NodeId> parties)
+    {
+        if (trust is not RosterTrust { Store.Current.Content.Revoked: [_, ..] revokedKeys })
+        {
+            return false;
+        }
+
+        var revoked = revokedKeys.Select(key => new NodeId(Hash256.Of(key.Span)));
+        var seated = leaders?.Seats.Select(seat => seat.Holder) ?? [];
+        return parties.Concat(seated).Intersect(revoked).Any();
+    }
 }

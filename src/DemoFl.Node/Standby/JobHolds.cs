@@ -13,7 +13,7 @@ internal sealed class JobHolds
     /// <summary>Completes when a hold is set or removed.</summary>
     public Task Change => _change.Next;
 
-    public JobHold[] ToWire() => [.. Snapshot().Select(e => NodeReports.Hold(e.Job, e.Holdup.Kind, e.Holdup.Told))];
+    public JobHold[] ToWire() => [.. Snapshot().Select(entry => entry.ToWire())];
 
     /// <summary>The owner's message for each refused job.</summary>
     public IEnumerable<string> Refusals => Snapshot().Where(e => e.Holdup.Kind == HoldKind.Refused).Select(e => e.Message);
@@ -23,7 +23,11 @@ internal sealed class JobHolds
     /// <summary>Whether another look at this run would end in the same way.</summary>
     /// <param name="run">The run.</param>
     /// <param name="connection">The presence connection's number. After a restart, a server may have changed the job.</param>
-    public bool Bars(RunId run, int connection) => Snapshot().Any(e => e.Run == run && e.Connection == connection && !e.Holdup.MayPass);
+    public bool Bars(RunId run, int connection)
+    {
+        var ofRun = Snapshot().Where(entry => entry.Run == run);
+        return ofRun.Any(entry => entry.Connection == connection && !entry.Holdup.MayPass);
+    }
 
     /// <summary>Sets a job's hold and returns whether its message is new.</summary>
     public bool Set(JobOffer offer, Holdup holdup, string message, int connection)
@@ -71,5 +75,8 @@ internal sealed class JobHolds
         }
     }
 
-    private sealed record Entry(uint Job, RunId Run, Holdup Holdup, string Message, int Connection);
+    private sealed record Entry(uint Job, RunId Run, Holdup Holdup, string Message, int Connection)
+    {
+        public JobHold ToWire() => NodeReports.Hold(Job, Holdup.Kind, Holdup.Told);
+    }
 }

@@ -23,18 +23,11 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
     /// <exception cref="NodeRefusedException">The dataset is not available.</exception>
     public NodeOptions Equip(NodeOptions node, JobOffer offer)
     {
-        var data =
-            _jobs.TryGetValue(offer.Run, out var known)
-            && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
-            && known.Offer.Terms.Plan == offer.Terms.Plan
-            && known.Offer.Declaration.NeedsApproval == offer.Declaration.NeedsApproval
-            && known.Data.HasCodeOf(offer)
-            && (HasBegun(offer.Run) || ReferenceEquals(known.Data.Rules?.Policy, owner.Policy))
-                ? known.Data
-                : owner.Open(offer);
+        var data = ReusableData(offer) ?? owner.Open(offer);
 
         // Another run under the same number has replaced the job: a server's next single job, or one restored from a backup.
-        Drop(_jobs.Values.Where(job => job.Offer.Brief.Number == offer.Brief.Number).Select(job => job.Offer.Run));
+        var replaced = _jobs.Values.Where(job => job.Offer.Brief.Number == offer.Brief.Number);
+        Drop(replaced.Select(job => job.Offer.Run));
         Drop(_jobs.Keys.Where(run => !HasBegun(run)).SkipLast(MaxUnbegun - 1));
         _jobs[offer.Run] = (offer, data);
         node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects };
@@ -92,7 +85,9 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
     /// <summary>Releases the data, protocol state and approvals of jobs that have ended.</summary>
     public async Task CloseAsync(Func<string, uint, bool> hasEnded)
     {
-        foreach (var (offer, _) in _jobs.Values.Where(job => hasEnded(job.Offer.Run.ToString(), job.Offer.Brief.Number)).ToArray())
+        var offers = _jobs.Values.Select(job => job.Offer);
+        var ended = offers.Where(offer => hasEnded(offer.Run.ToString(), offer.Brief.Number)).ToArray();
+        foreach (var offer in ended)
         {
             _jobs.Remove(offer.Run);
             await memories.ForgetAsync(offer.Run);
@@ -122,6 +117,32 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
 
     private static bool IsWeaker(Declaration? round, ProtectionLevel? job) =>
         job is not null && (round?.Protection == Protection.Release2 || round?.Level < job);
+
+    /// <summary>Whether two announcements ask for the same rows, under the same approval.</summary>
+    private static bool AskForSameData(JobOffer known, JobOffer offer)
+    {
+        bool isSameCohort = known.Dataset == offer.Dataset && known.Terms.Filter == offer.Terms.Filter;
+        bool isSamePlan = known.Terms.Plan == offer.Terms.Plan;
+        return isSameCohort && isSamePlan && known.Declaration.NeedsApproval == offer.Declaration.NeedsApproval;
+    }
+
+    /// <summary>The data that was opened for this run, if it still serves the offer; otherwise null.</summary>
+    private JobData? ReusableData(JobOffer offer)
+    {
+        if (!_jobs.TryGetValue(offer.Run, out var known))
+        {
+            return null;
+        }
+
+        if (!AskForSameData(known.Offer, offer) || !known.Data.HasCodeOf(offer))
+        {
+            return null;
+        }
+
+        // A changed policy applies only to a job that has not begun.
+        bool isStillValid = HasBegun(offer.Run) || ReferenceEquals(known.Data.Rules?.Policy, owner.Policy);
+        return isStillValid ? known.Data : null;
+    }
 
     private bool HasBegun(RunId run) => memories.HeadOf(run) is not null;
 

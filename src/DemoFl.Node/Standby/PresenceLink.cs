@@ -277,7 +277,8 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
             _standing = next;
             _refusal = null;
             _change.Raise();
-            if ((before?.Connection, before?.Run, before?.Notice.Turn) != (next?.Connection, next?.Run, next?.Notice.Turn))
+            bool isSameRun = before?.Connection == next?.Connection && before?.Run == next?.Run;
+            if (!isSameRun || before?.Notice.Turn != next?.Notice.Turn)
             {
                 _turn.Raise();
             }
@@ -290,12 +291,27 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     internal sealed record Standing(int Connection, RunId? Run, RunNotice Notice)
     {
         /// <summary>A queue that was restored or set up anew lacks the jobs that it has lost, and every job without a number.</summary>
-        public bool HasEnded(uint job) => (Notice.HasQueue || (job > 0 && job <= Notice.LastJob)) && !Notice.OpenJobs.Contains(job);
+        public bool HasEnded(uint job)
+        {
+            bool wouldBeListed = Notice.HasQueue || (job > 0 && job <= Notice.LastJob);
+            return wouldBeListed && !Notice.OpenJobs.Contains(job);
+        }
 
         /// <summary>Whether the queue has deleted or lost a job.</summary>
-        public bool IsGone(uint job) =>
-            Notice.HasQueue
-            && !Notice.OpenJobs.Contains(job)
-            && (job > Notice.LastJob || Notice.DeletedJobs.Chunk(2).Any(range => job >= range[0] && job <= range[^1]));
+        public bool IsGone(uint job)
+        {
+            if (!Notice.HasQueue || Notice.OpenJobs.Contains(job))
+            {
+                return false;
+            }
+
+            if (job > Notice.LastJob)
+            {
+                return true;
+            }
+
+            var deletedRanges = Notice.DeletedJobs.Chunk(2);
+            return deletedRanges.Any(range => job >= range[0] && job <= range[^1]);
+        }
     }
 }

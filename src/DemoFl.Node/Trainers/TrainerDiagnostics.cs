@@ -22,11 +22,20 @@ internal static class TrainerDiagnostics
         return diagnostic.ForOwner() with { Severity = sent.IsNote ? DiagnosticSeverity.Note : DiagnosticSeverity.Warning };
     }
 
-    private static bool IsCode(string code) =>
-        code.Length is > 0 and <= MaxCode
-        && char.IsAsciiLetterLower(code[0])
-        && code.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-');
+    private static bool IsCode(string code)
+    {
+        if (code.Length is 0 or > MaxCode || !char.IsAsciiLetterLower(code[0]))
+        {
+            return false;
+        }
 
-    private static string LineOf(string text, int limit) =>
-        string.Concat(text.EnumerateRunes().Take(limit).Select(rune => System.Text.Rune.IsControl(rune) ? " " : rune.ToString()));
+        return code.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-');
+    }
+
+    private static string LineOf(string text, int limit)
+    {
+        var runes = text.EnumerateRunes().Take(limit);
+        var printable = runes.Select(rune => System.Text.Rune.IsControl(rune) ? " " : rune.ToString());
+        return string.Concat(printable);
+    }
 }
