@@ -63,7 +63,10 @@ internal sealed class Schemata(Func<string, string> sourceOf)
     {
         var root = SyntaxFactory.ParseCompilationUnit(source);
         Body[] bodies = [.. root.DescendantNodes().Select(BodyOf).OfType<Body>()];
-        return (bodies, [.. root.DescendantTokens().Where(t => !bodies.Any(b => b.Span.Contains(t.Span))).Select(t => t.Text)]);
+        var outside = root.DescendantTokens().Where(token => !IsInBody(token));
+        return (bodies, [.. outside.Select(token => token.Text)]);
+
+        bool IsInBody(SyntaxToken token) => bodies.Any(body => body.Span.Contains(token.Span));
     }
 
     private static Body? BodyOf(SyntaxNode member) =>

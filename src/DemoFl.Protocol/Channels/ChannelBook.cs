@@ -233,10 +233,16 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
             ? (before, after)
             : null;
 
-        PairMask<TKeys>? Pair(PeerChannel<TKeys>? channel, Slot later) =>
-            channel is { IsSettled: true } && channel.Keys.Reaches(order.Round)
-                ? new PairMask<TKeys>(channel.Keys, channel.Seat, JointContext.Statement(order, leaders, attempt, later, parties))
-                : null;
+        PairMask<TKeys>? Pair(PeerChannel<TKeys>? channel, Slot later)
+        {
+            if (channel is not { IsSettled: true } || !channel.Keys.Reaches(order.Round))
+            {
+                return null;
+            }
+
+            byte[] context = JointContext.Statement(order, leaders, attempt, later, parties);
+            return new PairMask<TKeys>(channel.Keys, channel.Seat, context);
+        }
     }
 
     /// <summary>Ratchets every confirmed channel past a round and erases the channels retained for it.</summary>
@@ -281,12 +287,8 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
         }
 
         var slot = channel.Seat.Slot;
-        return new PairMask<TKeys>(
-            channel.Keys,
-            channel.Seat,
-            order.Delivery.KeeperOf(nonce, leaders) == slot
-                ? null
-                : MaskContext.Statement(order.Run, order.Round, slot, nonce, leaders.Digest, order.Digest)
-        );
+        bool keepsVector = order.Delivery.KeeperOf(nonce, leaders) == slot;
+        byte[]? context = keepsVector ? null : MaskContext.Statement(order.Run, order.Round, slot, nonce, leaders.Digest, order.Digest);
+        return new PairMask<TKeys>(channel.Keys, channel.Seat, context);
     }
 }

@@ -51,7 +51,8 @@ internal sealed class EarlierNodes
             asked = asked with { Terms = uncounted };
         }
 
-        string[] behind = [.. eligible.Where(m => !m.Has(CapabilitySets.CurrentRounds)).Select(m => m.Name).Order(StringComparer.Ordinal)];
+        var earlier = eligible.Where(m => !m.Has(CapabilitySets.CurrentRounds));
+        string[] behind = [.. earlier.Select(m => m.Name).Order(StringComparer.Ordinal)];
         if (asked.Release3Terms is { } terms && behind.Length > 0)
         {
             asked = asked with { Terms = terms };

@@ -31,10 +31,16 @@ internal sealed class MembershipPlanner(NodeId self, ReplicatedLog log, Quorum q
     /// A wanted voter with the whole log, if this coordinator is not wanted; otherwise null. It hands over without waiting for its removal,
     /// because nodes stop trusting a server as soon as their roster lacks it.
     /// </summary>
-    public NodeId? Successor(TimeSpan now) =>
-        log.Configuration is { Target.Members: var wanted } && !wanted.Contains(self) && !log.IsReconfiguring
-            ? replication.CaughtUp(log.Last.Index, now).Intersect(quorum.Voters).Intersect(wanted).Cast<NodeId?>().FirstOrDefault()
-            : null;
+    public NodeId? Successor(TimeSpan now)
+    {
+        if (log.Configuration is not { Target.Members: var wanted } || wanted.Contains(self) || log.IsReconfiguring)
+        {
+            return null;
+        }
+
+        var upToDate = replication.CaughtUp(log.Last.Index, now).Intersect(quorum.Voters);
+        return upToDate.Intersect(wanted).Cast<NodeId?>().FirstOrDefault();
+    }
 
     private IEnumerable<Configuration> Candidates(MembershipTarget? offered, HashSet<NodeId> ready)
     {
@@ -51,10 +57,17 @@ internal sealed class MembershipPlanner(NodeId self, ReplicatedLog log, Quorum q
             return [];
         }
 
-        // Additions come first, so that a replacement never lowers the number of copies. Failed members leave first, the coordinator last.
-        var changed = target.Members.Except(voters).ToArray() is { Length: > 0 } joining
-            ? joining.Where(ready.Contains).Select(member => voters.Append(member))
-            : voters.Except(target.Members).OrderBy(m => (m == self, ready.Contains(m))).Select(member => voters.Where(v => v != member));
-        return changed.Select(next => new Configuration(number, new(next), target));
+        // Additions come first, so that a replacement never lowers the number of copies.
+        var joining = target.Members.Except(voters).ToArray();
+        if (joining.Length > 0)
+        {
+            return joining.Where(ready.Contains).Select(member => WithVoters(voters.Append(member)));
+        }
+
+        // Failed members leave first, the coordinator last.
+        var leaving = voters.Except(target.Members).OrderBy(member => (member == self, ready.Contains(member)));
+        return leaving.Select(member => WithVoters(voters.Where(voter => voter != member)));
+
+        Configuration WithVoters(IEnumerable<NodeId> next) => new(number, new(next), target);
     }
 }

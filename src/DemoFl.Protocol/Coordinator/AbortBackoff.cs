@@ -42,14 +42,19 @@ internal sealed class AbortBackoff(CoordinatorRules rules)
     /// <summary>
     /// Whether an abort is exempt from the limit. Such a round lacked k_min, so no leader was asked for its sum.
     /// </summary>
-    public bool IsOutage(CoordinatorRound round, Question question) =>
-        rules.Backoff is { } backoff
-        && (backoff.WaitsForOutages || (rules.OnPartyLost == PartyLossPolicy.Wait && question.Without is not null))
-        && rules.Noise is null
-        && round.Spec.Noise is null
-        && question.Until is null
-        && question.Without?.Then is not NextStep.Ask
-        && !FaultsOf(round, DeclineKind.Outage).IsEmpty;
+    public bool IsOutage(CoordinatorRound round, Question question)
+    {
+        if (rules.Backoff is not { } backoff)
+        {
+            return false;
+        }
+
+        bool waitsForLostParty = rules.OnPartyLost == PartyLossPolicy.Wait && question.Without is not null;
+        bool mayWait = backoff.WaitsForOutages || waitsForLostParty;
+        bool hasNoise = rules.Noise is not null || round.Spec.Noise is not null;
+        bool hasFallback = question.Until is not null || question.Without?.Then is NextStep.Ask;
+        return mayWait && !hasNoise && !hasFallback && !FaultsOf(round, DeclineKind.Outage).IsEmpty;
+    }
 
     /// <summary>Whether the outage has lasted as long as a required party may be absent.</summary>
     public bool HasOutlasted(Abandonment without, TimeSpan now) => now - _outageSince >= without.Patience;

@@ -25,7 +25,12 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
             _names[member.Node] = member.Name;
         }
 
-        _unseen = sites.Count == 0 ? [] : [.. sites.Except(_names.Values).Except(members.Everyone.Select(m => m.Name))];
+        _unseen = [];
+        if (sites.Count > 0)
+        {
+            var connected = members.Everyone.Select(m => m.Name);
+            _unseen = [.. sites.Except(_names.Values).Except(connected)];
+        }
     }
 
     public void Close(CoordinatorRound ended, List<CoordinatorEffect> effects)
@@ -52,9 +57,15 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
             effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Dropped(ended.Spec.Round, default, site, OutCause.Left, "left")));
         }
 
-        // A newcomer that has agreed on its keys in the meantime has merely joined late, unless the job names it.
-        foreach (var member in _unkeyed.Where(m => _names.ContainsKey(m.Node) || !members.IsKeyed(m.Node) || sites.Contains(m.Name)))
+        foreach (var member in _unkeyed)
         {
+            // A newcomer that has agreed on its keys in the meantime has merely joined late, unless the job names it.
+            bool isLateNewcomer = !_names.ContainsKey(member.Node) && members.IsKeyed(member.Node);
+            if (isLateNewcomer && !sites.Contains(member.Name))
+            {
+                continue;
+            }
+
             _names[member.Node] = member.Name;
             Report(member.Node, OutCause.Unkeyed, "it had no keys with the leaders");
         }

@@ -103,8 +103,15 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
     }
 
     /// <summary>Whether a party's owner has excluded one of these leaders.</summary>
-    public bool Objects(Member party, LeaderSet? leaders) =>
-        party.HasList && leaders?.Seats.Any(seat => members.Find(seat.Holder) is { } holder && !party.Accepts(holder)) == true;
+    public bool Objects(Member party, LeaderSet? leaders)
+    {
+        if (!party.HasList || leaders is null)
+        {
+            return false;
+        }
+
+        return leaders.Seats.Any(seat => members.Find(seat.Holder) is { } holder && !party.Accepts(holder));
+    }
 
     /// <summary>The wait for owners that the next round needs and that refuse these leaders; null if it can open.</summary>
     public CoordinatorEvent.WaitingForCandidates? Obstacle(LeaderSet? leaders)
@@ -116,7 +123,8 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
             return null;
         }
 
-        Member[] accepted = [.. members.Unsorted.Where(m => IsAllowed(m) && objectors.All(owner => owner.Accepts(m)))];
+        var allowed = members.Unsorted.Where(IsAllowed);
+        Member[] accepted = [.. allowed.Where(m => objectors.All(owner => owner.Accepts(m)))];
         string owners = Some(objectors.Select(m => m.Name));
         string reason = $"the job needs {owners}, whose policies exclude some of the leaders. {Remedy(objectors, accepted)}";
         return new CoordinatorEvent.WaitingForCandidates(CapacityOf(accepted), rules.EffectiveLeaders) { Reason = reason };
@@ -192,11 +200,17 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
         return rules.AuthenticatesNodes ? Math.Min(majority, members.PartyCount) : members.PartyCount;
     }
 
-    private bool IsAllowed(Member member) =>
-        member.CanLead
-        && (_named.Count == 0 || member.IsIn(_named))
-        && (_inRoster.Count == 0 || member.IsIn(_inRoster))
-        && (member.HasData || !_needs.PartiesLead);
+    private bool IsAllowed(Member member)
+    {
+        if (!member.CanLead || (_needs.PartiesLead && !member.HasData))
+        {
+            return false;
+        }
+
+        return Permits(_named) && Permits(_inRoster);
+
+        bool Permits(HashSet<string> candidates) => candidates.Count == 0 || member.IsIn(candidates);
+    }
 
     private IEnumerable<Member> CandidatesWithout(IEnumerable<NodeId> nodes) => members.Unsorted.Where(Admits).ExceptBy(nodes, m => m.Node);
 

@@ -60,10 +60,13 @@ internal sealed class EarlyAttempt(RoundOrder spec, LeaderSet leaders)
     public bool CanClose(PartySet uploaded)
     {
         var digest = new RoundDigest(spec.Run, leaders.Term, spec.Round, Attempt.First, spec.Digest, leaders.Digest, uploaded.Digest);
-        return !_isVoid
-            && uploaded.Count + _absent.Length == spec.Participants.Length
-            && uploaded.Contributions.All(c => !_absent.Contains(c.Party) && Reports.IsHeldByAll(c))
-            && Reports.Disagreement(digest) is null;
+        if (_isVoid || uploaded.Count + _absent.Length != spec.Participants.Length)
+        {
+            return false;
+        }
+
+        bool areAllExpectedAndHeld = uploaded.Contributions.All(c => !_absent.Contains(c.Party) && Reports.IsHeldByAll(c));
+        return areAllExpectedAndHeld && Reports.Disagreement(digest) is null;
     }
 
     private bool IsOwn(Round round, Attempt attempt) => round == spec.Round && attempt == Attempt.First;

@@ -83,12 +83,12 @@ internal sealed class LeaderLists(Member[] parties, Member[] allowed, Func<Membe
     }
 
     /// <summary>The owners grouped by equal lists, the largest group first.</summary>
-    private static Member[][] ByPopularity(IEnumerable<Member> owners) =>
-        [
-            .. owners
-                .Where(owner => owner.HasList)
-                .GroupBy(owner => string.Join(',', owner.AcceptedLeaders.Order(StringComparer.Ordinal)))
-                .Select(group => group.ToArray())
-                .OrderByDescending(group => group.Length),
-        ];
+    private static Member[][] ByPopularity(IEnumerable<Member> owners)
+    {
+        var withLists = owners.Where(owner => owner.HasList);
+        var groups = withLists.GroupBy(CanonicalList).Select(group => group.ToArray());
+        return [.. groups.OrderByDescending(group => group.Length)];
+
+        static string CanonicalList(Member owner) => string.Join(',', owner.AcceptedLeaders.Order(StringComparer.Ordinal));
+    }
 }

@@ -35,10 +35,12 @@ internal sealed class PartyOutages(BackoffRules? rules)
     }
 
     /// <summary>Notes the parties that a round lacked for another reason than an outage.</summary>
-    public void Conclude(CoordinatorRound round) =>
-        _misses = (rules is { WaitsForOutages: true } ? round.Spec.Participants : [])
-            .Where(party => HasMissed(round, party))
-            .ToDictionary(party => party, party => _misses.GetValueOrDefault(party) + 1);
+    public void Conclude(CoordinatorRound round)
+    {
+        var watched = rules is { WaitsForOutages: true } ? round.Spec.Participants : [];
+        var missing = watched.Where(party => HasMissed(round, party));
+        _misses = missing.ToDictionary(party => party, party => _misses.GetValueOrDefault(party) + 1);
+    }
 
     /// <summary>The parties for which the next round waits; none if it can do without them, or would fail with them too.</summary>
     /// <param name="isCandidate">Whether the round may select a node.</param>
@@ -47,10 +49,16 @@ internal sealed class PartyOutages(BackoffRules? rules)
     public ImmutableArray<CoordinatorEvent.Refused> Awaited(Func<NodeId, bool> isCandidate, int spare, Round last)
     {
         var down = _outages.Where(outage => isCandidate(outage.Key)).OrderBy(outage => outage.Key.Value).ToArray();
-        int[] misses = [.. _misses.Where(miss => isCandidate(miss.Key) && !_outages.ContainsKey(miss.Key)).Select(miss => miss.Value)];
-        return misses.Length <= spare && down.Length + misses.Count(count => count >= LastingMisses) > spare
-            ? [.. down.Select(outage => outage.Value.ToEvent(last, outage.Key))]
-            : [];
+        var otherMisses = _misses.Where(miss => isCandidate(miss.Key) && !_outages.ContainsKey(miss.Key)).ToArray();
+        int lastingMisses = otherMisses.Count(miss => miss.Value >= LastingMisses);
+        bool wouldFailAnyway = otherMisses.Length > spare;
+        bool canDoWithout = down.Length + lastingMisses <= spare;
+        if (wouldFailAnyway || canDoWithout)
+        {
+            return [];
+        }
+
+        return [.. down.Select(outage => outage.Value.ToEvent(last, outage.Key))];
     }
 
     private bool HasMissed(CoordinatorRound round, NodeId party) =>

@@ -88,7 +88,8 @@ internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool
         }
 
         Overdue = null;
-        var awaited = _parties.Where(party => round.PartOf(party).Part == NodePart.Training).Select(party => members.Find(party)?.Name);
+        var training = _parties.Where(party => round.PartOf(party).Part == NodePart.Training);
+        var awaited = training.Select(party => members.Find(party)?.Name);
         if (
             round.Spec is { } spec
             && round.Standing!.In < spec.KMin

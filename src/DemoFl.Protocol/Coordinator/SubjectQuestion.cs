@@ -30,17 +30,18 @@ public sealed partial record SubjectQuestion(SubjectTerms Terms) : Question
     public override int PartiesOf(int eligible, CoordinatorRules rules) => Math.Min(eligible, RoundSpec.MaxParticipants);
 
     /// <inheritdoc/>
-    public override RoundOrder Order(CoordinatorRules rules, Round round, ImmutableArray<NodeId> parties) =>
-        new SubjectOrder(
-            rules.Run,
-            round,
-            HasPlaceForEachParty ? Terms with { Length = int.CreateSaturating((long)Terms.Length * parties.Length) } : Terms,
-            rules.Layout,
-            parties,
-            Exactly.IsEmpty && !TakesAll && !(round <= TakesAllUntil) ? rules.KMin : parties.Length,
-            rules.LatestUpload,
-            rules.CloseDeadline
-        );
+    public override RoundOrder Order(CoordinatorRules rules, Round round, ImmutableArray<NodeId> parties)
+    {
+        var terms = Terms;
+        if (HasPlaceForEachParty)
+        {
+            terms = terms with { Length = int.CreateSaturating((long)terms.Length * parties.Length) };
+        }
+
+        bool needsAll = !Exactly.IsEmpty || TakesAll || round <= TakesAllUntil;
+        int kMin = needsAll ? parties.Length : rules.KMin;
+        return new SubjectOrder(rules.Run, round, terms, rules.Layout, parties, kMin, rules.LatestUpload, rules.CloseDeadline);
+    }
 
     internal override Question Counted(ContributorCount count) =>
         this with

@@ -34,39 +34,44 @@ internal sealed class BlockVoteSet(BlockRules rules, long height)
     public BlockMessage? Add(int from, BlockMessage message, int attempt)
     {
         _furthest[from] = Math.Max(_furthest[from], message.Attempt);
-        return message.Attempt > attempt + Ahead
-            ? null
-            : message switch
-            {
-                BlockMessage.Proposal m when from == rules.WriterOf(height, m.Attempt) => _proposals.TryAdd(m.Attempt, m)
-                || _proposals[m.Attempt] == m
-                    ? null
-                    : _proposals[m.Attempt],
-                BlockMessage.Vote m => Add(from, m),
-                _ => null,
-            };
+        if (message.Attempt > attempt + Ahead)
+        {
+            return null;
+        }
+
+        return message switch
+        {
+            BlockMessage.Proposal m when from == rules.WriterOf(height, m.Attempt) => Add(m),
+            BlockMessage.Vote m => Add(from, m),
+            _ => null,
+        };
     }
 
     /// <summary>The number of parties that voted in this step.</summary>
-    public int Count(int attempt, VoteStep step) => _votes.TryGetValue((attempt, step), out var votes) ? votes.Count(v => v.Count > 0) : 0;
+    public int Count(int attempt, VoteStep step)
+    {
+        var byParty = _votes.GetValueOrDefault((attempt, step), []);
+        return byParty.Count(votes => votes.Count > 0);
+    }
 
     /// <summary>Whether a quorum voted for one value. The block is null for a nil quorum.</summary>
     public bool IsAgreed(int attempt, VoteStep step, out Hash256? block) => _results.TryGetValue((attempt, step), out block);
 
     /// <summary>A party that voted for the block, preferring one that precommitted.</summary>
-    public int VoterFor(Hash256 block) =>
-        _votes
-            .OrderByDescending(v => v.Key.Step)
-            .SelectMany(v => v.Value.Index())
-            .First(v => v.Item.Exists(vote => vote.Block == block))
-            .Index;
+    public int VoterFor(Hash256 block)
+    {
+        var precommitsFirst = _votes.OrderByDescending(step => step.Key.Step);
+        var voters = precommitsFirst.SelectMany(step => step.Value.Index());
+        return voters.First(voter => HasVoteFor(voter.Item, block)).Index;
+    }
 
     /// <summary>The prevotes that justify a choice.</summary>
-    public IEnumerable<SaidVote> ProofOf(BlockChoice choice) =>
-        _votes
-            .GetValueOrDefault((choice.Attempt, VoteStep.Prevote), [])
-            .Index()
-            .SelectMany(v => v.Item.Where(vote => vote.Block == choice.Block).Select(vote => new SaidVote(v.Index, vote)));
+    public IEnumerable<SaidVote> ProofOf(BlockChoice choice)
+    {
+        var byParty = _votes.GetValueOrDefault((choice.Attempt, VoteStep.Prevote), []);
+        var prevotes = byParty.SelectMany((votes, party) => votes.Select(vote => new SaidVote(party, vote)));
+        return prevotes.Where(said => said.Vote.Block == choice.Block);
+    }
 
     /// <summary>A party's messages in an attempt.</summary>
     public IEnumerable<BlockMessage> WordsOf(int holder, int attempt)
@@ -83,6 +88,30 @@ internal sealed class BlockVoteSet(BlockRules rules, long height)
                 yield return vote;
             }
         }
+    }
+
+    private static bool HasVoteFor(List<BlockMessage.Vote> votes, Hash256? block)
+    {
+        foreach (var vote in votes)
+        {
+            if (vote.Block == block)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private BlockMessage.Proposal? Add(BlockMessage.Proposal proposal)
+    {
+        if (_proposals.TryAdd(proposal.Attempt, proposal))
+        {
+            return null;
+        }
+
+        var earlier = _proposals[proposal.Attempt];
+        return earlier == proposal ? null : earlier;
     }
 
     private BlockMessage.Vote? Add(int from, BlockMessage.Vote vote)
@@ -112,12 +141,9 @@ internal sealed class BlockVoteSet(BlockRules rules, long height)
 
     private void Judge((int Attempt, VoteStep Step) key, Hash256? block, List<BlockMessage.Vote>[] votes)
     {
-        if (
-            votes.Count(v => v.Exists(vote => vote.Block == block)) >= rules.Quorum
-            && _results.TryAdd(key, block)
-            && key.Step == VoteStep.Precommit
-            && block is { } agreed
-        )
+        int voters = votes.Count(own => HasVoteFor(own, block));
+        bool isFirstQuorum = voters >= rules.Quorum && _results.TryAdd(key, block);
+        if (isFirstQuorum && key.Step == VoteStep.Precommit && block is { } agreed)
         {
             Decision ??= new BlockChoice(agreed, key.Attempt);
         }

@@ -92,7 +92,8 @@ public sealed class BlockWork : IBlockMachine
 
     private void Hear(int from, BlockMessage.Found block)
     {
-        if (_blocks.ContainsKey(block.Block) || _wrong.Contains(block.Block) || _waiting.Any(w => w.Block.Block == block.Block))
+        bool isJudged = _blocks.ContainsKey(block.Block) || _wrong.Contains(block.Block);
+        if (isJudged || _waiting.Any(w => w.Block.Block == block.Block))
         {
             return;
         }
@@ -201,7 +202,11 @@ public sealed class BlockWork : IBlockMachine
         _blocks[block.Block] = known;
 
         // Break ties by hash, so that all choose the same tip: mining needs a majority's vectors for one parent.
-        _tip = known.Total > _tip.Total || (known.Total == _tip.Total && block.Block.CompareTo(_tip.Block.Block) < 0) ? known : _tip;
+        bool winsTie = known.Total == _tip.Total && block.Block.CompareTo(_tip.Block.Block) < 0;
+        if (known.Total > _tip.Total || winsTie)
+        {
+            _tip = known;
+        }
     }
 
     /// <summary>Reorganisation depth: the blocks of the old chain that the new one lacks.</summary>

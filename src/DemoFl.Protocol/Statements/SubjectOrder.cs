@@ -68,18 +68,13 @@ public sealed record SubjectOrder(
 
     private CanonicalWriter Written()
     {
-        var writer = new CanonicalWriter(Domain)
-            .UInt128(Run.Value)
-            .UInt64(Round.Value)
-            .Text(Terms.Subject)
-            .Hash(Terms.Content)
-            .Int32(Terms.Length)
-            .Int32(Terms.RingBits)
-            .Int32((int)Layout)
-            .Int32(KMin)
-            .UInt64((ulong)UploadDeadline.Ticks)
-            .UInt64((ulong)CloseDeadline.Ticks)
-            .Nodes(Participants);
+        var writer = new CanonicalWriter(Domain);
+        writer.UInt128(Run.Value).UInt64(Round.Value);
+        writer.Text(Terms.Subject).Hash(Terms.Content);
+        writer.Int32(Terms.Length).Int32(Terms.RingBits);
+        writer.Int32((int)Layout).Int32(KMin);
+        writer.UInt64((ulong)UploadDeadline.Ticks).UInt64((ulong)CloseDeadline.Ticks);
+        writer.Nodes(Participants);
         if (Terms.Contributors is { Withheld: { Count: > 0 } withheld })
         {
             writer = withheld.Aggregate(writer.Text("withheld").Int32(withheld.Count), (w, figure) => w.Int32(figure));

@@ -12,8 +12,15 @@ public sealed record MetricSum(string Name, double Sum, double Count)
     public double Value => Count > 0 ? Sum / Count : double.NaN;
 
     /// <summary>Whether a name has up to 32 letters, digits and <c>_.-</c>, begins with a letter, and is not a built-in metric.</summary>
-    public static bool IsValidName(string name) =>
-        name is { Length: > 0 and <= MaxNameLength } and not ("loss" or "accuracy")
-        && char.IsAsciiLetter(name[0])
-        && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-');
+    public static bool IsValidName(string name)
+    {
+        if (name is not { Length: > 0 and <= MaxNameLength } || name is "loss" or "accuracy")
+        {
+            return false;
+        }
+
+        return char.IsAsciiLetter(name[0]) && name.All(IsAllowed);
+
+        static bool IsAllowed(char c) => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-';
+    }
 }

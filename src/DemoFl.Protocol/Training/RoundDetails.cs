@@ -50,9 +50,28 @@ public sealed record RoundDetails(RoundPurpose Purpose, int Index, int Rounds, i
     internal CanonicalWriter AddTo(CanonicalWriter writer)
     {
         int flags = (IsExact ? 1 : 0) | (IsGradient ? 2 : 0);
-        writer.Text("details").Int32((int)Purpose).Int32(Index).Int32(Rounds).Int32(Tensors).Int32(flags).Text(Config);
-        writer = Limits.Aggregate(writer.Int32(Limits.Count), (w, limit) => w.Int32(limit));
-        writer = Wide.Indices.Aggregate(writer.Int32(Wide.Values).Int32(Wide.Indices.Count), (w, tensor) => w.Int32(tensor));
-        return Metrics.Aggregate(writer.Int32(Metrics.Count), (w, name) => w.Text(name));
+        writer.Text("details").Int32((int)Purpose);
+        writer.Int32(Index).Int32(Rounds).Int32(Tensors);
+        writer.Int32(flags).Text(Config);
+
+        writer.Int32(Limits.Count);
+        foreach (int limit in Limits)
+        {
+            writer.Int32(limit);
+        }
+
+        writer.Int32(Wide.Values).Int32(Wide.Indices.Count);
+        foreach (int tensor in Wide.Indices)
+        {
+            writer.Int32(tensor);
+        }
+
+        writer.Int32(Metrics.Count);
+        foreach (string name in Metrics)
+        {
+            writer.Text(name);
+        }
+
+        return writer;
     }
 }

@@ -49,26 +49,19 @@ public sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStage 
     }
 
     /// <inheritdoc/>
-    public override RoundOrder Order(CoordinatorRules rules, Round round, ImmutableArray<NodeId> parties) =>
-        new RoundSpec(
-            rules.Run,
-            round,
-            Model,
-            rules.Layout,
-            StatisticsEncoding.Of(rules.Encoding with { Clip = Clip }, Stage),
+    public override RoundOrder Order(CoordinatorRules rules, Round round, ImmutableArray<NodeId> parties)
+    {
+        var encoding = StatisticsEncoding.Of(rules.Encoding with { Clip = Clip }, Stage);
+        var plan = rules.Training;
+        if (Stage != TrainingStage.Training)
+        {
             // Statistics bypass the server optimiser, which would scale them.
-            Stage == TrainingStage.Training
-                ? rules.Training
-                : rules.Training with
-                {
-                    Stage = Stage,
-                    Server = default,
-                },
-            parties,
-            Exactly.IsEmpty ? rules.KMin : parties.Length,
-            rules.LatestUpload,
-            rules.CloseDeadline
-        );
+            plan = plan with { Stage = Stage, Server = default };
+        }
+
+        int kMin = Exactly.IsEmpty ? rules.KMin : parties.Length;
+        return new RoundSpec(rules.Run, round, Model, rules.Layout, encoding, plan, parties, kMin, rules.LatestUpload, rules.CloseDeadline);
+    }
 
     /// <summary>
     /// The round request with its <see cref="Details"/>; <see cref="Order"/> is the one that nodes of every version know.

@@ -30,8 +30,8 @@ internal static class SamplingGroups
     public static List<Member> Draw(PartyRecord record, PartyDraw draw, CoordinatorRules rules)
     {
         var groupOf = record.Parties.ToDictionary(party => party.Node, party => party.Group);
-        Member[][] groups = [.. draw.Eligible.GroupBy(member => groupOf[member.Node], (_, members) => members.ToArray())];
-
+        var byGroup = draw.Eligible.GroupBy(member => groupOf[member.Node]);
+        Member[][] groups = [.. byGroup.Select(members => members.ToArray())];
         var shuffled = draw.Randomness.Draw(groups, groups.Length);
 
         // Rounding at random keeps the mean share at the job's fraction.
