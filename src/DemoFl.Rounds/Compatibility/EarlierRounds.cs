@@ -46,9 +46,20 @@ internal static class EarlierRounds
     /// <summary>Adds each handler under its <see cref="Declaration.Successor"/>, a name that programs of release 2 do not know.</summary>
     public static IReadOnlyDictionary<string, IPartySubject> WithSuccessors(IReadOnlyDictionary<string, IPartySubject> handlers)
     {
-        var added = Declarations
-            .All.Where(d => d.Successor is not null && handlers.ContainsKey(d.Subject) && !handlers.ContainsKey(d.Successor))
-            .ToDictionary(d => d.Successor!, d => handlers[d.Subject]);
+        Dictionary<string, IPartySubject> added = [];
+        foreach (var declared in Declarations.All)
+        {
+            if (declared.Successor is not { } successor || handlers.ContainsKey(successor))
+            {
+                continue;
+            }
+
+            if (handlers.TryGetValue(declared.Subject, out var handler))
+            {
+                added.Add(successor, handler);
+            }
+        }
+
         return added.Count == 0 ? handlers : handlers.Concat(added).ToDictionary();
     }
 }

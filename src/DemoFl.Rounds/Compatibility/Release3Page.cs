@@ -15,7 +15,9 @@ internal static partial class Release3Page
             return null;
         }
 
-        var tables = TextsOf(match, "caption").Zip(match.Groups["rows"].Captures).Select((t, i) => TableOf(i, t.First, t.Second.Value));
+        string[] captions = TextsOf(match, "caption");
+        var bodies = match.Groups["rows"].Captures;
+        var tables = captions.Select((caption, i) => TableOf(i, caption, bodies[i].Value));
         var result = new TaskResult(TextsOf(match, "title")[0], [.. tables])
         {
             Diagnostics = [.. TextsOf(match, "warning").Select(GeneralCodes.OfText)],

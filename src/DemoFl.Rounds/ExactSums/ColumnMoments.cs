@@ -46,11 +46,10 @@ internal readonly record struct ColumnMoments(long Count, double Mean, double De
 
         // n * sum x^2 - (sum x)^2, with the first term rescaled to the squared fixed-point unit of the second. Rounding can make it
         // slightly negative for a constant column.
-        var spread = BigInteger.Max(0, (count * ExactSum.Whole(1) * squares) - (sum * sum));
-        return new ColumnMoments(
-            words[0],
-            ExactSum.Ratio(sum, count * ExactSum.Whole(1)),
-            Math.Sqrt(ExactSum.Ratio(spread, count * count * ExactSum.Whole(1) * ExactSum.Whole(1)))
-        );
+        var unit = ExactSum.Whole(1);
+        var spread = BigInteger.Max(0, (count * unit * squares) - (sum * sum));
+        double mean = ExactSum.Ratio(sum, count * unit);
+        double variance = ExactSum.Ratio(spread, count * count * unit * unit);
+        return new ColumnMoments(words[0], mean, Math.Sqrt(variance));
     }
 }

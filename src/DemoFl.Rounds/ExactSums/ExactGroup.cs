@@ -8,7 +8,11 @@ namespace DemoFl.Learning;
 public static class ExactGroup
 {
     /// <summary>Identifies the set of parties in the owner's disclosure log.</summary>
-    public static string Of(RoundOrder order) => Hash256.Of([.. order.Participants.SelectMany(p => p.Value.ToArray())]).ToString();
+    public static string Of(RoundOrder order)
+    {
+        byte[] ids = [.. order.Participants.SelectMany(party => party.Value.ToArray())];
+        return Hash256.Of(ids).ToString();
+    }
 
     /// <exception cref="NoAnswerException">
     /// The round allows dropouts, has different parties, or has too low a minimum row count.

@@ -57,10 +57,18 @@ internal sealed record FunctionsRequest
 
     public string ToJson() => JsonSerializer.Serialize(this, FunctionsJson.Default.FunctionsRequest);
 
-    private bool IsWithinBounds() =>
-        this is { MaxCalls: > 0 and <= MostCalls, MaxNumbers: > 0, ReleasedRows: > 0, CallDeadline.TotalDays: > 0 and <= 1 }
-        && Array.TrueForAll(TextColumns, name => name is not null)
-        && Array.TrueForAll(Released, name => name is not null && FunctionCall.IsName(name));
+    private bool IsWithinBounds()
+    {
+        bool hasValidCounts = MaxCalls is > 0 and <= MostCalls && MaxNumbers > 0 && ReleasedRows > 0;
+        bool hasValidDeadline = CallDeadline.TotalDays is > 0 and <= 1;
+        if (!hasValidCounts || !hasValidDeadline)
+        {
+            return false;
+        }
+
+        return Array.TrueForAll(TextColumns, name => name is not null)
+            && Array.TrueForAll(Released, name => name is not null && FunctionCall.IsName(name));
+    }
 }
 
 [JsonSourceGenerationOptions(

@@ -66,12 +66,7 @@ internal sealed class ReleasedLayout : ResultLayout
     public override void Check(CallValue? result, int sites)
     {
         var table = result as TableValue ?? throw new CallFaultException(CallFault.BadResult, "the result is no table");
-
-        // A column without any value has no reliable type in pandas or R.
-        bool Fits(Column expected) =>
-            table.Columns.FirstOrDefault(column => column.Name == expected.Name) is { } found
-            && (found.Kind == expected.Kind || (found.Numbers.All(double.IsNaN) && found.Texts.All(text => text is null)));
-        if (table.Columns.Count != _columns.Length || !_columns.All(Fits))
+        if (table.Columns.Count != _columns.Length || !_columns.All(column => column.IsIn(table)))
         {
             string columns = string.Join(", ", _columns.Select(column => $"'{column.Name}' ({(column.IsText ? "text" : "number")})"));
             var names = table.Columns.Select(column => column.Name);
@@ -138,9 +133,7 @@ internal sealed class ReleasedLayout : ResultLayout
         }
 
         var site = new ValueColumn(SiteColumn, ColumnKind.Category) { Numbers = [.. codes], Levels = names };
-        var columns = _columns.Select(
-            (column, index) => new ValueColumn(column.Name, column.Kind) { Numbers = [.. numbers[index]], Texts = [.. texts[index]] }
-        );
+        var columns = _columns.Select((column, index) => column.WithCells(numbers[index], texts[index]));
         return new CallTotal(new TableValue(codes.Count, [site, .. columns]), Imprecise: []);
     }
 
@@ -173,5 +166,25 @@ internal sealed class ReleasedLayout : ResultLayout
         public ColumnKind Kind => IsText ? ColumnKind.Text : ColumnKind.Number;
 
         public int Words => IsText ? 1 + TextWords : 1;
+
+        public bool IsIn(TableValue table)
+        {
+            var found = table.Columns.FirstOrDefault(column => column.Name == Name);
+            if (found is null)
+            {
+                return false;
+            }
+
+            if (found.Kind == Kind)
+            {
+                return true;
+            }
+
+            // A column without any value has no reliable type in pandas or R.
+            return found.Numbers.All(double.IsNaN) && found.Texts.All(text => text is null);
+        }
+
+        public ValueColumn WithCells(List<double> numbers, List<string?> texts) =>
+            new(Name, Kind) { Numbers = [.. numbers], Texts = [.. texts] };
     }
 }

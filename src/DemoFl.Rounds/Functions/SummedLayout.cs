@@ -47,8 +47,12 @@ internal sealed class SummedLayout : ResultLayout
                 : throw new InvalidDataException($"{Quote(name)} is no array of numbers, so it cannot be summed.");
     }
 
-    public static SummedLayout FromValue(MapValue value) =>
-        new([.. CallValue.As<MapValue>(value[ArraysKey]).Items.Select(item => Shape.Parse(item.Key, CallValue.As<MapValue>(item.Value)))]);
+    public static SummedLayout FromValue(MapValue value)
+    {
+        var arrays = CallValue.As<MapValue>(value[ArraysKey]);
+        var shapes = arrays.Items.Select(item => Shape.Parse(item.Key, CallValue.As<MapValue>(item.Value)));
+        return new SummedLayout([.. shapes]);
+    }
 
     public override MapValue ToValue()
     {
@@ -154,7 +158,8 @@ internal sealed class SummedLayout : ResultLayout
     private static void CheckShape(Shape shape, ArrayValue array)
     {
         // R has no numbers without a dimension, so a single unlabelled number fits any shape of one.
-        if (shape.Count == 1 && array.Elements.Length == 1 && !array.Labels.Concat(shape.Labels).Any(labels => labels is not null))
+        bool areBothSingle = shape.Count == 1 && array.Elements.Length == 1;
+        if (areBothSingle && array.Labels.Concat(shape.Labels).All(labels => labels is null))
         {
             return;
         }
@@ -209,21 +214,27 @@ internal sealed class SummedLayout : ResultLayout
 
         public static Shape Parse(string name, MapValue value)
         {
-            if (
-                value["dimensions"] is not ArrayValue { Elements: long[] { Length: <= ArrayValue.MaxRank } sizes }
-                || sizes.Any(size => size is < 0 or > MaxNumbers)
-                || value.List("labels").Count != sizes.Length
-                || !value.List("labels").Zip(sizes).All(axis => Fits(axis.First, axis.Second))
-            )
+            if (value["dimensions"] is not ArrayValue { Elements: long[] sizes } || !AreValid(sizes))
             {
-                throw new InvalidDataException("The layout of an array is malformed.");
+                throw Malformed();
+            }
+
+            var axes = value.List("labels");
+            if (axes.Count != sizes.Length || !axes.Zip(sizes).All(axis => Fits(axis.First, axis.Second)))
+            {
+                throw Malformed();
             }
 
             int[] dimensions = Array.ConvertAll(sizes, size => (int)size);
-            return new Shape(name, value.Integer("isInteger", max: 1) == 1, dimensions, [.. value.List("labels").Cast<ArrayValue?>()]);
+            bool isInteger = value.Integer("isInteger", max: 1) == 1;
+            return new Shape(name, isInteger, dimensions, [.. axes.Cast<ArrayValue?>()]);
+
+            static bool AreValid(long[] sizes) => sizes.Length <= ArrayValue.MaxRank && sizes.All(size => size is >= 0 and <= MaxNumbers);
 
             static bool Fits(CallValue? labels, long size) =>
                 labels is null || (labels is ArrayValue { Dimensions: [var count], Labels: [null] } && count == size);
+
+            static InvalidDataException Malformed() => new InvalidDataException("The layout of an array is malformed.");
         }
 
         public MapValue ToValue() =>

@@ -23,7 +23,8 @@ internal static partial class FigureFile
     public static string Of(string figure)
     {
         var root = XElement.Parse(NotXml().Replace(figure, "\uFFFD"), LoadOptions.PreserveWhitespace);
-        double[] box = [.. root.Attribute("viewBox")!.Value.Split(' ').Select(n => double.Parse(n, CultureInfo.InvariantCulture))];
+        string[] viewBox = root.Attribute("viewBox")!.Value.Split(' ');
+        double[] box = Array.ConvertAll(viewBox, number => double.Parse(number, CultureInfo.InvariantCulture));
         double x = box[0] - Margin;
         double y = box[1] - Margin;
         double width = box[2] + (2 * Margin);
@@ -33,8 +34,13 @@ internal static partial class FigureFile
         root.SetAttributeValue("width", width);
         root.SetAttributeValue("height", height);
         root.SetAttributeValue("font-family", "Helvetica, Arial, sans-serif");
-        XAttribute[] paper = [new("x", x), new("y", y), new("width", width), new("height", height), new("fill", "white")];
-        root.AddFirst(new XElement("rect", paper));
+        var paper = new XElement("rect");
+        paper.SetAttributeValue("x", x);
+        paper.SetAttributeValue("y", y);
+        paper.SetAttributeValue("width", width);
+        paper.SetAttributeValue("height", height);
+        paper.SetAttributeValue("fill", "white");
+        root.AddFirst(paper);
         foreach (var element in root.DescendantsAndSelf())
         {
             element.Name = Svg + element.Name.LocalName;

@@ -28,16 +28,27 @@ internal static class ResultHtml
         return PageHead.Join(result.Title, [front, .. sections, $"<footer>{Notes(result)}</footer>\n"]);
     }
 
-    public static string Of(TaskResult result) =>
-        $"<h1>{Text(result.Heading ?? result.Title)}</h1>\n"
-        + (result.Subheading == "" ? "" : $"<p class=\"formula\">{Text(result.Subheading)}</p>\n")
-        + FrontOf(result)
-        + Paragraphs(result.Diagnostics)
-        + FigureOf(result.Figure)
-        + string.Concat(result.ShownTables.Select(table => $"<h2>{Text(table.Title)}{LatexLink(result, table, "LaTeX")}</h2>\n{Of(table)}"))
-        + string.Concat(result.FurtherFigures.Select(figure => FigureOf(figure.Svg)))
-        + FigureOf(result.SiteFigure)
-        + Notes(result);
+    public static string Of(TaskResult result)
+    {
+        List<string> blocks = [$"<h1>{Text(result.Heading ?? result.Title)}</h1>\n"];
+        if (result.Subheading != "")
+        {
+            blocks.Add($"<p class=\"formula\">{Text(result.Subheading)}</p>\n");
+        }
+
+        blocks.Add(FrontOf(result));
+        blocks.Add(Paragraphs(result.Diagnostics));
+        blocks.Add(FigureOf(result.Figure));
+        foreach (var table in result.ShownTables)
+        {
+            blocks.Add($"<h2>{Text(table.Title)}{LatexLink(result, table, "LaTeX")}</h2>\n{Of(table)}");
+        }
+
+        blocks.AddRange(result.FurtherFigures.Select(figure => FigureOf(figure.Svg)));
+        blocks.Add(FigureOf(result.SiteFigure));
+        blocks.Add(Notes(result));
+        return string.Concat(blocks);
+    }
 
     private static string FigureOf(string figure) => figure == "" ? "" : $"<figure>{figure}</figure>\n{FigureLink(figure)}";
 

@@ -20,48 +20,49 @@ internal static partial class ResultLatex
         string columns = string.Concat(layout.IsNumeric.Select(isNumeric => isNumeric ? 'r' : 'l'));
         string caption = $@"\caption{{{Escape($"{table.Title} ({result.Title})")}}}";
         string[] head = [@"\toprule", RowOf(table.Columns.Select(Escape)), @"\midrule"];
-        var rows = layout.Rows.Select(row => RowOf(row.Select((cell, i) => CellOf(cell, layout.IsNumeric[i]))));
+        var rows = layout.Rows.Select(row => RowOf(row.Zip(layout.IsNumeric, CellOf)));
         string[] notes =
         [
             @"\par\smallskip\footnotesize\raggedright",
             .. result.Diagnostics.Select(d => $@"\textbf{{{d.Severity}:}} {Escape(d.Text)} {Escape(Diagnostic.TagOf(d.Code))}\par"),
             .. result.Notes.Select(note => $@"{Escape(note)}\par"),
         ];
-        string[] lines =
-            layout.Rows.Length <= MaxFloatRows
-                ?
-                [
-                    @"% Needs \usepackage{booktabs}.",
-                    @"\begin{table}[htbp]",
-                    @"\centering\small",
-                    caption,
-                    @"\smallskip\setlength{\tabcolsep}{4pt}",
-                    // The box centres a table that is wider than the text.
-                    $@"\makebox[\linewidth]{{\begin{{tabular}}{{{columns}}}",
-                    .. head,
-                    .. rows,
-                    @"\bottomrule",
-                    @"\end{tabular}}",
-                    .. notes,
-                    @"\end{table}",
-                ]
-                :
-                [
-                    @"% Needs \usepackage{booktabs,longtable}.",
-                    @"\begingroup\small",
-                    $@"\begin{{longtable}}{{{columns}}}",
-                    RowOf([caption]),
-                    .. head,
-                    @"\endfirsthead",
-                    .. head,
-                    @"\endhead",
-                    .. rows,
-                    @"\bottomrule",
-                    @"\end{longtable}",
-                    .. notes,
-                    @"\endgroup",
-                ];
+        string[] lines = layout.Rows.Length <= MaxFloatRows ? AsFloat() : AsLongTable();
         return string.Join('\n', lines) + "\n";
+
+        string[] AsFloat() =>
+            [
+                @"% Needs \usepackage{booktabs}.",
+                @"\begin{table}[htbp]",
+                @"\centering\small",
+                caption,
+                @"\smallskip\setlength{\tabcolsep}{4pt}",
+                // The box centres a table that is wider than the text.
+                $@"\makebox[\linewidth]{{\begin{{tabular}}{{{columns}}}",
+                .. head,
+                .. rows,
+                @"\bottomrule",
+                @"\end{tabular}}",
+                .. notes,
+                @"\end{table}",
+            ];
+
+        string[] AsLongTable() =>
+            [
+                @"% Needs \usepackage{booktabs,longtable}.",
+                @"\begingroup\small",
+                $@"\begin{{longtable}}{{{columns}}}",
+                RowOf([caption]),
+                .. head,
+                @"\endfirsthead",
+                .. head,
+                @"\endhead",
+                .. rows,
+                @"\bottomrule",
+                @"\end{longtable}",
+                .. notes,
+                @"\endgroup",
+            ];
     }
 
     private static string RowOf(IEnumerable<string> cells) => $@"{string.Join(" & ", cells)} \\";
@@ -72,40 +73,40 @@ internal static partial class ResultLatex
         + (cell.Padding == "" ? "" : $@"\phantom{{{cell.Padding}}}");
 
     /// <summary>Text that prints as written, in any font encoding.</summary>
-    private static string Escape(string text) =>
-        string.Concat(
-            text.Select(
-                (c, i) =>
-                    c switch
-                    {
-                        '#' or '$' or '%' or '&' or '_' or '{' or '}' => $@"\{c}",
-                        '\\' => @"\textbackslash{}",
-                        '~' => @"\textasciitilde{}",
-                        '^' => @"\textasciicircum{}",
-                        '<' => @"\textless{}",
-                        '>' => @"\textgreater{}",
-                        '|' => @"\textbar{}",
-                        '`' => @"\textasciigrave{}",
-                        '"' => @"\texttt{\char34}",
+    private static string Escape(string text) => string.Concat(text.Select((_, i) => EscapeAt(text, i)));
 
-                        // The line break or rule before a row would read these as its argument.
-                        '[' or '*' when text.AsSpan(0, i).IsWhiteSpace() => $"{{{c}}}",
+    private static string EscapeAt(string text, int i)
+    {
+        char c = text[i];
+        return c switch
+        {
+            '#' or '$' or '%' or '&' or '_' or '{' or '}' => $@"\{c}",
+            '\\' => @"\textbackslash{}",
+            '~' => @"\textasciitilde{}",
+            '^' => @"\textasciicircum{}",
+            '<' => @"\textless{}",
+            '>' => @"\textgreater{}",
+            '|' => @"\textbar{}",
+            '`' => @"\textasciigrave{}",
+            '"' => @"\texttt{\char34}",
 
-                        // Two of these would become a dash or a quotation mark.
-                        '-' or '\'' or ',' when i > 0 && text[i - 1] == c => $"{{}}{c}",
-                        '–' => @"\textendash{}",
-                        '−' => "$-$",
-                        '≤' => @"$\leq$",
-                        '≥' => @"$\geq$",
-                        '≠' => @"$\neq$",
-                        '≈' => @"$\approx$",
-                        '∞' => @"$\infty$",
-                        'Δ' => @"$\Delta$",
-                        >= 'α' and <= 'ω' => $"${Greek[c - 'α']}$",
-                        _ => char.IsControl(c) ? " " : $"{c}",
-                    }
-            )
-        );
+            // The line break or rule before a row would read these as its argument.
+            '[' or '*' when text.AsSpan(0, i).IsWhiteSpace() => $"{{{c}}}",
+
+            // Two of these would become a dash or a quotation mark.
+            '-' or '\'' or ',' when i > 0 && text[i - 1] == c => $"{{}}{c}",
+            '–' => @"\textendash{}",
+            '−' => "$-$",
+            '≤' => @"$\leq$",
+            '≥' => @"$\geq$",
+            '≠' => @"$\neq$",
+            '≈' => @"$\approx$",
+            '∞' => @"$\infty$",
+            'Δ' => @"$\Delta$",
+            >= 'α' and <= 'ω' => $"${Greek[c - 'α']}$",
+            _ => char.IsControl(c) ? " " : $"{c}",
+        };
+    }
 
     [GeneratedRegex(@"(?<![\w.])-(?=[0-9]|Inf)")]
     private static partial Regex MinusSign();

@@ -14,12 +14,16 @@ internal sealed partial class TableLayout
     public TableLayout(ResultTable table)
     {
         string?[][] texts = [.. table.Texts()];
-        string[][] columns = [.. table.Columns.Select((_, i) => texts.Select(row => row[i] ?? "").Where(text => text != "").ToArray())];
-
-        // A column of figures may have a few words, such as "reference".
-        IsNumeric = [.. columns.Select((cells, i) => i > 0 && 2 * cells.Count(Figure().IsMatch) >= cells.Length)];
+        string[][] columns = [.. Enumerable.Range(0, table.Columns.Count).Select(FilledCells)];
+        IsNumeric = [.. columns.Select((cells, i) => i > 0 && HoldsFigures(cells))];
         string[] widest = [.. columns.Select(cells => cells.Select(DecimalsOf).MaxBy(decimals => decimals?.Length) ?? "")];
         Rows = [.. texts.Select(row => row.Select(CellOf).ToArray())];
+
+        string[] FilledCells(int column)
+        {
+            var cells = texts.Select(row => row[column] ?? "");
+            return [.. cells.Where(text => text != "")];
+        }
 
         Cell CellOf(string? text, int i)
         {
@@ -33,6 +37,9 @@ internal sealed partial class TableLayout
     public bool[] IsNumeric { get; }
 
     public Cell[][] Rows { get; }
+
+    /// <summary>A column of figures may have a few words, such as "reference".</summary>
+    private static bool HoldsFigures(string[] cells) => 2 * cells.Count(Figure().IsMatch) >= cells.Length;
 
     /// <summary>A number's decimal point and a zero for each digit after it; null for other text.</summary>
     private static string? DecimalsOf(string text) =>

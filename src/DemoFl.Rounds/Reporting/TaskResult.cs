@@ -110,7 +110,11 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     }
 
     /// <summary>The tables that people see, with each cell as they read it.</summary>
-    public JsonArray ShownToJson() => [.. ShownTables.Select(table => (table with { Rows = [.. table.Texts()] }).ToJson())];
+    public JsonArray ShownToJson()
+    {
+        var asRead = ShownTables.Select(table => table with { Rows = [.. table.Texts()] });
+        return [.. asRead.Select(table => table.ToJson())];
+    }
 
     public string ToPage() => ResultHtml.PageOf(this);
 
