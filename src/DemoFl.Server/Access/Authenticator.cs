@@ -34,14 +34,23 @@ internal sealed class Authenticator(ServerSettings settings, TokenStore tokens, 
         }
 
         isOutOfSync = !tokens.IsCurrent;
-        if (!isOutOfSync && members.FindPerson(header[Scheme.Length..]) is var (name, role, removed))
+        if (isOutOfSync)
+        {
+            return null;
+        }
+
+        string shown = header[Scheme.Length..];
+        if (members.FindPerson(shown) is var (name, role, removed))
         {
             return new Caller(name, role, peer, path, audit) { Revoked = removed };
         }
 
-        return !isOutOfSync && tokens.Find(header[Scheme.Length..]) is var (token, revoked) && !HasExpired(token)
-            ? new Caller(token.Name, token.Role, peer, path, audit) { Revoked = revoked, HasExpired = () => HasExpired(token) }
-            : null;
+        if (tokens.Find(shown) is not var (token, revoked) || HasExpired(token))
+        {
+            return null;
+        }
+
+        return new Caller(token.Name, token.Role, peer, path, audit) { Revoked = revoked, HasExpired = () => HasExpired(token) };
     }
 
     /// <summary>Whether a request has another server's admin token, which is valid here only once the cluster has committed it.</summary>

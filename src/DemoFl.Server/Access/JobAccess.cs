@@ -23,8 +23,21 @@ internal static class JobAccess
     public static bool MayChange(Caller caller, JobEntry job) => caller.IsAdministrator || caller.Name == job.Author;
 
     /// <summary>Whether a job's messages may describe another. They are stored, so all its readers must be able to see that one.</summary>
-    public static bool MayMention(JobEntry job, JobEntry other) =>
-        !IsRestricted(other) || (IsRestricted(job) && !ReadersOf(job).Except([Caller.Admin, .. ReadersOf(other)]).Any());
+    public static bool MayMention(JobEntry job, JobEntry other)
+    {
+        if (!IsRestricted(other))
+        {
+            return true;
+        }
+
+        if (!IsRestricted(job))
+        {
+            return false;
+        }
+
+        var outsiders = ReadersOf(job).Except([Caller.Admin, .. ReadersOf(other)]);
+        return !outsiders.Any();
+    }
 
     /// <summary>The words for another job in a job's messages.</summary>
     public static string Mention(JobEntry job, JobEntry other) => MayMention(job, other) ? $"job {other.Number}" : "a private job";

@@ -28,9 +28,12 @@ internal sealed class RosterService(ServerSettings settings) : Rosters.RostersBa
 
         try
         {
-            return request.Roster.Length > 0 && store.Offer(request.Roster) is { } refusal
-                ? throw new RpcException(new Status(StatusCode.InvalidArgument, refusal))
-                : Task.FromResult(new RosterReceipt { Version = (ulong)store.Current.Version });
+            if (request.Roster.Length > 0 && store.Offer(request.Roster) is { } refusal)
+            {
+                throw new RpcException(new Status(StatusCode.InvalidArgument, refusal));
+            }
+
+            return Task.FromResult(new RosterReceipt { Version = (ulong)store.Current.Version });
         }
         catch (IdentityFileException)
         {

@@ -93,12 +93,15 @@ internal sealed class ServerMembers : IDisposable
     private void ListPeople(SignedRoster roster)
     {
         var before = _people;
-        _people = [.. roster.Content.People.Select(entry => Array.Find(before, p => p.Entry == entry) ?? new Person(entry, new()))];
+        _people = [.. roster.Content.People.Select(entry => Known(entry) ?? new Person(entry, new()))];
         foreach (var removed in before.Except(_people))
         {
             // The callbacks abort open calls on the thread pool, not under the store's lock.
             _ = removed.Removal.CancelAsync();
         }
+
+        // A person who stays keeps the signal that their open calls watch.
+        Person? Known(RosterPerson entry) => Array.Find(before, person => person.Entry == entry);
     }
 
     private sealed record Person(RosterPerson Entry, CancellationTokenSource Removal)

@@ -52,7 +52,8 @@ internal sealed class TokenService(TokenStore store, ServerMembers members, Time
             throw Refused(StatusCode.InvalidArgument, "The admin token cannot be revoked. Replace its file and restart the server.");
         }
 
-        if (store.All.All(t => t.Name != request.Name) && members.People.Any(person => person.Name == request.Name))
+        bool hasToken = store.All.Any(t => t.Name == request.Name);
+        if (!hasToken && members.People.Any(person => person.Name == request.Name))
         {
             throw Refused(StatusCode.NotFound, "That person is in the signed roster. Ask the organiser to remove the name there.");
         }

@@ -24,7 +24,8 @@ internal sealed class TokenStore
     {
         _path = Path.Combine(settings.Folder, FileName);
         _isReplicated = settings.Colleagues.Count > 0;
-        _entries = settings.AdminToken is not null && File.Exists(_path) ? [.. Read(_path).Select(t => new Entry(t, new()))] : [];
+        var stored = settings.AdminToken is not null && File.Exists(_path) ? Read(_path) : [];
+        _entries = [.. stored.Select(token => new Entry(token, new()))];
     }
 
     /// <summary>Set once by a cluster's server.</summary>
@@ -105,7 +106,7 @@ internal sealed class TokenStore
 
     private static Entry[] Renew(Entry[] before, IEnumerable<AccessToken> tokens)
     {
-        Entry[] entries = [.. tokens.Select(t => Array.Find(before, e => e.Token.Equals(t)) ?? new Entry(t, new()))];
+        Entry[] entries = [.. tokens.Select(token => Known(token) ?? new Entry(token, new()))];
         foreach (var revoked in before.Except(entries))
         {
             // The callbacks run on the thread pool, not under the lock or in the consensus loop.
@@ -113,6 +114,9 @@ internal sealed class TokenStore
         }
 
         return entries;
+
+        // A token that stays keeps the signal that its open calls watch.
+        Entry? Known(AccessToken token) => Array.Find(before, entry => entry.Token.Equals(token));
     }
 
     private List<AccessToken> Read(string path)

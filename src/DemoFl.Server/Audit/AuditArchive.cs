@@ -41,6 +41,14 @@ internal sealed class AuditArchive(string runFolder)
 
     private string PathOf(long number) => Path.Combine(_folder, $"{number}.jsonl");
 
-    private long[] Numbers() =>
-        Directory.Exists(_folder) ? [.. Directory.GetFiles(_folder, "*.jsonl").Select(NumberOf).Where(number => number > 0).Order()] : [];
+    private long[] Numbers()
+    {
+        if (!Directory.Exists(_folder))
+        {
+            return [];
+        }
+
+        var numbers = Directory.GetFiles(_folder, "*.jsonl").Select(NumberOf);
+        return [.. numbers.Where(number => number > 0).Order()];
+    }
 }

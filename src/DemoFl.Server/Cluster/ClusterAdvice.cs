@@ -17,7 +17,10 @@ internal static class ClusterAdvice
         int majority = (servers.Count / 2) + 1;
         if (lost.Length > 0)
         {
-            return $"{List(lost)} {(lost.Length == 1 ? "has" : "have")} been unreachable for {Time(lost.Min(s => s.Silent))}{WithoutThem(lost, empty, left.Length, servers.Count)}";
+            string verb = lost.Length == 1 ? "has" : "have";
+            string silence = Time(lost.Min(s => s.Silent));
+            string consequence = WithoutThem(lost, empty, left.Length, servers.Count);
+            return $"{List(lost)} {verb} been unreachable for {silence}{consequence}";
         }
 
         if (servers.FirstOrDefault(s => s is { Self: false, Reached: true, Silent: > Patience }) is { } oneWay)

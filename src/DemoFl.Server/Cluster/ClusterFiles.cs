@@ -68,8 +68,15 @@ internal sealed class ClusterFiles(
     }
 
     /// <summary>The files that a log entry references.</summary>
-    public static IEnumerable<LargeFile> FilesOf(ClusterNote note) =>
-        note.Record is { } record ? LargeFile.Of(note.Of, record) : note.Files.Select(file => LargeFile.Of(note.Job.Number, file));
+    public static IEnumerable<LargeFile> FilesOf(ClusterNote note)
+    {
+        if (note.Record is { } record)
+        {
+            return LargeFile.Of(note.Of, record);
+        }
+
+        return note.Files.Select(file => LargeFile.Of(note.Job.Number, file));
+    }
 
     public void Fetch(ImmutableArray<LogEntry> entries, NodeId first, Func<ValueTask> done) => Fetch([.. FilesOf(entries)], first, done);
 

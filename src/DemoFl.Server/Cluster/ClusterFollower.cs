@@ -75,7 +75,8 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         var uncommittedFiles = new List<LargeFile>();
         foreach (var stored in log.Entries)
         {
-            var entry = stored.Agreement is Agreement.Noted noted ? ReplicatedRun.Parse(noted.Content) : new ClusterNote();
+            var noted = stored.Agreement as Agreement.Noted;
+            var entry = noted is null ? new ClusterNote() : ReplicatedRun.Parse(noted.Content);
             ulong openedRound = entry.Record?.RoundOpened?.Round ?? 0;
             _highestRoundAtStart = new Round(Math.Max(_highestRoundAtStart.Value, openedRound));
             var namedFiles = ClusterFiles.FilesOf(entry);
@@ -122,7 +123,11 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     public bool IsIdle { get; private set; }
 
     /// <summary>The latest evaluation if it is of this job, or null. For any thread.</summary>
-    public Judged? LastEvaluationOf(uint job) => _evaluation is { } last && last.Job == job ? last.Figures : null;
+    public Judged? LastEvaluationOf(uint job)
+    {
+        var last = _evaluation;
+        return last?.Job == job ? last.Figures : null;
+    }
 
     /// <summary>Number of servers that have proposed an initial state.</summary>
     public int Arrived => _committed.Arrived;
@@ -241,7 +246,8 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     /// <summary>Updates the local state for an entry that <see cref="_committed"/> already includes.</summary>
     private void Apply(ClusterNote entry)
     {
-        if (entry.Record is { } record && _committed.IsOpen && _committed.Job == entry.Of)
+        bool isOfOpenRun = _committed.IsOpen && _committed.Job == entry.Of;
+        if (entry.Record is { } record && isOfOpenRun)
         {
             ApplyJournalRecord(record);
         }
@@ -269,7 +275,8 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         _files.Follow(_committed.Job, _committed.Progress);
         if (record.RoundCommitted is { } commit && !commit.IsRewind() && _coordinatorHost.MayLog(Job))
         {
-            _observer.On(new ClusterEvent.RoundAgreed(new Round(commit.Round), (int)commit.Parties));
+            var agreed = new ClusterEvent.RoundAgreed(new Round(commit.Round), (int)commit.Parties);
+            _observer.On(agreed);
         }
     }
 

@@ -81,7 +81,9 @@ internal sealed class ClusterJobQueue : IClusterWork
         _catalog.Take(shared, changed);
 
         // A change may bring the files that a job lacked.
-        _loaded.Forget(n => n != _open?.Number && (n == changed?.Number || Store.Find(n)?.State != JobState.Running));
+        _loaded.Forget(number => number != _open?.Number && IsChangedOrIdle(number));
+
+        bool IsChangedOrIdle(uint number) => number == changed?.Number || Store.Find(number)?.State != JobState.Running;
     }
 
     public string? ObjectionTo(JobSubmission job)
@@ -95,7 +97,8 @@ internal sealed class ClusterJobQueue : IClusterWork
             }
 
             // The inputs arrive with the log entry, and the coordinator has validated them.
-            var missing = _desk.Read(job.Settings).ServerResources().Where(r => r.Path is not null && !Path.Exists(r.Path));
+            var resources = _desk.Read(job.Settings).ServerResources();
+            var missing = resources.Where(r => r.Path is not null && !Path.Exists(r.Path));
             return missing.Select(r => $"{r.Key}: there is no {r.Path}. Copy it to every server.").FirstOrDefault();
         }
         catch (JobRefusedException e)
@@ -107,18 +110,17 @@ internal sealed class ClusterJobQueue : IClusterWork
     public LargeFile? FileOf(Hash256 hash)
     {
         string sha256 = hash.ToString();
-        var listed =
-            from job in Store.All
-            from file in JobStore.Listed(job)
-            where file.Sha256 == sha256 && File.Exists(Path.Combine(job.Folder, file.Name))
-            select LargeFile.Of(job.Number, file);
-        return listed
-            .Concat(_catalog.SuspendedFiles)
-            .Concat(_catalog.FinalStates)
-            .Where(f => f.Hash == hash)
-            .Cast<LargeFile?>()
-            .FirstOrDefault()
-            ?? _answers.Find(Store.All, hash);
+        var listed = Store.All.SelectMany(job => StoredFilesWith(sha256, job));
+        var known = listed.Concat(_catalog.SuspendedFiles).Concat(_catalog.FinalStates);
+        foreach (var file in known)
+        {
+            if (file.Hash == hash)
+            {
+                return file;
+            }
+        }
+
+        return _answers.Find(Store.All, hash);
     }
 
     public JobEntry? Recall(uint number) => Store.Find(number) is { } job && JobStore.IsOver(job) ? JobCatalog.Shared(job) : null;
@@ -150,11 +152,23 @@ internal sealed class ClusterJobQueue : IClusterWork
         await new JobLoop(_settings, Store, _desk, runner, _listener, _clock).RunAsync(over.Token);
     }
 
+    /// <summary>The files that a job's record lists with this hash, and that its folder has.</summary>
+    private static IEnumerable<LargeFile> StoredFilesWith(string sha256, JobEntry job) =>
+        from file in JobStore.Listed(job)
+        where file.Sha256 == sha256 && File.Exists(Path.Combine(job.Folder, file.Name))
+        select LargeFile.Of(job.Number, file);
+
     /// <summary>Progress of a job from the committed state; null unless it is the current job.</summary>
-    private static (int Committed, int Wanted)? RoundsOf(uint job, ClusterFollower follower) =>
-        follower is { Replica.Job: { } held, Progress: { } progress } && held.Number == job
-            ? (progress.CommittedRounds, Math.Max(progress.CommittedRounds, held.Job.Rules.AllRounds))
-            : null;
+    private static (int Committed, int Wanted)? RoundsOf(uint job, ClusterFollower follower)
+    {
+        if (follower is not { Replica.Job: { } held, Progress: { } progress } || held.Number != job)
+        {
+            return null;
+        }
+
+        int wanted = Math.Max(progress.CommittedRounds, held.Job.Rules.AllRounds);
+        return (progress.CommittedRounds, wanted);
+    }
 
     private static ProgressCount? ProgressOf(uint job, ClusterFollower follower) =>
         follower.Replica?.Job.Number == job ? follower.Progress?.LastCommit?.Progress : null;

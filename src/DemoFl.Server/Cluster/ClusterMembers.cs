@@ -26,7 +26,11 @@ internal sealed class ClusterMembers
     public string NameOf(NodeId server) => _known.Find(m => m.Id == server)?.Name ?? $"{server}";
 
     /// <summary>Remembers servers; one call at a time.</summary>
-    public void Learn(IEnumerable<Peer> servers) => _known = _known.AddRange(servers.ExceptBy(_known.Select(m => m.Id), m => m.Id));
+    public void Learn(IEnumerable<Peer> servers)
+    {
+        var unknown = servers.ExceptBy(_known.Select(m => m.Id), m => m.Id);
+        _known = _known.AddRange(unknown);
+    }
 
     private sealed class KeyList(ClusterMembers members) : IReadOnlyList<ReadOnlyMemory<byte>>
     {
@@ -68,10 +72,8 @@ internal sealed record CommittedServers(ulong Version, IReadOnlyList<Peer> Voter
                 }
                 : server;
 
-        return new(
-            configuration.Target.Version,
-            [.. servers.Where(m => configuration.Voters.Contains(m.Id)).Select(Distinguished)],
-            [.. servers.Where(m => wanted.Contains(m.Id))]
-        );
+        var voters = servers.Where(m => configuration.Voters.Contains(m.Id)).Select(Distinguished);
+        var listed = servers.Where(m => wanted.Contains(m.Id));
+        return new CommittedServers(configuration.Target.Version, [.. voters], [.. listed]);
     }
 }

@@ -102,9 +102,18 @@ internal sealed class ClusterOrigin : IDisposable
         // In this order: once a server is not blank, its founders are final.
         bool isBlank = _loop.Membership.IsBlank;
         var founding = _founding;
-        return isBlank
-            ? new Greeting(founding.Greeting) { Joins = founding.Servers.Run, Proposed = _hasMetCluster ? null : founding.Servers.ToWire() }
-            : new Greeting(founding.Greeting) { Founders = founding.Servers.ToWire() };
+        var greeting = new Greeting(founding.Greeting);
+        if (isBlank)
+        {
+            greeting.Joins = founding.Servers.Run;
+            greeting.Proposed = _hasMetCluster ? null : founding.Servers.ToWire();
+        }
+        else
+        {
+            greeting.Founders = founding.Servers.ToWire();
+        }
+
+        return greeting;
     }
 
     /// <summary>Adopts a caller's founders if this server is blank. Returns the greeting that the caller's must match.</summary>
@@ -124,7 +133,8 @@ internal sealed class ClusterOrigin : IDisposable
             throw new RpcException(new Status(StatusCode.Unavailable, "The server is adopting the newer server list."));
         }
 
-        if (isBlank && met.Peers != own.Greeting.Peers && met.Joins == own.Servers.Run && met.Proposed?.Version < own.Servers.Version)
+        bool proposesOlderList = met.Joins == own.Servers.Run && met.Proposed?.Version < own.Servers.Version;
+        if (isBlank && met.Peers != own.Greeting.Peers && proposesOlderList)
         {
             throw new RpcException(new Status(StatusCode.Unavailable, "The caller has yet to adopt the newer server list."));
         }
@@ -174,13 +184,21 @@ internal sealed class ClusterOrigin : IDisposable
         }
     }
 
-    private bool IsNewer(Founding proposed) =>
-        !_hasMetCluster
-        && proposed.Servers.Run == Founders.Run
-        && proposed.Servers.Version > Founders.Version
-        && proposed.Greeting.Peers != Greeting.Peers
-        && proposed.Servers.Errors() is []
-        && proposed.Servers.Members.Any(m => m.Id == _self);
+    private bool IsNewer(Founding proposed)
+    {
+        var list = proposed.Servers;
+        if (_hasMetCluster || list.Run != Founders.Run || list.Version <= Founders.Version)
+        {
+            return false;
+        }
+
+        if (proposed.Greeting.Peers == Greeting.Peers)
+        {
+            return false;
+        }
+
+        return list.Errors() is [] && list.Members.Any(m => m.Id == _self);
+    }
 
     /// <summary>A running cluster may have called since the proposal, and its entries must not meet other founders.</summary>
     private bool AdoptIfNewer(Founding proposed)

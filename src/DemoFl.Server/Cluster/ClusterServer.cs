@@ -1,3 +1,4 @@
+using DemoFl.Identity;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Protocol;
 using DemoFl.Relay.Access;
@@ -76,7 +77,8 @@ public sealed partial class ClusterServer : IAsyncDisposable
 
         string folder = Path.Combine(settings.Server.Folder, "cluster");
         Directory.CreateDirectory(folder);
-        _origin = new ClusterOrigin(settings, work.Purpose, folder) { MayFoundAgain = settings.BeginsWithMajority || work.HasStoredWork };
+        bool mayFoundAgain = settings.BeginsWithMajority || work.HasStoredWork;
+        _origin = new ClusterOrigin(settings, work.Purpose, folder) { MayFoundAgain = mayFoundAgain };
         var place = new PeerPlace
         {
             Peers = settings.Servers,
@@ -89,9 +91,11 @@ public sealed partial class ClusterServer : IAsyncDisposable
         };
         _peers = new PeerHost(place, _origin.Greeting, ReportReachable, loggers) { Greet = _origin.Greet, IsClusterPort = true };
         _peers.Others.PosesAsRelease3 = settings.PosesAsRelease3;
-        _files = new ClusterFiles(work, new StagedFiles(settings.Server.Folder), _peers.Others, _failure, _logger, _stop.Token);
+        var staged = new StagedFiles(settings.Server.Folder);
+        _files = new ClusterFiles(work, staged, _peers.Others, _failure, _logger, _stop.Token);
 
-        _loop = new ConsensusLoop(CreateRules(), _origin.Log.Progress, _origin.Log, _peers.Others, _files, clock);
+        var log = _origin.Log;
+        _loop = new ConsensusLoop(CreateRules(), log.Progress, log, _peers.Others, _files, clock);
         _origin.Attach(_loop, _peers.Others);
         _facts = new ReplicatedFacts(settings.Server, CommitAsync, listener.Tokens);
         _coordinatorHost = new CoordinatorHost(settings.Server, _files, _facts, CommitAsync, _failure, listener, clock);
@@ -200,18 +204,17 @@ public sealed partial class ClusterServer : IAsyncDisposable
 
     private async Task JoinClusterAsync(Action<ILoggingBuilder> logging)
     {
-        await _peers.ListenAsync(
-            (keys, greeting) =>
-                new AgreementService(keys, greeting, _peers.Others, _loop, Propose, _files.Supply, _stop.Token, _work.ObjectionTo)
-                {
-                    FinishedJob = _work.Recall,
-                    Origin = _origin,
-                    HearRoster = _listener.Members.Hear,
-                },
-            logging
-        );
+        await _peers.ListenAsync(CreateService, logging);
         Completion = RunAsync();
     }
+
+    private AgreementService CreateService(PinnedKeys keys, Greeting greeting) =>
+        new(keys, greeting, _peers.Others, _loop, Propose, _files.Supply, _stop.Token, _work.ObjectionTo)
+        {
+            FinishedJob = _work.Recall,
+            Origin = _origin,
+            HearRoster = _listener.Members.Hear,
+        };
 
     /// <summary>Takes part in the cluster until the run ends, or this server fails, is stopped or is removed.</summary>
     private async Task<(bool Succeeded, string Reason)> RunAsync()
@@ -268,14 +271,18 @@ public sealed partial class ClusterServer : IAsyncDisposable
         }
     }
 
-    private Task CommitAsync(ClusterNote entry) => _loop.AgreeAsync(new Agreement.Noted(entry.ToByteArray()));
+    private Task CommitAsync(ClusterNote entry)
+    {
+        var agreement = new Agreement.Noted(entry.ToByteArray());
+        return _loop.AgreeAsync(agreement);
+    }
 
     /// <summary>Lingers for servers that have not seen the end: they may need this one for a quorum or for the final model.</summary>
     private async Task LingerAsync()
     {
         long began = _clock.GetTimestamp();
         bool hasFinalFiles = false;
-        while ((!hasFinalFiles || _peers.Others.Unfinished) && _clock.GetElapsedTime(began) < _settings.Farewell)
+        while ((!hasFinalFiles || _peers.Others.Unfinished) && HasTimeLeft())
         {
             if (!hasFinalFiles && _files.FetchLast())
             {
@@ -285,5 +292,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
 
             await Task.Delay(_settings.Heartbeat, _clock, _stop.Token);
         }
+
+        bool HasTimeLeft() => _clock.GetElapsedTime(began) < _settings.Farewell;
     }
 }

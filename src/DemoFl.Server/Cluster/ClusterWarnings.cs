@@ -24,7 +24,7 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
     /// <summary>The latest announcement of each wanted server, including this one.</summary>
     public IEnumerable<(string Name, ServerView View)> Views =>
         from server in follower.Members.Current.Wanted
-        let view = server.Id == settings.Self!.Id ? others.View : others.ViewOf(server.Id)
+        let view = ViewOf(server.Id)
         where view is not null
         select (server.Name, view);
 
@@ -38,6 +38,8 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
         return Current.ExceptBy(before.Select(known => known.Key), warning => warning.Key).Concat(OfMissedRemovals());
     }
 
+    private ServerView? ViewOf(NodeId server) => server == settings.Self!.Id ? others.View : others.ViewOf(server);
+
     /// <summary>These are not kept in <see cref="Current"/>, because no server can see that the operator has acted.</summary>
     private IEnumerable<Diagnostic> OfMissedRemovals()
     {
@@ -45,7 +47,8 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
 
         // A server that returns with a new key keeps its name and its service.
         var removed = _lost.Where(lost => !members.Any(m => m.Id == lost.Id || m.Name == lost.Name));
-        _lost = [.. members.Where(m => others.ViewOf(m.Id) is not null && !others.Reaches(m.Id)).Select(m => (m.Id, m.Name))];
+        var unreachable = members.Where(m => others.ViewOf(m.Id) is not null && !others.Reaches(m.Id));
+        _lost = [.. unreachable.Select(m => (m.Id, m.Name))];
         return removed.Select(server =>
             ServerCodes.RemovalMissed.Of(
                 server.Name,

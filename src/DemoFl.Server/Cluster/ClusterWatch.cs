@@ -145,7 +145,11 @@ internal sealed class ClusterWatch(
         return status;
     }
 
-    private long Newest(MemberStanding own) => others.Peers.Select(m => others.SignOf(m.Id)?.Agreed ?? 0).Append(own.Agreed).Max();
+    private long Newest(MemberStanding own)
+    {
+        var ofPeers = others.Peers.Select(peer => others.SignOf(peer.Id)?.Agreed ?? 0);
+        return ofPeers.Append(own.Agreed).Max();
+    }
 
     private ServerRow RowOf(NodeId server, string name, MemberStanding own, long newest)
     {
@@ -156,14 +160,10 @@ internal sealed class ClusterWatch(
         }
 
         var sign = others.SignOf(server);
-        return new ServerRow(
-            name,
-            Self: false,
-            coordinates,
-            others.Reaches(server),
-            sign?.Counts ?? false,
-            sign?.Lacked ?? newest,
-            (sign?.Silence ?? clock.GetElapsedTime(_began)).TotalSeconds
-        );
+        bool isReached = others.Reaches(server);
+        bool counts = sign?.Counts ?? false;
+        long behind = sign?.Lacked ?? newest;
+        var silence = sign?.Silence ?? clock.GetElapsedTime(_began);
+        return new ServerRow(name, Self: false, coordinates, isReached, counts, behind, silence.TotalSeconds);
     }
 }

@@ -160,7 +160,9 @@ internal sealed class CoordinatorHost(
         byte[] report = news.ToJson();
         if (report.Length > MaxNewsBytes)
         {
-            report = (news with { Rounds = [.. news.Rounds.Select(r => r with { Plot = null })], Sites = null }).ToJson();
+            var withoutPlots = news.Rounds.Select(round => round with { Plot = null });
+            var shortened = news with { Rounds = [.. withoutPlots], Sites = null };
+            report = shortened.ToJson();
         }
 
         _ = agree(

@@ -22,7 +22,14 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
     public Task Change => _change.Task;
 
     /// <summary>Finished jobs that this server has missed, and that the committed state no longer lists.</summary>
-    public IEnumerable<uint> Missed => _numbering.Existing().Except(_jobs.Select(j => j.Job.Number)).Where(n => store.Find(n) is null);
+    public IEnumerable<uint> Missed
+    {
+        get
+        {
+            var unlisted = _numbering.Existing().Except(_jobs.Select(j => j.Job.Number));
+            return unlisted.Where(number => store.Find(number) is null);
+        }
+    }
 
     /// <summary>The files that suspended jobs resume from.</summary>
     public IEnumerable<LargeFile> SuspendedFiles =>
@@ -31,10 +38,7 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
             .SelectMany(j => LargeFile.Of(j.Job.Number, j.Run.LastOrDefault()?.RunSnapshot?.LastCommit));
 
     /// <summary>The final states of recent jobs, which servers of release 2 fetch instead of result files.</summary>
-    public IEnumerable<LargeFile> FinalStates =>
-        _jobs
-            .Where(j => !j.ModelHash.IsEmpty)
-            .Select(j => new LargeFile(j.Job.Number, LargeFileKind.State, j.Round, Wire.Field.Hash(j.ModelHash, "model_hash")));
+    public IEnumerable<LargeFile> FinalStates => _jobs.Where(job => !job.ModelHash.IsEmpty).Select(FinalState);
 
     /// <summary>Strips the server-local folder from a job for replication.</summary>
     public static JobEntry Shared(JobEntry job) => new(job) { Folder = "" };
@@ -58,9 +62,14 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
             _jobs = [.. shared.Jobs];
             _numbering = shared.Numbering.Clone();
             _hasBegun = shared.HasBegun;
-            foreach (var job in _jobs.Where(j => !unchanged.Contains(j)).Select(j => j.Job).Concat(changed is null ? [] : [changed]))
+            foreach (var listed in _jobs.Where(j => !unchanged.Contains(j)))
             {
-                Take(job);
+                Take(listed.Job);
+            }
+
+            if (changed is not null)
+            {
+                Take(changed);
             }
 
             store.Reserve(_numbering.Last);
@@ -129,12 +138,20 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
                 return room > 0 || !JobStore.IsOver(job);
             });
         brought.Jobs.AddRange(fitting.Reverse().Select(WithRun));
-        if (Array.Find(jobs, j => !JobStore.IsOver(j)) is { } first && JournalOf(first) is var journal && File.Exists(journal))
+        var firstUnfinished = Array.Find(jobs, job => !JobStore.IsOver(job));
+        string? journal = firstUnfinished is null ? null : JournalOf(firstUnfinished);
+        if (File.Exists(journal))
         {
             brought.Run.AddRange(JournalSnapshot.Compacted(Journal.Peek(journal).Records, journal));
         }
 
         return brought;
+    }
+
+    private static LargeFile FinalState(SharedJob job)
+    {
+        var hash = Wire.Field.Hash(job.ModelHash, "model_hash");
+        return new LargeFile(job.Job.Number, LargeFileKind.State, job.Round, hash);
     }
 
     private string JournalOf(JobEntry job) => Path.Combine(store.FolderOf(job.Number), RunFiles.Journal);

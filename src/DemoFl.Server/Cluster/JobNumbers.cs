@@ -8,12 +8,12 @@ internal static class JobNumbers
     public static bool IsDeleted(this JobNumbering numbering, uint number) => numbering.BoundsUpTo(number) % 2 == 1;
 
     /// <summary>The numbers of the jobs that exist, in ascending order.</summary>
-    public static IEnumerable<uint> Existing(this JobNumbering numbering) =>
-        numbering
-            .Deleted.Prepend(1u)
-            .Append(numbering.Last + 1)
-            .Chunk(2)
-            .SelectMany(range => Enumerable.Range(0, (int)(range[1] - range[0])).Select(i => range[0] + (uint)i));
+    public static IEnumerable<uint> Existing(this JobNumbering numbering)
+    {
+        // With a bound added at each end, the pairs enclose the gaps between the deleted ranges.
+        var bounds = numbering.Deleted.Prepend(1u).Append(numbering.Last + 1);
+        return bounds.Chunk(2).SelectMany(gap => Range(gap[0], gap[1]));
+    }
 
     public static void Delete(this JobNumbering numbering, uint number)
     {
@@ -30,6 +30,12 @@ internal static class JobNumbers
                 numbering.Deleted.Insert(numbering.BoundsUpTo(bound), bound);
             }
         }
+    }
+
+    private static IEnumerable<uint> Range(uint first, uint end)
+    {
+        int count = (int)(end - first);
+        return Enumerable.Range(0, count).Select(i => first + (uint)i);
     }
 
     private static int BoundsUpTo(this JobNumbering numbering, uint number) => numbering.Deleted.Count(bound => bound <= number);

@@ -52,10 +52,9 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
     {
         var store = _group!.Store;
         var whileElected = _whileElected;
-        if (
-            (store.Find(job.Number) is not { } known || (JobStore.IsOver(known) && !JobStore.IsOver(job)))
-            && store.All.Where(j => !JobStore.IsOver(j)).Append(job).Sum(j => j.CalculateSize()) > ReplicatedRun.MaxJobsBytes / 2
-        )
+        var known = store.Find(job.Number);
+        bool entersQueue = known is null || (JobStore.IsOver(known) && !JobStore.IsOver(job));
+        if (entersQueue && !HasRoomFor(job, store))
         {
             throw new IOException("the cluster's job queue is full. Submit it again when some jobs have finished.");
         }
@@ -72,26 +71,41 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
     public bool HasRun(uint number) => _group!.Catalog.SuspendedRun(number).Count > 0;
 
     /// <summary>A server of an earlier release keeps the job as ended, and drops its journal from the snapshots that it sends.</summary>
-    public string? ObjectionToResuming() =>
-        _group!
-            .Follower.Members.Current.Voters.Where(server => server.Id != settings.Self!.Id)
-            .Select(server =>
-                _group!.Others.ResumesJobs(server.Id) switch
-                {
-                    true => null,
-                    false => $"{server.Name} runs an earlier release, which would keep the job as ended. Upgrade it",
-                    null => $"{server.Name} has not been reached, and may run an earlier release. Start it",
-                }
-            )
-            .FirstOrDefault(objection => objection is not null);
+    public string? ObjectionToResuming()
+    {
+        var voters = _group!.Follower.Members.Current.Voters;
+        foreach (var server in voters.Where(voter => voter.Id != settings.Self!.Id))
+        {
+            switch (_group.Others.ResumesJobs(server.Id))
+            {
+                case false:
+                    return $"{server.Name} runs an earlier release, which would keep the job as ended. Upgrade it";
+                case null:
+                    return $"{server.Name} has not been reached, and may run an earlier release. Start it";
+            }
+        }
+
+        return null;
+    }
 
     public Task DeleteAsync(uint number) => AgreeAsync(new ClusterNote { JobDeleted = number });
 
     public Task<bool> FetchAsync(JobEntry job, IEnumerable<JobFileInfo> files, CancellationToken cancellation) =>
         _group?.CatchUp.FetchAsync(job, files, cancellation) ?? Task.FromResult(false);
 
-    public async Task<string?> ObjectionAsync(JobSubmission job, CancellationToken cancellation) =>
-        (await Task.WhenAll(_group!.Others.Reached.Select(s => ObjectionAsync(s, job, cancellation)))).FirstOrDefault(o => o is not null);
+    public async Task<string?> ObjectionAsync(JobSubmission job, CancellationToken cancellation)
+    {
+        var requests = _group!.Others.Reached.Select(server => ObjectionAsync(server, job, cancellation));
+        string?[] objections = await Task.WhenAll(requests);
+        return objections.FirstOrDefault(objection => objection is not null);
+    }
+
+    private static bool HasRoomFor(JobEntry job, JobStore store)
+    {
+        var unfinished = store.All.Where(stored => !JobStore.IsOver(stored));
+        int bytes = unfinished.Append(job).Sum(queued => queued.CalculateSize());
+        return bytes <= ReplicatedRun.MaxJobsBytes / 2;
+    }
 
     /// <summary>Asks one server to validate a job. An unreachable server does not object; it loads the job when it returns.</summary>
     private async Task<string?> ObjectionAsync(NodeId server, JobSubmission job, CancellationToken cancellation)

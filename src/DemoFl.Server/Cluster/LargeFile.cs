@@ -32,10 +32,17 @@ internal readonly record struct LargeFile(uint Job, LargeFileKind Kind, ulong Ro
     public JobFileInfo? Info { get; private init; }
 
     /// <exception cref="InvalidDataException">The description is malformed.</exception>
-    public static LargeFile Of(uint job, JobFileInfo file) =>
-        JobFolder.IsValidName(file.Name) && file.Sha256.Length == 2 * Hash256.Size && file.Sha256.All(char.IsAsciiHexDigitLower)
-            ? new LargeFile(job, LargeFileKind.JobFile, 0, new Hash256(Convert.FromHexString(file.Sha256))) { Info = file }
-            : throw new InvalidDataException($"The record of job {job} lists a file with an invalid name or hash.");
+    public static LargeFile Of(uint job, JobFileInfo file)
+    {
+        bool isValidHash = file.Sha256.Length == 2 * Hash256.Size && file.Sha256.All(char.IsAsciiHexDigitLower);
+        if (!JobFolder.IsValidName(file.Name) || !isValidHash)
+        {
+            throw new InvalidDataException($"The record of job {job} lists a file with an invalid name or hash.");
+        }
+
+        var hash = new Hash256(Convert.FromHexString(file.Sha256));
+        return new LargeFile(job, LargeFileKind.JobFile, 0, hash) { Info = file };
+    }
 
     /// <summary>The files of a commit; none for null.</summary>
     public static IEnumerable<LargeFile> Of(uint job, RoundCommittedRecord? commit) =>

@@ -9,8 +9,15 @@ namespace DemoFl.Relay.Cluster;
 internal sealed class LargeFileStore(IClusterWork work, StagedFiles staged, ILogger logger)
 {
     /// <summary>Any stored content with this hash, or null.</summary>
-    public ModelSnapshot? Find(Hash256 hash) =>
-        Verified(hash, () => Bytes(staged.Find(hash))) ?? (work.FileOf(hash) is { } file ? Read(file) : null);
+    public ModelSnapshot? Find(Hash256 hash)
+    {
+        if (Verified(hash, () => Bytes(staged.Find(hash))) is { } content)
+        {
+            return content;
+        }
+
+        return work.FileOf(hash) is { } file ? Read(file) : null;
+    }
 
     /// <summary>
     /// Reads a file from its run folder, whether or not its writer saw it committed: after a power cut, disks hold the only copies. Needs

@@ -29,9 +29,12 @@ internal sealed class LoadedJobs(JobStore store, IJobDesk desk, TimeProvider clo
         }
 
         var loaded = _loaded.GetOrAdd(number, _ => new(() => Make(entry))).Value;
-        return loaded.Job is { } job && run is not null && (job.Job.Text != run.Job || Field.Of(job.Start.Hash) != run.ModelHash)
-            ? (null, "the job's files on this server differ from those that its run began with")
-            : loaded;
+        if (loaded.Job is { } job && run is not null && !Matches(job, run))
+        {
+            return (null, "the job's files on this server differ from those that its run began with");
+        }
+
+        return loaded;
     }
 
     /// <summary>Releases jobs, so that the next <see cref="Load"/> reads their files again.</summary>
@@ -41,6 +44,12 @@ internal sealed class LoadedJobs(JobStore store, IJobDesk desk, TimeProvider clo
         {
             _loaded.TryRemove(number, out _);
         }
+    }
+
+    private static bool Matches(ReplicatedJob loaded, RunCreated run)
+    {
+        bool hasSameSettings = loaded.Job.Text == run.Job;
+        return hasSameSettings && Field.Of(loaded.Start.Hash) == run.ModelHash;
     }
 
     private (ReplicatedJob?, string?) Make(JobEntry entry)

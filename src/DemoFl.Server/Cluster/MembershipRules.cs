@@ -37,13 +37,20 @@ internal sealed class MembershipRules(NodeId self, PeerNetwork others)
             return $"old and new servers together exceed {ConsensusRules.MaxMembers}, or their addresses are too long. Change fewer";
         }
 
-        return isFirst ? voters.Where(v => v.Id != self).Select(v => ReleaseOf(v, Stays(v))).FirstOrDefault(o => o is not null) : null;
+        if (!isFirst)
+        {
+            return null;
+        }
+
+        var objections = voters.Where(v => v.Id != self).Select(v => ReleaseOf(v, Stays(v)));
+        return objections.FirstOrDefault(objection => objection is not null);
     }
 
     /// <summary>The next step of a committed change, or null if there is none.</summary>
     public string? ProgressOf(CommittedServers committed)
     {
-        string[] absent = [.. committed.Joining.Where(m => m.Id != self && !others.Reaches(m.Id)).Select(m => m.Name)];
+        var unreachable = committed.Joining.Where(m => m.Id != self && !others.Reaches(m.Id));
+        string[] absent = [.. unreachable.Select(m => m.Name)];
         if (absent.Length > 0)
         {
             return $"{string.Join(", ", absent)} cannot be reached. Start each new server with this list and a new folder";

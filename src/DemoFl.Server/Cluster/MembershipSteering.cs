@@ -56,10 +56,9 @@ internal sealed class MembershipSteering(
 
         // A server that lags may not know the coordinator's key yet, and learns it from any peer that is ahead.
         var views = Others.Peers.Select(p => Others.ViewOf(p.Id)).OfType<ServerView>().ToArray();
-        var ahead = views
-            .Where(v => v.Configuration?.Number > (ulong)(committed?.Number ?? 0))
-            .SelectMany(v => Readable(() => ServerLists.ServersOf(Configurations.FromWire(v.Configuration))) ?? [])
-            .ToArray();
+        ulong committedNumber = (ulong)(committed?.Number ?? 0);
+        var laterViews = views.Where(view => view.Configuration?.Number > committedNumber);
+        var ahead = laterViews.SelectMany(ServersIn).ToArray();
         Connect([.. current.All, .. pending.All, .. ahead, .. _listed.Version > current.Version ? _listed.Members : []]);
         IsRemoved = IsDroppedBy([View(), .. views]);
 
@@ -97,12 +96,23 @@ internal sealed class MembershipSteering(
     private bool IsDroppedBy(ServerView[] views)
     {
         ulong newest = views.Max(v => v.Version);
-        if (newest > Math.Max(_listedIn, _removal.Version) && views.Any(v => v.Version == newest && !v.Members.Contains(Field.Of(_self))))
+        bool isNews = newest > Math.Max(_listedIn, _removal.Version);
+        if (isNews && views.Any(view => view.Version == newest && !view.Members.Contains(Field.Of(_self))))
         {
             _removal.Store(newest);
         }
 
         return _removal.Version > _listedIn;
+    }
+
+    /// <summary>The servers of a view's configuration; none if that is malformed.</summary>
+    private static Peer[] ServersIn(ServerView view) =>
+        Readable(() => ServerLists.ServersOf(Configurations.FromWire(view.Configuration))) ?? [];
+
+    private static bool HaveSameIds(IEnumerable<Peer> first, IEnumerable<Peer> second)
+    {
+        var ids = first.Select(m => m.Id).ToHashSet();
+        return ids.SetEquals(second.Select(m => m.Id));
     }
 
     private static (NodeId, string, Uri) Addressed(Peer server) => (server.Id, server.Name, server.Address);
@@ -129,9 +139,17 @@ internal sealed class MembershipSteering(
         }
     }
 
-    private string? AnyListProblem() =>
-        ListProblem()
-        ?? Others.Peers.Select(p => Others.Reaches(p.Id) ? Others.ViewOf(p.Id)?.ListProblem : null).FirstOrDefault(p => p?.Length > 0);
+    private string? AnyListProblem()
+    {
+        if (ListProblem() is { } own)
+        {
+            return own;
+        }
+
+        var reached = Others.Peers.Where(peer => Others.Reaches(peer.Id));
+        var problems = reached.Select(peer => Others.ViewOf(peer.Id)?.ListProblem);
+        return problems.FirstOrDefault(problem => problem?.Length > 0);
+    }
 
     /// <summary>The reason that this server's own list is ignored, or null.</summary>
     private string? ListProblem()
@@ -143,7 +161,7 @@ internal sealed class MembershipSteering(
             return $"The new server list of {name} is ignored: {_listError}";
         }
 
-        bool differs = !_listed.Members.Select(m => m.Id).ToHashSet().SetEquals(current.Wanted.Select(m => m.Id));
+        bool differs = !HaveSameIds(_listed.Members, current.Wanted);
         return differs && _listed.Version == current.Version
             ? $"The server list of {name} has other members than the cluster, but the same version, {current.Version}, so it is ignored. "
                 + $"To change the servers, make the list with `demofl keys peers --version {current.Version + 1}`."
@@ -188,7 +206,7 @@ internal sealed class MembershipSteering(
         members.Current = committed is null ? CommittedServers.Of(founders) : CommittedServers.Of(committed);
         _shown = (committed, founders);
         members.Learn(founders.Members);
-        if (!previous.Voters.Select(m => m.Id).ToHashSet().SetEquals(members.Current.Voters.Select(m => m.Id)))
+        if (!HaveSameIds(previous.Voters, members.Current.Voters))
         {
             observer.On(new ClusterEvent.Members([.. members.Current.Voters.Select(m => m.Name)]));
         }
@@ -197,24 +215,37 @@ internal sealed class MembershipSteering(
     /// <summary>An address in this server's own list wins, because addresses may differ from place to place.</summary>
     private void Connect(Peer[] servers)
     {
-        Peer[] peers =
-        [
-            .. servers
-                .DistinctBy(m => m.Id)
-                .Where(m => m.Id != _self)
-                .Select(m => _listed.Members.FirstOrDefault(own => own.Id == m.Id) ?? m),
-        ];
+        var others = servers.DistinctBy(m => m.Id).Where(m => m.Id != _self);
+        Peer[] peers = [.. others.Select(AsListedHere)];
         members.Learn(peers);
         host.Change(peers);
+
+        Peer AsListedHere(Peer server) => _listed.Members.FirstOrDefault(own => own.Id == server.Id) ?? server;
     }
 
     /// <summary>The newest list above a version, or null. With a signed roster, a server takes no plain list from its peers.</summary>
-    private PeerList? Newest(ServerView[] views, ulong above) =>
-        views
-            .Where(v => !settings.FollowsRoster && v.Listed?.Version > above && v.Listed.Name == _listed.Run)
-            .Select(v => Readable(() => ServerLists.FromWire(v.Listed)))
-            .Where(list => list?.Errors() is [])
-            .Prepend(_listed.Version > above ? _listed : null)
-            .OfType<PeerList>()
-            .MaxBy(list => list.Version);
+    private PeerList? Newest(ServerView[] views, ulong above)
+    {
+        var newest = _listed.Version > above ? _listed : null;
+        if (settings.FollowsRoster)
+        {
+            return newest;
+        }
+
+        foreach (var view in views)
+        {
+            if (view.Listed is not { } offered || offered.Version <= above || offered.Name != _listed.Run)
+            {
+                continue;
+            }
+
+            var list = Readable(() => ServerLists.FromWire(offered));
+            if (list?.Errors() is [] && (newest is null || list.Version > newest.Version))
+            {
+                newest = list;
+            }
+        }
+
+        return newest;
+    }
 }

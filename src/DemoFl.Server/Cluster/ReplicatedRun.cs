@@ -40,7 +40,7 @@ internal sealed class ReplicatedRun
     public JobNumbering Numbering { get; private set; } = new();
 
     /// <summary>Whether the latest run may continue.</summary>
-    public bool IsOpen => Progress is not null && (Job == 0 || (_jobs.TryGetValue(Job, out var job) && !JobStore.IsOver(job.Job)));
+    public bool IsOpen => Progress is not null && (Job == 0 || IsUnfinished(Job));
 
     /// <summary>The compacted journal: a snapshot up to the last commit, then the later records.</summary>
     public IReadOnlyList<JournalRecord> Journal => _records;
@@ -162,6 +162,15 @@ internal sealed class ReplicatedRun
             Numbering = Numbering,
         }.ToByteArray();
 
+    /// <summary>Orders the proposed initial states: a greater one is more advanced.</summary>
+    private static (bool GoesOn, int Jobs, ulong LastRound, int Tokens) Rank(Arrival arrival)
+    {
+        ulong lastRound = arrival.Run.Count == 0 ? 0 : RunProgress.Replay(arrival.Run, Source).LastRound.Value;
+        return (arrival.GoesOn, arrival.Jobs.Count, lastRound, arrival.Tokens.Count);
+    }
+
+    private bool IsUnfinished(uint number) => _jobs.TryGetValue(number, out var job) && !JobStore.IsOver(job.Job);
+
     /// <summary>Bootstraps from the most advanced existing state proposed, or else from the first fresh one.</summary>
     private void BeginIf(bool isTime)
     {
@@ -170,9 +179,7 @@ internal sealed class ReplicatedRun
             return;
         }
 
-        var first = _arrivals.Values.MaxBy(a =>
-            (a.GoesOn, a.Jobs.Count, a.Run.Count == 0 ? 0 : RunProgress.Replay(a.Run, Source).LastRound.Value, a.Tokens.Count)
-        )!;
+        var first = _arrivals.Values.MaxBy(Rank)!;
         HasBegun = true;
         Tokens = first.Tokens;
         foreach (var job in first.Jobs)
@@ -215,9 +222,10 @@ internal sealed class ReplicatedRun
             };
         }
 
-        foreach (string old in _facts.Where(f => f.Value.FactCase != RunFact.FactOneofCase.Admission).Select(f => f.Key).ToArray())
+        var outdated = _facts.Where(fact => fact.Value.FactCase != RunFact.FactOneofCase.Admission).ToArray();
+        foreach (var fact in outdated)
         {
-            _facts.Remove(old);
+            _facts.Remove(fact.Key);
         }
 
         if (_jobs.TryGetValue(job, out var resumed))

@@ -49,11 +49,14 @@ internal static class ServerLists
     public static Peer[] ServersOf(Configuration configuration) =>
         [.. Parse([.. configuration.Target.Content]).Members.Where(m => configuration.All.Contains(m.Id))];
 
-    private static Peer FromWire(ListedServer server) =>
-        NodeName.IsValid(server.Name)
-        && IdentityPublicKey.IsValid(server.PublicKey.Span)
-        && Uri.TryCreate(server.Address, UriKind.Absolute, out var address)
-        && address.Scheme == Uri.UriSchemeHttps
-            ? new Peer(server.Name, address, server.PublicKey.Memory)
-            : throw new WireFormatException("A listed server has a malformed name, address or key.");
+    private static Peer FromWire(ListedServer server)
+    {
+        bool hasValidIdentity = NodeName.IsValid(server.Name) && IdentityPublicKey.IsValid(server.PublicKey.Span);
+        if (hasValidIdentity && Uri.TryCreate(server.Address, UriKind.Absolute, out var address) && address.Scheme == Uri.UriSchemeHttps)
+        {
+            return new Peer(server.Name, address, server.PublicKey.Memory);
+        }
+
+        throw new WireFormatException("A listed server has a malformed name, address or key.");
+    }
 }

@@ -34,7 +34,11 @@ internal sealed class SharedAdminTokens(ClusterSettings settings, ClusterMembers
     private string? EarlierServer => members.Current.All.FirstOrDefault(m => others.HasFixedMembership(m.Id))?.Name;
 
     /// <summary>Whether another server has announced this hash, whether or not it is committed.</summary>
-    public bool IsAnnounced(ByteString hash) => members.Current.Wanted.Any(s => s.Id != _self && others.ViewOf(s.Id)?.AdminToken == hash);
+    public bool IsAnnounced(ByteString hash)
+    {
+        var peers = members.Current.Wanted.Where(server => server.Id != _self);
+        return peers.Any(peer => others.ViewOf(peer.Id)?.AdminToken == hash);
+    }
 
     /// <summary>The entry that a coordinator should propose now, or null.</summary>
     public ClusterNote? Change() => EarlierServer is null && Wanted() is { } tokens ? new ClusterNote { AdminTokens = tokens } : null;
@@ -42,13 +46,16 @@ internal sealed class SharedAdminTokens(ClusterSettings settings, ClusterMembers
     /// <summary>The tokens that should be committed; null if they are.</summary>
     private AdminTokens? Wanted()
     {
-        ServerToken[] known =
-        [
-            .. from server in members.Current.Wanted
-            let hash = server.Id == _self ? Own : AnnouncedBy(server.Id) ?? CommittedOf(server.Id)
-            where hash is { IsEmpty: false }
-            select new ServerToken { Server = Field.Of(server.Id), Sha256 = hash },
-        ];
+        List<ServerToken> known = [];
+        foreach (var server in members.Current.Wanted)
+        {
+            var hash = server.Id == _self ? Own : AnnouncedBy(server.Id) ?? CommittedOf(server.Id);
+            if (hash is { IsEmpty: false })
+            {
+                known.Add(new ServerToken { Server = Field.Of(server.Id), Sha256 = hash });
+            }
+        }
+
         bool differ = known.DistinctBy(t => t.Sha256).Count() > 1;
         var wanted = new AdminTokens { Tokens = { differ ? known.OrderBy(t => t.Server.ToBase64(), StringComparer.Ordinal) : [] } };
         return wanted.Equals(follower.AdminTokens) ? null : wanted;

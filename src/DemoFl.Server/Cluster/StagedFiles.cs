@@ -54,9 +54,13 @@ internal sealed class StagedFiles(string serverFolder)
     /// <summary>Deletes the files of the jobs that need them no longer.</summary>
     public void Sweep(Predicate<uint> isSettled)
     {
-        foreach (string path in Matching("*").Where(p => uint.TryParse(Path.GetFileName(p).Split('-')[0], out uint job) && isSettled(job)))
+        foreach (string path in Matching("*"))
         {
-            File.Delete(path);
+            string number = Path.GetFileName(path).Split('-')[0];
+            if (uint.TryParse(number, out uint job) && isSettled(job))
+            {
+                File.Delete(path);
+            }
         }
     }
 

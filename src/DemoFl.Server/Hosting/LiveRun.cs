@@ -75,14 +75,17 @@ internal sealed class LiveRun : IDisposable
         WaitsForParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait;
 
         var signals = new RunSignals(Id, _meter, clock, observer) { IsRestricted = job.Submission.IsRestricted };
+        var hosted = HostedJob.WithBackoff(job, settings);
+        var self = (settings.Name, settings.Key);
+        var watcher = new LoopWatcher(_feed, listener.Audit);
         _run = new CoordinatedRun(
-            HostedJob.WithBackoff(job, settings),
-            (settings.Name, settings.Key),
+            hosted,
+            self,
             durable,
             progress,
             settings.VectorMemoryBudget,
             [signals, _feed],
-            new LoopWatcher(_feed, listener.Audit),
+            watcher,
             listener.Loggers,
             clock
         );
@@ -112,8 +115,7 @@ internal sealed class LiveRun : IDisposable
         RecordSites(job, settings, durable.Folder, progress);
         if (progress.CommittedRounds == 0)
         {
-            long models = DiskCheck.StoredModels(settings.OlderCheckpoints, job.Rules.Rounds, job.Rules.Training.Server.Method);
-            _run.CheckDisk(new DiskCheck(models, settings.VectorMemoryBudget, () => DiskSpace.Of(durable.Folder)?.Free));
+            CheckDisk(job.Rules, settings, durable);
         }
 
         _ = Members.ReportAsync(Loop.PostAsync, clock, _disposal.Token);
@@ -208,26 +210,47 @@ internal sealed class LiveRun : IDisposable
             Keep = facts is null ? null : facts.AdmitAsync,
         };
 
-    private CoordinatorService CreateService(Job job, JoinHandshake handshake, FinalModelDelivery finalModel) =>
-        new(
+    private CoordinatorService CreateService(Job job, JoinHandshake handshake, FinalModelDelivery finalModel)
+    {
+        var traffic = _run.Traffic;
+        var keepAlives = _listener.KeepAlives;
+        var audit = _listener.Audit;
+        var duplicates = new DuplicateKeyCheck(Sessions, _clock);
+        var heartbeats = new HeartbeatPump(Loop, traffic, keepAlives, audit, CreateBeatTimer);
+        var transfer = new VectorTransfer(Loop, _run.Vectors, traffic) { DiskIsFull = IsQueued ? _run.Fail : null };
+        var logger = _listener.Loggers.CreateLogger<CoordinatorService>();
+        return new CoordinatorService(
             handshake,
-            new DuplicateKeyCheck(Sessions, _clock),
+            duplicates,
             Sessions,
             Loop,
-            new HeartbeatPump(Loop, _run.Traffic, _listener.KeepAlives, _listener.Audit, () => new BeatTimer(_meter.BeatTime, _clock)),
-            new VectorTransfer(Loop, _run.Vectors, _run.Traffic) { DiskIsFull = IsQueued ? _run.Fail : null },
+            heartbeats,
+            transfer,
             _run.Vectors,
-            _run.Traffic,
-            _listener.KeepAlives,
-            _listener.Audit,
+            traffic,
+            keepAlives,
+            audit,
             _listener.Current.Presence,
             finalModel,
-            _listener.Loggers.CreateLogger<CoordinatorService>()
+            logger
         )
         {
             Roster = _roster,
             IsRestricted = job.Submission.IsRestricted,
         };
+
+        BeatTimer CreateBeatTimer() => new(_meter.BeatTime, _clock);
+    }
+
+    /// <summary>Has the run compare the free space with the models that it will store.</summary>
+    private void CheckDisk(CoordinatorRules rules, ServerSettings settings, IDurableRun durable)
+    {
+        var optimizer = rules.Training.Server.Method;
+        long models = DiskCheck.StoredModels(settings.OlderCheckpoints, rules.Rounds, optimizer);
+        _run.CheckDisk(new DiskCheck(models, settings.VectorMemoryBudget, FreeBytes));
+
+        long? FreeBytes() => DiskSpace.Of(durable.Folder)?.Free;
+    }
 
     /// <summary>Has the run's result name the sites that took part. A resumed model needs its earlier report for that.</summary>
     private void RecordSites(Job job, ServerSettings settings, string folder, RunProgress progress)
@@ -241,7 +264,8 @@ internal sealed class LiveRun : IDisposable
         var earlier = progress.CommittedRounds == 0 ? new RunReport() : ModelAttendance.ReportIn(folder, progress);
         if (earlier is not null)
         {
-            var attendance = new ModelAttendance(earlier, parties => Members.AttendanceOf(parties, Sessions), !settings.IsLocalRun)
+            bool warnsOfAbsence = !settings.IsLocalRun;
+            var attendance = new ModelAttendance(earlier, parties => Members.AttendanceOf(parties, Sessions), warnsOfAbsence)
             {
                 Recorded = progress.Parties,
             };
@@ -269,8 +293,12 @@ internal sealed class LiveRun : IDisposable
     {
         public void Hears(CoordinatorInput input, CoordinatorView before) => feed.On(input, before);
 
-        public void OutOfRole(Session node, NodeMessage message, string reason) =>
-            audit.Record(new AuditEvent(AuditKind.OutOfRole, node.From.Peer, node, message.GetType().Name, reason), node.From.Address);
+        public void OutOfRole(Session node, NodeMessage message, string reason)
+        {
+            string kind = message.GetType().Name;
+            var violation = new AuditEvent(AuditKind.OutOfRole, node.From.Peer, node, kind, reason);
+            audit.Record(violation, node.From.Address);
+        }
 
         public void Ends(bool succeeded, string reason) => feed.End(succeeded, reason);
     }

@@ -85,20 +85,19 @@ internal sealed class JobLoop(
         try
         {
             var entry = await store.NextAsync(stop, Choose);
-            var (state, outcome) = await OutcomeAsync(entry, stop.Token);
+            var (state, outcome) = await LoadAndRunAsync(entry, stop.Token);
             if (leaving.IsCancellationRequested && !outcome.Succeeded)
             {
                 if (store.Cluster is null)
                 {
-                    await store.LeaveAsync(entry.Number, JobState.Waiting, outcome with { Reason = "" }, clock.GetUtcNow());
+                    var interrupted = outcome with { Reason = "" };
+                    await store.LeaveAsync(entry.Number, JobState.Waiting, interrupted, clock.GetUtcNow());
                 }
 
                 return;
             }
 
-            // The outcome is not in the journal, so only this write is repeated on a full disk, and not the turn.
-            Func<JobEntry, JobEntry>? conclude = state == JobState.Waiting ? null : _results.Conclude;
-            await _disk.RepeatAsync(() => store.LeaveAsync(entry.Number, state, outcome, clock.GetUtcNow(), conclude), leaving);
+            await RecordOutcomeAsync(entry.Number, state, outcome, leaving);
             if (state == JobState.Waiting && stop.IsCancellationRequested && !leaving.IsCancellationRequested)
             {
                 // An operator stopped the job while it was being suspended.
@@ -113,20 +112,35 @@ internal sealed class JobLoop(
         }
     }
 
+    /// <summary>The outcome is not in the journal, so only this write is repeated on a full disk, and not the turn.</summary>
+    private Task RecordOutcomeAsync(uint number, JobState state, JobOutcome outcome, CancellationToken leaving)
+    {
+        Func<JobEntry, JobEntry>? conclude = state == JobState.Waiting ? null : _results.Conclude;
+        return _disk.RepeatAsync(Write, leaving);
+
+        Task Write() => store.LeaveAsync(number, state, outcome, clock.GetUtcNow(), conclude);
+    }
+
     private JobEntry Choose(JobEntry[] unfinished)
     {
-        foreach (uint finished in listener.Current.Waits.Keys.Where(n => !unfinished.Any(j => j.Number == n)))
+        var waits = listener.Current.Waits;
+        foreach (uint finished in waits.Keys.Except(unfinished.Select(job => job.Number)))
         {
-            listener.Current.Waits.TryRemove(finished, out _);
+            waits.TryRemove(finished, out _);
         }
 
         store.Calls.Retain(unfinished);
         var next = _schedule.Choose(unfinished, _sites.Census);
-        return next.StartedUnixMs > 0 ? next : new JobEntry(next) { StartedUnixMs = clock.GetUtcNow().ToUnixTimeMilliseconds() };
+        if (next.StartedUnixMs > 0)
+        {
+            return next;
+        }
+
+        return new JobEntry(next) { StartedUnixMs = clock.GetUtcNow().ToUnixTimeMilliseconds() };
     }
 
     /// <summary>Loads a job and runs one turn. A fault fails only this job, except that a full disk pauses the queue.</summary>
-    private async Task<(JobState, JobOutcome)> OutcomeAsync(JobEntry entry, CancellationToken stop)
+    private async Task<(JobState, JobOutcome)> LoadAndRunAsync(JobEntry entry, CancellationToken stop)
     {
         Job? job = null;
         try
@@ -142,7 +156,8 @@ internal sealed class JobLoop(
         catch (Exception e) when (JobResults.IsJobFault(e))
         {
             // Each attempt of a private job may spend a round of its budget, so its limit on aborts holds here too.
-            bool isLastAttempt = job?.Rules is { Noise: not null } rules && _disk.Count + 1 >= rules.MaxConsecutiveAborts;
+            int attempts = _disk.Count + 1;
+            bool isLastAttempt = job?.Rules is { Noise: not null } rules && attempts >= rules.MaxConsecutiveAborts;
             if (FullDisk.Caused(e) && !isLastAttempt)
             {
                 throw;
@@ -155,7 +170,8 @@ internal sealed class JobLoop(
     private async Task<(JobState, JobOutcome)> RunTurnAsync(JobEntry entry, Job loaded, CancellationToken stop)
     {
         var record = _schedule.RecordOf(entry);
-        var events = store.EventLogs.In(store.FolderOf(entry.Number));
+        string folder = store.FolderOf(entry.Number);
+        var events = store.EventLogs.In(folder);
         if (record.LastTurn is null)
         {
             if (entry.ResumedUnixMs > 0)
@@ -164,11 +180,13 @@ internal sealed class JobLoop(
             }
 
             events.AddMissedRounds();
-            record.Sites.UnionWith(ModelAttendance.ReportIn(store.FolderOf(entry.Number))?.Sites?.TookPart ?? []);
+            var earlierSites = ModelAttendance.ReportIn(folder)?.Sites;
+            record.Sites.UnionWith(earlierSites?.TookPart ?? []);
         }
 
-        var job = ForTurn(entry, loaded, record);
-        var turn = new JobTurn(entry, job, record, listener.Current, desk.Observe(events.Writer), clock);
+        var job = PrepareForTurn(entry, loaded, record);
+        var observer = desk.Observe(events.Writer);
+        var turn = new JobTurn(entry, job, record, listener.Current, observer, clock);
         var supervisor = new TurnSupervisor(_schedule, store, _sites, listener.Current, clock);
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var related = new RelatedJobs(entry, job, store, desk, listener.Current, turn);
@@ -214,7 +232,7 @@ internal sealed class JobLoop(
     }
 
     /// <summary>Adds the facts of the submission, and those of the job's earlier turns, to a job as its settings describe it.</summary>
-    private Job ForTurn(JobEntry entry, Job job, QueuedJob record)
+    private Job PrepareForTurn(JobEntry entry, Job job, QueuedJob record)
     {
         var rules = job.Rules with { Backoff = RunBackoff.Queued with { EarlierAborts = record.Aborts } };
         var lastTurn = record.LastTurn ?? PresumedLastTurn(entry, job);

@@ -143,9 +143,15 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
             return Array.Find(_order.After(running, Now).Arrange([.. ready, running]), j => j.Number != running.Number);
         }
 
+        var inOrder = Arrange(ready);
+        bool isGraceOver = turn.Stalled >= Grace;
+        if (Array.Find(inOrder, job => job.RunsBetweenRounds || Fits(job, sites) || isGraceOver) is { } next)
+        {
+            return next;
+        }
+
         // While there are too few nodes for any job, the oldest waits for them, so that it runs first.
-        return Array.Find(Arrange(ready), j => j.RunsBetweenRounds || Fits(j, sites) || turn.Stalled >= Grace)
-            ?? (Fits(running, sites) ? null : Array.Find(waiting, j => j.Number < running.Number));
+        return Fits(running, sites) ? null : Array.Find(waiting, job => job.Number < running.Number);
     }
 
     /// <summary>Records that a job yields. A blocked one is retried with exponential backoff, or as soon as the sites change.</summary>
@@ -212,10 +218,15 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
         }
     }
 
-    private JobEntry[] Ready(JobEntry[] jobs, SiteCensus sites) => Array.FindAll(jobs, job => !IsIdle(job) && IsReady(job, sites));
+    private JobEntry[] Ready(JobEntry[] jobs, SiteCensus sites) => Array.FindAll(jobs, job => IsReady(job, sites));
 
     private bool IsReady(JobEntry job, SiteCensus sites)
     {
+        if (IsIdle(job))
+        {
+            return false;
+        }
+
         if (RecordOf(job).Setback is not { } setback || Now >= setback.Deadline)
         {
             return true;

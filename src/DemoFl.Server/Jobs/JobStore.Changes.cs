@@ -22,17 +22,21 @@ internal sealed partial class JobStore
     /// <param name="now">The time of submission.</param>
     public Task<JobEntry> AddAsync(JobEntry job, string? source, DateTimeOffset now) =>
         InTurnAsync(async () =>
-            Array.Find(All, j => job.Request.Length > 0 && j.Request == job.Request && j.Author == job.Author)
-            ?? await KeepAsync(
-                new JobEntry(job)
-                {
-                    Number = LastNumber + 1,
-                    State = JobState.Waiting,
-                    SubmittedUnixMs = now.ToUnixTimeMilliseconds(),
-                },
-                source
-            )
-        );
+        {
+            bool IsSameRequest(JobEntry known) => known.Request == job.Request && known.Author == job.Author;
+            if (job.Request.Length > 0 && Array.Find(All, IsSameRequest) is { } added)
+            {
+                return added;
+            }
+
+            var queued = new JobEntry(job)
+            {
+                Number = LastNumber + 1,
+                State = JobState.Waiting,
+                SubmittedUnixMs = now.ToUnixTimeMilliseconds(),
+            };
+            return await KeepAsync(queued, source);
+        });
 
     /// <summary>Waits for the next job and marks it as running.</summary>
     /// <param name="stop">Cancels the wait. Until <see cref="LeaveAsync"/>, it is also cancelled when an operator stops the job.</param>
@@ -178,9 +182,13 @@ internal sealed partial class JobStore
     private string? DamagedSourceOf(JobEntry job)
     {
         string folder = FolderOf(job.Number);
-        return Cluster is null && File.Exists(Path.Combine(folder, RunFiles.Journal)) && JobFolder.ProgressIn(folder) is null
-            ? RunFiles.Journal
-            : SourcesOf(job).FirstOrDefault(file => !JobFolder.Holds(folder, file))?.Name;
+        bool hasOwnJournal = Cluster is null && File.Exists(Path.Combine(folder, RunFiles.Journal));
+        if (hasOwnJournal && JobFolder.ProgressIn(folder) is null)
+        {
+            return RunFiles.Journal;
+        }
+
+        return SourcesOf(job).FirstOrDefault(file => !JobFolder.Holds(folder, file))?.Name;
     }
 
     private static JobEntry Ended(JobEntry job, JobState state, string reason, DateTimeOffset now) =>

@@ -39,9 +39,12 @@ internal sealed partial class JobStore
         LastNumber = JobFolder.LastNumberIn(folder);
         string last = Path.Combine(folder, JobFolder.LastNumber);
         _isNumberDamaged = File.Exists(last) && LastNumber == 0;
-        foreach (string job in Directory.EnumerateDirectories(folder).Where(f => File.Exists(Path.Combine(f, JobFolder.Record))))
+        foreach (string job in Directory.EnumerateDirectories(folder))
         {
-            Load(job);
+            if (File.Exists(Path.Combine(job, JobFolder.Record)))
+            {
+                Load(job);
+            }
         }
 
         Reserve(Math.Max(_jobs.Keys.LastOrDefault(), _damaged.Keys.LastOrDefault()));
@@ -86,7 +89,8 @@ internal sealed partial class JobStore
         {
             lock (_gate)
             {
-                return [.. _jobs.Values.Concat(_damaged.Values).OrderBy(job => job.Number)];
+                var jobs = _jobs.Values.Concat(_damaged.Values);
+                return [.. jobs.OrderBy(job => job.Number)];
             }
         }
     }
@@ -123,7 +127,11 @@ internal sealed partial class JobStore
     /// <summary>Logs the damage that <see cref="Open"/> has found.</summary>
     public void WarnOfDamage(ILogger logger)
     {
-        Array.ForEach(Damaged, job => DamageLog.JobFilesUnusable(logger, job.Number, job.Reason));
+        foreach (var job in Damaged)
+        {
+            DamageLog.JobFilesUnusable(logger, job.Number, job.Reason);
+        }
+
         Deleted.Damaged.ForEach(path => DamageLog.TraceDamaged(logger, path));
         if (_isNumberDamaged)
         {
@@ -145,8 +153,11 @@ internal sealed partial class JobStore
     public JobEntry? FindDamaged(uint number) => Array.Find(Damaged, job => job.Number == number);
 
     /// <summary>Whether the job's record lists this file, and the folder lacks it or has other content.</summary>
-    public bool IsDamaged(JobEntry job, string name) =>
-        Listed(job).Any(file => file.Name == name && !JobFolder.Holds(FolderOf(job.Number), file));
+    public bool IsDamaged(JobEntry job, string name)
+    {
+        var named = Listed(job).Where(file => file.Name == name);
+        return named.Any(file => !JobFolder.Holds(FolderOf(job.Number), file));
+    }
 
     /// <summary>A job's run folder.</summary>
     public string FolderOf(uint number) => Path.Combine(_folder, $"{number:0000}");
@@ -161,8 +172,11 @@ internal sealed partial class JobStore
     public ScratchFolder NewScratch() => new(Path.Combine(_folder, Scratch));
 
     /// <summary>The files that clients may download.</summary>
-    public IReadOnlyList<JobFileInfo> FilesOf(JobEntry job) =>
-        [.. Listed(job).Concat(JobResults.Unlisted(job, FolderOf(job.Number))).Where(f => JobFolder.IsPublished(f.Name))];
+    public IReadOnlyList<JobFileInfo> FilesOf(JobEntry job)
+    {
+        var files = Listed(job).Concat(JobResults.Unlisted(job, FolderOf(job.Number)));
+        return [.. files.Where(file => JobFolder.IsPublished(file.Name))];
+    }
 
     /// <summary>Persists a job's state. Afterwards each file that it lists is either correct or absent.</summary>
     /// <param name="job">The new state.</param>
@@ -212,7 +226,8 @@ internal sealed partial class JobStore
     {
         lock (_gate)
         {
-            foreach (var job in _jobs.Values.Where(j => !IsOver(j) && j.Waiting != waiting).ToArray())
+            var outdated = _jobs.Values.Where(job => !IsOver(job) && job.Waiting != waiting);
+            foreach (var job in outdated.ToArray())
             {
                 _jobs[job.Number] = new JobEntry(job) { Waiting = waiting };
                 Signal();
@@ -236,7 +251,7 @@ internal sealed partial class JobStore
     /// <summary>Deletes a job and its folder, atomically. Its <see cref="JobTrace"/> is stored first, unless the disk is full.</summary>
     public void Remove(uint number)
     {
-        var trace = Find(number) is { } job && _desk is not null ? JobTrace.Of(job, _desk)?.WithSitesOf(FolderOf(number)) : null;
+        var trace = ReadTrace(number);
         if (trace is not { Sites: not [] })
         {
             RemoveFolder(number);
@@ -279,7 +294,22 @@ internal sealed partial class JobStore
         }
     }
 
-    private static void Write(string path, string text) => DurableFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(text)));
+    private static void Write(string path, string text)
+    {
+        byte[] bytes = Encoding.UTF8.GetBytes(text);
+        DurableFile.Write(path, stream => stream.Write(bytes));
+    }
+
+    /// <summary>Null if there is no such job, or it leaves no trace.</summary>
+    private JobTrace? ReadTrace(uint number)
+    {
+        if (Find(number) is not { } job || _desk is null)
+        {
+            return null;
+        }
+
+        return JobTrace.Of(job, _desk)?.WithSitesOf(FolderOf(number));
+    }
 
     private void RemoveFolder(uint number)
     {
@@ -337,7 +367,11 @@ internal sealed partial class JobStore
         }
 
         // Trust the location over the record: the folder may have been moved or restored from a backup.
-        uint number = uint.TryParse(Path.GetFileName(folder), out uint named) ? named : job?.Number ?? 0;
+        if (!uint.TryParse(Path.GetFileName(folder), out uint number))
+        {
+            number = job?.Number ?? 0;
+        }
+
         if (job is not null)
         {
             _jobs.Add(number, new JobEntry(job) { Folder = folder, Number = number });

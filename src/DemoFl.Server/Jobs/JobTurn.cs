@@ -62,7 +62,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     public string Explain(JobOutcome outcome)
     {
         string? last = outcome.LastRefusal is { } quoted ? Refused(quoted) : null;
-        string[] endedBy = [.. _refusals.Where(refusal => refusal.Value == last).Select(refusal => refusal.Key)];
+        var final = _refusals.Where(refusal => refusal.Value == last);
+        string[] endedBy = [.. final.Select(refusal => refusal.Key)];
         string reason = endedBy is [] ? outcome.Reason : $"{SiteClauses.Names(endedBy)} {last}";
         return reason + SiteClauses.Of(_refusals.Where(refusal => refusal.Value != last));
     }
@@ -88,7 +89,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
             case CoordinatorEvent.WaitingForRecovery recovery:
                 // A round that only probes for a recovery is no progress.
                 _hasAdvanced = _hasCommitted;
-                _fault = new Fault(recovery, First: _fault?.First ?? clock.GetUtcNow(), Probed: clock.GetUtcNow());
+                var first = _fault?.First ?? clock.GetUtcNow();
+                _fault = new Fault(recovery, first, Probed: clock.GetUtcNow());
                 _aborts = recovery.Aborts;
                 break;
             case CoordinatorEvent.Committed:
@@ -120,7 +122,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     {
         long now = clock.GetTimestamp();
         var wait = run.Loop.Wait;
-        JobWait[] doubts = [.. OnlineNodes.RosterDoubts(run.Sessions).Select(doubt => InDoubt(doubt.Key, doubt.Value))];
+        var rosterDoubts = OnlineNodes.RosterDoubts(run.Sessions);
+        JobWait[] doubts = [.. rosterDoubts.Select(doubt => WaitForRoster(doubt.Key, doubt.Value))];
         bool isOpeningTerm = wait.Phase is CoordinatorPhase.Electing or CoordinatorPhase.Keying;
         bool lacksKeys = isOpeningTerm && _elections >= (doubts is [] ? FutileElections : FutileElectionsInDoubt);
         bool lacksNodes = wait.Phase is CoordinatorPhase.Gathering or CoordinatorPhase.Awaiting;
@@ -145,7 +148,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
             return state with { Idle = idle, HasExpired = idle >= job.Description.IdleDeadline };
         }
 
-        if (!isStalled && _fault is { } fault && Lasts(fault, wait.Phase))
+        if (!isStalled && _fault is { } fault && StillHoldsUp(fault, wait.Phase))
         {
             return AwaitingRecovery(state, run, wait, fault);
         }
@@ -155,22 +158,30 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
             return state;
         }
 
-        return lacksKeys ? AwaitingKeys(state, run, wait, doubts) : AwaitingNodes(state, run, wait, doubts, sites);
+        if (lacksKeys)
+        {
+            return AwaitingKeys(state, run, wait, doubts);
+        }
+
+        return AwaitingNodes(state, run, wait, doubts, sites);
     }
 
     private TurnState AwaitingNodes(TurnState state, LiveRun run, CoordinatorWait wait, JobWait[] doubts, KnownSites sites)
     {
         record.Sites.UnionWith(run.Names.Recorded);
-        var shortage = new PartyShortage(job, run, wait, new SiteReasons(record, sites, current), _refusals);
+        var reasons = new SiteReasons(record, sites, current);
+        var shortage = new PartyShortage(job, run, wait, reasons, _refusals);
         var account = WithRunDeadline(shortage.ToAccount(record.Sites), run, wait);
-        account = account with { Sites = [.. doubts.UnionBy(account.Sites, site => site.Site)] };
+        var awaited = doubts.UnionBy(account.Sites, site => site.Site);
+        account = account with { Sites = [.. awaited] };
         if (wait.Phase == CoordinatorPhase.Regrouping || shortage.IsBrief)
         {
             // This wait ends by itself, so the job neither yields nor fails for it.
             return state with { Wait = account };
         }
 
-        bool expectsNode = shortage.ExpectsSite || ExpectsSpare(wait) || (job.Rules.GathersOnResume && !state.HasAdvanced);
+        bool isGatheringAgain = job.Rules.GathersOnResume && !state.HasAdvanced;
+        bool expectsNode = shortage.ExpectsSite || ExpectsSpare(wait) || isGatheringAgain;
         bool isInGrace = expectsNode && state.Stalled < JobSchedule.Grace;
         bool isBlocked = !isInGrace && !IsRejoining(state, shortage);
 
@@ -185,13 +196,14 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     {
         string lack = doubts is [] ? "the nodes cannot agree on keys; their rosters may differ" : "the nodes cannot agree on keys";
         var account = new WaitAccount(lack, doubts) { GatherDeadline = GatherDeadline(run), WithoutDeadline = NoDeadline };
-        return state with { Wait = WithRunDeadline(account, run, wait), Deadline = account.GatherDeadline, IsBlocked = true };
+        account = WithRunDeadline(account, run, wait);
+        return state with { Wait = account, Deadline = account.GatherDeadline, IsBlocked = true };
     }
 
     private TurnState AwaitingRecovery(TurnState state, LiveRun run, CoordinatorWait wait, Fault fault)
     {
         bool countsAborts = fault.Last.AttemptsLeft is not null;
-        var account = new WaitAccount("too few parties can answer", [.. fault.Last.Faults.Select(AtFault)])
+        var account = new WaitAccount("too few parties can answer", [.. fault.Last.Faults.Select(WaitForRecovery)])
         {
             GatherDeadline = countsAborts ? null : Outage + Patience,
             WithoutDeadline = countsAborts ? $"attempts left: {fault.Last.AttemptsLeft}" : NoDeadline,
@@ -211,7 +223,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     }
 
     /// <summary>Whether a fault still holds the run up. A probe that does not fail soon has most likely found it gone.</summary>
-    private bool Lasts(Fault fault, CoordinatorPhase phase)
+    private bool StillHoldsUp(Fault fault, CoordinatorPhase phase)
     {
         bool isProbing = fault.Last.Pause is not null && clock.GetUtcNow() - fault.Probed < JobSchedule.Grace;
         return phase == CoordinatorPhase.BackingOff || (isProbing && phase != CoordinatorPhase.Held);
@@ -234,7 +246,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     /// <summary>Training or a driven job with committed rounds has none: it is worth keeping, however long its parties are away.</summary>
     private DateTimeOffset? GatherDeadline(LiveRun run)
     {
-        bool isWorthKeeping = (job.Definition.Task.HasModel || entry.IsDriven) && run.Rounds.Committed > 0;
+        bool buildsOnRounds = job.Definition.Task.HasModel || entry.IsDriven;
+        bool isWorthKeeping = buildsOnRounds && run.Rounds.Committed > 0;
         var began = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs));
         return isWorthKeeping ? null : began + Patience;
     }
@@ -244,15 +257,20 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         wait.Lack is CoordinatorEvent.WaitingForCandidates
         && current.Nodes.Any(node => node is { WithoutData: true, InRun: false, Left: false, Holds.Count: 0 });
 
-    private JobWait AtFault(CoordinatorEvent.Refused fault)
+    private JobWait WaitForRecovery(CoordinatorEvent.Refused fault)
     {
         string cause = fault.Cause == DeclineCause.Unrecorded ? JobWait.NodeDisk : JobWait.Trainer;
-        return new JobWait(NameOf(fault.Node), cause, DroppedRow.Wording(fault.Reason)) { IsFromRun = true };
+        string reason = DroppedRow.Wording(fault.Reason);
+        return new JobWait(NameOf(fault.Node), cause, reason) { IsFromRun = true };
     }
 
-    private string NameOf(NodeId node) => current.Run?.Sessions.Find(node)?.Credentials.Name ?? current.Run?.Names.Of(node) ?? $"{node}";
+    private string NameOf(NodeId node)
+    {
+        var session = current.Run?.Sessions.Find(node);
+        return session?.Credentials.Name ?? current.Run?.Names.Of(node) ?? $"{node}";
+    }
 
-    private static JobWait InDoubt(string name, RosterStanding roster) =>
+    private static JobWait WaitForRoster(string name, RosterStanding roster) =>
         new(name, JobWait.Roster, RosterMessages.Words(roster)) { IsFromRun = true };
 
     private static WaitAccount WithRunDeadline(WaitAccount account, LiveRun run, CoordinatorWait wait) =>

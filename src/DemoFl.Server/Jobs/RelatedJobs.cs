@@ -94,7 +94,8 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
         }
 
         // Read last, because a job that is deleted meanwhile has its trace before it loses its folder.
-        related.AddRange(store.Deleted.Traces.Select(deleted => deleted.Value.AsJob(deleted.Key)).Where(other => other.IsRelatedTo(own)));
+        var deleted = store.Deleted.Traces.Select(trace => trace.Value.AsJob(trace.Key));
+        related.AddRange(deleted.Where(other => other.IsRelatedTo(own)));
         if (related is [])
         {
             return null;

@@ -16,10 +16,16 @@ internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store,
 
     private bool _isFirstRun = true;
 
-    public Task<Job> LoadAsync(JobEntry entry, CancellationToken stop) =>
-        entry.Inputs.FirstOrDefault(file => !JobFolder.Holds(entry.Folder, file)) is { } lost
-            ? throw new JobRefusedException($"the job's copy of {lost.Name} is missing or damaged; submit the job again")
-            : Task.FromResult(desk.Make(entry.Settings, entry.Folder));
+    public Task<Job> LoadAsync(JobEntry entry, CancellationToken stop)
+    {
+        var lost = entry.Inputs.FirstOrDefault(file => !JobFolder.Holds(entry.Folder, file));
+        if (lost is not null)
+        {
+            throw new JobRefusedException($"the job's copy of {lost.Name} is missing or damaged; submit the job again");
+        }
+
+        return Task.FromResult(desk.Make(entry.Settings, entry.Folder));
+    }
 
     public async Task<JobOutcome> RunAsync(Job job, IRunObserver observer, CancellationToken stop)
     {

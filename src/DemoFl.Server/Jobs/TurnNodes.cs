@@ -38,7 +38,8 @@ internal sealed class TurnNodes(Job job)
                 return "its leaders would lose their secret shares";
             }
 
-            string[] sites = [.. _keptJobs.Where(site => site.Value == 0).Select(site => site.Key).Order(StringComparer.Ordinal)];
+            var keepingNone = _keptJobs.Where(site => site.Value == 0);
+            string[] sites = [.. keepingNone.Select(site => site.Key).Order(StringComparer.Ordinal)];
             return sites is [] ? null : $"{Participation.Listed(sites)} cannot take turns";
         }
     }

@@ -3,6 +3,7 @@ using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Mesh.Links;
 using DemoFl.Node.Connections;
+using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
 using Microsoft.AspNetCore.Builder;
@@ -38,14 +39,15 @@ public sealed class PeerHost : IAsyncDisposable
         Self = place.Peers.Members.First(m => m.PublicKey.Span.SequenceEqual(place.Key.PublicKey.Span));
         _certificate = new OwnCertificate(place.Key.CertifySelf(Self.Name, TimeProvider.System.GetUtcNow()));
         _keys = new PinnedKeys(place.Peers.Members.Select(m => m.PublicKey));
+        var peers = place.Peers.Members.Where(m => m != Self);
+        var patience = 2 * PeerLink.MissedBeats * place.Heartbeat;
         Others = new PeerNetwork(
             Self.Id,
-            place.Peers.Members.Where(m => m != Self),
+            peers,
             Link,
-            reached =>
-                reaches?.Invoke([.. Others!.Peers.Where(p => reached.Contains(p.Id)).Select(p => p.Name).Order(StringComparer.Ordinal)]),
+            reached => reaches?.Invoke(NamesOf(reached)),
             new NodeMailbox(),
-            2 * PeerLink.MissedBeats * place.Heartbeat,
+            patience,
             place.Clock
         );
     }
@@ -68,7 +70,9 @@ public sealed class PeerHost : IAsyncDisposable
     /// <summary>Calls and admits these peers from now on, and no others.</summary>
     internal void Change(IReadOnlyList<Peer> others)
     {
-        if (!others.Select(p => (p.Id, p.Address)).SequenceEqual(Others.Peers.Select(p => (p.Id, p.Address))))
+        var wanted = others.Select(peer => (peer.Id, peer.Address));
+        var linked = Others.Peers.Select(peer => (peer.Id, peer.Address));
+        if (!wanted.SequenceEqual(linked))
         {
             Volatile.Write(ref _changed, TimeProvider.System.GetTimestamp());
             Others.Change(others);
@@ -98,9 +102,10 @@ public sealed class PeerHost : IAsyncDisposable
             ArePeersChanging = () => IsClusterPort && TimeProvider.System.GetElapsedTime(Volatile.Read(ref _changed)) < SettlingTime,
         };
         var service = serve(_keys, _greeting);
+        string auditPath = Path.Combine(_place.Folder, RunFiles.Audit);
         _listener = await Listener.StartAsync(
             settings,
-            Path.Combine(_place.Folder, RunFiles.Audit),
+            auditPath,
             logging,
             TimeProvider.System,
             services => services.AddSingleton(service),
@@ -124,18 +129,19 @@ public sealed class PeerHost : IAsyncDisposable
         _loggers.Dispose();
     }
 
-    private PeerLink Link(Peer peer, Func<Standing> standing, Action<PeerLink> changed) =>
-        new(
-            peer,
-            new ServerConnection(peer.Address, peer.PublicKey, _certificate.Certificate) { Proxy = _place.Proxy },
-            _greeting,
-            standing,
-            changed,
-            _place.Heartbeat,
-            _place.Clock,
-            _loggers.CreateLogger<PeerLink>()
-        )
+    private IReadOnlyList<string> NamesOf(IReadOnlyList<NodeId> ids)
+    {
+        var peers = Others.Peers.Where(peer => ids.Contains(peer.Id));
+        return [.. peers.Select(peer => peer.Name).Order(StringComparer.Ordinal)];
+    }
+
+    private PeerLink Link(Peer peer, Func<Standing> standing, Action<PeerLink> changed)
+    {
+        var connection = new ServerConnection(peer.Address, peer.PublicKey, _certificate.Certificate) { Proxy = _place.Proxy };
+        var logger = _loggers.CreateLogger<PeerLink>();
+        return new PeerLink(peer, connection, _greeting, standing, changed, _place.Heartbeat, _place.Clock, logger)
         {
             Greet = () => Greet?.Invoke() ?? _greeting,
         };
+    }
 }

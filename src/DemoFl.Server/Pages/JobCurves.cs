@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Protocol;
 
@@ -31,22 +32,26 @@ internal static class JobCurves
             Add("validation ", row.TrainingRounds, row.Accuracy, row.Loss, row.Metrics);
         }
 
-        return
-        [
-            .. curves.OrderBy(c => c.Key.StartsWith("training ", StringComparison.Ordinal)).Select(c => new JobCurve(c.Key, Thin(c.Value))),
-        ];
+        var trainingLast = curves.OrderBy(curve => curve.Key.StartsWith("training ", StringComparison.Ordinal));
+        return [.. trainingLast.Select(curve => new JobCurve(curve.Key, Thin(curve.Value)))];
 
         void Add(string prefix, int at, double? accuracy, double? loss, IReadOnlyDictionary<string, double>? named)
         {
             double? share = accuracy is { } reported ? Judgement.ShareOf(reported) : null;
-            (string, double?)[] values = [("accuracy", share), ("loss", loss), .. named?.Select(m => (m.Key, (double?)m.Value)) ?? []];
-            foreach (var (name, value) in values)
+            AddPoint(prefix + "accuracy", at, share);
+            AddPoint(prefix + "loss", at, loss);
+            foreach (var (name, value) in named ?? ReadOnlyDictionary<string, double>.Empty)
             {
-                if (value is { } measured && double.IsFinite(measured))
-                {
-                    curves.TryAdd(prefix + name, []);
-                    curves[prefix + name][at] = measured;
-                }
+                AddPoint(prefix + name, at, value);
+            }
+        }
+
+        void AddPoint(string curve, int at, double? value)
+        {
+            if (value is { } measured && double.IsFinite(measured))
+            {
+                curves.TryAdd(curve, []);
+                curves[curve][at] = measured;
             }
         }
     }
@@ -55,6 +60,7 @@ internal static class JobCurves
     private static double[][] Thin(SortedDictionary<int, double> points)
     {
         int step = (points.Count / MaxPoints) + 1;
-        return [.. points.Where((_, i) => i % step == 0 || i == points.Count - 1).Select(p => new[] { p.Key, p.Value })];
+        var kept = points.Where((_, i) => i % step == 0 || i == points.Count - 1);
+        return [.. kept.Select(point => new[] { point.Key, point.Value })];
     }
 }

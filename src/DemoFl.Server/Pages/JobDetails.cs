@@ -44,19 +44,33 @@ internal sealed class JobDetails
         var figure = FigureOf(jobs, job, result.Content as JsonObject);
         var missing = files.FirstOrDefault(file => !File.Exists(Path.Combine(folder, file.Name)));
         var summary = Summarise(jobs, job, curves) with { Actions = JobOperations.OfferedTo(caller, job, jobs.Store) };
+        var row = jobs.RowOf(job);
+        var defaults = job.Settings.Where(setting => jobs.Desk?.IsDefault(setting.Key, setting.Value) == true);
+        string[] defaultKeys = [.. defaults.Select(setting => setting.Key)];
+        var plot = report.Content?.Rounds.LastOrDefault(round => round.Plot is not null)?.Plot;
+        JobFileRow[] fileRows = [.. files.Select(FileRow)];
+        var diagnostics = DiagnosticJson.ListIn(result.Content).Concat(report.Content?.Diagnostics ?? []);
+        string? problem = report.Problem ?? result.Problem ?? figure.Problem;
+        if (problem is null && missing is not null)
+        {
+            problem = $"{missing.Name} is missing on this server.";
+        }
+
         return new JobDetail(
-            jobs.RowOf(job),
+            row,
             summary,
             job.Settings,
-            [.. job.Settings.Where(s => jobs.Desk?.IsDefault(s.Key, s.Value) == true).Select(s => s.Key)],
+            defaultKeys,
             curves,
-            report.Content?.Rounds.LastOrDefault(round => round.Plot is not null)?.Plot,
+            plot,
             result.Content,
             figure.Content,
-            [.. files.Select(file => new JobFileRow(file.Name, file.Size, file.Sha256, job.Inputs.Contains(file)))],
-            [.. DiagnosticJson.ListIn(result.Content).Concat(report.Content?.Diagnostics ?? []).WithoutRepeats()],
-            report.Problem ?? result.Problem ?? figure.Problem ?? (missing is null ? null : $"{missing.Name} is missing on this server.")
+            fileRows,
+            [.. diagnostics.WithoutRepeats()],
+            problem
         );
+
+        JobFileRow FileRow(JobFileInfo file) => new(file.Name, file.Size, file.Sha256, job.Inputs.Contains(file));
     }
 
     /// <summary>A result of release 3 has its figure and shown tables only in its page. Those tables are added to the result.</summary>
@@ -76,11 +90,15 @@ internal sealed class JobDetails
         return (earlier is { Figure: not "" } ? FigureFile.Of(earlier.Figure) : null, problem);
     }
 
-    private static JobSummary Summarise(JobsView jobs, JobEntry job, IReadOnlyList<JobCurve> curves) =>
-        new(job.Number, job.Author, job.Purpose, job.Waiting, curves.ToDictionary(curve => curve.Name, curve => curve.Points[^1][1]))
+    private static JobSummary Summarise(JobsView jobs, JobEntry job, IReadOnlyList<JobCurve> curves)
+    {
+        var lastValues = curves.ToDictionary(curve => curve.Name, curve => curve.Points[^1][1]);
+        var plan = job.HasModel ? null : jobs.Desk?.Plan(job.Settings);
+        return new JobSummary(job.Number, job.Author, job.Purpose, job.Waiting, lastValues)
         {
-            Plan = job.HasModel ? null : jobs.Desk?.Plan(job.Settings)?.WithResult(ResultOf(jobs, job).Content),
+            Plan = plan?.WithResult(ResultOf(jobs, job).Content),
         };
+    }
 
     private static (JsonNode? Content, string? Problem) ResultOf(JobsView jobs, JobEntry job) =>
         Read(jobs, job, ResultFile, bytes => JsonNode.Parse(bytes));

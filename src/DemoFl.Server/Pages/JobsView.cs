@@ -49,13 +49,12 @@ internal sealed class JobsView
         ListedFor(caller).Where(JobStore.IsStalled).Take(MaxStalled).Select(job => $"job {job.Number}: {job.Waiting}");
 
     /// <summary>The oldest jobs that wait only for other jobs, each as a line with its reason.</summary>
-    public IEnumerable<string> Queued(Caller? caller, DateTimeOffset now) =>
-        ListedFor(caller)
-            .Where(job => job.State == JobState.Waiting && !JobStore.IsStalled(job))
-            .Take(MaxStalled)
-            .Select(job => _store.WithPlaceInQueue(job, now))
-            .Where(job => job.Waiting.Length > 0)
-            .Select(job => $"job {job.Number}: {job.Waiting}");
+    public IEnumerable<string> Queued(Caller? caller, DateTimeOffset now)
+    {
+        var queued = ListedFor(caller).Where(job => job.State == JobState.Waiting && !JobStore.IsStalled(job));
+        var placed = queued.Take(MaxStalled).Select(job => _store.WithPlaceInQueue(job, now));
+        return placed.Where(job => job.Waiting.Length > 0).Select(job => $"job {job.Number}: {job.Waiting}");
+    }
 
     /// <summary>Sequence number of the latest change to any job.</summary>
     public long LastChange => Since(long.MaxValue).Last;
@@ -78,24 +77,19 @@ internal sealed class JobsView
             }
 
             var shown = ListedFor(caller).Select(job => job.Number).ToHashSet();
-            return ([.. _rows.Since(change).Where(r => shown.Contains(r.Number)).OrderBy(r => r.Number)], _changes.Last);
+            var changed = _rows.Since(change).Where(row => shown.Contains(row.Number));
+            return ([.. changed.OrderBy(row => row.Number)], _changes.Last);
         }
     }
 
     public JobRow RowOf(JobEntry job)
     {
         var (committed, wanted) = RoundsOf(job);
-        return new JobRow(
-            job.Number,
-            job.Name,
-            job.Settings.GetValueOrDefault(JobKeyNames.Model),
-            WordOf(job.State),
-            committed,
-            wanted,
-            job.SubmittedUnixMs,
-            job.EndedUnixMs == 0 ? null : job.EndedUnixMs,
-            job.Reason.Length == 0 ? null : job.Reason
-        )
+        string? model = job.Settings.GetValueOrDefault(JobKeyNames.Model);
+        string state = WordOf(job.State);
+        long? ended = job.EndedUnixMs == 0 ? null : job.EndedUnixMs;
+        string? reason = job.Reason.Length == 0 ? null : job.Reason;
+        return new JobRow(job.Number, job.Name, model, state, committed, wanted, job.SubmittedUnixMs, ended, reason)
         {
             Task = job.Settings.GetValueOrDefault(JobKeyNames.Task),
             Query = !job.HasModel,

@@ -34,8 +34,12 @@ internal sealed class NodesView(Ledger<NodeId, NodeRow> rows)
                 _connections[m.Node] = m.Connection;
                 _names[m.Node.ToString()] = m.Name;
                 var known = rows.Find(m.Node) ?? new NodeRow(m.Node.Value.ToString(), m.Name, Present: true);
-                known = known with { WithoutData = !m.HasData };
-                rows.Put(m.Node, (_sentAway.Remove(m.Node) ? known with { Why = null, Cause = null } : known) with { Present = true });
+                if (_sentAway.Remove(m.Node))
+                {
+                    known = known with { Why = null, Cause = null };
+                }
+
+                rows.Put(m.Node, known with { Present = true, WithoutData = !m.HasData });
                 return true;
             case CoordinatorInput.NodeDeparted m when _connections.GetValueOrDefault(m.Node) == m.Connection && _connections.Remove(m.Node):
                 rows.Change(m.Node, r => r with { Present = false });
@@ -75,7 +79,9 @@ internal sealed class NodesView(Ledger<NodeId, NodeRow> rows)
             (id, row) =>
             {
                 var node = nodes(id);
-                var (part, cause, why) = isRoundOpen ? (node.Part, node.Cause?.ToString(), node.Why) : (row.Part, row.Cause, row.Why);
+                var part = isRoundOpen ? node.Part : row.Part;
+                string? cause = isRoundOpen ? node.Cause?.ToString() : row.Cause;
+                string? why = isRoundOpen ? node.Why : row.Why;
                 if (!row.Present && _sentAway.TryGetValue(id, out var away))
                 {
                     cause = away.Cause.ToString();

@@ -14,16 +14,26 @@ internal sealed class PageAccess(ServerSettings settings, Authenticator users, A
     private static readonly string[] ProxyHeaders = ["Forwarded", "X-Forwarded-For", "X-Real-IP", "Via"];
 
     /// <summary>Whether a request is from this machine. The headers reveal a reverse proxy on this machine, and DNS rebinding.</summary>
-    public static bool IsLocal(HttpContext http) =>
-        http.Connection.RemoteIpAddress is { } peer
-        && IPAddress.IsLoopback(peer)
-        && !ProxyHeaders.Any(http.Request.Headers.ContainsKey)
-        && http.Request.Host.Host is var host
-        && (
-            IPAddress.TryParse(host, out var named)
-                ? IPAddress.IsLoopback(named)
-                : host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-        );
+    public static bool IsLocal(HttpContext http)
+    {
+        if (http.Connection.RemoteIpAddress is not { } peer || !IPAddress.IsLoopback(peer))
+        {
+            return false;
+        }
+
+        if (ProxyHeaders.Any(http.Request.Headers.ContainsKey))
+        {
+            return false;
+        }
+
+        string host = http.Request.Host.Host;
+        if (IPAddress.TryParse(host, out var address))
+        {
+            return IPAddress.IsLoopback(address);
+        }
+
+        return host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+    }
 
     /// <summary>The user; null without a valid token.</summary>
     public Caller? CallerOf(HttpContext http) => users.Identify(http, out _);

@@ -57,40 +57,31 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
         }
     }
 
-    private ResultsOverview OverviewFor(Caller? caller) =>
-        new(
-            caller?.Name,
-            caller?.Role.Name(),
-            current.RunFor(caller)?.Window.Plot,
-            current.Jobs is { } jobs ? [.. jobs.ListedFor(caller).Select(job => SummaryOf(jobs, job, caller))] : [],
-            [
-                .. current
-                    .NodesFor(caller)
-                    .Where(node => !node.Left)
-                    .Select(node => new OnlineRow(
-                        node.Name,
-                        node.Datasets,
-                        node.InRun,
-                        [
-                            .. node
-                                .Holds.Select(h => $"job {h.Job}: {h.Reason}")
-                                .Append(Wire.RosterMessages.Words(node.Roster))
-                                .Where(t => t != ""),
-                        ],
-                        node.WithoutData
-                    )),
-            ],
-            [
-                .. (current.Attendance?.List() ?? []).Select(m => new MemberRow(
-                    m.Name,
-                    m.Online,
-                    m.LastSeenUnixMs,
-                    m.Version,
-                    m.Reasons,
-                    m.Removed
-                )),
-            ]
-        );
+    private ResultsOverview OverviewFor(Caller? caller)
+    {
+        var plot = current.RunFor(caller)?.Window.Plot;
+        JobSummary[] summaries = [];
+        if (current.Jobs is { } jobs)
+        {
+            summaries = [.. jobs.ListedFor(caller).Select(job => SummaryOf(jobs, job, caller))];
+        }
+
+        var nodes = current.NodesFor(caller).Where(node => !node.Left);
+        OnlineRow[] online = [.. nodes.Select(ToRow)];
+        var attendance = current.Attendance?.List() ?? [];
+        MemberRow[] members = [.. attendance.Select(ToRow)];
+        return new ResultsOverview(caller?.Name, caller?.Role.Name(), plot, summaries, online, members);
+    }
+
+    private static OnlineRow ToRow(OnlineNode node)
+    {
+        var holds = node.Holds.Select(hold => $"job {hold.Job}: {hold.Reason}");
+        var reasons = holds.Append(Wire.RosterMessages.Words(node.Roster)).Where(text => text != "");
+        return new OnlineRow(node.Name, node.Datasets, node.InRun, [.. reasons], node.WithoutData);
+    }
+
+    private static MemberRow ToRow(MemberStatus member) =>
+        new(member.Name, member.Online, member.LastSeenUnixMs, member.Version, member.Reasons, member.Removed);
 
     private JobSummary SummaryOf(JobsView jobs, JobEntry job, Caller? caller)
     {
@@ -135,14 +126,27 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
     {
         string folder = jobs.Store.FolderOf(job.Number);
         var now = clock.GetUtcNow();
-        return route switch
+        if (route is [_])
         {
-            [_] => WriteAsync(http, JobDetails.Of(jobs, jobs.Store.WithPlaceInQueue(job, now), caller), ResultsJson.Default.JobDetail),
-            [_, "trees", var text] when NumberOf(text) is { } index && jobs.Desk?.Tree(job.Settings, folder, index) is { } tree =>
-                WriteAsync(http, tree, ResultsJson.Default.TreeOutline),
-            [_, "files", var name] when jobs.Store.FilesOf(job).Any(f => f.Name == name) => DownloadAsync(http, caller!, job, folder, name),
-            _ => NotFoundAsync(http, "The job has no such file or tree."),
-        };
+            var detail = JobDetails.Of(jobs, jobs.Store.WithPlaceInQueue(job, now), caller);
+            return WriteAsync(http, detail, ResultsJson.Default.JobDetail);
+        }
+
+        if (route is [_, "trees", var text] && NumberOf(text) is { } index)
+        {
+            var tree = jobs.Desk?.Tree(job.Settings, folder, index);
+            if (tree is not null)
+            {
+                return WriteAsync(http, tree, ResultsJson.Default.TreeOutline);
+            }
+        }
+
+        if (route is [_, "files", var name] && jobs.Store.FilesOf(job).Any(file => file.Name == name))
+        {
+            return DownloadAsync(http, caller!, job, folder, name);
+        }
+
+        return NotFoundAsync(http, "The job has no such file or tree.");
     }
 
     /// <summary>Always an attachment: a result page must not run in the console's origin.</summary>

@@ -56,7 +56,13 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
 
             // Training that takes latecomers waits only for the sites that are about to join, which would be exposed otherwise.
             var members = TakesLatecomers ? presence.Online.Select(node => node.Name) : Members;
-            return WaitsBriefly ? [.. members.Except(Holds.Where(h => h.Value.Kind == HoldKind.Refused).Select(h => h.Key))] : [];
+            if (!WaitsBriefly)
+            {
+                return [];
+            }
+
+            var refusals = Holds.Where(hold => hold.Value.Kind == HoldKind.Refused);
+            return [.. members.Except(refusals.Select(hold => hold.Key))];
         }
     }
 
@@ -89,7 +95,8 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
     {
         get
         {
-            var listed = (settings.Trust as RosterTrust)?.Roster.Entries.Where(entry => entry.IsSite).Select(entry => entry.Name) ?? [];
+            var roster = (settings.Trust as RosterTrust)?.Roster;
+            var listed = roster?.Entries.Where(entry => entry.IsSite).Select(entry => entry.Name) ?? [];
             return settings.IsLocalRun ? [] : listed.Union(presence.Online.Select(node => node.Name)).Union(Holds.Keys);
         }
     }
@@ -118,7 +125,13 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
     {
         // After a restart, a round can be committed before its parties have given their names again.
         var named = parties.Where(contacts.ContainsKey);
-        return Describe(named, sampledFrom: job.Rules.Fraction >= 1 ? [] : [.. sessions.All.Select(session => session.Credentials.Name)]);
+        if (job.Rules.Fraction >= 1)
+        {
+            return Describe(named, sampledFrom: []);
+        }
+
+        var joined = sessions.All.Select(session => session.Credentials.Name);
+        return Describe(named, sampledFrom: [.. joined]);
     }
 
     /// <summary>Names a round's parties, and explains the absence of every other member.</summary>

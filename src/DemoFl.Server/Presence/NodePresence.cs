@@ -43,11 +43,19 @@ internal sealed class NodePresence
     }
 
     /// <summary>The nodes with data that have seen a job and not joined it, with their reasons.</summary>
-    public IReadOnlyList<(string Name, JobHold Hold)> HoldsOf(uint job) =>
-        [
-            .. All.Where(node => !node.WithoutData)
-                .SelectMany(node => node.Holds.Where(hold => hold.Job == job).Take(1).Select(hold => (node.Name, hold))),
-        ];
+    public IReadOnlyList<(string Name, JobHold Hold)> HoldsOf(uint job)
+    {
+        List<(string Name, JobHold Hold)> holds = [];
+        foreach (var node in All.Where(node => !node.WithoutData))
+        {
+            if (node.Holds.FirstOrDefault(hold => hold.Job == job) is { } first)
+            {
+                holds.Add((node.Name, first));
+            }
+        }
+
+        return holds;
+    }
 
     /// <summary>Stores a node's report, closes its older session, and returns the holds that are new.</summary>
     public JobHold[] Report(Session session, NodeReport report)
@@ -67,7 +75,9 @@ internal sealed class NodePresence
             }
 
             bool hasApproved = isKnown && before.Node.Roster is { Waits: true } && report.Roster is { Waits: false };
-            if (!isKnown || hasApproved || before.Node.Holds.ExceptBy(report.Holds.Select(hold => hold.Job), hold => hold.Job).Any())
+            var heldJobs = report.Holds.Select(hold => hold.Job);
+            bool hasLiftedHold = isKnown && before.Node.Holds.ExceptBy(heldJobs, hold => hold.Job).Any();
+            if (!isKnown || hasApproved || hasLiftedHold)
             {
                 Interlocked.Increment(ref _openings);
             }

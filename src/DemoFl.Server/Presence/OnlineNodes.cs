@@ -18,7 +18,8 @@ internal static class OnlineNodes
         var sessions = current.Run is { } run && shows(run.Job) ? run.Sessions : null;
         var store = current.Jobs?.Store;
         var inRun = (sessions?.All ?? []).Select(session => session.Credentials.Name).ToHashSet();
-        var spares = (sessions?.All ?? []).Where(s => !s.HasData).Select(s => s.Credentials.Name).ToHashSet();
+        var withoutData = (sessions?.All ?? []).Where(session => !session.HasData);
+        var spares = withoutData.Select(session => session.Credentials.Name).ToHashSet();
         var known = current.Presence.All;
         var doubts = RosterDoubts(sessions);
         var others = (store is null ? [.. doubts.Keys, .. spares] : inRun)

@@ -78,10 +78,11 @@ internal sealed class RosterAttendance : IDisposable
         }
 
         var online = Look();
-        var doubters = OnlineNodes
-            .RosterDoubts(_current.Run?.Sessions)
-            .SelectMany(doubt => doubt.Value.Strangers.Select(stranger => (Stranger: stranger, Doubter: doubt.Key)))
-            .ToLookup(doubt => doubt.Stranger, doubt => doubt.Doubter);
+        var doubts =
+            from doubter in OnlineNodes.RosterDoubts(_current.Run?.Sessions)
+            from stranger in doubter.Value.Strangers
+            select (Stranger: stranger, Doubter: doubter.Key);
+        var doubters = doubts.ToLookup(doubt => doubt.Stranger, doubt => doubt.Doubter);
         int bytes = 0;
         foreach (string name in _trust.Roster.Entries.Where(e => !e.IsServer).Select(e => e.Name).Order(StringComparer.Ordinal))
         {

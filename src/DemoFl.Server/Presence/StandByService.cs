@@ -79,10 +79,15 @@ internal sealed class StandByService(
         if (settings.Colleagues.Count > 0 && handshake.Keep is null)
         {
             // Either side may have missed a change of servers, and know no coordinator. The two exchange rosters before the refusal.
-            handshake =
-                members.Version > 0 && RosterMessages.VersionIn(context.RequestHeaders) is { } version && version != members.Version
-                    ? new JoinHandshake(settings with { Tokens = null }, run: default, clock) { Members = members, Keep = RefuseAsync }
-                    : throw current.Absence();
+            bool hasOtherRoster =
+                members.Version > 0 && RosterMessages.VersionIn(context.RequestHeaders) is { } version && version != members.Version;
+            if (!hasOtherRoster)
+            {
+                throw current.Absence();
+            }
+
+            var withoutTokens = settings with { Tokens = null };
+            handshake = new JoinHandshake(withoutTokens, run: default, clock) { Members = members, Keep = RefuseAsync };
         }
 
         try
@@ -127,10 +132,8 @@ internal sealed class StandByService(
             current.Attendance?.Reported(session.Credentials.Name, report);
             members.Expiries.NoteAuthority(session.Credentials.Name, report.AuthorityEndsUnixS);
             var news = current.Presence.Report(session, report);
-            if (
-                Array.FindLast(news, hold => hold.Kind != HoldKind.Loading && current.Shows(hold.Job, caller: null)) is { } held
-                && (logged is null || clock.GetElapsedTime(logged.Value) >= LogInterval)
-            )
+            var held = Array.FindLast(news, hold => hold.Kind != HoldKind.Loading && current.Shows(hold.Job, caller: null));
+            if (held is not null && (logged is null || clock.GetElapsedTime(logged.Value) >= LogInterval))
             {
                 logged = clock.GetTimestamp();
                 string job = held.Job == 0 ? "the job" : $"job {held.Job}";

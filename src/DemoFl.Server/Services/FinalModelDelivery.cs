@@ -46,9 +46,19 @@ internal sealed class FinalModelDelivery(Job job, string folder, TrafficMeter tr
     public Task DeliverAsync(CancellationToken stop, CancellationToken whileElected)
     {
         string extension = job.Definition.StateExtension;
-        return !_recipients.IsEmpty && new CheckpointSeries(Path.Combine(folder, RunFiles.Checkpoints), extension).Newest is var (path, _)
-            ? Task.WhenAll(_recipients.Select(pair => SendAsync(path, pair.Key, pair.Value, stop, whileElected)))
-            : Task.CompletedTask;
+        if (_recipients.IsEmpty)
+        {
+            return Task.CompletedTask;
+        }
+
+        var checkpoints = new CheckpointSeries(Path.Combine(folder, RunFiles.Checkpoints), extension);
+        if (checkpoints.Newest is not var (path, _))
+        {
+            return Task.CompletedTask;
+        }
+
+        var deliveries = _recipients.Select(pair => SendAsync(path, pair.Key, pair.Value, stop, whileElected));
+        return Task.WhenAll(deliveries);
     }
 
     private async Task SendAsync(string path, Session session, Recipient to, CancellationToken stop, CancellationToken whileElected)

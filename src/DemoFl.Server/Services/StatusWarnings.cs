@@ -49,7 +49,8 @@ internal sealed class StatusWarnings(
     private string[] WithoutSignedRoster()
     {
         var standing = current.Presence.All.Where(node => node is { Left: false, Roster: null }).Select(node => node.Name);
-        var inRun = (current.Run?.Sessions.All ?? []).Where(s => s.RosterVersion == 0).Select(s => s.Credentials.Name);
+        var sessions = current.Run?.Sessions.All ?? [];
+        var inRun = sessions.Where(s => s.RosterVersion == 0).Select(s => s.Credentials.Name);
         return [.. standing.Union(inRun).Order(StringComparer.Ordinal)];
     }
 

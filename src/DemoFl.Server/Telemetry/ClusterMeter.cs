@@ -31,10 +31,17 @@ internal sealed class ClusterMeter : IDisposable
         );
         _meter.CreateObservableGauge(
             "demofl.servers",
-            () => new[] { Of(look().Count(s => s.Reached), "reached"), Of(look().Count(s => !s.Reached), "missing") },
+            ByState,
             "{server}",
             "Cluster servers by state: reached (including this one) or missing."
         );
+
+        IEnumerable<Measurement<long>> ByState()
+        {
+            int reached = look().Count(s => s.Reached);
+            int missing = look().Count(s => !s.Reached);
+            return [Of(reached, "reached"), Of(missing, "missing")];
+        }
     }
 
     public void Dispose() => _meter.Dispose();

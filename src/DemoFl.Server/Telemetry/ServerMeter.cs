@@ -76,24 +76,48 @@ internal sealed class ServerMeter : IDisposable
 
     public void Dispose() => _meter.Dispose();
 
-    private static IEnumerable<Measurement<int>> ByState(JobEntry[]? jobs) =>
-        jobs?.ToLookup(job => JobStore.IsStalled(job) ? "stalled" : job.State.ToString().ToLowerInvariant()) is { } found
-            ? States.Select(state => new Measurement<int>(
-                found[state].Count(),
-                new KeyValuePair<string, object?>("demofl.job.state", state)
-            ))
-            : [];
+    private static IEnumerable<Measurement<int>> ByState(JobEntry[]? jobs)
+    {
+        if (jobs is null)
+        {
+            yield break;
+        }
 
-    private static IEnumerable<Measurement<int>> Waits(CurrentRun current) =>
-        from job in current.Jobs?.Store.All ?? []
-        where JobStore.IsStalled(job) && !JobAccess.IsRestricted(job)
-        from wait in current.Waits.GetValueOrDefault(job.Number, []).Take(JobWait.MaxPerJob)
-        select new Measurement<int>(1, new("demofl.job", (long)job.Number), new("demofl.site", wait.Site), new("demofl.cause", wait.Cause));
+        var byState = jobs.ToLookup(StateLabel);
+        foreach (string state in States)
+        {
+            yield return new Measurement<int>(byState[state].Count(), Tag("demofl.job.state", state));
+        }
+    }
 
-    private static Measurement<double>[] FailureAge(JobEntry[] jobs, TimeProvider clock) =>
-        jobs.Where(job => job.State == JobState.Failed).MaxBy(job => job.EndedUnixMs) is { } last
-            ? [new((clock.GetUtcNow().ToUnixTimeMilliseconds() - last.EndedUnixMs) / 1000.0)]
-            : [];
+    private static string StateLabel(JobEntry job) => JobStore.IsStalled(job) ? "stalled" : job.State.ToString().ToLowerInvariant();
+
+    private static IEnumerable<Measurement<int>> Waits(CurrentRun current)
+    {
+        var jobs = current.Jobs?.Store.All ?? [];
+        foreach (var job in jobs.Where(job => JobStore.IsStalled(job) && !JobAccess.IsRestricted(job)))
+        {
+            var number = Tag("demofl.job", (long)job.Number);
+            foreach (var wait in current.Waits.GetValueOrDefault(job.Number, []).Take(JobWait.MaxPerJob))
+            {
+                yield return new Measurement<int>(1, number, Tag("demofl.site", wait.Site), Tag("demofl.cause", wait.Cause));
+            }
+        }
+    }
+
+    private static Measurement<double>[] FailureAge(JobEntry[] jobs, TimeProvider clock)
+    {
+        var failed = jobs.Where(job => job.State == JobState.Failed);
+        if (failed.MaxBy(job => job.EndedUnixMs) is not { } last)
+        {
+            return [];
+        }
+
+        long milliseconds = clock.GetUtcNow().ToUnixTimeMilliseconds() - last.EndedUnixMs;
+        return [new(milliseconds / 1000.0)];
+    }
+
+    private static KeyValuePair<string, object?> Tag(string name, object value) => new(name, value);
 
     /// <summary>No value for an unusable folder, which the readiness probe reports.</summary>
     private static Measurement<long>[] Disk(string folder, Func<DiskSpace, long> read) =>
