@@ -211,7 +211,8 @@ internal sealed partial class CodeArchive
         }
 
         string text = Encoding.UTF8.GetString(content);
-        var declared = text.Split('\n', 3).Take(2).Select(line => DeclaredEncoding().Match(line).Groups[1].Value.ToUpperInvariant());
+        var firstLines = text.Split('\n', 3).Take(2);
+        var declared = firstLines.Select(line => DeclaredEncoding().Match(line).Groups[1].Value.ToUpperInvariant());
         if (declared.Any(encoding => encoding is not ("" or "UTF-8" or "UTF8" or "ASCII")))
         {
             throw Refusal(name, "declares another encoding than UTF-8");
@@ -222,8 +223,9 @@ internal sealed partial class CodeArchive
 
     private string[] RequirementsIn(string file, Regex form, string examples)
     {
-        var lines = _files.GetValueOrDefault(file, "").TrimStart('\uFEFF').Split('\n').Select(line => line.Split('#')[0].Trim());
-        string[] wanted = [.. lines.Where(line => line is not "")];
+        string text = _files.GetValueOrDefault(file, "").TrimStart('\uFEFF');
+        var withoutComments = text.Split('\n').Select(line => line.Split('#')[0].Trim());
+        string[] wanted = [.. withoutComments.Where(line => line is not "")];
         if (wanted.Length > MaxRequirements || wanted.Any(line => line.Length > MaxNameLength || !form.IsMatch(line)))
         {
             throw Refusal(file, $"may only have up to {MaxRequirements} lines such as {examples}");

@@ -34,21 +34,40 @@ internal sealed partial class CodeOmissions
     /// <summary>Warns of each entry with a module that the packed files always import.</summary>
     public void WarnOfImports(string folder, IReadOnlyDictionary<string, string> files)
     {
-        var imports =
-            from file in files
-            where _reasons.Count > 0 && file.Key.EndsWith(".py", StringComparison.Ordinal)
-            from module in ModulesIn(file.Key, file.Value)
-            from path in new[] { $"{module}.py", $"{module}/__init__.py" }
-            from entry in _reasons.Keys
-            where path == entry || (entry.EndsWith('/') && path.StartsWith(entry, StringComparison.Ordinal))
-            where File.Exists(Path.Combine(folder, path))
-            select (Importer: file.Key, Module: path, Entry: entry);
+        if (_reasons.Count == 0)
+        {
+            return;
+        }
+
+        var scripts = files.Where(file => file.Key.EndsWith(".py", StringComparison.Ordinal));
+        var imports = scripts.SelectMany(script => OmittedImportsIn(script.Key, script.Value, folder));
         foreach (var (importer, module, entry) in imports.DistinctBy(import => import.Entry))
         {
             string text =
                 $"{importer} imports {module}, but {entry} is left out of the code ({_reasons[entry]}). "
                 + $"To send it, add the line !/{entry} to {Path.Combine(folder, ".gitignore")}.";
             DiagnosticSink.Report(NodeCodes.CodeImportLeftOut.Of(entry, text));
+        }
+    }
+
+    /// <summary>The files that a script imports, and that the folder has but the archive lacks.</summary>
+    private IEnumerable<OmittedImport> OmittedImportsIn(string script, string text, string folder) =>
+        from path in ImportedFiles(script, text)
+        from entry in _reasons.Keys
+        where Covers(entry, path) && File.Exists(Path.Combine(folder, path))
+        select new OmittedImport(script, path, entry);
+
+    /// <summary>Whether an entry is this file, or a folder that contains it.</summary>
+    private static bool Covers(string entry, string path) =>
+        path == entry || (entry.EndsWith('/') && path.StartsWith(entry, StringComparison.Ordinal));
+
+    /// <summary>The files that a file's imports may mean: each module is a file or a package.</summary>
+    private static IEnumerable<string> ImportedFiles(string file, string text)
+    {
+        foreach (string module in ModulesIn(file, text))
+        {
+            yield return $"{module}.py";
+            yield return $"{module}/__init__.py";
         }
     }
 
@@ -79,4 +98,6 @@ internal sealed partial class CodeOmissions
 
     [GeneratedRegex(@"(?:^\(?|,)\s*([\w.]+)")]
     private static partial Regex ImportedName();
+
+    private sealed record OmittedImport(string Importer, string Module, string Entry);
 }
