@@ -38,11 +38,13 @@ internal static class NoProxyList
     private static (string Pattern, int? Port) Split(string entry)
     {
         int colon = entry.LastIndexOf(':');
-        return
-            colon > 0
-            && (entry[colon - 1] == ']' || entry.IndexOf(':') == colon)
-            && int.TryParse(entry.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int port)
-            ? (entry[..colon].Trim('[', ']'), port)
-            : (entry.Trim('[', ']'), null);
+        bool mayHavePort = colon > 0 && (entry[colon - 1] == ']' || entry.IndexOf(':') == colon);
+        var digits = entry.AsSpan(colon + 1);
+        if (mayHavePort && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int port))
+        {
+            return (entry[..colon].Trim('[', ']'), port);
+        }
+
+        return (entry.Trim('[', ']'), null);
     }
 }

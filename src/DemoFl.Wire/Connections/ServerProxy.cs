@@ -76,13 +76,23 @@ public sealed class ServerProxy
     /// <summary>The proxy setting for the given environment variables.</summary>
     internal static ServerProxy Of(Func<string, string?> environment)
     {
-        return new ServerProxy("HTTPS_PROXY", server =>
-            server.Scheme == Uri.UriSchemeHttps
-            && FirstOf("https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY") is { } setting
-            && !(FirstOf("no_proxy", "NO_PROXY") is { } exceptions && NoProxyList.Contain(environment(exceptions)!, server))
-                ? Read(environment(setting)!, setting)
-                : null
-        );
+        return new ServerProxy("HTTPS_PROXY", Find);
+
+        WebProxy? Find(Uri server)
+        {
+            if (server.Scheme != Uri.UriSchemeHttps)
+            {
+                return null;
+            }
+
+            if (FirstOf("https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY") is not { } setting)
+            {
+                return null;
+            }
+
+            bool isExempt = FirstOf("no_proxy", "NO_PROXY") is { } exceptions && NoProxyList.Contain(environment(exceptions)!, server);
+            return isExempt ? null : Read(environment(setting)!, setting);
+        }
 
         string? FirstOf(params string[] names) => Array.Find(names, name => environment(name) is { Length: > 0 });
     }

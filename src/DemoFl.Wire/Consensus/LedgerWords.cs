@@ -70,22 +70,8 @@ public static class LedgerWords
         BlockMessage message = word.WordCase switch
         {
             LedgerWord.WordOneofCase.Standing => new BlockMessage.Standing(previous, height, attempt),
-            LedgerWord.WordOneofCase.Proposal => new BlockMessage.Proposal(
-                previous,
-                height,
-                attempt,
-                Field.Hash(word.Proposal.Block, "proposal.block"),
-                word.Proposal.HasSince ? Field.Int(word.Proposal.Since, "proposal.since", MaxAttempt) : null
-            ),
-            LedgerWord.WordOneofCase.Vote => new BlockMessage.Vote(
-                previous,
-                height,
-                attempt,
-                word.Vote.Step is 1 or 2
-                    ? (VoteStep)word.Vote.Step
-                    : throw new WireFormatException($"vote.step must be 1 or 2, not {word.Vote.Step}."),
-                word.Vote.Block.IsEmpty ? null : Field.Hash(word.Vote.Block, "vote.block")
-            ),
+            LedgerWord.WordOneofCase.Proposal => ReadProposal(word.Proposal),
+            LedgerWord.WordOneofCase.Vote => ReadVote(word.Vote),
             LedgerWord.WordOneofCase.Found => new BlockMessage.Found(
                 previous,
                 height,
@@ -96,5 +82,23 @@ public static class LedgerWords
             _ => throw new WireFormatException($"A ledger message of kind {word.WordCase} is not expected here."),
         };
         return (Field.Int(word.Holder, "holder", MaxParties - 1), message, Field.Bytes(word.Signature, "signature").ToArray());
+
+        BlockMessage.Proposal ReadProposal(LedgerProposal proposal)
+        {
+            var block = Field.Hash(proposal.Block, "proposal.block");
+            int? since = proposal.HasSince ? Field.Int(proposal.Since, "proposal.since", MaxAttempt) : null;
+            return new BlockMessage.Proposal(previous, height, attempt, block, since);
+        }
+
+        BlockMessage.Vote ReadVote(LedgerVote vote)
+        {
+            if (vote.Step is not (1 or 2))
+            {
+                throw new WireFormatException($"vote.step must be 1 or 2, not {vote.Step}.");
+            }
+
+            Hash256? block = vote.Block.IsEmpty ? null : Field.Hash(vote.Block, "vote.block");
+            return new BlockMessage.Vote(previous, height, attempt, (VoteStep)vote.Step, block);
+        }
     }
 }

@@ -64,12 +64,10 @@ public static class SubjectOrders
             throw new WireFormatException($"noise.unit {value.Unit} is not known.");
         }
 
-        return new NoiseTerms(
-            (uint)Field.Between(value.Deviation, "noise.deviation", 1, MostDeviation),
-            Field.Int(value.Rounds, "noise.rounds", int.MaxValue),
-            Field.Between(value.Clip, "noise.clip", 1e-9, 1e9),
-            (PrivacyUnit)value.Unit
-        )
+        uint deviation = (uint)Field.Between(value.Deviation, "noise.deviation", 1, MostDeviation);
+        int rounds = Field.Int(value.Rounds, "noise.rounds", int.MaxValue);
+        double clip = Field.Between(value.Clip, "noise.clip", 1e-9, 1e9);
+        return new NoiseTerms(deviation, rounds, clip, (PrivacyUnit)value.Unit)
         {
             Middles = Field.Int(value.Middles, "noise.middles", int.MaxValue),
             Plan = value.Plan is null ? null : FromWire(value.Plan),
@@ -90,27 +88,15 @@ public static class SubjectOrders
             throw new WireFormatException($"subject_order: there is no layout {value.Layout}, or no ring of {value.RingBits} bits for it.");
         }
 
-        return new SubjectOrder(
-            Field.Run(value.Run, "subject_order.run"),
-            Field.Round(value.Round, "subject_order.round"),
-            new SubjectTerms(
-                Name(value.Subject, "subject_order.subject"),
-                Field.Hash(value.Content, "subject_order.content"),
-                (int)Field.Between(value.Length, "subject_order.length", 1, RoundSpec.MaxDimension),
-                (int)value.RingBits
-            )
-            {
-                Noise = FromWire(value.Noise),
-                Contributors = ContributorCounts.FromWire(value.Contributors),
-            },
-            (Layout)value.Layout,
-            Field.List(value.Participants, "subject_order.participants", WireLimits.MaxParties, p =>
-                Field.Node(p, "subject_order.participants")
-            ),
-            Field.Int(value.KMin, "subject_order.k_min", WireLimits.MaxParties),
-            Field.Milliseconds(value.UploadDeadlineMs, "subject_order.upload_deadline_ms"),
-            Field.Milliseconds(value.CloseDeadlineMs, "subject_order.close_deadline_ms")
-        )
+        var run = Field.Run(value.Run, "subject_order.run");
+        var round = Field.Round(value.Round, "subject_order.round");
+        var terms = TermsIn(value);
+        const string Participants = "subject_order.participants";
+        var parties = Field.List(value.Participants, Participants, WireLimits.MaxParties, id => Field.Node(id, Participants));
+        int kMin = Field.Int(value.KMin, "subject_order.k_min", WireLimits.MaxParties);
+        var uploadDeadline = Field.Milliseconds(value.UploadDeadlineMs, "subject_order.upload_deadline_ms");
+        var closeDeadline = Field.Milliseconds(value.CloseDeadlineMs, "subject_order.close_deadline_ms");
+        return new SubjectOrder(run, round, terms, (Layout)value.Layout, parties, kMin, uploadDeadline, closeDeadline)
         {
             HasChecksum = value.Checksum,
             HasFixedParties = value.FixedParties,
@@ -120,10 +106,18 @@ public static class SubjectOrders
 
     /// <summary>Validates a task name: lower-case letters, digits and hyphens.</summary>
     /// <exception cref="WireFormatException">The name is invalid.</exception>
-    public static string Name(string value, string field) =>
-        value.Length is > 0 and <= MaxSubjectLength && value.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-')
-            ? value
-            : throw new WireFormatException($"{field} is not a valid task name.");
+    public static string Name(string value, string field)
+    {
+        bool hasValidLength = value.Length is > 0 and <= MaxSubjectLength;
+        if (!hasValidLength || !value.All(IsAllowed))
+        {
+            throw new WireFormatException($"{field} is not a valid task name.");
+        }
+
+        return value;
+
+        static bool IsAllowed(char c) => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-';
+    }
 
     /// <summary>Stores the round request in a closing record.</summary>
     public static void Put(V1.RoundClosing closing, RoundOrder order)
@@ -144,6 +138,18 @@ public static class SubjectOrders
         return closing.Spec is { } training ? RoundSpecs.FromWire(training) : null;
     }
 
+    private static SubjectTerms TermsIn(V1.SubjectOrder value)
+    {
+        string subject = Name(value.Subject, "subject_order.subject");
+        var content = Field.Hash(value.Content, "subject_order.content");
+        int length = (int)Field.Between(value.Length, "subject_order.length", 1, RoundSpec.MaxDimension);
+        return new SubjectTerms(subject, content, length, (int)value.RingBits)
+        {
+            Noise = FromWire(value.Noise),
+            Contributors = ContributorCounts.FromWire(value.Contributors),
+        };
+    }
+
     private static V1.TrainerPlan ToWire(TrainerPlan plan, double sampleRate) =>
         new()
         {
@@ -157,16 +163,17 @@ public static class SubjectOrders
             SampleRate = sampleRate,
         };
 
-    private static TrainerPlan FromWire(V1.TrainerPlan plan) =>
-        new(
-            Field.Int(plan.Epochs, "noise.plan.epochs", 100_000),
-            Field.Int(plan.BatchSize, "noise.plan.batch_size", 1_000_000),
-            Field.Finite(plan.LearningRate, "noise.plan.learning_rate"),
-            Field.Finite(plan.Momentum, "noise.plan.momentum"),
-            Field.Finite(plan.WeightDecay, "noise.plan.weight_decay"),
-            Field.Between(plan.Proximal, "noise.plan.proximal", 0, TrainingPlan.MaxProximal)
-        )
+    private static TrainerPlan FromWire(V1.TrainerPlan plan)
+    {
+        int epochs = Field.Int(plan.Epochs, "noise.plan.epochs", 100_000);
+        int batchSize = Field.Int(plan.BatchSize, "noise.plan.batch_size", 1_000_000);
+        double learningRate = Field.Finite(plan.LearningRate, "noise.plan.learning_rate");
+        double momentum = Field.Finite(plan.Momentum, "noise.plan.momentum");
+        double weightDecay = Field.Finite(plan.WeightDecay, "noise.plan.weight_decay");
+        double proximal = Field.Between(plan.Proximal, "noise.plan.proximal", 0, TrainingPlan.MaxProximal);
+        return new TrainerPlan(epochs, batchSize, learningRate, momentum, weightDecay, proximal)
         {
             Config = Field.Text(plan.Config, "noise.plan.config"),
         };
+    }
 }

@@ -8,66 +8,84 @@ namespace DemoFl.Wire;
 public static class TrainingRecords
 {
     /// <summary>The history as a message.</summary>
-    public static V1.CommitHistory? ToWire(TrainingHistory? value) =>
-        value is null
-            ? null
-            : new()
-            {
-                Exact = value.IsExact,
-                Limits = { value.Limits },
-                ModelRound = value.ModelRound.Value,
-                Evaluation = value.IsEvaluation,
-                Lbfgs = value.IsLbfgs,
-                Converged = value.HasConverged,
-                Rows = value.Rows,
-                MaxRows = value.MaxRows,
-                Final = value.IsFinal,
-                FinalEvaluations = (uint)value.FinalEvaluations,
-                CanValidate = value.CanValidate,
-                ValidatesInTraining = value.ValidatesInTraining,
-                ValidatesInPart = value.ValidatesInPart,
-                Validators = (uint)value.Validators,
-                NonValidators = (uint)value.NonValidators,
-                Measured = value.Measured is { } measured ? Records.ToWire(measured) : null,
-                MeasuredRound = value.MeasuredRound.Value,
-                Best = value.Best is { } best ? Records.ToWire(best) : null,
-                MinimisesByName = value.MinimisesByName,
-                BestIndex = (uint)value.BestIndex,
-                RoundsSinceBest = (uint)value.RoundsSinceBest,
-                RankedParties = value.RankedParties,
-                RankedExamples = value.RankedExamples,
-            };
+    public static V1.CommitHistory? ToWire(TrainingHistory? value)
+    {
+        if (value is null)
+        {
+            return null;
+        }
+
+        var history = new V1.CommitHistory
+        {
+            Exact = value.IsExact,
+            Limits = { value.Limits },
+            ModelRound = value.ModelRound.Value,
+            Evaluation = value.IsEvaluation,
+            Lbfgs = value.IsLbfgs,
+            Converged = value.HasConverged,
+            Rows = value.Rows,
+            MaxRows = value.MaxRows,
+            Final = value.IsFinal,
+            FinalEvaluations = (uint)value.FinalEvaluations,
+            CanValidate = value.CanValidate,
+            ValidatesInTraining = value.ValidatesInTraining,
+            ValidatesInPart = value.ValidatesInPart,
+            Validators = (uint)value.Validators,
+            NonValidators = (uint)value.NonValidators,
+        };
+
+        // The measurements, and the best model among them.
+        history.Measured = value.Measured is { } measured ? Records.ToWire(measured) : null;
+        history.MeasuredRound = value.MeasuredRound.Value;
+        history.Best = value.Best is { } best ? Records.ToWire(best) : null;
+        history.MinimisesByName = value.MinimisesByName;
+        history.BestIndex = (uint)value.BestIndex;
+        history.RoundsSinceBest = (uint)value.RoundsSinceBest;
+        history.RankedParties = value.RankedParties;
+        history.RankedExamples = value.RankedExamples;
+        return history;
+    }
 
     /// <summary>The history in a message.</summary>
     /// <exception cref="WireFormatException">A field is out of bounds.</exception>
-    public static TrainingHistory? FromWire(V1.CommitHistory? value) =>
-        value is null
-            ? null
-            : new(value.Exact)
-            {
-                Limits = Limits(value.Limits, "history.limits"),
-                ModelRound = Field.Round(value.ModelRound, "history.model_round"),
-                IsEvaluation = value.Evaluation,
-                IsLbfgs = value.Lbfgs,
-                HasConverged = value.Converged,
-                Rows = value.Rows,
-                MaxRows = value.MaxRows,
-                IsFinal = value.Final,
-                FinalEvaluations = Field.Int(value.FinalEvaluations, "history.final_evaluations", int.MaxValue),
-                CanValidate = value.CanValidate,
-                ValidatesInTraining = value.ValidatesInTraining,
-                ValidatesInPart = value.ValidatesInPart,
-                Validators = Field.Int(value.Validators, "history.validators", WireLimits.MaxParties),
-                NonValidators = Field.Int(value.NonValidators, "history.non_validators", WireLimits.MaxParties),
-                Measured = value.Measured is { } measured ? Records.FromWire(measured) : null,
-                MeasuredRound = Field.Round(value.MeasuredRound, "history.measured_round"),
-                Best = value.Best is { } best ? Records.FromWire(best) : null,
-                MinimisesByName = value.MinimisesByName,
-                BestIndex = Field.Int(value.BestIndex, "history.best_index", int.MaxValue),
-                RoundsSinceBest = Field.Int(value.RoundsSinceBest, "history.rounds_since_best", int.MaxValue),
-                RankedParties = value.RankedParties,
-                RankedExamples = value.RankedExamples,
-            };
+    public static TrainingHistory? FromWire(V1.CommitHistory? value)
+    {
+        if (value is null)
+        {
+            return null;
+        }
+
+        var history = new TrainingHistory(value.Exact)
+        {
+            Limits = Limits(value.Limits, "history.limits"),
+            ModelRound = Field.Round(value.ModelRound, "history.model_round"),
+            IsEvaluation = value.Evaluation,
+            IsLbfgs = value.Lbfgs,
+            HasConverged = value.Converged,
+            Rows = value.Rows,
+            MaxRows = value.MaxRows,
+            IsFinal = value.Final,
+            FinalEvaluations = Field.Int(value.FinalEvaluations, "history.final_evaluations", int.MaxValue),
+            CanValidate = value.CanValidate,
+            ValidatesInTraining = value.ValidatesInTraining,
+            ValidatesInPart = value.ValidatesInPart,
+            Validators = Field.Int(value.Validators, "history.validators", WireLimits.MaxParties),
+            NonValidators = Field.Int(value.NonValidators, "history.non_validators", WireLimits.MaxParties),
+        };
+
+        // The measurements, and the best model among them.
+        return history with
+        {
+            Measured = value.Measured is { } measured ? Records.FromWire(measured) : null,
+            MeasuredRound = Field.Round(value.MeasuredRound, "history.measured_round"),
+            Best = value.Best is { } best ? Records.FromWire(best) : null,
+            MinimisesByName = value.MinimisesByName,
+            BestIndex = Field.Int(value.BestIndex, "history.best_index", int.MaxValue),
+            RoundsSinceBest = Field.Int(value.RoundsSinceBest, "history.rounds_since_best", int.MaxValue),
+            RankedParties = value.RankedParties,
+            RankedExamples = value.RankedExamples,
+        };
+    }
 
     internal static V1.SpecDetails? ToWire(RoundDetails? value) =>
         value is null
@@ -95,24 +113,16 @@ public static class TrainingRecords
             return null;
         }
 
-        var details = new RoundDetails(
-            (RoundPurpose)Field.Int(value.Purpose, "details.purpose", (int)RoundPurpose.Evaluation),
-            Field.Int(value.Index, "details.index", int.MaxValue),
-            Field.Int(value.Rounds, "details.rounds", int.MaxValue),
-            Field.Int(value.Tensors, "details.tensors", WireLimits.MaxTensors)
-        )
+        var purpose = (RoundPurpose)Field.Int(value.Purpose, "details.purpose", (int)RoundPurpose.Evaluation);
+        int index = Field.Int(value.Index, "details.index", int.MaxValue);
+        int rounds = Field.Int(value.Rounds, "details.rounds", int.MaxValue);
+        int tensors = Field.Int(value.Tensors, "details.tensors", WireLimits.MaxTensors);
+        var details = new RoundDetails(purpose, index, rounds, tensors)
         {
             IsExact = value.Exact,
             Limits = Limits(value.Limits, "details.limits"),
             IsGradient = value.Gradient,
-            Wide = new WideTensors(
-                new(
-                    Field.List(value.WideTensors, "details.wide_tensors", WireLimits.MaxTensors, t =>
-                        Field.Int(t, "details.wide_tensors", WireLimits.MaxTensors)
-                    )
-                ),
-                Field.Int(value.WideValues, "details.wide_values", WideTensors.MaxValues)
-            ),
+            Wide = WideTensorsIn(value),
             Config = Field.Text(value.Config, "details.config"),
             Metrics = new(Field.List(value.Metrics, "details.metrics", RoundDetails.MaxMetrics, MetricName)),
             Contributors = ContributorCounts.FromWire(value.Contributors),
@@ -133,6 +143,14 @@ public static class TrainingRecords
 
     internal static MetricSum FromWire(V1.MetricTotal value) =>
         new(MetricName(value.Name), Field.Finite(value.Sum, "metric.sum"), Field.Finite(value.Count, "metric.count"));
+
+    private static WideTensors WideTensorsIn(V1.SpecDetails details)
+    {
+        const string Name = "details.wide_tensors";
+        var indices = Field.List(details.WideTensors, Name, WireLimits.MaxTensors, index => Field.Int(index, Name, WireLimits.MaxTensors));
+        int values = Field.Int(details.WideValues, "details.wide_values", WideTensors.MaxValues);
+        return new WideTensors(new ValueList<int>(indices), values);
+    }
 
     private static string MetricName(string name) =>
         MetricSum.IsValidName(name) ? name : throw new WireFormatException("A metric has an invalid name.");
