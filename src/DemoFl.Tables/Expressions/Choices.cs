@@ -121,7 +121,7 @@ internal static class Choices
     {
         RowExpression[] texts = Array.ConvertAll(branches, branch => TextOf(scope, branch));
         ImmutableArray<string> levels = [.. texts.SelectMany(text => text.Levels).Distinct().Order(TextOrder.Comparer)];
-        RowExpression[] recoded = Array.ConvertAll(texts, text => Factors.Relabel(text, text.Levels, levels));
+        RowExpression[] recoded = Array.ConvertAll(texts, text => FactorLevels.Relabel(text, text.Levels, levels));
         var result = recoded[0] with { Origin = LevelOrigin.Texts, IsOrdered = false };
         return (result, Array.ConvertAll(recoded, text => text.Evaluate));
     }

@@ -13,8 +13,7 @@ internal static class ExpressionOperators
             ("in" or "==" or "=", _) => Membership(scope, syntax),
             ("not in" or "!=", _) => Not(Membership(scope, syntax)),
             ("<" or "<=" or ">" or ">=", _) => Order(scope, syntax),
-            ("+" or "-" or "*" or "/" or "^", [var left, var right]) => Arithmetic(syntax, scope.Bind(left), scope.Bind(right)),
-            ("%%" or "%/%", [var left, var right]) => Arithmetic(syntax, scope.Bind(left), scope.Bind(right)),
+            ("+" or "-" or "*" or "/" or "^" or "%%" or "%/%", [_, _]) => Arithmetic(scope, syntax),
             _ => throw syntax.Error($"'{syntax.Value}' is allowed only between the terms of a formula"),
         };
 
@@ -149,6 +148,13 @@ internal static class ExpressionOperators
 
             return x < y ? below : 1 - below;
         }
+    }
+
+    private static RowExpression Arithmetic(ExpressionScope scope, Syntax syntax)
+    {
+        var left = scope.Bind(syntax.Operands[0]);
+        var right = scope.Bind(syntax.Operands[1]);
+        return Arithmetic(syntax, left, right);
     }
 
     private static RowExpression Arithmetic(Syntax syntax, RowExpression left, RowExpression right)

@@ -22,8 +22,14 @@ internal sealed class ExpressionScope(TableSchema schema)
     public IEnumerable<RowExpression> Derived => _derived.Values;
 
     /// <summary>Every column that an expression may use: the schema's, then the derived ones.</summary>
-    public IEnumerable<RowExpression> Columns =>
-        schema.Fields.Where((f, i) => i != schema.Identifier && f.Type != FieldType.Text).Select(f => Bind(f.Name)).Concat(Derived);
+    public IEnumerable<RowExpression> Columns
+    {
+        get
+        {
+            var usable = schema.Fields.Where((f, i) => i != schema.Identifier && f.Type != FieldType.Text);
+            return usable.Select(f => Bind(f.Name)).Concat(Derived);
+        }
+    }
 
     /// <summary>Adds derived columns, written <c>name = expression; ...</c>. Each may use those before it.</summary>
     /// <exception cref="ExpressionException">A definition is invalid, or its name is taken.</exception>
@@ -186,7 +192,18 @@ internal sealed class ExpressionScope(TableSchema schema)
         return field is { IsNumeric: true, Minimum: { } low, Maximum: { } high } ? column with { Range = new(low, high) } : column;
     }
 
-    private int IndexOf(string name) => Enumerable.Range(0, schema.Fields.Length).FirstOrDefault(i => schema.Fields[i].Name == name, -1);
+    private int IndexOf(string name)
+    {
+        for (int index = 0; index < schema.Fields.Length; index++)
+        {
+            if (schema.Fields[index].Name == name)
+            {
+                return index;
+            }
+        }
+
+        return -1;
+    }
 
     private RowExpression? ColumnOf(Syntax syntax) => syntax.Kind == SyntaxKind.Name && Has(syntax.Value) ? Named(syntax) : null;
 

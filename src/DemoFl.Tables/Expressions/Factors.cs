@@ -2,16 +2,14 @@ using System.Collections.Immutable;
 
 namespace DemoFl.Tables.Expressions;
 
-/// <summary>R's functions that make a factor, or change its levels.</summary>
+/// <summary>R's functions that make a factor. <see cref="FactorLevels"/> has those that change one.</summary>
 internal static class Factors
 {
+    /// <summary>The bits of the NaN for a number that is none of its range's integers, which must not be taken for a blank.</summary>
+    public const long NoInteger = 0x7FF8_0000_0000_0002;
+
     /// <summary>Drafted bounds are wide: those of a calendar year span thousands of values, nearly all without a row.</summary>
     private const int MaxLevels = 10_000;
-
-    private const string MissingLabel = "NA";
-
-    /// <summary>The bits of the NaN for a number that is none of its range's integers, which must not be taken for a blank.</summary>
-    private const long NoInteger = 0x7FF8_0000_0000_0002;
 
     /// <summary>
     /// A variable as categories. Those of a number are the integers within its bounds, because the values that occur are not public.
@@ -67,35 +65,16 @@ internal static class Factors
         else
         {
             factor = AsFactor(Of(arguments.Call, x));
-            factor = keepsMissing ? WithMissingAs(factor, MissingLabel) : factor;
+            factor = keepsMissing ? FactorLevels.WithMissingAs(factor, FactorLevels.MissingLabel) : factor;
         }
 
         if (arguments.Find("labels") is { } labels)
         {
-            factor = Labelled(factor, ConstantList.LabelsOf(scope, labels), arguments.Call);
+            factor = FactorLevels.Labelled(factor, ConstantList.LabelsOf(scope, labels), arguments.Call);
         }
 
         bool isOrdered = scope.Flag(arguments.Find("ordered"), preset: arguments.Call.Value is "ordered" or "as.ordered");
         return isOrdered ? factor with { IsOrdered = true } : factor;
-    }
-
-    /// <summary>Gives each category a label. Categories with the same label are merged.</summary>
-    /// <exception cref="ExpressionException">The labels are not one for each category.</exception>
-    public static RowExpression Labelled(RowExpression factor, string?[] labels, Syntax call)
-    {
-        if (labels.Length != factor.Levels.Length && factor.Origin == LevelOrigin.Range)
-        {
-            throw call.Error("the values that occur in the pooled data are not public; list them, as in levels = c(0, 1)");
-        }
-
-        if (labels.Length != factor.Levels.Length)
-        {
-            throw call.Error($"there are {labels.Length} labels for the {factor.Levels.Length} categories {Listed(factor)}");
-        }
-
-        RequirePositions(factor, call);
-        var labelled = Relabel(factor, labels, [.. labels.OfType<string>().Distinct()]);
-        return labelled with { Origin = LevelOrigin.Labels, IsOrdered = factor.IsOrdered };
     }
 
     /// <summary>Whether the categories have this order in R, whether it holds their column as a factor or as text.</summary>
@@ -116,78 +95,12 @@ internal static class Factors
         }
     }
 
-    /// <summary>Moves each category to the new one that has its label. A category without a label becomes <c>NA</c>.</summary>
-    public static RowExpression Relabel(RowExpression factor, IReadOnlyList<string?> labels, ImmutableArray<string> levels)
-    {
-        var indices = levels.Index().ToDictionary(level => level.Item, level => (double)level.Index);
-        double[] codes = [.. labels.Select(label => label is null ? RowExpression.StatedMissing : indices[label])];
-        return new RowExpression(FieldType.Category, Recode) { Levels = levels };
-
-        double Recode(double[] row)
-        {
-            double level = factor.Evaluate(row);
-            return double.IsNaN(level) ? level : codes[(int)level];
-        }
-    }
-
     /// <summary><c>as.character</c>, whose texts a model sorts.</summary>
     public static RowExpression AsTexts(Syntax call, RowExpression x)
     {
         var factor = Of(call, x);
-        var sorted = Relabel(factor, factor.Levels, [.. factor.Levels.Order(TextOrder.Comparer)]);
+        var sorted = FactorLevels.Relabel(factor, factor.Levels, [.. factor.Levels.Order(TextOrder.Comparer)]);
         return sorted with { Origin = LevelOrigin.Texts, IsOrdered = false };
-    }
-
-    /// <summary>Blanks as a further category, by <c>addNA</c> or its equivalents in forcats.</summary>
-    public static RowExpression AddMissing(ExpressionScope scope, Syntax call, Syntax x, string? label) =>
-        WithMissingAs(AsFactor(Of(call, scope.Bind(x))), label ?? MissingLabel);
-
-    /// <summary>The categories that the references name come first, as by <c>relevel</c> and <c>fct_relevel</c>.</summary>
-    public static RowExpression Relevel(ExpressionScope scope, Syntax call, Syntax x, IEnumerable<Syntax> references)
-    {
-        var factor = Of(call, scope.Bind(x));
-        var first = references.Select(reference => factor.Levels[ReferenceOf(factor, reference)]);
-        var releveled = Relabel(factor, factor.Levels, [.. first.Union(factor.Levels)]);
-        var origin = factor.Origin == LevelOrigin.Column ? LevelOrigin.Listed : AsFactor(factor).Origin;
-        return releveled with { Origin = origin, IsOrdered = false };
-    }
-
-    /// <summary>The category that a reference names. An integer such as <c>2L</c> is a position, as in R.</summary>
-    /// <exception cref="ExpressionException">There is no such category, or its position depends on the data.</exception>
-    private static int ReferenceOf(RowExpression factor, Syntax reference)
-    {
-        if (!reference.IsRInteger)
-        {
-            return factor.LevelOf(reference);
-        }
-
-        if (factor.Origin is LevelOrigin.Range or LevelOrigin.Texts)
-        {
-            throw reference.Error("a number is a position among the values that occur in the pooled data; write the category in quotes");
-        }
-
-        RequirePositions(factor, reference);
-        return int.TryParse(reference.Value, out int position) && position >= 1 && position <= factor.Levels.Length
-            ? position - 1
-            : throw reference.Error($"a number is a position, and the categories are {Listed(factor)}; write one of them in quotes");
-    }
-
-    /// <summary><c>fct_recode</c> and <c>fct_collapse</c>, whose arguments give new labels to some of the categories.</summary>
-    public static RowExpression Rename(ExpressionScope scope, MatchedArguments arguments)
-    {
-        arguments.Refuse("list the other categories too", "other_level");
-        var factor = Of(arguments.Call, scope.Bind(arguments[".f"]));
-        string?[] labels = [.. factor.Levels];
-        foreach (var (label, categories) in arguments.NamedRest)
-        {
-            foreach (var category in ConstantList.ItemsOf(scope, categories))
-            {
-                labels[factor.LevelOf(category)] = label == "NULL" ? null : label;
-            }
-        }
-
-        var renamed = Relabel(factor, labels, [.. labels.OfType<string>().Distinct()]);
-        return renamed with { Origin = LevelOrigin.Labels, IsOrdered = factor.IsOrdered };
     }
 
     /// <summary>Every combination of the factors' categories, the first varying fastest.</summary>
@@ -206,13 +119,14 @@ internal static class Factors
 
             string[] labels = [.. slow.Levels.SelectMany(_ => fast.Levels, (second, first) => first + separator + second)];
             var cell = ExpressionOperators.Map(FieldType.Category, fast, slow, (i, j) => i + (j * fast.Levels.Length));
-            return Labelled(cell with { Levels = [.. labels], IsOrdered = false }, labels, arguments.Call);
+            return FactorLevels.Labelled(cell with { Levels = [.. labels], IsOrdered = false }, labels, arguments.Call);
         }
     }
 
     public static string Listed(RowExpression factor) => string.Join(", ", factor.Levels.Select(level => $"\"{level}\""));
 
-    private static RowExpression AsFactor(RowExpression x) =>
+    /// <summary>Notes that R holds the categories as a factor from here on, and no longer as a column or as texts.</summary>
+    public static RowExpression AsFactor(RowExpression x) =>
         x.Origin switch
         {
             LevelOrigin.Column => x with { Origin = LevelOrigin.Factor },
@@ -241,14 +155,16 @@ internal static class Factors
         }
 
         var factor = x.HasLevels ? OfCategories(scope, x, known) : OfNumbers(scope, x.RequireNumber(), known);
-        return keepsMissing && known.Length < items.Length ? WithMissingAs(factor, MissingLabel, blankIn: x) : factor;
+        return keepsMissing && known.Length < items.Length
+            ? FactorLevels.WithMissingAs(factor, FactorLevels.MissingLabel, blankIn: x)
+            : factor;
     }
 
     private static RowExpression OfCategories(ExpressionScope scope, RowExpression x, Syntax[] items)
     {
         ImmutableArray<string> levels = [.. items.Select(item => x.Levels[LevelOf(item)])];
         RequireDistinct(levels, x);
-        var factor = Relabel(x, [.. x.Levels.Select(level => levels.Contains(level) ? level : null)], levels);
+        var factor = FactorLevels.Relabel(x, [.. x.Levels.Select(level => levels.Contains(level) ? level : null)], levels);
         bool isOfColumn = x.Origin is LevelOrigin.Column or LevelOrigin.Factor or LevelOrigin.Listed;
         return factor with { Origin = isOfColumn ? LevelOrigin.Listed : LevelOrigin.Labels, IsOrdered = false };
 
@@ -257,7 +173,8 @@ internal static class Factors
         {
             int level = x.FindLevel(ConstantList.LabelOf(scope, item)!);
             bool isCoded = x.Levels.Any(label => label.All(char.IsAsciiDigit));
-            if (level < 0 && x.Type == FieldType.YesNo && item.Kind != SyntaxKind.Text && (!isCoded || item.Kind == SyntaxKind.Name))
+            bool mayBeTruth = item.Kind != SyntaxKind.Text && (!isCoded || item.Kind == SyntaxKind.Name);
+            if (level < 0 && x.Type == FieldType.YesNo && mayBeTruth)
             {
                 level = Array.IndexOf([0.0, 1.0], scope.Constant(item));
             }
@@ -294,33 +211,6 @@ internal static class Factors
         if (levels.IsEmpty || levels.Distinct().Count() < levels.Length)
         {
             throw new ExpressionException(x.Name, "its levels must list each value once");
-        }
-    }
-
-    /// <param name="factor">The other categories.</param>
-    /// <param name="label">The category of missing values, which may be one of the others.</param>
-    /// <param name="blankIn">The variable whose missing values are meant, if not all of the factor's are.</param>
-    private static RowExpression WithMissingAs(RowExpression factor, string label, RowExpression? blankIn = null)
-    {
-        var levels = factor.Levels.Contains(label) ? factor.Levels : factor.Levels.Add(label);
-        double ofBlanks = levels.IndexOf(label);
-        var tested = blankIn ?? factor;
-        return new RowExpression(FieldType.Category, LevelOf)
-        {
-            Levels = levels,
-            Origin = factor.Origin,
-            IsOrdered = false,
-        };
-
-        double LevelOf(double[] row)
-        {
-            double value = tested.Evaluate(row);
-            if (double.IsNaN(value) && BitConverter.DoubleToInt64Bits(value) != NoInteger)
-            {
-                return ofBlanks;
-            }
-
-            return blankIn is null ? value : factor.Evaluate(row);
         }
     }
 }

@@ -25,7 +25,7 @@ internal static class Intervals
             Origin = LevelOrigin.Labels,
             IsOrdered = true,
         };
-        return labels is null ? intervals : Factors.Labelled(intervals, ConstantList.LabelsOf(scope, labels), call);
+        return labels is null ? intervals : FactorLevels.Labelled(intervals, ConstantList.LabelsOf(scope, labels), call);
 
         double IntervalOf(double value)
         {
@@ -55,7 +55,13 @@ internal static class Intervals
     {
         var others = call.Operands[1..].ToLookup(operand => operand.Kind != SyntaxKind.Argument || operand.Value == "breaks");
         Syntax[] edges = [.. others[true].Select(operand => operand.Argument("breaks") ?? operand)];
-        return edges.Length > 1 ? call with { Operands = [call.Operands[0], Syntax.Call("c", edges), .. others[false]] } : call;
+        if (edges.Length <= 1)
+        {
+            return call;
+        }
+
+        var list = Syntax.Call("c", edges);
+        return call with { Operands = [call.Operands[0], list, .. others[false]] };
     }
 
     private static double[] EdgesOf(ExpressionScope scope, MatchedArguments arguments)

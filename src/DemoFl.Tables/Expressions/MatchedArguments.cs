@@ -9,7 +9,10 @@ internal sealed class MatchedArguments(Syntax call, Dictionary<string, Syntax> v
     public Syntax Call => call;
 
     /// <summary>The parameters that are given, with their values, in the order of the call.</summary>
-    public IEnumerable<(string Parameter, Syntax Value)> Given => values.Select(pair => (pair.Key, pair.Value)).OrderBy(p => p.Value.Start);
+    public IEnumerable<(string Parameter, Syntax Value)> Given =>
+        from pair in values
+        orderby pair.Value.Start
+        select (pair.Key, pair.Value);
 
     /// <summary>The values of <c>...</c>, without their names.</summary>
     public Syntax[] Rest => Array.ConvertAll(rest, argument => argument.Kind == SyntaxKind.Argument ? argument.Operands[0] : argument);

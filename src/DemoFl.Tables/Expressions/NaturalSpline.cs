@@ -75,7 +75,12 @@ internal sealed class NaturalSpline
         double[] values = BSplines(inside, Degree, derivative: 0);
         if (x != inside)
         {
-            values = [.. values.Zip(BSplines(inside, Degree, derivative: 1), (value, slope) => value + (slope * (x - inside)))];
+            // Beyond the outer knots, each function continues along its tangent.
+            double[] slopes = BSplines(inside, Degree, derivative: 1);
+            for (int i = 0; i < values.Length; i++)
+            {
+                values[i] += slopes[i] * (x - inside);
+            }
         }
 
         return Reflected(values[1..]);
@@ -106,9 +111,18 @@ internal sealed class NaturalSpline
         double[] lower = BSplines(x, degree - 1, Math.Max(0, derivative - 1));
         for (int i = 0; i < values.Length; i++)
         {
-            double left = lower[i] == 0 ? 0 : lower[i] / (t[i + degree] - t[i]);
-            double right = lower[i + 1] == 0 ? 0 : lower[i + 1] / (t[i + degree + 1] - t[i + 1]);
-            values[i] = derivative > 0 ? degree * (left - right) : ((x - t[i]) * left) + ((t[i + degree + 1] - x) * right);
+            double start = t[i];
+            double end = t[i + degree + 1];
+            double left = lower[i] == 0 ? 0 : lower[i] / (t[i + degree] - start);
+            double right = lower[i + 1] == 0 ? 0 : lower[i + 1] / (end - t[i + 1]);
+            if (derivative > 0)
+            {
+                values[i] = degree * (left - right);
+            }
+            else
+            {
+                values[i] = ((x - start) * left) + ((end - x) * right);
+            }
         }
 
         return values;

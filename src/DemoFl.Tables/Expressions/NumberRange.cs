@@ -29,8 +29,17 @@ internal readonly record struct NumberRange(double Low, double High)
     }
 
     /// <summary>The smallest range that holds all others; null if one of them is.</summary>
-    public static NumberRange? Around(NumberRange?[] ranges) =>
-        ranges.Contains(null) ? null : new NumberRange(ranges.Min(range => range!.Value.Low), ranges.Max(range => range!.Value.High));
+    public static NumberRange? Around(NumberRange?[] ranges)
+    {
+        if (ranges.Contains(null))
+        {
+            return null;
+        }
+
+        double low = ranges.Min(range => range!.Value.Low);
+        double high = ranges.Max(range => range!.Value.High);
+        return new NumberRange(low, high);
+    }
 
     /// <summary>The range of a function that never decreases.</summary>
     public NumberRange? Map(Func<double, double> ascending) => Spanning(ascending(Low), ascending(High));

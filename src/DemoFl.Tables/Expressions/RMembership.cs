@@ -93,9 +93,14 @@ internal sealed class RMembership
     }
 
     /// <summary>Whether no operator is next to a node, so that it needs no parentheses.</summary>
-    private bool StandsAlone(Syntax node) =>
-        _text.AsSpan(0, node.Start).TrimEnd() is [] or [.., '(' or ',' or ';']
-        && _text.AsSpan(node.Start + node.Source.Length).TrimStart() is [] or [')' or ',' or ';', ..];
+    private bool StandsAlone(Syntax node)
+    {
+        var before = _text.AsSpan(0, node.Start).TrimEnd();
+        var after = _text.AsSpan(node.Start + node.Source.Length).TrimStart();
+        bool beginsItem = before is [] or [.., '(' or ',' or ';'];
+        bool endsItem = after is [] or [')' or ',' or ';', ..];
+        return beginsItem && endsItem;
+    }
 
     /// <summary>Each level of nesting doubles the text, so it is checked at every level.</summary>
     private string Bounded(string rewritten) =>

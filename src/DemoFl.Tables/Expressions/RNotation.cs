@@ -167,7 +167,8 @@ internal static class RNotation
 
     private static string OfSurvival(MatchedArguments arguments)
     {
-        Syntax[] parts = [arguments["time"], .. new[] { arguments.Find("time2"), arguments.Find("event") }.OfType<Syntax>()];
+        Syntax?[] given = [arguments["time"], arguments.Find("time2"), arguments.Find("event")];
+        Syntax[] parts = [.. given.OfType<Syntax>()];
         string usualType = parts.Length == 3 ? "counting" : "right";
         if (arguments.Text("type") is { } type && (type == "" || !usualType.StartsWith(type, StringComparison.Ordinal)))
         {

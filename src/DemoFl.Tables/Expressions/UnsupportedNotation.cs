@@ -6,7 +6,7 @@ internal static class UnsupportedNotation
     private const string Pooled = "needs the pooled data, and an expression sees one row";
     private const string Spline = "ns(age, knots = c(50, 65), Boundary.knots = c(30, 85))";
 
-    private static readonly (string Functions, string Problem)[] Table =
+    private static readonly (string Functions, string Problem)[] OverAllRows =
     [
         ("mean sd var weighted.mean", $"{Pooled}; ask Table 1 for the value and write the number, or use scale(x) in a formula"),
         ("median quantile IQR mad", $"{Pooled}; ask Table 1 for the value, and write the number"),
@@ -16,6 +16,10 @@ internal static class UnsupportedNotation
         ("ntile cut_number cut_interval cut2 qcut", $"{Pooled}; ask Table 1 for the quantiles, and write cut(x, c(-Inf, 1, 5, Inf))"),
         ("rank percent_rank lag lead cumsum ave duplicated length unique table", $"{Pooled}; use a site function instead"),
         ("fct_lump fct_lump_n fct_lump_min fct_infreq fct_reorder reorder", $"{Pooled}; list the categories in factor(x, levels = c(...))"),
+    ];
+
+    private static readonly (string Functions, string Problem)[] WithinOneRow =
+    [
         ("bs rcs pspline s cr nsk lspline", $"is not supported; the only spline is a natural one with stated knots, as in {Spline}"),
         ("grepl grep sub gsub substr substring str_detect startsWith endsWith", "works on text; list the categories with %in% instead"),
         ("tolower toupper trimws nchar", "works on text, and the schema has already made categories of it; name those instead"),
@@ -36,7 +40,7 @@ internal static class UnsupportedNotation
 
     public static string OfFunction(string function)
     {
-        foreach (var (functions, problem) in Table)
+        foreach (var (functions, problem) in OverAllRows.Concat(WithinOneRow))
         {
             if (functions.Split(' ').Contains(function))
             {
