@@ -54,20 +54,37 @@ public sealed partial class TableReader
     }
 
     /// <summary>A column's cells in the rows that were read ahead for format detection.</summary>
-    internal IEnumerable<string> Preview(int column) =>
-        _first.Select(row => _columns.Positions[column] < row.Count ? CellText.Of(row[_columns.Positions[column]]).Trim() : "");
+    internal IEnumerable<string> Preview(int column)
+    {
+        int position = _columns.Positions[column];
+        return _first.Select(row => position < row.Count ? CellText.Of(row[position]).Trim() : "");
+    }
 
     /// <summary>A cell such as 1.250 in a column of text whose decimal mark is unknown; null if there is none.</summary>
-    internal string? AmbiguousNumber(int column) =>
-        !_numbers[column].AssumesPoint
-            ? null
-            : Preview(column)
-                .Zip(_first)
-                .Where(c => c.First.Contains('.', StringComparison.Ordinal) && !c.Second.TryGetNumber(_columns.Positions[column], out _))
-                .Select(c => c.First)
-                .FirstOrDefault(cell =>
-                    NumberParser.Read(QuantityText.Read(cell) is { IsDuration: false } q ? q.Digits : cell) is not null
-                );
+    internal string? AmbiguousNumber(int column)
+    {
+        if (!_numbers[column].AssumesPoint)
+        {
+            return null;
+        }
+
+        int position = _columns.Positions[column];
+        foreach (var (cell, row) in Preview(column).Zip(_first))
+        {
+            if (!cell.Contains('.', StringComparison.Ordinal) || row.TryGetNumber(position, out _))
+            {
+                continue;
+            }
+
+            string digits = QuantityText.Read(cell) is { IsDuration: false } quantity ? quantity.Digits : cell;
+            if (NumberParser.Read(digits) is not null)
+            {
+                return cell;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>The number of rows read so far.</summary>
     internal int RowsRead => _rows;
@@ -80,8 +97,11 @@ public sealed partial class TableReader
     internal bool IsDuration(int column) => _row.IsDuration(_columns.Positions[column]);
 
     /// <summary>Whether the rows that were read ahead have a duration in this column, typed or as text.</summary>
-    internal bool HasDurations(int column) =>
-        _first.Any(row => row.IsDuration(_columns.Positions[column])) || Preview(column).Any(c => DurationCell.Seconds(c) is not null);
+    internal bool HasDurations(int column)
+    {
+        bool areTyped = _first.Any(row => row.IsDuration(_columns.Positions[column]));
+        return areTyped || Preview(column).Any(cell => DurationCell.Seconds(cell) is not null);
+    }
 
     /// <summary>The signed number of the current row's quantity; NaN if its decimal mark is not the column's.</summary>
     /// <exception cref="InvalidDataException">The decimal mark is ambiguous.</exception>
@@ -107,11 +127,12 @@ public sealed partial class TableReader
             return double.NaN;
         }
 
-        if (
-            _row.TryGetNumber(_columns.Positions[column], out double value)
-            || ParseCell(column, out value) == NumberParseResult.Number
-            || (QuantityText.Read(TextOf(column)) is { } quantity && Parse(column, quantity, out value) == NumberParseResult.Number)
-        )
+        if (_row.TryGetNumber(_columns.Positions[column], out double value) || ParseCell(column, out value) == NumberParseResult.Number)
+        {
+            return value;
+        }
+
+        if (QuantityText.Read(TextOf(column)) is { } quantity && Parse(column, quantity, out value) == NumberParseResult.Number)
         {
             return value;
         }

@@ -100,9 +100,15 @@ public sealed partial class TableReader : IDisposable
     /// <exception cref="InvalidDataException">Several columns have that name.</exception>
     public int IndexOf(string name)
     {
+        if (!HasNames)
+        {
+            return -1;
+        }
+
         foreach (var comparison in (StringComparison[])[StringComparison.Ordinal, StringComparison.OrdinalIgnoreCase])
         {
-            int[] found = HasNames ? [.. Columns.Index().Where(c => string.Equals(c.Item, name, comparison)).Select(c => c.Index)] : [];
+            var namesakes = Columns.Index().Where(column => string.Equals(column.Item, name, comparison));
+            int[] found = [.. namesakes.Select(column => column.Index)];
             if (found.Length > 0)
             {
                 return found.Length == 1

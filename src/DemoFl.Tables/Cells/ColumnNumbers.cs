@@ -52,17 +52,13 @@ internal sealed class ColumnNumbers(DecimalMark mark, bool pointMayGroup = false
     public void Assume(DecimalMark usual) => Mark = Mark == DecimalMark.Unknown ? usual : Mark;
 
     /// <summary>A short way to the result of <see cref="Read"/>, for plain digits that tell nothing new about the decimal mark.</summary>
-    public bool TryReadPlain(ReadOnlySpan<byte> cell, out double value) =>
-        PlainNumber.TryRead(cell, out value) && (Mark == DecimalMark.Point || (Mark == DecimalMark.Unknown && !cell.Contains((byte)'.')));
+    public bool TryReadPlain(ReadOnlySpan<byte> cell, out double value) => PlainNumber.TryRead(cell, out value) && CanReadWithPoint(cell);
 
     /// <summary>Parses a cell, rounding to the nearest value of the type.</summary>
     public NumberParseResult Read<T>(ReadOnlySpan<byte> cell, out T value)
         where T : struct, INumberBase<T>
     {
-        if (
-            (Mark == DecimalMark.Point || AssumesPoint || (Mark == DecimalMark.Unknown && !cell.Contains((byte)'.')))
-            && (PlainNumber.TryRead(cell, out value) || T.TryParse(cell, NumberStyles.Float, CultureInfo.InvariantCulture, out value))
-        )
+        if ((AssumesPoint || CanReadWithPoint(cell)) && TryReadInvariant(cell, out value))
         {
             Mark = Mark == DecimalMark.Unknown && cell.Contains((byte)'.') ? DecimalMark.Point : Mark;
             return NumberParseResult.Number;
@@ -94,6 +90,14 @@ internal sealed class ColumnNumbers(DecimalMark mark, bool pointMayGroup = false
 
         return NumberParseResult.None;
     }
+
+    private static bool TryReadInvariant<T>(ReadOnlySpan<byte> cell, out T value)
+        where T : struct, INumberBase<T> =>
+        PlainNumber.TryRead(cell, out value) || T.TryParse(cell, NumberStyles.Float, CultureInfo.InvariantCulture, out value);
+
+    /// <summary>Whether the mark is known to be the point, or is still unknown and the cell has no point.</summary>
+    private bool CanReadWithPoint(ReadOnlySpan<byte> cell) =>
+        Mark == DecimalMark.Point || (Mark == DecimalMark.Unknown && !cell.Contains((byte)'.'));
 
     private DecimalMark MarkOf(string text, NumberParser number)
     {

@@ -12,7 +12,8 @@ internal static class MissingValue
 
     /// <summary>First bytes of the markers, to rule out most cells quickly.</summary>
     private static readonly SearchValues<byte> Starts = SearchValues.Create([
-        .. Spellings.SelectMany(s => new[] { (byte)char.ToUpperInvariant(s[0]), (byte)char.ToLowerInvariant(s[0]) }),
+        .. Spellings.Select(spelling => (byte)char.ToUpperInvariant(spelling[0])),
+        .. Spellings.Select(spelling => (byte)char.ToLowerInvariant(spelling[0])),
     ]);
 
     public static bool Is(string cell) => Is(Encoding.UTF8.GetBytes(cell));

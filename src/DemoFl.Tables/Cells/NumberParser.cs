@@ -93,7 +93,7 @@ internal readonly record struct NumberParser(string? WithPoint, string? WithComm
     {
         int first = at;
         at = CopyDigits(text, at, number, ref length);
-        if (at == text.Length || !(text[at] == thousands || text[at] is '\'' or '\u2019' || char.IsWhiteSpace(text[at])))
+        if (at == text.Length || !SeparatesGroups(text[at], thousands))
         {
             return at;
         }
@@ -116,6 +116,9 @@ internal readonly record struct NumberParser(string? WithPoint, string? WithComm
 
         return at;
     }
+
+    private static bool SeparatesGroups(char letter, char thousands) =>
+        letter == thousands || letter is '\'' or '\u2019' || char.IsWhiteSpace(letter);
 
     private static int CopyDigits(string text, int at, Span<char> number, ref int length)
     {

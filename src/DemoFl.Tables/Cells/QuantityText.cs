@@ -49,24 +49,41 @@ internal sealed partial record QuantityText(string Digits, string Symbol, bool I
             (_, true) => 1,
             _ => 0,
         };
-        return
-            minuses > 1
-            || brackets != parts["close"].Captures.Count
-            || parts["symbol"].Captures.Count > 1
-            || (symbol.Length > 0 && !IsSymbol(symbol))
-            || NumberParser.Read(digits) is null
-            ? null
-            : new QuantityText(digits, symbol, minuses == 1, side);
+        bool areBracketsPaired = brackets == parts["close"].Captures.Count;
+        if (minuses > 1 || !areBracketsPaired || parts["symbol"].Captures.Count > 1)
+        {
+            return null;
+        }
+
+        if (symbol.Length > 0 && !IsSymbol(symbol))
+        {
+            return null;
+        }
+
+        return NumberParser.Read(digits) is null ? null : new QuantityText(digits, symbol, minuses == 1, side);
     }
 
     /// <summary>Whether text names a currency or unit. Most single letters do not: 12C is a seat, and 5K may be 5,000.</summary>
-    public static bool IsSymbol(string text) =>
-        Currency().IsMatch(text)
-        || (
-            text is [var letter] && char.IsLetter(letter)
-                ? "gmshl".Contains(letter, StringComparison.Ordinal)
-                : Unit.Find(text) is not null || (text.AsSpan().ContainsAny("/°²³‰") && !MissingValue.Is(text))
-        );
+    public static bool IsSymbol(string text)
+    {
+        if (Currency().IsMatch(text))
+        {
+            return true;
+        }
+
+        if (text is [var letter] && char.IsLetter(letter))
+        {
+            return "gmshl".Contains(letter, StringComparison.Ordinal);
+        }
+
+        if (Unit.Find(text) is not null)
+        {
+            return true;
+        }
+
+        // N/A has a slash too.
+        return text.AsSpan().ContainsAny("/°²³‰") && !MissingValue.Is(text);
+    }
 
     /// <summary>Whether two symbols name the same unit, as € and EUR do.</summary>
     public static bool AreSame(string symbol, string? other) =>

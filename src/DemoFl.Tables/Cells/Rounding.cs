@@ -7,8 +7,16 @@ internal static class Rounding
     private const double FewOperations = 1e-15;
 
     /// <summary>Whether two numbers differ by rounding at most. Integers are exact.</summary>
-    public static bool AreEqual(double x, double y, double tolerance = FewOperations) =>
-        x == y || (Math.Abs(x - y) <= tolerance * Math.Abs(x) && !(double.IsInteger(x) && double.IsInteger(y)) && double.IsFinite(x));
+    public static bool AreEqual(double x, double y, double tolerance = FewOperations)
+    {
+        if (x == y)
+        {
+            return true;
+        }
+
+        bool isClose = Math.Abs(x - y) <= tolerance * Math.Abs(x);
+        return isClose && double.IsFinite(x) && !(double.IsInteger(x) && double.IsInteger(y));
+    }
 
     /// <summary>A binary search in ascending edges that also finds an edge which the value misses by rounding.</summary>
     /// <returns>The edge's index, or else the complement of the index of the next larger one.</returns>

@@ -36,13 +36,22 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
     }
 
     /// <summary>Whether a cell is a common missing-value code far from the categories. -1 is as often "no" or "down".</summary>
-    public static bool IsMissingCode(SchemaField field, string cell) =>
-        CodeProposals.ValueOf(cell) is not -1 and var value
-        && MissingCodes.IsCode(value)
-        && field
-            .Levels.Select(CodeProposals.ValueOf)
-            .Where(double.IsFinite)
-            .All(l => value < 0 ? l >= 0 || MissingCodes.IsCode(l) : value > 2 * l);
+    public static bool IsMissingCode(SchemaField field, string cell)
+    {
+        double value = CodeProposals.ValueOf(cell);
+        if (value == -1 || !MissingCodes.IsCode(value))
+        {
+            return false;
+        }
+
+        var categories = field.Levels.Select(CodeProposals.ValueOf).Where(double.IsFinite);
+        if (value < 0)
+        {
+            return categories.All(category => category >= 0 || MissingCodes.IsCode(category));
+        }
+
+        return categories.All(category => value > 2 * category);
+    }
 
     private static bool IsNumber(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
 
@@ -61,7 +70,8 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
         string cell = misfit.Cell,
             answer = Synonyms.OfAnswer(cell),
             words = Words(cell);
-        int Alike(Func<string, bool> isLike) => Only(l => isLike(l) && NameKey.Signs(l) == NameKey.Signs(cell));
+        bool HasSameSigns(string category) => NameKey.Signs(category) == NameKey.Signs(cell);
+        int Alike(Func<string, bool> isLike) => Only(l => isLike(l) && HasSameSigns(l));
 
         // A file that uses both values often tells them apart: Niger and Nigeria, "A to B" and "B to A".
         bool IsVariant(int category) => rowsOf(category) == 0 || misfit.Count <= Math.Max(1, MaxTypoRate * rowsOf(category));
@@ -101,17 +111,23 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
     private static string Words(string text) => string.Join(' ', NameWords.Of(text).Order(StringComparer.Ordinal));
 
     /// <summary>Whether a prefix abbreviates a word. Two-letter prefixes and codes (A, AB; I, IIIA) are excluded.</summary>
-    private static bool Begins(string word, string start) =>
-        (start.Length > 2 || (start.Length == 1 && word.All(char.IsLetter)))
-        && word.Length >= start.Length + 2
-        && (word.Length > 3 || word.Any(char.IsLower))
-        && start.All(char.IsLetter)
-        && word.StartsWith(start, StringComparison.OrdinalIgnoreCase)
-        && !CategoryScale.AreStages(word, start);
+    private static bool Begins(string word, string start)
+    {
+        bool isInitial = start.Length == 1 && word.All(char.IsLetter);
+        bool mayAbbreviate = (start.Length > 2 || isInitial) && start.All(char.IsLetter);
+        bool isCode = word.Length <= 3 && !word.Any(char.IsLower);
+        if (!mayAbbreviate || isCode || word.Length < start.Length + 2)
+        {
+            return false;
+        }
+
+        return word.StartsWith(start, StringComparison.OrdinalIgnoreCase) && !CategoryScale.AreStages(word, start);
+    }
 
     private int Only(Func<string, bool> isLike)
     {
-        int[] found = [.. Enumerable.Range(0, field.Levels.Length).Where(i => field.Levels[i] != field.RareAs && isLike(field.Levels[i]))];
-        return found.Length == 1 ? found[0] : -1;
+        var categories = field.Levels.Index().Where(level => level.Item != field.RareAs);
+        var found = categories.Where(level => isLike(level.Item)).ToArray();
+        return found.Length == 1 ? found[0].Index : -1;
     }
 }

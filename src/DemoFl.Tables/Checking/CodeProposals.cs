@@ -17,27 +17,8 @@ internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
             draft.ProposeMissing(field, word.Cell, "a missing-value marker");
         }
 
-        foreach (var kind in (MisfitKind[])[MisfitKind.TooSmall, MisfitKind.TooLarge])
-        {
-            var outside = misfits
-                .Where(m => m.Kind == kind)
-                .Select(m => (Value: ValueOf(m.Cell), m.Count))
-                .GroupBy(m => m.Value, m => m.Count)
-                .Select(g => (Value: g.Key, Count: g.Sum()))
-                .ToArray();
-            double[] others = [.. outside.Select(o => o.Value).Where(v => v != 0 && !IsCode(v))];
-            foreach (
-                var (value, count) in outside.Where(o => IsCode(o.Value) && Array.TrueForAll(others, v => IsFartherIn(v, o.Value, kind)))
-            )
-            {
-                string bound = ColumnFindings.Beyond(field, kind);
-                draft.ProposeMissing(
-                    field,
-                    MissingCodes.Text(value),
-                    string.Create(CultureInfo.InvariantCulture, $"{bound}, {(count == 1 ? "in 1 row" : $"and the same in {count} rows")}")
-                );
-            }
-        }
+        AddOutOfRange(misfits, MisfitKind.TooSmall);
+        AddOutOfRange(misfits, MisfitKind.TooLarge);
     }
 
     /// <summary>Parses a cell with either decimal mark; NaN if it is not a number.</summary>
@@ -45,6 +26,31 @@ internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
         NumberParser.Read(cell) is { } number
             ? double.Parse(number.WithPoint ?? number.WithComma!, NumberStyles.Float, CultureInfo.InvariantCulture)
             : double.NaN;
+
+    /// <summary>Proposes each code beyond one bound that lies well beyond all other values there.</summary>
+    private void AddOutOfRange(IEnumerable<Misfit> misfits, MisfitKind kind)
+    {
+        var outside = misfits.Where(m => m.Kind == kind);
+        var byValue = outside.GroupBy(m => ValueOf(m.Cell)).ToArray();
+        var values = byValue.Select(cells => cells.Key);
+        double[] others = [.. values.Where(value => value != 0 && !IsCode(value))];
+        foreach (var cells in byValue)
+        {
+            double code = cells.Key;
+            if (!IsCode(code) || !others.All(value => IsFartherIn(value, code, kind)))
+            {
+                continue;
+            }
+
+            long count = cells.Sum(m => m.Count);
+            string bound = ColumnFindings.Beyond(field, kind);
+            draft.ProposeMissing(
+                field,
+                MissingCodes.Text(code),
+                string.Create(CultureInfo.InvariantCulture, $"{bound}, {(count == 1 ? "in 1 row" : $"and the same in {count} rows")}")
+            );
+        }
+    }
 
     private bool IsCode(double value) => value != field.Minimum && value != field.Maximum && MissingCodes.IsCode(value);
 

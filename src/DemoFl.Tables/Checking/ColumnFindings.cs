@@ -12,10 +12,13 @@ internal static class ColumnFindings
 
     public static ImmutableArray<Finding> Of(TableSchema schema, FileSurvey survey)
     {
-        var findings = survey
-            .Misfits.All.GroupBy(m => (m.Field.Name, m.Kind))
-            .Select(g => new Finding(g.Key.Name, Text(schema, survey, [.. g.OrderByDescending(m => m.Count)])))
-            .ToList();
+        List<Finding> findings = [];
+        foreach (var alike in survey.Misfits.All.GroupBy(m => (m.Field.Name, m.Kind)))
+        {
+            Misfit[] byFrequency = [.. alike.OrderByDescending(m => m.Count)];
+            findings.Add(new Finding(alike.Key.Name, Text(schema, survey, byFrequency)));
+        }
+
         if (survey.Rows == 0)
         {
             findings.Add(new Finding(null, "There are no rows, only names of columns: add one example a row."));

@@ -20,7 +20,7 @@ internal sealed class ColumnProposals(TableSchema schema, TableReader table, Map
     /// <returns>Problems that the owner must resolve.</returns>
     public IReadOnlyList<Finding> Add()
     {
-        int[] columns = [.. schema.Fields.Select(f => SchemaRows.ColumnOf(table, f.Name, draft.Mapping.Of(f.Name).Column))];
+        int[] columns = [.. schema.Fields.Select(ColumnOf)];
         foreach (var (why, key) in Likeness)
         {
             Match(columns, why, (field, column) => key(field) is { Length: > 0 } same && same == key(column));
@@ -28,14 +28,18 @@ internal sealed class ColumnProposals(TableSchema schema, TableReader table, Map
 
         Match(columns, "a typing error", (field, column) => Spelling.IsTypo(UnitName.Of(field).Bare, UnitName.Of(column).Bare));
         string?[]? units = draft.Mapping.KeepsFirstRow ? null : UnitsRow.Of(table);
-        foreach (
-            var (index, field) in schema.Fields.Index().Where(f => f.Item.IsNumeric && columns[f.Index] >= 0 && !draft.IsGiven(f.Item))
-        )
+        foreach (var (index, field) in schema.Fields.Index())
         {
-            // A duration carries its own unit, whatever its column is called.
-            if (!table.HasDurations(columns[index]))
+            int column = columns[index];
+            if (!field.IsNumeric || column < 0 || draft.IsGiven(field))
             {
-                Convert(field, table.Columns[columns[index]], units?[columns[index]]);
+                continue;
+            }
+
+            // A duration carries its own unit, whatever its column is called.
+            if (!table.HasDurations(column))
+            {
+                Convert(field, table.Columns[column], units?[column]);
             }
         }
 
@@ -43,8 +47,14 @@ internal sealed class ColumnProposals(TableSchema schema, TableReader table, Map
     }
 
     /// <summary>The field's unit: declared, or inferred from its name or bounds.</summary>
-    public static string? UnitOf(SchemaField field) =>
-        field.Unit ?? UnitName.Of(field.Name).Unit ?? (field is { Minimum: >= 0, Maximum: 1, Type: FieldType.Number } ? "share" : null);
+    public static string? UnitOf(SchemaField field)
+    {
+        string? stated = field.Unit ?? UnitName.Of(field.Name).Unit;
+        bool isShare = field is { Minimum: >= 0, Maximum: 1, Type: FieldType.Number };
+        return stated ?? (isShare ? "share" : null);
+    }
+
+    private int ColumnOf(SchemaField field) => SchemaRows.ColumnOf(table, field.Name, draft.Mapping.Of(field.Name).Column);
 
     /// <summary>Pairs unmatched fields and columns where the match is unique in both directions.</summary>
     private void Match(int[] columns, string why, Func<string, string, bool> areAlike)
@@ -55,10 +65,16 @@ internal sealed class ColumnProposals(TableSchema schema, TableReader table, Map
         {
             var field = schema.Fields[index];
             int[] alike = [.. free.Where(c => areAlike(field.Name, table.Columns[c]))];
-            if (alike.Length == 1 && lacking.Count(i => areAlike(schema.Fields[i].Name, table.Columns[alike[0]])) == 1)
+            if (alike is not [var only])
             {
-                columns[index] = alike[0];
-                string column = table.Columns[alike[0]];
+                continue;
+            }
+
+            string column = table.Columns[only];
+            int claimants = lacking.Count(i => areAlike(schema.Fields[i].Name, column));
+            if (claimants == 1)
+            {
+                columns[index] = only;
                 draft.Propose(field, $"column '{column}'", why, m => m with { Column = column });
             }
         }

@@ -4,8 +4,16 @@ namespace DemoFl.Tables;
 internal static class Doubts
 {
     /// <summary>Markers that the owner must declare either missing or a category.</summary>
-    public static IEnumerable<Finding> Questions(TableSchema schema, FileSurvey survey) =>
-        survey.Markers.Where(m => !MissingCodes.IsNone(m.Key.Cell)).Select(m => OfMarker(schema.Fields[m.Key.Field], m.Key.Cell, m.Value));
+    public static IEnumerable<Finding> Questions(TableSchema schema, FileSurvey survey)
+    {
+        foreach (var ((field, cell), count) in survey.Markers)
+        {
+            if (!MissingCodes.IsNone(cell))
+            {
+                yield return OfMarker(schema.Fields[field], cell, count);
+            }
+        }
+    }
 
     /// <summary>Warnings that do not keep the file from being used.</summary>
     public static IEnumerable<Diagnostic> Notes(TableSchema schema, FileSurvey survey)

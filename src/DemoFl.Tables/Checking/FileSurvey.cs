@@ -22,14 +22,7 @@ internal sealed class FileSurvey
         int target = schema.Target ?? -1;
         _values = [.. schema.Fields.Select(f => new ValueSurvey(f, mapping.Of(f.Name)))];
         _categoryCounts = [.. schema.Fields.Select(f => new long[f.Levels.Length])];
-        _orders =
-        [
-            .. schema.Fields.Select(f =>
-                f.Type == FieldType.Date && mapping.Of(f.Name).MonthFirst is null && DateCells.FormatOf(f, mapping.Of(f.Name)) is null
-                    ? new DateOrder()
-                    : null
-            ),
-        ];
+        _orders = [.. schema.Fields.Select(f => HasOpenDateOrder(f, mapping) ? new DateOrder() : null)];
         Misfits = rows.Misfits;
         Unused = rows.Unused;
         HasTarget = rows.HasTarget;
@@ -45,26 +38,17 @@ internal sealed class FileSurvey
                 Add(rows, i);
             }
 
-            if (
-                schema.Identifier is { } key
-                && !rows.IsMissing(key)
-                && rows.TextOf(key) is { Length: > 0 } id
-                && (_keys.Count < MostKeys ? !_keys.Add(id) : _keys.Contains(id))
-            )
+            if (RepeatsKey(rows))
             {
-                RepeatedKeys = (RepeatedKeys.Count + 1, RepeatedKeys.Count == 0 ? rows.Line : RepeatedKeys.Line);
+                int firstLine = RepeatedKeys.Count == 0 ? rows.Line : RepeatedKeys.Line;
+                RepeatedKeys = (RepeatedKeys.Count + 1, firstLine);
             }
         }
 
         Notes.AddRange(rows.RowNotes());
         Notes.AddRange(Misfits.Persons?.Notes() ?? []);
         _declared = [.. schema.Fields.Select((f, i) => f.HasLevels ? rows.DeclaredOf(i) : null)];
-        UndeclaredMarkers = _markers
-            .Where(m =>
-                schema.Fields[m.Key.Field] is var field
-                && !field.Markers.Concat(field.Missing).Concat(mapping.Of(field.Name).Missing).Contains(m.Key.Cell)
-            )
-            .ToDictionary();
+        UndeclaredMarkers = _markers.Where(m => !IsDeclared(m.Key.Cell, schema.Fields[m.Key.Field], mapping)).ToDictionary();
         Markers = UndeclaredMarkers.Where(m => MissingCodes.CouldBeCategory(m.Key.Cell, schema.Fields[m.Key.Field])).ToDictionary();
     }
 
@@ -122,6 +106,41 @@ internal sealed class FileSurvey
         rows.Warns = false;
         rows.TrackPersons(options?.Person ?? PersonChoice.Undecided);
         return new FileSurvey(rows, mapping);
+    }
+
+    /// <summary>Whether a field holds dates, and nothing states whether the day or the month comes first.</summary>
+    private static bool HasOpenDateOrder(SchemaField field, TableMapping mapping)
+    {
+        if (field.Type != FieldType.Date)
+        {
+            return false;
+        }
+
+        var ofField = mapping.Of(field.Name);
+        return ofField.MonthFirst is null && DateCells.FormatOf(field, ofField) is null;
+    }
+
+    private static bool IsDeclared(string marker, SchemaField field, TableMapping mapping)
+    {
+        bool isInSchema = field.Markers.Contains(marker) || field.Missing.Contains(marker);
+        return isInSchema || mapping.Of(field.Name).Missing.Contains(marker);
+    }
+
+    /// <summary>Whether the current row's identifier occurred before. A new one is remembered while there is room.</summary>
+    private bool RepeatsKey(SchemaRows rows)
+    {
+        if (rows.Schema.Identifier is not { } key || rows.IsMissing(key))
+        {
+            return false;
+        }
+
+        string id = rows.TextOf(key);
+        if (id.Length == 0)
+        {
+            return false;
+        }
+
+        return _keys.Count < MostKeys ? !_keys.Add(id) : _keys.Contains(id);
     }
 
     private void Add(SchemaRows rows, int index)

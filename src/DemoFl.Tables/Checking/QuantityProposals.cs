@@ -10,10 +10,8 @@ internal static class QuantityProposals
     public static void Add(SchemaField field, IEnumerable<Misfit> misfits, bool hasOthers, MappingDraft draft)
     {
         var mapping = draft.Mapping.Of(field.Name);
-        QuantityText[] cells =
-        [
-            .. misfits.Where(m => m.Kind == MisfitKind.NoNumber).Select(m => QuantityText.Read(m.Cell)).OfType<QuantityText>(),
-        ];
+        var unread = misfits.Where(m => m.Kind == MisfitKind.NoNumber);
+        QuantityText[] cells = [.. unread.Select(m => QuantityText.Read(m.Cell)).OfType<QuantityText>()];
         if ((field.Censored ?? mapping.Censored) is null && Array.Find(cells, c => c.Censoring != 0) is { } censored)
         {
             draft.Propose(
@@ -25,7 +23,12 @@ internal static class QuantityProposals
         }
 
         string[] symbols = [.. cells.Where(c => !NumberCells.Accepts(field, mapping, c)).Select(c => c.Symbol)];
-        if (mapping.Symbol is not null || symbols is not [var symbol, ..] || !symbols.All(s => QuantityText.AreSame(s, symbol)))
+        if (mapping.Symbol is not null || symbols is not [var symbol, ..])
+        {
+            return;
+        }
+
+        if (!symbols.All(other => QuantityText.AreSame(other, symbol)))
         {
             return;
         }
@@ -40,7 +43,7 @@ internal static class QuantityProposals
         {
             draft.Propose(field, $"'{symbol}' is dropped", "the only unit in the cells", m => m with { Symbol = symbol });
         }
-        else if (!hasOthers && !mapping.Converts && Unit.Find(unit) is { } wanted && Unit.Find(symbol)?.To(wanted, field.Name) is { } by)
+        else if (!hasOthers && !mapping.Converts && ConversionOf(field, symbol, unit) is { } by)
         {
             draft.Propose(field, ColumnProposals.Formula(by), $"{symbol} to {unit}", m =>
                 m with
@@ -52,4 +55,7 @@ internal static class QuantityProposals
             );
         }
     }
+
+    private static (double Factor, double Offset)? ConversionOf(SchemaField field, string from, string? to) =>
+        Unit.Find(to) is { } wanted ? Unit.Find(from)?.To(wanted, field.Name) : null;
 }

@@ -80,14 +80,15 @@ public sealed record TableCheck(
         string[] fields = [.. schema.Fields.Select(f => f.Name)];
         var proposals = draft.Proposals.OrderBy(p => Array.IndexOf(fields, p.Field));
         ImmutableArray<Finding> findings = [.. questions, .. ColumnFindings.Of(schema, survey), .. Doubts.Questions(schema, survey)];
-        var empty = schema.Inputs.Where(i => survey.Rows > 0 && !survey.HasValues(i) && !findings.Any(f => f.Field == fields[i]));
+        var empty = schema.Inputs.Where(i => survey.Rows > 0 && !survey.HasValues(i));
+        var unexplained = empty.Where(i => !findings.Any(f => f.Field == fields[i]));
         ImmutableArray<Diagnostic> diagnostics = [.. survey.Notes, .. Doubts.Notes(schema, survey)];
         var check = new TableCheck(survey.Rows, survey.WithoutTarget, survey.Unused, draft.Mapping, [.. proposals], findings)
         {
             NotLearned =
             [
                 .. schema.NotLearned(),
-                .. empty.Select(i => (fields[i], "no value in this table")),
+                .. unexplained.Select(i => (fields[i], "no value in this table")),
                 .. survey.Unused.Select(column => (column, "not in the schema")),
             ],
             Diagnostics = diagnostics,
@@ -128,7 +129,8 @@ public sealed record TableCheck(
                 );
             }
 
-            var words = misfits[field.Name].Where(m => m.Kind == MisfitKind.NoDate).Select(m => m.Cell).Where(MissingCodes.IsWord);
+            var noDates = misfits[field.Name].Where(m => m.Kind == MisfitKind.NoDate);
+            var words = noDates.Select(m => m.Cell).Where(MissingCodes.IsWord);
 
             // Other placeholders fit the schema and may be real dates, so they get a note.
             var codes = survey

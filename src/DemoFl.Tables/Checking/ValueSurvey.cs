@@ -29,7 +29,11 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
     public IEnumerable<string> Placeholders => _dateCodes.Found;
 
     /// <summary>Distribution of the sampled values plus the minimum and maximum.</summary>
-    public NumberSpread Spread() => new(_numbers.Concat(_lowest > _highest ? [] : [_lowest, _highest]).Select(n => (n, 1L)));
+    public NumberSpread Spread()
+    {
+        double[] extremes = _lowest > _highest ? [] : [_lowest, _highest];
+        return new NumberSpread(_numbers.Concat(extremes).Select(number => (number, 1L)));
+    }
 
     /// <summary>Takes the field's cell of the current row.</summary>
     public void Add(SchemaRows rows, int index)
@@ -115,7 +119,8 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
             yield break;
         }
 
-        foreach (double code in MissingCodes.Suspects(numbers).Where(c => !column.IsBelow(c) && !column.IsAbove(c) && isOpen(c)))
+        var withinBounds = MissingCodes.Suspects(numbers).Where(code => !column.IsBelow(code) && !column.IsAbove(code));
+        foreach (double code in withinBounds.Where(isOpen))
         {
             yield return TableCodes.MissingCodeSuspected.Of(
                 $"{column.Name}: {MissingCodes.Text(code)}",

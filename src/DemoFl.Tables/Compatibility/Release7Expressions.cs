@@ -56,12 +56,14 @@ internal static class Release7Expressions
             ("as.numeric", [var x]) => scope.Bind(x).IsNumeric,
             ("factor" or "as.factor" or "C", [var x]) => IsFactor(x, scope),
             ("factor" or "as.factor" or "C" or "relevel", [var x, var reference]) => isTerm && IsFactor(x, scope) && IsOneValue(reference),
-            ("cut", _) => call.Operands[..^1].All(operand => operand.Argument("right") is null) && call.Operands.All(IsFlatList),
+            ("cut", _) => !HasRightBeforeEnd(call) && call.Operands.All(IsFlatList),
             ("ns", _) => call.Operands.All(IsFlatList),
             ("c" or "Surv" or "strata" or "Treatment", _) => true,
             (var function, [_]) => OfOneNumber.Contains(function) || OfOneValue.Contains(function),
             _ => false,
         };
+
+    private static bool HasRightBeforeEnd(Syntax cut) => cut.Operands[..^1].Any(operand => operand.Argument("right") is not null);
 
     private static bool IsFactor(Syntax x, ExpressionScope scope) => scope.Bind(x) is { HasLevels: true } or { Column: not null };
 

@@ -41,30 +41,29 @@ internal sealed class HeadingFinder(IReadOnlyList<Row> rows)
         }
 
         int[] columns = [.. Enumerable.Range(0, rows[row].Count)];
-        var names = columns.Where(i => KindOf(row, i) == CellKind.Word && IsNameOfNumbers(row, i)).Select(i => CellText.Of(rows[row][i]));
-        return Array.TrueForAll(columns, i => KindOf(row, i) != CellKind.Number)
-            && names.Where(name => !MissingCodes.IsWord(name)).Distinct().Skip(1).Any();
+        if (columns.Any(i => KindOf(row, i) == CellKind.Number))
+        {
+            return false;
+        }
+
+        var aboveNumbers = columns.Where(i => IsWordAboveNumbers(row, i));
+        var words = aboveNumbers.Select(i => CellText.Of(rows[row][i]));
+        var names = words.Where(word => !MissingCodes.IsWord(word));
+        return names.Distinct().Skip(1).Any();
     }
 
-    private Heading Named(int row) =>
-        new(
-            row + 1,
-            [.. Enumerable.Range(0, rows[row].Count).Select(i => FormulaGuard.Unguarded(CellText.Of(rows[row][i]).Trim()))],
-            rows[row].Count
-        );
+    private Heading Named(int row)
+    {
+        var header = rows[row];
+        var texts = Enumerable.Range(0, header.Count).Select(i => CellText.Of(header[i]).Trim());
+        return new Heading(row + 1, [.. texts.Select(FormulaGuard.Unguarded)], header.Count);
+    }
 
     /// <summary>Counts leading title and comment rows: a single text cell, or a row of another width that starts with #.</summary>
     private int Titles()
     {
         int titles = 0;
-        while (
-            titles < rows.Count
-            && (
-                rows[titles].IsBlankFrom(1)
-                    ? KindOf(titles, 0) == CellKind.Word
-                    : rows[titles][0].StartsWith("#"u8) && rows[titles].Count != rows[^1].Count
-            )
-        )
+        while (titles < rows.Count && IsTitle(titles))
         {
             titles++;
         }
@@ -72,20 +71,33 @@ internal sealed class HeadingFinder(IReadOnlyList<Row> rows)
         return titles < rows.Count && rows[titles].Count > 1 ? titles : 0;
     }
 
+    private bool IsTitle(int row)
+    {
+        if (rows[row].IsBlankFrom(1))
+        {
+            return KindOf(row, 0) == CellKind.Word;
+        }
+
+        bool isComment = rows[row][0].StartsWith("#"u8);
+        return isComment && rows[row].Count != rows[^1].Count;
+    }
+
     /// <summary>Whether a row is a header; null if ambiguous.</summary>
     private bool? AreNames(int row)
     {
         int last = rows[row].Count - 1;
-        CellKind[] kinds = [.. Enumerable.Range(0, last + 1).Select(i => KindOf(row, i))];
+        int[] columns = [.. Enumerable.Range(0, last + 1)];
+        CellKind[] kinds = Array.ConvertAll(columns, i => KindOf(row, i));
         int numbers = kinds.AsSpan(0, last).Count(CellKind.Number);
-        if (numbers == 0 || Enumerable.Range(0, last + 1).Any(i => kinds[i] == CellKind.Word && IsNameOfNumbers(row, i)))
+        if (numbers == 0 || columns.Any(i => IsWordAboveNumbers(row, i)))
         {
             return true;
         }
 
         // Exporters call unnamed columns 0, 1, 2. A leading empty cell marks a row index column.
         int first = kinds[0] == CellKind.Empty ? 1 : 0;
-        if (Enumerable.Range(first, last + 1 - first).All(i => rows[row][i].SequenceEqual(Encoding.ASCII.GetBytes($"{i - first}"))))
+        bool IsOwnNumber(int column) => rows[row][column].SequenceEqual(Encoding.ASCII.GetBytes($"{column - first}"));
+        if (columns.Skip(first).All(IsOwnNumber))
         {
             if (first == 1)
             {
@@ -97,6 +109,8 @@ internal sealed class HeadingFinder(IReadOnlyList<Row> rows)
 
         return kinds[last] == CellKind.Word && numbers == last && rows.Count - row > FewRows && IsOnlyOddWord(row, last) ? null : false;
     }
+
+    private bool IsWordAboveNumbers(int row, int column) => KindOf(row, column) == CellKind.Word && IsNameOfNumbers(row, column);
 
     private bool IsNameOfNumbers(int row, int column)
     {
@@ -123,7 +137,8 @@ internal sealed class HeadingFinder(IReadOnlyList<Row> rows)
             return false;
         }
 
-        var words = rows.Skip(row + 1).Where(r => r.Count > column).CountBy(r => CellText.Of(r[column])).ToArray();
+        var below = rows.Skip(row + 1).Where(r => r.Count > column);
+        var words = below.CountBy(r => CellText.Of(r[column])).ToArray();
         return !Recurs(row, column) && words.All(w => w.Value > 1);
     }
 

@@ -17,9 +17,7 @@ internal sealed class TableColumns
     {
         _hasNames = heading.Names is not null;
         int[] positions = [.. Enumerable.Range(0, heading.Width)];
-        Nameless = heading.Names is { } names
-            ? [.. positions.Where(i => names[i].Length == 0 || (i == 0 && names[i] == PandasName))]
-            : [.. positions.Where(i => first.Any(r => i < r.Count) && first.All(r => i >= r.Count || r[i].IsEmpty))];
+        Nameless = Array.FindAll(positions, i => heading.Names is { } names ? IsUnnamed(names[i], i) : IsEmpty(first, i));
         Positions = [.. positions.Except(Nameless)];
         Names = [.. Positions.Select(i => heading.Names?[i] ?? (i + 1).ToString(CultureInfo.InvariantCulture))];
         Width = Positions.Length == 0 ? heading.Width : Positions[^1] + 1;
@@ -38,6 +36,20 @@ internal sealed class TableColumns
     public int Width { get; }
 
     /// <summary>Whether a dropped column may hold this cell: empty, or a row index, which is never a fraction.</summary>
-    public bool MayHold(int position, ReadOnlySpan<byte> cell) =>
-        cell.IsEmpty || (_hasNames && position == 0 && (!cell.ContainsAny(".,"u8) || NumberParser.Read(CellText.Of(cell)) is null));
+    public bool MayHold(int position, ReadOnlySpan<byte> cell)
+    {
+        bool mayBeRowIndex = _hasNames && position == 0;
+        return cell.IsEmpty || (mayBeRowIndex && !IsFraction(cell));
+    }
+
+    private static bool IsFraction(ReadOnlySpan<byte> cell) => cell.ContainsAny(".,"u8) && NumberParser.Read(CellText.Of(cell)) is not null;
+
+    private static bool IsUnnamed(string name, int position) => name.Length == 0 || (position == 0 && name == PandasName);
+
+    /// <summary>Whether some rows reach a position, and none has a value there.</summary>
+    private static bool IsEmpty(IReadOnlyCollection<Row> rows, int position)
+    {
+        var reaching = rows.Where(row => position < row.Count);
+        return reaching.Any() && reaching.All(row => row[position].IsEmpty);
+    }
 }

@@ -79,9 +79,7 @@ internal static class Accents
         ('\u309A', "はぱひぴふぷへぺほぽハパヒピフプヘペホポ"),
     ];
 
-    private static readonly FrozenDictionary<(char Base, char Mark), char> Composites = Table
-        .SelectMany(t => t.Pairs.Chunk(2).Select(p => KeyValuePair.Create((p[0], t.Mark), p[1])))
-        .ToFrozenDictionary();
+    private static readonly FrozenDictionary<(char Base, char Mark), char> Composites = ReadTable().ToFrozenDictionary();
 
     private static Dictionary<char, char> Bases => field ??= Composites.ToDictionary(pair => pair.Value, pair => pair.Key.Base);
 
@@ -110,6 +108,17 @@ internal static class Accents
 
     /// <summary>A letter without its accents.</summary>
     public static char BaseOf(char letter) => Bases.TryGetValue(letter, out char plainer) ? BaseOf(plainer) : letter;
+
+    private static IEnumerable<KeyValuePair<(char Base, char Mark), char>> ReadTable()
+    {
+        foreach (var (mark, pairs) in Table)
+        {
+            foreach (char[] pair in pairs.Chunk(2))
+            {
+                yield return KeyValuePair.Create((pair[0], mark), pair[1]);
+            }
+        }
+    }
 
     /// <summary>Hangul syllables compose by arithmetic, everything else by the table.</summary>
     private static char? Composite(char first, char second) =>

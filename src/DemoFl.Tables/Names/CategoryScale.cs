@@ -50,19 +50,17 @@ internal static partial class CategoryScale
             return null;
         }
 
-        Func<string, Rank?>[] scales = [AmountOf, StageOf, .. Grades.Select(g => new Func<string, Rank?>(c => GradeOf(g, c)))];
+        Func<string, Rank?>[] scales = [AmountOf, StageOf, .. Grades.Select(ScaleOf)];
         foreach (var (index, scale) in scales.Index())
         {
             bool hasZero = index < 2 && categories.Count > 2;
-            Rank?[] ranks = [.. categories.Select(c => hasZero && Zeros.Contains(NameKey.Of(c)) ? Rank.Zero : scale(c.Trim()))];
+            bool IsZero(string category) => hasZero && Zeros.Contains(NameKey.Of(category));
+            Rank?[] ranks = [.. categories.Select(c => IsZero(c) ? Rank.Zero : scale(c.Trim()))];
             ranks = InOneUnit(ranks);
-            if (
-                ranks.All(r => r is not null)
-                && ranks.Select(r => r!.Scale).Where(s => s.Length > 0).Distinct().Count() <= 1
-                && ranks.DistinctBy(r => (r!.Value, r.Within)).Count() == ranks.Length
-            )
+            if (AreDistinctOnOneScale(ranks))
             {
-                return [.. categories.Zip(ranks).OrderBy(c => (c.Second!.Value, c.Second.Within)).Select(c => c.First)];
+                var sorted = categories.Zip(ranks).OrderBy(pair => pair.Second!.SortKey);
+                return [.. sorted.Select(pair => pair.First)];
             }
         }
 
@@ -71,20 +69,43 @@ internal static partial class CategoryScale
 
     public static bool AreStages(string one, string other) => StageOf(one) is not null && StageOf(other) is not null;
 
-    /// <summary>An amount without a unit has that of the others, and has no rank if theirs differ.</summary>
-    private static Rank?[] InOneUnit(Rank?[] ranks) =>
-        ranks.Select(r => r?.UnitSize).OfType<double>().Distinct().Count() <= 1 ? ranks : Array.ConvertAll(ranks, r => r switch
-                {
-                    { UnitSize: { } size } => r with { Value = r.Value * size },
-                    { Value: <= 0 } => r,
-                    _ => null,
-                });
+    private static bool AreDistinctOnOneScale(Rank?[] ranks)
+    {
+        Rank[] known = [.. ranks.OfType<Rank>()];
+        if (known.Length < ranks.Length)
+        {
+            return false;
+        }
 
-    private static Rank? GradeOf(string[] grades, string category) =>
-        string.Join(' ', NameKey.Of(category).Split(' ').Where(w => w is not ("risk" or "grade"))) is var grade
-        && Array.FindIndex(grades, g => g.Split('/').Contains(grade)) is >= 0 and var rank
-            ? new Rank("", rank, 0)
-            : null;
+        var scales = known.Select(rank => rank.Scale).Where(scale => scale.Length > 0);
+        bool areDistinct = known.DistinctBy(rank => rank.SortKey).Count() == known.Length;
+        return areDistinct && scales.Distinct().Count() <= 1;
+    }
+
+    /// <summary>An amount without a unit has that of the others, and has no rank if theirs differ.</summary>
+    private static Rank?[] InOneUnit(Rank?[] ranks)
+    {
+        var units = ranks.Select(rank => rank?.UnitSize).OfType<double>();
+        return units.Distinct().Count() <= 1 ? ranks : Array.ConvertAll(ranks, InBaseUnit);
+    }
+
+    private static Rank? InBaseUnit(Rank? rank) =>
+        rank switch
+        {
+            { UnitSize: { } size } => rank with { Value = rank.Value * size },
+            { Value: <= 0 } => rank,
+            _ => null,
+        };
+
+    private static Func<string, Rank?> ScaleOf(string[] grades) => category => GradeOf(grades, category);
+
+    private static Rank? GradeOf(string[] grades, string category)
+    {
+        string[] words = NameKey.Of(category).Split(' ');
+        string grade = string.Join(' ', words.Where(word => word is not ("risk" or "grade")));
+        int rank = Array.FindIndex(grades, synonyms => synonyms.Split('/').Contains(grade));
+        return rank >= 0 ? new Rank("", rank, 0) : null;
+    }
 
     private static Rank? StageOf(string category)
     {
@@ -95,7 +116,10 @@ internal static partial class CategoryScale
 
         string number = parts["number"].Value.ToUpperInvariant();
         int value = char.IsAsciiDigit(number[0]) ? int.Parse(number, CultureInfo.InvariantCulture) : Array.IndexOf(Romans, number);
-        double within = parts["sub"].Value.ToUpperInvariant().Select((c, i) => c * Math.Pow(128, -i)).Sum();
+
+        // The characters of a substage such as B2 are digits to the base 128, so that substages sort as texts do.
+        string substage = parts["sub"].Value.ToUpperInvariant();
+        double within = substage.Select((c, i) => c * Math.Pow(128, -i)).Sum();
         return value < 0 ? null : new Rank(NameKey.Of(parts["scale"].Value), value, within);
     }
 
@@ -162,6 +186,8 @@ internal static partial class CategoryScale
 
         /// <summary>The size of the value's unit; null without a known unit.</summary>
         public double? UnitSize { get; init; }
+
+        public (double Value, double Within) SortKey => (Value, Within);
     }
 
     private static int SideOf(GroupCollection parts)

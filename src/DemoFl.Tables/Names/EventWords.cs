@@ -55,10 +55,8 @@ internal static class EventWords
             return Math.Max(a, b) > 0 && a != b ? Larger(a, b) : null;
         }
 
-        return Opposed(outcome.One, outcome.Other)
-            ?? Opposed(AnswerOf(first), AnswerOf(second))
-            ?? BesideCensored(one, other)
-            ?? Opposed(Negates(one, other) ? -1 : 1, Negates(other, one) ? -1 : 1);
+        int? stated = Opposed(outcome.One, outcome.Other) ?? Opposed(AnswerOf(first), AnswerOf(second));
+        return stated ?? BesideCensored(one, other) ?? BesideNegated(one, other);
     }
 
     /// <summary>Whether a category clearly stands for the rows without any event, as "alive", "censored" and "no" do.</summary>
@@ -97,10 +95,25 @@ internal static class EventWords
             _ => null,
         };
 
+    /// <summary>The category that the other one denies, as "stroke" beside "no stroke".</summary>
+    private static int? BesideNegated(string[] one, string[] other)
+    {
+        int signOfOne = Negates(one, other) ? -1 : 1;
+        int signOfOther = Negates(other, one) ? -1 : 1;
+        return Opposed(signOfOne, signOfOther);
+    }
+
     /// <summary>Whether the words deny the others: "no stroke", "stroke-free" and "nonsmoker".</summary>
-    private static bool Negates(string[] words, string[] others) =>
-        (words.Length == others.Length + 1 && words.Where(w => w != "free" && !Negations.Contains(w)).SequenceEqual(others))
-        || (words is [var word] && others is [var other] && word == "non" + other);
+    private static bool Negates(string[] words, string[] others)
+    {
+        if (words is [var only] && others is [var other])
+        {
+            return only == "non" + other;
+        }
+
+        var affirmed = words.Where(word => word != "free" && !Negations.Contains(word));
+        return words.Length == others.Length + 1 && affirmed.SequenceEqual(others);
+    }
 
     private sealed class Vocabulary(string events, string nonEvents)
     {

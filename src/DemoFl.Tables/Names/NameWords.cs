@@ -32,7 +32,15 @@ internal static class NameWords
     public static string Joined(string name) => string.Concat(Of(name));
 
     /// <summary>Whether a camel-case word starts here: customer|ID, BMI|Value.</summary>
-    private static bool BeginsWord(string text, int at) =>
-        char.IsUpper(text[at])
-        && (char.IsLower(text[at - 1]) || (char.IsUpper(text[at - 1]) && at + 1 < text.Length && char.IsLower(text[at + 1])));
+    private static bool BeginsWord(string text, int at)
+    {
+        if (!char.IsUpper(text[at]))
+        {
+            return false;
+        }
+
+        char previous = text[at - 1];
+        bool precedesLower = at + 1 < text.Length && char.IsLower(text[at + 1]);
+        return char.IsLower(previous) || (char.IsUpper(previous) && precedesLower);
+    }
 }

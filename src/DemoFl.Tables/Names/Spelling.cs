@@ -17,7 +17,8 @@ internal static class Spelling
         }
 
         int[] unlike = [.. Enumerable.Range(0, words.Length).Where(i => words[i] != others[i])];
-        return unlike.Length == 1 && IsOneOff(words[unlike[0]], others[unlike[0]], words.Length == 1 ? Shortest : Shortest - 1);
+        int shortest = words.Length == 1 ? Shortest : Shortest - 1;
+        return unlike is [var only] && IsOneOff(words[only], others[only], shortest);
     }
 
     private static bool IsOneOff(string one, string other, int shortest)
@@ -36,10 +37,13 @@ internal static class Spelling
             right = right[..^1];
         }
 
-        return !(left + right).Any(char.IsDigit)
-            && (
-                (left.Length <= 1 && right.Length <= 1)
-                || (left.Length == 2 && right.Length == 2 && left[0] == right[1] && left[1] == right[0])
-            );
+        if ((left + right).Any(char.IsDigit))
+        {
+            return false;
+        }
+
+        bool isOneLetter = left.Length <= 1 && right.Length <= 1;
+        bool isTransposition = left is [var first, var second] && right == $"{second}{first}";
+        return isOneLetter || isTransposition;
     }
 }

@@ -58,11 +58,12 @@ internal static class Synonyms
     ]);
 
     /// <summary>A name's canonical form: its words mapped to one synonym each, and sorted.</summary>
-    public static string OfName(string name) =>
-        string.Join(
-            ' ',
-            NameWords.Of(name).Where(w => !Fillers.Contains(w)).Select(w => OfNames.GetValueOrDefault(w, w)).Order(StringComparer.Ordinal)
-        );
+    public static string OfName(string name)
+    {
+        var words = NameWords.Of(name).Where(word => !Fillers.Contains(word));
+        var synonyms = words.Select(word => OfNames.GetValueOrDefault(word, word));
+        return string.Join(' ', synonyms.Order(StringComparer.Ordinal));
+    }
 
     /// <summary>A category's English synonym, or the category itself in lower case.</summary>
     public static string OfAnswer(string answer) =>

@@ -68,7 +68,9 @@ internal sealed record Unit(string Measures, double Size, double Zero = 0)
 
     /// <summary>The other units of the same quantity, with their canonical names.</summary>
     public IEnumerable<(string Name, Unit Unit)> Relatives =>
-        All.Where(u => u.Unit.Measures == Measures && u.Unit != this).Select(u => (u.Names[0], u.Unit));
+        from entry in All
+        where entry.Unit.Measures == Measures && entry.Unit != this
+        select (entry.Names[0], entry.Unit);
 
     /// <summary>Looks up a unit by any alias, with an optional multiplier as in 10m; null if unknown.</summary>
     public static Unit? Find(string? name)
@@ -80,15 +82,13 @@ internal sealed record Unit(string Measures, double Size, double Zero = 0)
         }
 
         string number = string.Concat(key.TakeWhile(char.IsAsciiDigit));
-        return
-            number.Length is > 0 and < 7
-            && int.Parse(number, CultureInfo.InvariantCulture) is > 0 and var many
-            && ByName.TryGetValue(key[number.Length..], out unit)
-            ? unit with
-            {
-                Size = unit.Size * many,
-            }
-            : null;
+        if (number.Length is 0 or >= 7 || !ByName.TryGetValue(key[number.Length..], out unit))
+        {
+            return null;
+        }
+
+        int multiplier = int.Parse(number, CultureInfo.InvariantCulture);
+        return multiplier > 0 ? unit with { Size = unit.Size * multiplier } : null;
     }
 
     /// <summary>The conversion to another unit, value * factor + offset; null if there is none.</summary>

@@ -40,13 +40,13 @@ internal sealed partial record UnitName(string Bare, string? Unit)
 
     public static UnitName Of(string name)
     {
-        if (
-            Bracketed().Match(name) is { Success: true } match
-            && match.Groups["unit"].Value.Trim() is var unit
-            && (Tables.Unit.Find(unit) is not null || unit.AsSpan().ContainsAny("/%°²³"))
-        )
+        if (Bracketed().Match(name) is { Success: true, Groups: var parts })
         {
-            return new UnitName(match.Groups["name"].Value.Trim(), unit);
+            string unit = parts["unit"].Value.Trim();
+            if (Tables.Unit.Find(unit) is not null || unit.AsSpan().ContainsAny("/%°²³"))
+            {
+                return new UnitName(parts["name"].Value.Trim(), unit);
+            }
         }
 
         string[] pieces = name.Split([' ', '_', '.', '-'], StringSplitOptions.RemoveEmptyEntries);
@@ -64,9 +64,16 @@ internal sealed partial record UnitName(string Bare, string? Unit)
         return new UnitName(name, null);
     }
 
-    private static bool IsMeant(string unit, Unit known, string[] before) =>
-        (unit.Length > 1 && !Doubtful.Contains(unit))
-        || Measured.Any(m => m.Measures == known.Measures && m.Words.Intersect(before.SelectMany(NameWords.Of)).Any());
+    private static bool IsMeant(string unit, Unit known, string[] before)
+    {
+        if (unit.Length > 1 && !Doubtful.Contains(unit))
+        {
+            return true;
+        }
+
+        var quantityWords = Measured.Where(m => m.Measures == known.Measures).SelectMany(m => m.Words);
+        return quantityWords.Intersect(before.SelectMany(NameWords.Of)).Any();
+    }
 
     [GeneratedRegex(@"^(?<name>.*\S)\s*[(\[](?<unit>[^()\[\]]{1,16})[)\]]\s*$", RegexOptions.ExplicitCapture)]
     private static partial Regex Bracketed();

@@ -54,8 +54,10 @@ internal sealed class ColumnGroups(TableReader table, int column)
     private bool _hasDates;
 
     /// <summary>Whether enough has been seen to say that the column holds no persons.</summary>
-    public bool IsRuledOut =>
-        _groups.Count == 0 || _hasDates || AreLarge || (_groups.Values.Sum(group => group.Sample.Count - 1) >= MaxGroups && !ArePersons());
+    public bool IsRuledOut => _groups.Count == 0 || _hasDates || AreLarge || (SampledRepeats >= MaxGroups && !ArePersons());
+
+    /// <summary>The sampled rows that are not the first of their group.</summary>
+    private int SampledRepeats => _groups.Values.Sum(group => group.Sample.Count - 1);
 
     private bool AreLarge => 2 * _groups.Values.Count(group => group.Rows > MaxRows) > Math.Max(1, _groups.Count);
 
@@ -90,12 +92,12 @@ internal sealed class ColumnGroups(TableReader table, int column)
             return false;
         }
 
-        Group[] groups = [.. _groups.Values.OrderBy(g => g.Sample[0][column].Number).ThenBy(g => g.Text, StringComparer.Ordinal)];
-        var roles = Enumerable
-            .Range(0, groups[0].Sample[0].Length)
-            .Where(other => other != column)
-            .DistinctBy(other => PatternOf(groups, other))
-            .ToLookup(other => RoleOf(groups, other), other => table.Columns[other]);
+        var byNumber = _groups.Values.OrderBy(g => g.Sample[0][column].Number);
+        Group[] groups = [.. byNumber.ThenBy(g => g.Text, StringComparer.Ordinal)];
+        int width = groups[0].Sample[0].Length;
+        var others = Enumerable.Range(0, width).Where(other => other != column);
+        var distinct = others.DistinctBy(other => PatternOf(groups, other));
+        var roles = distinct.ToLookup(other => RoleOf(groups, other), other => table.Columns[other]);
 
         // A postcode has constant columns too. Its rows differ in sex, birth or age, and a person's do not.
         string name = table.Columns[column];
@@ -111,9 +113,12 @@ internal sealed class ColumnGroups(TableReader table, int column)
             return false;
         }
 
-        // If nothing varies, the rows are mere copies.
+        int constant = roles[Role.Constant].Count();
         int steady = roles[Role.Steady].Count();
-        return roles[Role.Constant].Any() && roles[Role.Constant].Count() + steady >= 2 && (steady > 0 || varying is not []);
+
+        // If nothing varies, the rows are mere copies.
+        bool areCopies = steady == 0 && varying is [];
+        return constant > 0 && constant + steady >= 2 && !areCopies;
     }
 
     /// <summary>Equal for two columns that divide the sampled rows alike, such as a code and its label. They count as one.</summary>

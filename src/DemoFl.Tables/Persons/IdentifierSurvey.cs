@@ -26,7 +26,8 @@ internal sealed partial class IdentifierSurvey
     {
         _table = table;
         var open = table.Columns.Index().Where(column => !PersonNames.IsOfThings(column.Item));
-        _columns = table.Columns.Any(PersonNames.IsCertain) ? [] : [.. open.Select(column => new Column(column.Index, column.Item))];
+        bool namesPersons = table.Columns.Any(PersonNames.IsCertain);
+        _columns = namesPersons ? [] : [.. open.Select(column => new Column(column.Index, column.Item))];
     }
 
     /// <summary>Takes the table's current row.</summary>

@@ -54,7 +54,12 @@ internal sealed class PersonColumn(TableReader table, int column)
         _areSerials = _areSerials && cell.Length >= 3 && !cell[^3..].ContainsAnyExceptInRange((byte)'0', (byte)'9');
         _areSerials = _areSerials && !cell.ContainsAny((byte)'.', (byte)',');
         _hasDigits = _hasDigits || cell.ContainsAnyInRange((byte)'1', (byte)'9');
-        HasFractions = HasFractions || (cell.ContainsAny((byte)'.', (byte)',') && Math.Abs(SampledCell.Of(table, column).Number % 1) > 0);
+        if (!HasFractions && cell.ContainsAny((byte)'.', (byte)','))
+        {
+            double number = SampledCell.Of(table, column).Number;
+            HasFractions = Math.Abs(number % 1) > 0;
+        }
+
         return key;
     }
 

@@ -53,10 +53,8 @@ internal sealed class PersonSearch
     /// <summary>The persons by the coarsest such column, which is the patient's and not the admission's; null if there is none.</summary>
     public Persons? Find()
     {
-        Persons[] found =
-        [
-            .. _open.Where(open => !open.Column.HasFractions && open.Groups.ArePersons()).Select(open => open.Column.ToPersons()),
-        ];
+        var ofPersons = _open.Where(open => !open.Column.HasFractions && open.Groups.ArePersons());
+        Persons[] found = [.. ofPersons.Select(open => open.Column.ToPersons())];
         return Array.Find(found, persons => persons.Count <= SameGroups * found.Min(other => other.Count));
     }
 

@@ -60,7 +60,7 @@ internal sealed class CategoryCells : FieldCells
 
     /// <summary>Reads a cell. A marker such as "None" is missing unless it is a category.</summary>
     public override double Read(TableReader table, int column) =>
-        table.CellOf(column).IsEmpty && !Field.Notation.Spellings.Any(s => s.Text.Length == 0) ? double.NaN : ReadValue(table, column);
+        table.CellOf(column).IsEmpty && !HasEmptySpelling() ? double.NaN : ReadValue(table, column);
 
     protected override double ReadValue(TableReader table, int column)
     {
@@ -82,6 +82,9 @@ internal sealed class CategoryCells : FieldCells
 
         return double.NaN;
     }
+
+    /// <summary>Whether the schema lists the empty text as a spelling of yes or no.</summary>
+    private bool HasEmptySpelling() => Field.Notation.Spellings.Any(spelling => spelling.Text.Length == 0);
 
     private int Find(TableReader table, int column)
     {
@@ -129,16 +132,17 @@ internal sealed class CategoryCells : FieldCells
         }
 
         // 1.0 matches category 1: exporters write integers as floats in a column with missing values.
-        return
-            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
-            && Array.FindIndex([.. field.Levels], l =>
-                double.TryParse(l, NumberStyles.Float, CultureInfo.InvariantCulture, out double value) && value == number
-            )
-                is >= 0
-                    and var equal
-            ? equal
-            : Unknown;
+        if (!TryParse(text, out double number))
+        {
+            return Unknown;
+        }
+
+        int equal = Array.FindIndex([.. field.Levels], level => TryParse(level, out double value) && value == number);
+        return equal >= 0 ? equal : Unknown;
     }
+
+    private static bool TryParse(string text, out double number) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out number);
 
     private static int AnswerOf(string text) => Array.FindIndex(NoAndYes, words => words.Contains(text.ToLowerInvariant()));
 

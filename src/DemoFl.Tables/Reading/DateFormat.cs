@@ -44,7 +44,8 @@ internal sealed partial class DateFormat
     /// <summary>Why a pattern is not supported, as a clause; null if it is.</summary>
     public static string? Error(string format)
     {
-        string[] used = [.. Token().Matches(format).Select(t => t.Value).Where(t => t[0] == '%')];
+        var tokens = Token().Matches(format).Select(match => match.Value);
+        string[] used = [.. tokens.Where(token => token[0] == '%')];
         return format.Length <= MaxChars && used.All(Directives.ContainsKey) && used.Any(d => d is "%Y" or "%y")
             ? null
             : $"the format '{format}' is not supported: write a pattern with a year, such as %d/%m/%Y, "
@@ -67,7 +68,9 @@ internal sealed partial class DateFormat
         int hour = Part("H") ?? (((Part("I") ?? 0) % 12) + (parts["p"].Success ? 12 : 0));
         var fraction = TimeSpan.FromTicks(int.Parse(parts["f"].Value.PadRight(7, '0'), CultureInfo.InvariantCulture));
         int month = parts["b"].Success ? MonthNames.Find(parts["b"].Value) : Part("m") ?? 1;
-        return new DateText(year, Part("d") ?? 1, month, new TimeSpan(hour, Part("M") ?? 0, Part("S") ?? 0) + fraction, IsDayFirst: true);
+        int day = Part("d") ?? 1;
+        var time = new TimeSpan(hour, Part("M") ?? 0, Part("S") ?? 0);
+        return new DateText(year, day, month, time + fraction, IsDayFirst: true);
     }
 
     [GeneratedRegex("%?.", RegexOptions.Singleline)]

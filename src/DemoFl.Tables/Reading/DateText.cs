@@ -41,23 +41,48 @@ internal readonly partial record struct DateText(int Year, int First, int Second
             return null;
         }
 
-        if (
-            text is [_, _, _, _, '-', _, _, '-', _, _, ' ' or 'T', _, _, ':', _, _, ':', _, _]
-            && TimeSpan.TryParseExact(text.AsSpan(11), "c", CultureInfo.InvariantCulture, out var clock)
-        )
+        if (IsIsoTimestamp(text) && TimeSpan.TryParseExact(text.AsSpan(11), "c", CultureInfo.InvariantCulture, out var clock))
         {
             return OfNumbers(text[..10], clock);
         }
 
-        return OfNumbers(text, TimeSpan.Zero) ?? (Split(text) is var (day, time) ? OfNumbers(day, time) ?? OfMonthName(day, time) : null);
+        if (OfNumbers(text, TimeSpan.Zero) is { } date)
+        {
+            return date;
+        }
+
+        if (Split(text) is not var (day, time))
+        {
+            return null;
+        }
+
+        return OfNumbers(day, time) ?? OfMonthName(day, time);
     }
 
     /// <summary>Whether text looks like a date with a two-digit year, which only a <see cref="DateFormat"/> can resolve.</summary>
-    public static bool HasShortYear(string text) =>
-        text.Length <= MaxChars
-        && Split(text) is var (day, _)
-        && ShortYear().IsMatch(day)
-        && Read(day.Insert(day.Length - 2, "20"))?.Days(false) is not null;
+    public static bool HasShortYear(string text)
+    {
+        if (text.Length > MaxChars || Split(text) is not var (day, _) || !ShortYear().IsMatch(day))
+        {
+            return false;
+        }
+
+        string withCentury = day.Insert(day.Length - 2, "20");
+        return Read(withCentury)?.Days(monthFirst: false) is not null;
+    }
+
+    /// <summary>Whether text has the length and the separators of <c>2021-05-03 14:30:00</c>, with a blank or a T.</summary>
+    private static bool IsIsoTimestamp(string text)
+    {
+        if (text.Length != 19)
+        {
+            return false;
+        }
+
+        bool hasDate = text[4] == '-' && text[7] == '-';
+        bool hasTime = text[13] == ':' && text[16] == ':';
+        return hasDate && hasTime && text[10] is ' ' or 'T';
+    }
 
     /// <summary>Separates the day from the time; null if the time is invalid.</summary>
     private static (string Day, TimeSpan Time)? Split(string text)
@@ -67,10 +92,16 @@ internal readonly partial record struct DateText(int Year, int First, int Second
             return (text, TimeSpan.Zero);
         }
 
-        string clock = $"{parts["h"]}:{parts["m"].Value.PadLeft(2, '0')}:{parts["s"].Value.PadLeft(2, '0')}{parts["f"]}{parts["half"]}";
-        return DurationCell.Seconds(clock) is { } seconds and <= DurationCell.SecondsPerDay
-            ? (text[..match.Index] + parts["year"].Value, TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond)))
-            : null;
+        string minute = parts["m"].Value.PadLeft(2, '0');
+        string second = parts["s"].Value.PadLeft(2, '0');
+        string clock = $"{parts["h"]}:{minute}:{second}{parts["f"]}{parts["half"]}";
+        if (DurationCell.Seconds(clock) is not ({ } seconds and <= DurationCell.SecondsPerDay))
+        {
+            return null;
+        }
+
+        string day = text[..match.Index] + parts["year"].Value;
+        return (day, TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond)));
     }
 
     private static DateText? OfMonthName(string day, TimeSpan time)
@@ -95,7 +126,7 @@ internal readonly partial record struct DateText(int Year, int First, int Second
 
         char between = day.FirstOrDefault(letter => letter is '-' or '/' or '.');
         string[] parts = day.Split(between, StringSplitOptions.TrimEntries);
-        if (between == default || parts.Length != 3 || !Array.TrueForAll(parts, p => p.Length is > 0 and <= 4 && p.All(char.IsAsciiDigit)))
+        if (between == default || parts.Length != 3 || !Array.TrueForAll(parts, IsShortInteger))
         {
             return null;
         }
@@ -114,18 +145,26 @@ internal readonly partial record struct DateText(int Year, int First, int Second
         return null;
     }
 
+    private static bool IsShortInteger(string text) => text.Length is > 0 and <= 4 && text.All(char.IsAsciiDigit);
+
     /// <summary>Days since 1970; null where the calendar has no such day.</summary>
     public double? Days(bool monthFirst)
     {
         var (day, month) = monthFirst || (!IsDayFirst && Second > 12) ? (Second, First) : (First, Second);
-        return
-            Year is >= 1 and <= 9999
-            && month is >= 1 and <= 12
-            && day >= 1
-            && day <= DateTime.DaysInMonth(Year, month)
-            && (Year < 9999 || Time.Days == 0)
-            ? (new DateTime(Year, month, day) - DateTime.UnixEpoch + Time).TotalDays
-            : null;
+        bool hasMonth = Year is >= 1 and <= 9999 && month is >= 1 and <= 12;
+        if (!hasMonth || day < 1 || day > DateTime.DaysInMonth(Year, month))
+        {
+            return null;
+        }
+
+        // 24:00 is the next day, which the last year may not have.
+        if (Year == 9999 && Time.Days != 0)
+        {
+            return null;
+        }
+
+        var sinceEpoch = new DateTime(Year, month, day) - DateTime.UnixEpoch + Time;
+        return sinceEpoch.TotalDays;
     }
 
     [GeneratedRegex(

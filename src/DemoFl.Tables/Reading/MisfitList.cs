@@ -23,15 +23,15 @@ public sealed class MisfitList
     public ImmutableArray<Misfit> All => [.. _found.Values.Except(Rare)];
 
     /// <summary>The values that their field's <c>rareAs</c> accepts. Frequent ones, or too many of them, remain violations.</summary>
-    internal IEnumerable<Misfit> Rare =>
-        _found
-            .Values.Where(m => MayBeRare(m.Kind, m.Field, m.Cell))
-            .GroupBy(m => (m.Kind, m.Field.Name))
-            .Where(g =>
-                _totals[g.Key].Count - g.Where(m => !IsRare(m)).Sum(m => m.Count)
-                <= (g.Key.Kind == MisfitKind.NoLevel ? RareCategories : RareText) * CountRows()
-            )
-            .SelectMany(g => g.Where(IsRare));
+    internal IEnumerable<Misfit> Rare
+    {
+        get
+        {
+            var candidates = _found.Values.Where(m => MayBeRare(m.Kind, m.Field, m.Cell));
+            var byField = candidates.GroupBy(m => (m.Kind, m.Field.Name));
+            return byField.Where(HasFewRareRows).SelectMany(misfits => misfits.Where(IsRare));
+        }
+    }
 
     /// <summary><see cref="All"/> and <see cref="Rare"/>.</summary>
     internal IEnumerable<Misfit> WithRare => _found.Values;
@@ -102,10 +102,20 @@ public sealed class MisfitList
             return misfits.Sum(m => m.Count);
         }
 
-        return misfits.SelectMany(m => _rows.GetValueOrDefault((m.Kind, m.Field.Name, m.Cell), [])).DistinctBy(row => persons[row]).Count();
+        var rows = misfits.SelectMany(m => _rows.GetValueOrDefault((m.Kind, m.Field.Name, m.Cell), []));
+        return rows.DistinctBy(row => persons[row]).Count();
     }
 
     private bool IsRare(Misfit misfit) => misfit.Count < FieldDraft.LeastRows || CountPersons(misfit) < FieldDraft.LeastRows;
+
+    /// <summary>Whether a field's violations of one kind, without the frequent values, are within their share of all rows.</summary>
+    private bool HasFewRareRows(IGrouping<(MisfitKind Kind, string Name), Misfit> misfits)
+    {
+        long frequentRows = misfits.Where(m => !IsRare(m)).Sum(m => m.Count);
+        long rareRows = _totals[misfits.Key].Count - frequentRows;
+        double largestShare = misfits.Key.Kind == MisfitKind.NoLevel ? RareCategories : RareText;
+        return rareRows <= largestShare * CountRows();
+    }
 
     /// <summary>Counts a missing-value marker that could be a category. It is no violation, but a prediction warns of it.</summary>
     internal void AddDoubtfulMarker(SchemaField field, string marker) =>

@@ -28,19 +28,30 @@ internal static class NameKey
     }
 
     /// <summary>The signs in a name, in order. Names whose signs differ are never spellings of each other.</summary>
-    public static string Signs(string name) => string.Concat(Of(name).Where(c => char.IsSymbol(c) || c is '-' or '.' or '#' or '*' or '%'));
+    public static string Signs(string name) => string.Concat(Of(name).Where(IsSign));
 
     /// <summary>Index of the only name that matches after normalisation; -1 for none or several.</summary>
     public static int Find(IReadOnlyList<string> names, string name)
     {
         string key = Of(name);
-        int[] found = [.. names.Index().Where(n => Of(n.Item) == key).Select(n => n.Index)];
-        return found.Length == 1 ? found[0] : -1;
+        var found = names.Index().Where(other => Of(other.Item) == key).ToArray();
+        return found.Length == 1 ? found[0].Index : -1;
     }
 
     /// <summary>Like <see cref="Find"/>, but a point may also separate digits: tools rename the column PM2.5 to pm2_5.</summary>
-    public static int FindColumn(IReadOnlyList<string> columns, string name) =>
-        Find(columns, name) is >= 0 and var found ? found : Find([.. columns.Select(c => c.Replace('.', '_'))], name.Replace('.', '_'));
+    public static int FindColumn(IReadOnlyList<string> columns, string name)
+    {
+        int found = Find(columns, name);
+        if (found >= 0)
+        {
+            return found;
+        }
+
+        string[] withoutPoints = [.. columns.Select(column => column.Replace('.', '_'))];
+        return Find(withoutPoints, name.Replace('.', '_'));
+    }
+
+    private static bool IsSign(char letter) => char.IsSymbol(letter) || letter is '-' or '.' or '#' or '*' or '%';
 
     private static bool IsSeparator(string text, int at)
     {

@@ -6,18 +6,10 @@ namespace DemoFl.Tables;
 internal sealed class NumberCells(SchemaField field, FieldMapping mapping, MisfitList misfits) : FieldCells(field, mapping, misfits)
 {
     /// <summary>Missing-value codes, compared numerically so that -9 matches -9.0.</summary>
-    private readonly double[] _missing =
-    [
-        .. field
-            .Missing.Concat(mapping.Missing)
-            .Select(m => double.TryParse(m, NumberStyles.Float, CultureInfo.InvariantCulture, out double code) ? code : double.NaN)
-            .Where(double.IsFinite),
-    ];
+    private readonly double[] _missing = [.. field.Missing.Concat(mapping.Missing).Select(NumberOrNaN).Where(double.IsFinite)];
 
     /// <summary>Whether a missing-value code is a number in local notation, such as -9,9.</summary>
-    private readonly bool _hasLocalCodes = field
-        .Missing.Concat(mapping.Missing)
-        .Any(m => NumberParser.Read(m) is { } code && (code.WithPoint != m || code.WithComma is { } c && c != m));
+    private readonly bool _hasLocalCodes = field.Missing.Concat(mapping.Missing).Any(IsLocalNumber);
 
     private readonly string? _symbol = ExpectedSymbol(field, mapping);
 
@@ -85,6 +77,20 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
         }
 
         return value;
+    }
+
+    private static double NumberOrNaN(string code) =>
+        double.TryParse(code, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : double.NaN;
+
+    private static bool IsLocalNumber(string code)
+    {
+        if (NumberParser.Read(code) is not { } number)
+        {
+            return false;
+        }
+
+        bool differsWithComma = number.WithComma is not null && number.WithComma != code;
+        return number.WithPoint != code || differsWithComma;
     }
 
     private static string? ExpectedSymbol(SchemaField field, FieldMapping mapping) =>

@@ -11,6 +11,8 @@ public sealed class SchemaRows : IDisposable
 {
     private readonly TableReader _table;
     private readonly TableMapping _mapping;
+
+    /// <summary>The options with which <see cref="_table"/> was opened, so that a second reader sees the same cells.</summary>
     private readonly TableOptions _options;
     private readonly DataRows _rows;
 
@@ -42,8 +44,8 @@ public sealed class SchemaRows : IDisposable
         _options = options;
         foreach (var (index, field) in schema.Fields.Index())
         {
-            _columns[index] = ColumnOf(table, field.Name, mapping.Of(field.Name).Column);
-            if (_columns[index] >= 0 && fields.Contains(index))
+            _columns[index] = ColumnOf(table, field.Name, MappingOf(index).Column);
+            if (HasColumn(index) && fields.Contains(index))
             {
                 ReadIfPresent([index]);
             }
@@ -61,7 +63,8 @@ public sealed class SchemaRows : IDisposable
 
         Array.Fill(_values, double.NaN);
         AssumedPoints = table.HasSemicolons ? [.. MarkNotes()] : [];
-        Unused = [.. table.Columns.Where((_, column) => !_columns.Contains(column))];
+        var unused = Enumerable.Range(0, table.Columns.Count).Except(_columns);
+        Unused = [.. unused.Select(column => table.Columns[column])];
     }
 
     /// <summary>The schema.</summary>
@@ -74,7 +77,7 @@ public sealed class SchemaRows : IDisposable
     public ImmutableArray<string> Unused { get; }
 
     /// <summary>Whether the file has the target's column.</summary>
-    public bool HasTarget => Schema.Target is { } target && _columns[target] >= 0;
+    public bool HasTarget => Schema.Target is { } target && HasColumn(target);
 
     /// <summary>Whether out-of-range numbers are read as missing.</summary>
     public bool BelievesBounds { get; set; }
@@ -166,13 +169,13 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>The file's column name for a field; empty if absent.</summary>
-    public string ColumnOf(int field) => _columns[field] < 0 ? "" : _table.Columns[_columns[field]];
+    public string ColumnOf(int field) => HasColumn(field) ? _table.Columns[_columns[field]] : "";
 
     /// <summary>Whether the field's column exists and its value in the current row is missing.</summary>
-    public bool IsMissing(int field) => _columns[field] >= 0 && _table.IsMissing(_columns[field]);
+    public bool IsMissing(int field) => HasColumn(field) && _table.IsMissing(_columns[field]);
 
     /// <summary>The current row's cell as text; empty if the column is absent.</summary>
-    public string TextOf(int field) => _columns[field] < 0 ? "" : _table.TextOf(_columns[field]);
+    public string TextOf(int field) => HasColumn(field) ? _table.TextOf(_columns[field]) : "";
 
     /// <inheritdoc/>
     public void Dispose()
@@ -194,17 +197,19 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Reads these fields too, where the file has their columns. Call it before reading a row.</summary>
     internal void ReadIfPresent(IEnumerable<int> fields)
     {
-        foreach (int index in fields.Where(index => _columns[index] >= 0))
+        foreach (int index in fields.Where(HasColumn))
         {
             var field = Schema.Fields[index];
             int column = _columns[index];
-            _parsers[index] ??= FieldCells.Of(field, MappingOf(index), Misfits, () => MonthFirst(_table.Path, _options, column));
+            var mapping = MappingOf(index);
+            var numbers = _table.NumbersOf(column);
+            _parsers[index] ??= FieldCells.Of(field, mapping, Misfits, () => ScanForMonthFirst(column));
             if (_options.Mark == DecimalMark.Unknown && field.Notation.Mark != DecimalMark.Unknown)
             {
-                _table.NumbersOf(column).Mark = field.Notation.Mark;
+                numbers.Mark = field.Notation.Mark;
             }
 
-            _table.NumbersOf(column).AreIntegers = field.Type == FieldType.Integer && !MappingOf(index).Converts;
+            numbers.AreIntegers = field.Type == FieldType.Integer && !mapping.Converts;
         }
     }
 
@@ -240,7 +245,7 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>The categories that the file declares for a field's column, or null. Call it after reading the rows.</summary>
-    internal DeclaredCategories? DeclaredOf(int field) => _columns[field] < 0 ? null : _table.DeclaredOf(_columns[field]);
+    internal DeclaredCategories? DeclaredOf(int field) => HasColumn(field) ? _table.DeclaredOf(_columns[field]) : null;
 
     /// <summary>Sentences about the rows skipped so far.</summary>
     internal IEnumerable<Diagnostic> RowNotes() => _rows.Notes();
@@ -254,12 +259,13 @@ public sealed class SchemaRows : IDisposable
     internal ColumnReading? ReadingOf(int field)
     {
         var declared = Schema.Fields[field];
-        if (_columns[field] < 0 || declared.IsExcluded)
+        if (!HasColumn(field) || declared.IsExcluded)
         {
             return null;
         }
 
-        var ofSameColumn = Schema.Fields.Where((_, other) => _columns[other] == _columns[field]);
+        int column = _columns[field];
+        var ofSameColumn = Schema.Fields.Where((_, other) => _columns[other] == column);
         bool bypassesMapping = !IsMapped(declared) && ofSameColumn.Any(IsMapped);
         return ColumnReading.Of(ColumnOf(field), declared, field == Schema.Identifier, bypassesMapping);
 
@@ -267,8 +273,17 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>Sentences about decimal marks that are assumed. Call it before reading a row.</summary>
-    internal IEnumerable<Diagnostic> MarkNotes() =>
-        _columns.Where((_, field) => _parsers[field] is NumberCells).Select(column => Doubts.OfMark(_table, column)).OfType<Diagnostic>();
+    internal IEnumerable<Diagnostic> MarkNotes()
+    {
+        for (int field = 0; field < _parsers.Length; field++)
+        {
+            int column = _columns[field];
+            if (_parsers[field] is NumberCells && Doubts.OfMark(_table, column) is { } note)
+            {
+                yield return note;
+            }
+        }
+    }
 
     /// <summary>A field's column index; -1 if absent.</summary>
     /// <exception cref="InvalidDataException">The mapping names an unknown column.</exception>
@@ -296,7 +311,8 @@ public sealed class SchemaRows : IDisposable
         ImmutableArray<int>? fields
     )
     {
-        if (mapping.Fields.Keys.FirstOrDefault(name => schema.Fields.All(f => f.Name != name)) is { } unknown)
+        var fieldNames = schema.Fields.Select(field => field.Name);
+        if (mapping.Fields.Keys.Except(fieldNames).FirstOrDefault() is { } unknown)
         {
             throw new InvalidDataException(
                 $"The mapping of {path} has '{unknown}', which is no field of the schema; correct it, or have `demofl "
@@ -317,6 +333,8 @@ public sealed class SchemaRows : IDisposable
             throw;
         }
     }
+
+    private bool HasColumn(int field) => _columns[field] >= 0;
 
     private bool ReadRow()
     {
@@ -345,7 +363,7 @@ public sealed class SchemaRows : IDisposable
             if (_parsers[i] is { } cells)
             {
                 double value = Clamps ? ReadClamped(cells, i) : cells.Read(_table, _columns[i]);
-                bool isDiscarded = BelievesBounds && (Schema.Fields[i].IsBelow(value) || Schema.Fields[i].IsAbove(value));
+                bool isDiscarded = BelievesBounds && IsOutOfBounds(Schema.Fields[i], value);
                 _values[i] = isDiscarded ? double.NaN : value;
             }
         }
@@ -360,7 +378,7 @@ public sealed class SchemaRows : IDisposable
             OutsideLines.Add(Line);
         }
 
-        if (_table.KeepsBlankRows && Schema.Inputs.All(input => double.IsNaN(_values[input])))
+        if (_table.KeepsBlankRows && LacksAllInputs())
         {
             int firstLine = EmptyRows.Count == 0 ? Line : EmptyRows.Line;
             EmptyRows = (EmptyRows.Count + 1, firstLine);
@@ -369,6 +387,10 @@ public sealed class SchemaRows : IDisposable
         ApplyFilter();
         return true;
     }
+
+    private static bool IsOutOfBounds(SchemaField field, double value) => field.IsBelow(value) || field.IsAbove(value);
+
+    private bool LacksAllInputs() => Schema.Inputs.All(input => double.IsNaN(_values[input]));
 
     /// <summary>Removes the target of a row that fails the filter. A row that has no target counts as neither kept nor dropped.</summary>
     private void ApplyFilter()
@@ -428,12 +450,13 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>Scans the file for a date that decides the order of day and month.</summary>
-    private static bool? MonthFirst(string path, TableOptions? options, int column)
+    private bool? ScanForMonthFirst(int column)
     {
-        using var table = TableReader.Open(path, (options ?? new TableOptions()) with { HasNames = true });
+        using var table = TableReader.Open(_table.Path, _options);
         while (table.Read())
         {
-            if (DateText.Read(table.TextOf(column)) is { IsDayFirst: false, MonthFirst: { } known })
+            var date = DateText.Read(table.TextOf(column));
+            if (date is { IsDayFirst: false, MonthFirst: { } known })
             {
                 return known;
             }

@@ -83,11 +83,8 @@ internal sealed partial class TotalsRows(TableReader table, TableOptions? option
     private bool Summarises(string label)
     {
         bool isLabelled = label.Length > 0;
-        var cells = Enumerable
-            .Range(0, table.Columns.Count)
-            .Where(c => table.ProblemOf(c) is null && !table.IsMissing(c) && table.TextOf(c) != label)
-            .Select(c => (Column: c, Value: table.PeekNumber(c)))
-            .ToArray();
+        var columns = Enumerable.Range(0, table.Columns.Count).Where(HasValue);
+        var cells = columns.Select(c => (Column: c, Value: table.PeekNumber(c))).ToArray();
         if (cells.Any(c => double.IsNaN(c.Value)) || _row <= (isLabelled ? FewTerms : FewTermsUnlabelled) || !SumRowsAbove())
         {
             return false;
@@ -95,10 +92,13 @@ internal sealed partial class TotalsRows(TableReader table, TableOptions? option
 
         return (isLabelled && _lastTotal == _row - 1) || Matches(_all) || Matches(_group);
 
+        bool HasValue(int column) => table.ProblemOf(column) is null && !table.IsMissing(column) && table.TextOf(column) != label;
+
         bool Matches(Sum[] sums)
         {
-            int matching = cells.Count(c => sums[c.Column].IsSum(c.Value) || sums[c.Column].IsMean(c.Value));
-            int terms = cells.Where(c => sums[c.Column].IsSum(c.Value)).Sum(c => Math.Max(0, sums[c.Column].Terms - 1));
+            int matching = cells.Count(c => sums[c.Column].IsSumOrMean(c.Value));
+            var totals = cells.Where(c => sums[c.Column].IsSum(c.Value));
+            int terms = totals.Sum(c => Math.Max(0, sums[c.Column].Terms - 1));
             int means = cells.Count(c => !double.IsInteger(c.Value) && sums[c.Column].IsMean(c.Value));
 
             // Among many candidates, an ordinary value would sooner or later equal a running total of mixed signs.
@@ -154,10 +154,25 @@ internal sealed partial class TotalsRows(TableReader table, TableOptions? option
         /// <summary>Spreadsheets sum exact values and export rounded ones.</summary>
         private const double Tolerance = 1e-3;
 
-        public Sum Add(double value) =>
-            double.IsFinite(value) ? new(Total + value, Math.Max(Largest, Math.Abs(value)), Count + 1, Terms + (value == 0 ? 0 : 1)) : this;
+        public Sum Add(double value)
+        {
+            if (!double.IsFinite(value))
+            {
+                return this;
+            }
 
-        public bool IsSum(double value) => IsClose(value, Total) && (Math.Abs(value) > Largest || !double.IsInteger(value) || Terms <= 1);
+            double largest = Math.Max(Largest, Math.Abs(value));
+            int terms = value == 0 ? Terms : Terms + 1;
+            return new Sum(Total + value, largest, Count + 1, terms);
+        }
+
+        public bool IsSumOrMean(double value) => IsSum(value) || IsMean(value);
+
+        public bool IsSum(double value)
+        {
+            bool standsOut = Math.Abs(value) > Largest || !double.IsInteger(value);
+            return IsClose(value, Total) && (standsOut || Terms <= 1);
+        }
 
         public bool IsMean(double value) => IsClose(value, Total / Count) || value == Math.Round(Total / Count, 2);
 

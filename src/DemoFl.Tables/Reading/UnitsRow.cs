@@ -20,8 +20,10 @@ internal static class UnitsRow
                 return null;
             }
 
-            string[] below = [.. table.Preview(i).Skip(1).Take(RowsCompared).Where(c => !MissingValue.Is(c))];
-            if (!MissingValue.Is(bare) && !MissingCodes.IsWord(bare) && 2 * below.Count(IsNumber) > below.Length && !below.Contains(cell))
+            var compared = table.Preview(i).Skip(1).Take(RowsCompared);
+            string[] below = [.. compared.Where(c => !MissingValue.Is(c))];
+            bool isMissing = MissingValue.Is(bare) || MissingCodes.IsWord(bare);
+            if (!isMissing && AreMostlyNumbers(below) && !below.Contains(cell))
             {
                 words++;
                 bare = bare.StartsWith("in ", StringComparison.OrdinalIgnoreCase) ? bare[3..] : bare;
@@ -31,11 +33,14 @@ internal static class UnitsRow
 
         // Brackets around a single unknown word, such as (pending), do not make it a unit.
         string[] found = [.. units.OfType<string>()];
-        bool areUnits = found.Any(u => IsUnit(u) || u.Contains('/', StringComparison.Ordinal)) || found.Distinct().Count() > 1;
+        bool hasUnit = found.Any(u => IsUnit(u) || u.Contains('/', StringComparison.Ordinal));
+        bool areUnits = hasUnit || found.Distinct().Count() > 1;
         return areUnits && 3 * found.Length >= words ? units : null;
     }
 
     private static bool IsUnit(string text) => Unit.Find(text) is not null || QuantityText.IsSymbol(text);
+
+    private static bool AreMostlyNumbers(string[] cells) => 2 * cells.Count(IsNumber) > cells.Length;
 
     private static bool IsNumber(string cell) => NumberParser.Read(cell) is not null || QuantityText.Read(cell) is not null;
 }

@@ -19,11 +19,10 @@ internal sealed record ColumnReading(string Column, Dictionary<string, string[]>
 
     public static ColumnReading Of(string column, SchemaField field, bool isKey, bool bypassesMapping)
     {
-        var document = JsonNode.Parse(SchemaText.Of(field with { Unit = field.Unit ?? UnitOf(field) }))!["fields"]![0]!.AsObject();
-        var properties = document
-            .Where(p => p.Value is not null && !Ignored.Contains(p.Key))
-            .SelectMany(p => p.Value is JsonObject nested ? nested.Where(inner => inner.Value is not null) : [p])
-            .ToDictionary(p => p.Key, p => ValuesOf(p.Key, p.Value!));
+        string canonical = SchemaText.Of(field with { Unit = field.Unit ?? UnitOf(field) });
+        var document = JsonNode.Parse(canonical)!["fields"]![0]!.AsObject();
+        var stated = document.Where(p => p.Value is not null && !Ignored.Contains(p.Key));
+        var properties = stated.SelectMany(Flattened).ToDictionary(p => p.Key, p => ValuesOf(p.Key, p.Value!));
         if (isKey)
         {
             properties["primaryKey"] = ["true"];
@@ -40,45 +39,67 @@ internal sealed record ColumnReading(string Column, Dictionary<string, string[]>
     public bool IsSameAs(ColumnReading other) => Column == other.Column && !ChangesFrom(other).Any();
 
     /// <summary>Whether it only admits more than another, as a draft does once other owners have extended it.</summary>
-    public bool Widens(ColumnReading other) =>
-        Column == other.Column
-        && !Properties.GetValueOrDefault("missingValues", []).Intersect(other.Properties.GetValueOrDefault("categories", [])).Any()
-        && Properties
-            .Keys.Union(other.Properties.Keys)
-            .All(name => IsWider(name, other.Properties.GetValueOrDefault(name, []), Properties.GetValueOrDefault(name, [])));
+    public bool Widens(ColumnReading other)
+    {
+        if (Column != other.Column)
+        {
+            return false;
+        }
+
+        var droppedCategories = Property("missingValues").Intersect(other.Property("categories"));
+        if (droppedCategories.Any())
+        {
+            return false;
+        }
+
+        var names = Properties.Keys.Union(other.Properties.Keys);
+        return names.All(name => IsWider(name, other.Property(name), Property(name)));
+    }
 
     /// <summary>The properties in one line.</summary>
     public string Describe() => string.Join("; ", Properties.Select(p => $"{p.Key} {Shown(p.Value)}"));
 
     /// <summary>The same for a reader who does not know schemas. It is no part of a request's terms.</summary>
-    public string InWords() =>
-        string.Join(
-            "; ",
-            Properties
-                .OrderBy(p => p.Key != "type")
-                .Select(p =>
-                    (p.Key, p.Value) switch
-                    {
-                        ("type", ["boolean"]) => "yes or no",
-                        ("type", ["string"]) => "text",
-                        ("type", [var type]) => type,
-                        ("trueValues", var values) => $"yes is {Shown(values)}",
-                        ("falseValues", var values) => $"no is {Shown(values)}",
-                        ("missingValues", var values) => $"missing is {Shown(values)}",
-                        ("minimum", [var bound]) => $"at least {bound}",
-                        ("maximum", [var bound]) => $"at most {bound}",
-                        var (name, values) => $"{name} {Shown(values)}",
-                    }
-                )
-        );
+    public string InWords()
+    {
+        var typeFirst = Properties.OrderBy(p => p.Key != "type");
+        return string.Join("; ", typeFirst.Select(p => PhraseOf(p.Key, p.Value)));
+    }
 
     /// <summary>One phrase for each property that differs.</summary>
-    public IEnumerable<string> ChangesFrom(ColumnReading earlier) =>
-        from name in earlier.Properties.Keys.Union(Properties.Keys)
-        let before = earlier.Properties.GetValueOrDefault(name, [])
-        let now = Properties.GetValueOrDefault(name, [])
-        where !before.SequenceEqual(now)
-        select Change(name, before, now);
+    public IEnumerable<string> ChangesFrom(ColumnReading earlier)
+    {
+        foreach (string name in earlier.Properties.Keys.Union(Properties.Keys))
+        {
+            string[] before = earlier.Property(name);
+            string[] now = Property(name);
+            if (!before.SequenceEqual(now))
+            {
+                yield return Change(name, before, now);
+            }
+        }
+    }
+
+    /// <summary>A property's values; empty if it is not set.</summary>
+    private string[] Property(string name) => Properties.GetValueOrDefault(name, []);
+
+    /// <summary>The members of an object, such as the constraints, count as properties of their own.</summary>
+    private static IEnumerable<KeyValuePair<string, JsonNode?>> Flattened(KeyValuePair<string, JsonNode?> property) =>
+        property.Value is JsonObject nested ? nested.Where(inner => inner.Value is not null) : [property];
+
+    private static string PhraseOf(string name, string[] values) =>
+        (name, values) switch
+        {
+            ("type", ["boolean"]) => "yes or no",
+            ("type", ["string"]) => "text",
+            ("type", [var type]) => type,
+            ("trueValues", _) => $"yes is {Shown(values)}",
+            ("falseValues", _) => $"no is {Shown(values)}",
+            ("missingValues", _) => $"missing is {Shown(values)}",
+            ("minimum", [var bound]) => $"at least {bound}",
+            ("maximum", [var bound]) => $"at most {bound}",
+            _ => $"{name} {Shown(values)}",
+        };
 
     private static bool IsWider(string name, string[] before, string[] now) =>
         before.SequenceEqual(now)

@@ -38,7 +38,8 @@ internal sealed class ReadingSurvey
             Array.ForEach(surveys, survey => survey.Add());
         }
 
-        return surveys.SelectMany(s => s.Concerns(), (s, text) => (Field: s._field, Text: text)).ToLookup(c => c.Field, c => c.Text);
+        var concerns = from survey in surveys from text in survey.Concerns() select (Field: survey._field, Text: text);
+        return concerns.ToLookup(concern => concern.Field, concern => concern.Text);
     }
 
     private static double? NumberIn(string cell) =>
@@ -82,7 +83,8 @@ internal sealed class ReadingSurvey
         // The owner's mapping is the owner's own decision, and a violation is refused anyway.
         var mapping = _rows.MappingOf(_field);
         var violations = _rows.Misfits.All.Where(misfit => misfit.Field.Name == Field.Name).Select(misfit => misfit.Cell);
-        var classes = _cells.Keys.Except([.. mapping.Codes.Keys, .. mapping.Missing, .. violations]).ToLookup(cell => _cells[cell]);
+        string[] settled = [.. mapping.Codes.Keys, .. mapping.Missing, .. violations];
+        var classes = _cells.Keys.Except(settled).ToLookup(cell => _cells[cell]);
         foreach (var category in classes.Where(cells => !double.IsNaN(cells.Key)))
         {
             if (category.DistinctBy(SpellingOf).ToArray() is { Length: > 1 } cells)
@@ -118,8 +120,13 @@ internal sealed class ReadingSurvey
             return DateText.Read(cell) is { } date ? !DateCodes.IsCandidate(date) : cell.Any(char.IsAsciiDigit);
         }
 
-        return NumberIn(cell) is { } number
-            ? !(number is 0 or 9 || MissingCodes.IsCode(number)) || (number >= _lowest && number <= _highest)
-            : Field.HasLevels || QuantityText.Read(cell) is not null;
+        if (NumberIn(cell) is not { } number)
+        {
+            return Field.HasLevels || QuantityText.Read(cell) is not null;
+        }
+
+        bool isUsualCode = number is 0 or 9 || MissingCodes.IsCode(number);
+        bool isAmongValues = number >= _lowest && number <= _highest;
+        return !isUsualCode || isAmongValues;
     }
 }

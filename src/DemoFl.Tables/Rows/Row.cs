@@ -43,7 +43,16 @@ internal sealed class Row
     }
 
     /// <summary>Whether all cells from this index on are empty.</summary>
-    public bool IsBlankFrom(int cell) => cell >= Count || (_lastNumber < cell && Length == (cell == 0 ? 0 : _ends[cell - 1]));
+    public bool IsBlankFrom(int cell)
+    {
+        if (cell >= Count)
+        {
+            return true;
+        }
+
+        int start = cell == 0 ? 0 : _ends[cell - 1];
+        return _lastNumber < cell && Length == start;
+    }
 
     /// <summary>Gets a cell that is stored as a number; text is not parsed.</summary>
     public bool TryGetNumber(int cell, out double number)

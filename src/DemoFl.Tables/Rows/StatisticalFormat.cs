@@ -58,6 +58,9 @@ internal sealed record StatisticalFormat(string Name, string Export, params stri
 
     private static readonly StatisticalFormat[] All = [Stata, Sas, Spss, Feather, ArrowStream, RObject, RWorkspace];
 
+    /// <summary>The first bytes of a sas7bdat file.</summary>
+    private static ReadOnlySpan<byte> SasMagic => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xC2, 0xEA, 0x81, 0x60];
+
     /// <param name="path">The file.</param>
     /// <param name="start">Its first bytes, after gzip but before any text decoding.</param>
     /// <exception cref="InvalidDataException">The file is in one of these formats.</exception>
@@ -75,19 +78,27 @@ internal sealed record StatisticalFormat(string Name, string Export, params stri
             // Before Stata 13, a file begins with its format's number, its byte order and the file type 1.
             [>= 102 and <= 115, 1 or 2, 1, ..] => Stata,
             _ when start.StartsWith("<stata_dta>"u8) => Stata,
-            [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xC2, 0xEA, 0x81, 0x60, ..] => Sas,
+            _ when start.StartsWith(SasMagic) => Sas,
             _ when start.StartsWith("HEADER RECORD*******LIB"u8) || start.StartsWith("**COMPRESSED** "u8) => Sas,
             _ when start.StartsWith("$FL2"u8) || start.StartsWith("$FL3"u8) || start.IndexOf("ASCII SPSS PORT FILE"u8) >= 0 => Spss,
             _ when start.StartsWith("ARROW1\0\0"u8) || (start.StartsWith("FEA1"u8) && start.Contains((byte)0)) => Feather,
             [0xFF, 0xFF, 0xFF, 0xFF, ..] => ArrowStream,
             _ when start.StartsWith("X\n\0\0"u8) => RObject,
-            [(byte)'R', (byte)'D', (byte)'X' or (byte)'A', (byte)'2' or (byte)'3', (byte)'\n', ..] => RWorkspace,
+            _ when start.StartsWith("RDX2\n"u8) || start.StartsWith("RDX3\n"u8) => RWorkspace,
+            _ when start.StartsWith("RDA2\n"u8) || start.StartsWith("RDA3\n"u8) => RWorkspace,
             _ => null,
         };
 
     /// <summary>Recognises a variant, such as R's xz compression, by its name. Text is read whatever its name is.</summary>
-    private static StatisticalFormat? OfName(string path, ReadOnlySpan<byte> start) =>
-        start.ContainsAnyInRange((byte)0, (byte)8) && TextContent.MarkOf(start).Encoding is null
-            ? Array.Find(All, format => format.Extensions.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase))
-            : null;
+    private static StatisticalFormat? OfName(string path, ReadOnlySpan<byte> start)
+    {
+        bool hasControlBytes = start.ContainsAnyInRange((byte)0, (byte)8);
+        if (!hasControlBytes || TextContent.MarkOf(start).Encoding is not null)
+        {
+            return null;
+        }
+
+        string extension = Path.GetExtension(path);
+        return Array.Find(All, format => format.Extensions.Contains(extension, StringComparer.OrdinalIgnoreCase));
+    }
 }

@@ -28,14 +28,28 @@ internal sealed partial record FieldNotation
             FieldType.Number when document is { Type: "time" or "duration", Format: { } format } && !TimeFormat().IsMatch(format) =>
                 throw Invalid(field, $"the format '{format}' is not supported: times need the form %H:%M, %H:%M:%S or %I:%M %p"),
             FieldType.Number or FieldType.Integer when document.DetectMarks != true => new() { Mark = MarkOf(document, field) },
-            FieldType.Date
-                when document.Format?.Replace("fmt:", "", StringComparison.Ordinal) is { } format && !DateFormat.IsDetected(format) =>
-                DateFormat.Error(format) is { } error ? throw Invalid(field, error) : new() { Format = format },
+            FieldType.Date => OfDate(document, field),
             FieldType.YesNo => new() { Spellings = SpellingsOf(document, field) },
             _ => Detected,
         };
 
     public IEnumerable<string> SpellingsOf(int category) => Spellings.Where(s => s.Category == category).Select(s => s.Text);
+
+    private static FieldNotation OfDate(FieldDocument document, SchemaField field)
+    {
+        string? format = document.Format?.Replace("fmt:", "", StringComparison.Ordinal);
+        if (format is null || DateFormat.IsDetected(format))
+        {
+            return Detected;
+        }
+
+        if (DateFormat.Error(format) is { } error)
+        {
+            throw Invalid(field, error);
+        }
+
+        return new() { Format = format };
+    }
 
     private static DecimalMark MarkOf(FieldDocument document, SchemaField field) =>
         (document.DecimalChar, document.GroupChar) switch
@@ -58,17 +72,27 @@ internal sealed partial record FieldNotation
     {
         List<string> no = document.FalseValues ?? [],
             yes = document.TrueValues ?? [];
-        var all = no.Select(text => (Text: text, Category: 0)).Concat(yes.Select(text => (Text: text, Category: 1)));
-        return no.Intersect(yes).FirstOrDefault() is { } both
-            ? throw Invalid(field, $"'{both}' is in both trueValues and falseValues")
-            :
-            [
-                .. all.Where(s =>
-                    s.Text is not null
-                    && s.Text != field.Levels[s.Category]
-                    && (MissingValue.Is(s.Text) || CategoryCells.Meant(field, s.Text) != s.Category)
-                ),
-            ];
+        if (no.Intersect(yes).FirstOrDefault() is { } both)
+        {
+            throw Invalid(field, $"'{both}' is in both trueValues and falseValues");
+        }
+
+        return [.. Further(no, category: 0), .. Further(yes, category: 1)];
+
+        IEnumerable<(string, int)> Further(List<string> texts, int category) =>
+            from text in texts
+            where text is not null && !IsReadByDefault(field, text, category)
+            select (text, category);
+    }
+
+    private static bool IsReadByDefault(SchemaField field, string text, int category)
+    {
+        if (text == field.Levels[category])
+        {
+            return true;
+        }
+
+        return !MissingValue.Is(text) && CategoryCells.Meant(field, text) == category;
     }
 
     private static InvalidDataException Invalid(SchemaField field, string error) =>

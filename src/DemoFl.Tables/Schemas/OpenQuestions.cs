@@ -27,7 +27,8 @@ internal static class OpenQuestions
     /// <summary>The warning for a job with an epsilon, if one of these fields still has the bounds that an owner's rows gave it.</summary>
     internal static IEnumerable<Diagnostic> OfDraftedBounds(TableSchema schema, IEnumerable<int> fields)
     {
-        string[] names = [.. fields.Select(index => schema.Fields[index]).Where(field => field.IsDrafted).Select(field => field.Name)];
+        var drafted = fields.Select(index => schema.Fields[index]).Where(field => field.IsDrafted);
+        string[] names = [.. drafted.Select(field => field.Name)];
         if (names is not [])
         {
             yield return TableCodes.BoundsDrafted.Of(

@@ -64,28 +64,37 @@ internal static class SchemaFile
     public static string[] Ignored(SchemaField field)
     {
         var source = field.Source;
-        var others = (source.Others ?? []).Concat(source.Constraints?.Others ?? []).Select(p => p.Key).Except(Annotations);
+        var unknown = (source.Others ?? []).Concat(source.Constraints?.Others ?? []);
+        var others = unknown.Select(p => p.Key).Except(Annotations);
         (string Name, JsonElement? Value)[] unused = SchemaText.FixedScaleOf(field) is null
             ? [("center", source.Center), ("scale", source.Scale)]
             : [];
         unused = field.Censored is null ? [.. unused, ("censored", source.Censored)] : unused;
-        return field.IsExcluded ? [] : [.. others, .. unused.Where(p => p.Value is not null).Select(p => p.Name)];
+        var stated = unused.Where(p => p.Value is not null).Select(p => p.Name);
+        return field.IsExcluded ? [] : [.. others, .. stated];
     }
 
     /// <summary>The <c>label</c> of a category, or null.</summary>
     public static string? LabelOf(FieldDocument source, string category) => Labelled(source, category)?.GetProperty("label").ToString();
 
-    private static JsonElement? Labelled(FieldDocument source, string category) =>
-        source.Categories?.Find(c =>
-            c.ValueKind == JsonValueKind.Object
-            && c.TryGetProperty("value", out var value)
-            && value.ToString() == category
-            && c.TryGetProperty("label", out var label)
-            && label.ToString().Length > 0
-        )
-            is { ValueKind: JsonValueKind.Object } labelled
-            ? labelled
-            : null;
+    private static JsonElement? Labelled(FieldDocument source, string category)
+    {
+        foreach (var entry in source.Categories ?? [])
+        {
+            if (entry.ValueKind != JsonValueKind.Object)
+            {
+                continue;
+            }
+
+            bool isMeant = entry.TryGetProperty("value", out var value) && value.ToString() == category;
+            if (isMeant && entry.TryGetProperty("label", out var label) && label.ToString().Length > 0)
+            {
+                return entry;
+            }
+        }
+
+        return null;
+    }
 
     private static bool IsTimeOfDay(double? bound) =>
         bound is not { } seconds || (seconds is >= 0 and < DurationCell.SecondsPerDay && double.IsInteger(seconds));

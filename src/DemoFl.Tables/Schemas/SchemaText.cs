@@ -44,13 +44,20 @@ internal static partial class SchemaText
         );
 
     /// <summary>The file's <c>center</c> and <c>scale</c> if float32 needs them, with a factor of 2 to spare; otherwise null.</summary>
-    public static (double Center, double Scale)? FixedScaleOf(SchemaField field) =>
-        field.IsNumeric
-        && NumberIn(field.Source.Center) is { } center
-        && NumberIn(field.Source.Scale) is > 0 and { } scale
-        && Rounding.ExceedsFloat(2 * center, scale)
-            ? (center, scale)
-            : null;
+    public static (double Center, double Scale)? FixedScaleOf(SchemaField field)
+    {
+        if (!field.IsNumeric || NumberIn(field.Source.Center) is not { } center)
+        {
+            return null;
+        }
+
+        if (NumberIn(field.Source.Scale) is not { } scale || scale <= 0)
+        {
+            return null;
+        }
+
+        return Rounding.ExceedsFloat(2 * center, scale) ? (center, scale) : null;
+    }
 
     public static string Of(SchemaField field) => Write(new SchemaDocument { Fields = [DocumentOf(field)] });
 
@@ -62,11 +69,16 @@ internal static partial class SchemaText
         try
         {
             var document = JsonSerializer.Deserialize(Unmarked(json), Readable.SchemaDocument);
-            return document?.Fields?.Select(f => f is null || convert is null ? f : convert(f)) is { } fields
-                ? new TableSchema([.. fields.Select(f => FieldOf(f, document.MissingValues))], document.Target, KeyOf(document.PrimaryKey))
-                : throw new InvalidDataException(
+            if (document?.Fields is null)
+            {
+                throw new InvalidDataException(
                     "it has no 'fields'; a schema is {\"fields\": [{\"name\": \"age\", \"type\": \"number\"}], \"target\": \"outcome\"}"
                 );
+            }
+
+            var converted = document.Fields.Select(f => f is null || convert is null ? f : convert(f));
+            var fields = converted.Select(f => FieldOf(f, document.MissingValues));
+            return new TableSchema([.. fields], document.Target, KeyOf(document.PrimaryKey));
         }
         catch (JsonException e)
         {
@@ -191,7 +203,7 @@ internal static partial class SchemaText
             Fill = FillOf(name, field.Fill, fillName),
             Indicator = field.Indicator ?? false,
             IsScaled = field.Scaled ?? true,
-            Parts = type == FieldType.Date ? [.. field.Parts?.Select(p => PartOf(name, p)) ?? [DatePart.Weekday]] : [],
+            Parts = type == FieldType.Date ? PartsOf(name, field) : [],
             Question = field.Question,
         };
         return WithExclusiveBounds(parsed, field.Constraints) with
@@ -217,6 +229,9 @@ internal static partial class SchemaText
             }
             : field;
     }
+
+    private static ImmutableArray<DatePart> PartsOf(string name, FieldDocument field) =>
+        field.Parts is { } parts ? [.. parts.Select(part => PartOf(name, part))] : [DatePart.Weekday];
 
     private static DatePart PartOf(string name, string part) =>
         Enum.TryParse(part, ignoreCase: true, out DatePart known) && Enum.IsDefined(known)

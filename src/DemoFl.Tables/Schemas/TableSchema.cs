@@ -26,7 +26,9 @@ public sealed partial record TableSchema
             throw new InvalidDataException($"The schema is invalid: {string.Join("; ", errors)}.");
         }
 
-        Inputs = [.. Enumerable.Range(0, fields.Length).Where(i => i != Target && i != Identifier && fields[i].Type != FieldType.Text)];
+        Inputs = [.. Enumerable.Range(0, fields.Length).Where(IsInput)];
+
+        bool IsInput(int index) => index != Target && index != Identifier && fields[index].Type != FieldType.Text;
     }
 
     /// <summary>All columns.</summary>
@@ -84,11 +86,17 @@ public sealed partial record TableSchema
         new([.. fields], Target is { } target ? Fields[target].Name : null, Identifier is { } identifier ? Fields[identifier].Name : null);
 
     /// <summary>The fields that are neither the target nor yield a feature, each with the reason.</summary>
-    public IEnumerable<(string Column, string Reason)> NotLearned() =>
-        Fields
-            .Index()
-            .Where(f => f.Index == Identifier || f.Item is { Type: FieldType.Text } or { Type: FieldType.Date, Parts.IsEmpty: true })
-            .Select(f => (f.Item.Name, WhyNotLearned(f.Item, f.Index)));
+    public IEnumerable<(string Column, string Reason)> NotLearned()
+    {
+        foreach (var (index, field) in Fields.Index())
+        {
+            bool isDateWithoutParts = field is { Type: FieldType.Date, Parts.IsEmpty: true };
+            if (index == Identifier || field.Type == FieldType.Text || isDateWithoutParts)
+            {
+                yield return (field.Name, WhyNotLearned(field, index));
+            }
+        }
+    }
 
     /// <inheritdoc/>
     public bool Equals(TableSchema? other) => other is not null && ToJson() == other.ToJson();
@@ -96,8 +104,23 @@ public sealed partial record TableSchema
     /// <inheritdoc/>
     public override int GetHashCode() => ToJson().GetHashCode(StringComparison.Ordinal);
 
-    private static int? IndexOf(ImmutableArray<SchemaField> fields, string? name) =>
-        name is not null && fields.Index().FirstOrDefault(f => f.Item.Name == name) is { Item: not null } found ? found.Index : null;
+    private static int? IndexOf(ImmutableArray<SchemaField> fields, string? name)
+    {
+        if (name is null)
+        {
+            return null;
+        }
+
+        foreach (var (index, field) in fields.Index())
+        {
+            if (field.Name == name)
+            {
+                return index;
+            }
+        }
+
+        return null;
+    }
 
     private string WhyNotLearned(SchemaField field, int index)
     {

@@ -30,8 +30,7 @@ internal static class LogicalTypes
             ({ STRING: not null }, _) or (_, ConvertedType.UTF8) => (row, bytes) => row.Add(bytes),
             ({ FLOAT16: not null }, _) => (row, bytes) => CellValue.Add(row, (double)ReadHalfLittleEndian(bytes)),
             ({ UUID: not null }, _) => (row, bytes) => CellValue.Add(row, new Guid(bytes, bigEndian: true)),
-            ({ INTEGER.IsSigned: false }, _) or (_, ConvertedType.UINT_32 or ConvertedType.UINT_64) => (row, bytes) =>
-                CellValue.Add(row, bytes.Length == 4 ? ReadUInt32LittleEndian(bytes) : ReadUInt64LittleEndian(bytes)),
+            ({ INTEGER.IsSigned: false }, _) or (_, ConvertedType.UINT_32 or ConvertedType.UINT_64) => AddUnsigned,
             _ => Physical(field.Type),
         };
 
@@ -56,16 +55,11 @@ internal static class LogicalTypes
             ({ TIMESTAMP: { } type }, _) => Timestamp(zone, bytes => Ticks(Integer(bytes), PerSecond(type.Unit))),
             (_, ConvertedType.TIMESTAMP_MILLIS) => Timestamp(zone, bytes => Ticks(Integer(bytes), Millis)),
             (_, ConvertedType.TIMESTAMP_MICROS) => Timestamp(zone, bytes => Ticks(Integer(bytes), Micros)),
-            _ when field.Type == Type.INT96 => Timestamp(zone, bytes =>
-                Ticks((Integer(bytes[8..]) - JulianDayOf1970) * TimeSpan.SecondsPerDay, 1) + Ticks(Integer(bytes[..8]), Nanos)
-            ),
+            _ when field.Type == Type.INT96 => Timestamp(zone, TicksOfInt96),
             ({ TIME: { } type }, _) => Seconds(PerSecond(type.Unit)),
             (_, ConvertedType.TIME_MILLIS) => Seconds(Millis),
             (_, ConvertedType.TIME_MICROS) => Seconds(Micros),
-            (_, ConvertedType.INTERVAL) => (row, bytes) =>
-                row.AddDuration(
-                    CellValue.IntervalSeconds(Integer(bytes[..4]), Integer(bytes[4..8]), ReadUInt32LittleEndian(bytes[8..]) * 1000L)
-                ),
+            (_, ConvertedType.INTERVAL) => AddInterval,
             _ when hints.Durations.TryGetValue(field.Name, out long perSecond) => Seconds(perSecond),
             _ when hints.Periods.Contains(field.Name) => Unreadable("has pandas periods; convert them with to_timestamp()"),
             _ => null,
@@ -86,6 +80,14 @@ internal static class LogicalTypes
     }
 
     private static Int128 Ticks(long count, long perSecond) => (Int128)count * TimeSpan.TicksPerSecond / perSecond;
+
+    /// <summary>An INT96 timestamp holds the nanoseconds within a day, and then its Julian day.</summary>
+    private static Int128 TicksOfInt96(ReadOnlySpan<byte> bytes)
+    {
+        long days = Integer(bytes[8..]) - JulianDayOf1970;
+        long nanoseconds = Integer(bytes[..8]);
+        return Ticks(days * TimeSpan.SecondsPerDay, 1) + Ticks(nanoseconds, Nanos);
+    }
 
     // A decimal quotient is exact, so the result does not depend on the stored unit.
     private static Converter Seconds(long perSecond) => (row, bytes) => row.AddDuration((double)((decimal)Integer(bytes) / perSecond));
@@ -138,8 +140,21 @@ internal static class LogicalTypes
         {
             var unscaled = new BigInteger(bytes, isBigEndian: type is not (Type.INT32 or Type.INT64));
             string digits = BigInteger.Abs(unscaled).ToString(CultureInfo.InvariantCulture).PadLeft(scale + 1, '0');
-            CellValue.AddDecimal(row, (unscaled.Sign < 0 ? "-" : "") + (scale == 0 ? digits : digits.Insert(digits.Length - scale, ".")));
+            string sign = unscaled.Sign < 0 ? "-" : "";
+            string magnitude = scale == 0 ? digits : digits.Insert(digits.Length - scale, ".");
+            CellValue.AddDecimal(row, sign + magnitude);
         };
+    }
+
+    private static void AddUnsigned(Row row, ReadOnlySpan<byte> bytes) =>
+        CellValue.Add(row, bytes.Length == 4 ? ReadUInt32LittleEndian(bytes) : ReadUInt64LittleEndian(bytes));
+
+    private static void AddInterval(Row row, ReadOnlySpan<byte> bytes)
+    {
+        long months = Integer(bytes[..4]);
+        long days = Integer(bytes[4..8]);
+        long microseconds = ReadUInt32LittleEndian(bytes[8..]) * 1000L;
+        row.AddDuration(CellValue.IntervalSeconds(months, days, microseconds));
     }
 
     /// <summary>Impala and Hive store text without marking it as such.</summary>

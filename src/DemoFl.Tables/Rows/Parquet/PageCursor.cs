@@ -20,7 +20,9 @@ internal sealed class PageCursor(ArraySegment<byte> bytes)
             long bit = (index * bitWidth) + done;
             int offset = (int)(bit & 7),
                 count = Math.Min(8 - offset, bitWidth - done);
-            value |= (long)((packed[(int)(bit >> 3)] >> offset) & ((1 << count) - 1)) << done;
+            int unread = packed[(int)(bit >> 3)] >> offset;
+            int mask = (1 << count) - 1;
+            value |= (long)(unread & mask) << done;
             done += count;
         }
 
@@ -39,7 +41,11 @@ internal sealed class PageCursor(ArraySegment<byte> bytes)
     public ArraySegment<byte> TakePrefixed() => Take(BinaryPrimitives.ReadInt32LittleEndian(Take(sizeof(int))));
 
     /// <summary>Takes bit-packed integers. Some writers omit the padding at the end of a page.</summary>
-    public ArraySegment<byte> TakePacked(long count, int bitWidth) => Take((int)Math.Min(checked(count * bitWidth) / 8, bytes.Count - _at));
+    public ArraySegment<byte> TakePacked(long count, int bitWidth)
+    {
+        long paddedBytes = checked(count * bitWidth) / 8;
+        return Take((int)Math.Min(paddedBytes, bytes.Count - _at));
+    }
 
     /// <summary>Reads an unsigned LEB128 integer.</summary>
     public long Varint()

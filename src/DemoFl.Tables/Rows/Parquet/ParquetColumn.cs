@@ -27,7 +27,9 @@ internal sealed class ParquetColumn(BinaryReader file, SchemaElement field, Acti
     private Func<ArraySegment<byte>>? _nextValue;
 
     /// <summary>The dictionary of the current chunk; empty unless it is text, for which alone Arrow keeps the declared order.</summary>
-    public string[] Dictionary => @field.Type == Parquet.Meta.Type.BYTE_ARRAY ? [.. _dictionary.Select(value => CellText.Of(value))] : [];
+    public string[] Dictionary => IsText ? [.. _dictionary.Select(value => CellText.Of(value))] : [];
+
+    private bool IsText => @field.Type == Parquet.Meta.Type.BYTE_ARRAY;
 
     /// <summary>Moves to the column's chunk in the next row group.</summary>
     public void Start(ColumnMetaData chunk)

@@ -73,9 +73,14 @@ internal sealed class ParquetFile : IDisposable
     private static long RowCount(FileMetaData footer)
     {
         long rows = footer.RowGroups.Sum(g => g.NumRows);
-        return rows == footer.NumRows || footer.RowGroups.All(g => g.Columns.Any(c => c.MetaData?.NumValues == g.NumRows))
-            ? rows
-            : throw new ParquetException("its row counts disagree");
+        if (rows != footer.NumRows && !footer.RowGroups.All(IsConfirmed))
+        {
+            throw new ParquetException("its row counts disagree");
+        }
+
+        return rows;
+
+        static bool IsConfirmed(RowGroup group) => group.Columns.Any(column => column.MetaData?.NumValues == group.NumRows);
     }
 
     /// <summary>Reads only the schema's root, since the footer of a very wide table could fill the memory. Zero if narrow.</summary>
@@ -92,10 +97,14 @@ internal sealed class ParquetFile : IDisposable
         stream.Position = Magic.SequenceEqual(_file.ReadBytes(Magic.Length))
             ? stream.Length - Trailer - footerBytes
             : throw new ParquetException("it is truncated");
-        return
-            _file.ReadBytes(4) is [VersionField, _, SchemaField, LongListOfStructs] && _file.Read7BitEncodedInt() > TableReader.MaxColumns
-            ? (int)ThriftStruct.Read(_file).GetValueOrDefault((ThriftStruct.Top, NumChildren))
-            : 0;
+        bool hasLongSchema = _file.ReadBytes(4) is [VersionField, _, SchemaField, LongListOfStructs];
+        if (!hasLongSchema || _file.Read7BitEncodedInt() <= TableReader.MaxColumns)
+        {
+            return 0;
+        }
+
+        var root = ThriftStruct.Read(_file);
+        return (int)root.GetValueOrDefault((ThriftStruct.Top, NumChildren));
     }
 
     private async Task<FileMetaData> ReadFooterAsync()

@@ -9,12 +9,7 @@ internal static class ParquetParts
     /// <exception cref="InvalidDataException">The folder holds a versioned table.</exception>
     public static ParquetPart[] In(string folder)
     {
-        string iceberg = Path.Combine(folder, "metadata");
-        if (
-            Directory.Exists(Path.Combine(folder, "_delta_log"))
-            || Directory.Exists(Path.Combine(folder, ".hoodie"))
-            || (Directory.Exists(iceberg) && Directory.EnumerateFiles(iceberg, "*.metadata.json").Any())
-        )
+        if (IsVersionedTable(folder))
         {
             throw new InvalidDataException(
                 $"{folder} is a Delta, Hudi or Iceberg table, whose files may include deleted rows; export it as plain Parquet."
@@ -35,21 +30,37 @@ internal static class ParquetParts
         return parts;
     }
 
-    private static IEnumerable<ParquetPart> Below(string folder, (string Name, string Value)[] partitions) =>
-        Directory
-            .EnumerateFileSystemEntries(folder)
-            .Order(StringComparer.Ordinal)
-            .SelectMany(path =>
-                Path.GetFileName(path) switch
-                {
-                    var name when name.Split('=', 2) is [var key, var value] && Directory.Exists(path) => Below(
-                        path,
-                        [.. partitions, (Uri.UnescapeDataString(key), value == NullPartition ? "" : Uri.UnescapeDataString(value))]
-                    ),
-                    ['_' or '.', ..] => [],
-                    _ => [new ParquetPart(path, partitions)],
-                }
-            );
+    private static bool IsVersionedTable(string folder)
+    {
+        bool isDelta = Directory.Exists(Path.Combine(folder, "_delta_log"));
+        if (isDelta || Directory.Exists(Path.Combine(folder, ".hoodie")))
+        {
+            return true;
+        }
+
+        string iceberg = Path.Combine(folder, "metadata");
+        return Directory.Exists(iceberg) && Directory.EnumerateFiles(iceberg, "*.metadata.json").Any();
+    }
+
+    private static IEnumerable<ParquetPart> Below(string folder, (string Name, string Value)[] partitions)
+    {
+        var paths = Directory.EnumerateFileSystemEntries(folder).Order(StringComparer.Ordinal);
+        return paths.SelectMany(path => At(path, partitions));
+    }
+
+    /// <summary>The parts of one entry of a folder: a partition named <c>key=value</c>, a hidden file, or a part.</summary>
+    private static IEnumerable<ParquetPart> At(string path, (string Name, string Value)[] partitions)
+    {
+        string name = Path.GetFileName(path);
+        if (name.Split('=', 2) is [var key, var escaped] && Directory.Exists(path))
+        {
+            string value = escaped == NullPartition ? "" : Uri.UnescapeDataString(escaped);
+            return Below(path, [.. partitions, (Uri.UnescapeDataString(key), value)]);
+        }
+
+        bool isHidden = name is ['_' or '.', ..];
+        return isHidden ? [] : [new ParquetPart(path, partitions)];
+    }
 
     private static bool IsParquet(string path)
     {

@@ -62,7 +62,8 @@ internal sealed class ParquetRows(ParquetPart[] parts) : IRowSource
     {
         var expected = _names.ToLookup(name => name);
         var found = names.Index().ToLookup(c => c.Item, c => c.Index);
-        if (_names.Concat(names).FirstOrDefault(name => expected[name].Count() != 1 || found[name].Count() != 1) is { } odd)
+        bool IsOnceInEach(string name) => expected[name].Count() == 1 && found[name].Count() == 1;
+        if (_names.Concat(names).FirstOrDefault(name => !IsOnceInEach(name)) is { } odd)
         {
             throw new InvalidDataException(
                 $"{parts[_part].Path} and {parts[0].Path} differ in the column '{odd}'; give all part files the same columns."

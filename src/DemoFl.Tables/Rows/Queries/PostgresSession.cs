@@ -40,11 +40,17 @@ internal sealed class PostgresSession : QuerySession
         bool hasMode = new DbConnectionStringBuilder { ConnectionString = settings.ConnectionString }.ContainsKey("SSL Mode");
         return !hasMode && !(settings.Host ?? "").Split(',', StringSplitOptions.TrimEntries).All(IsLocal);
 
-        static bool IsLocal(string host) =>
-            Path.IsPathRooted(host)
-            || host.StartsWith('@')
-            || host.Split(':')[0].Equals("localhost", StringComparison.OrdinalIgnoreCase)
-            || (IPEndPoint.TryParse(host, out var address) && IPAddress.IsLoopback(address.Address));
+        static bool IsLocal(string host)
+        {
+            bool isUnixSocket = Path.IsPathRooted(host) || host.StartsWith('@');
+            bool isLocalhost = host.Split(':')[0].Equals("localhost", StringComparison.OrdinalIgnoreCase);
+            if (isUnixSocket || isLocalhost)
+            {
+                return true;
+            }
+
+            return IPEndPoint.TryParse(host, out var address) && IPAddress.IsLoopback(address.Address);
+        }
     }
 
     public override void Dispose()

@@ -23,16 +23,17 @@ internal sealed class QueryFile
     {
         _path = path;
         Sql = sql;
-        foreach (
-            string line in sql.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                .TakeWhile(l => l.StartsWith(Comment, StringComparison.Ordinal))
-        )
+        string[] lines = sql.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        foreach (string line in lines.TakeWhile(l => l.StartsWith(Comment, StringComparison.Ordinal)))
         {
-            if (
-                line[Comment.Length..].Split(':', 2, StringSplitOptions.TrimEntries) is [var key, var value]
-                && !_settings.TryAdd(key, value)
-                && key.ToLowerInvariant() is Connection or Database or Password
-            )
+            string comment = line[Comment.Length..];
+            if (comment.Split(':', 2, StringSplitOptions.TrimEntries) is not [var key, var value])
+            {
+                continue;
+            }
+
+            bool isRepeated = !_settings.TryAdd(key, value);
+            if (isRepeated && key.ToLowerInvariant() is Connection or Database or Password)
             {
                 throw Malformed($"there are two lines with '{key}'; leave one of them");
             }
