@@ -40,9 +40,9 @@ internal sealed class ExactAnswer
             encoding.Write(before, update.After, update.Count, spec.Details!.Limits, random, new RecordedBytes(dithering), vector, lanes);
         }
 
-        var words = new[] { vector, lanes }.SelectMany(part => Enumerable.Range(0, part.Length).Select(at => (part, at))).ToArray();
-        Words = [.. words.Select(word => unchecked((ulong)word.part.SignedAt(word.at)))];
-        _isRandom = [.. words.Take(SecretWords).Select(word => random.Consume(word.part, word.at))];
+        (RingVector Part, int At)[] words = [.. WordsOf(vector), .. WordsOf(lanes)];
+        Words = [.. words.Select(word => unchecked((ulong)word.Part.SignedAt(word.At)))];
+        _isRandom = [.. words.Take(SecretWords).Select(word => random.Consume(word.Part, word.At))];
     }
 
     public Resident Party { get; }
@@ -85,6 +85,9 @@ internal sealed class ExactAnswer
         double dither = Update.WeightedDither(parameter) / LocalUpdate.Step(_spec, parameter);
         return Math.Abs(value - units) <= 1 + dither + Math.ScaleB(Math.Abs(units), -48);
     }
+
+    private static IEnumerable<(RingVector Part, int At)> WordsOf(RingVector part) =>
+        Enumerable.Range(0, part.Length).Select(at => (part, at));
 
     /// <summary>A seeded source that remembers its output.</summary>
     private sealed class RecordedBytes(SplitMix64 randomness) : IRoundingSource

@@ -35,11 +35,15 @@ internal sealed record LocalUpdate(float[] Delta, int Count, bool HasValidationD
             scales[shared.Below(scales.Length)] *= Surge;
         }
 
-        return new LocalUpdate(
-            [.. Enumerable.Range(0, Ring.Dimension).Select(i => Change(i, scales[TensorOf(i)] * own.Between(-1000, 1000) / 1000))],
-            Randomness.For(scenario.Seed, $"{party.Name} examples").Between(1, 5000),
-            plan.HasValidationData(party)
-        );
+        var delta = new float[Ring.Dimension];
+        for (int i = 0; i < delta.Length; i++)
+        {
+            float drawn = scales[TensorOf(i)] * own.Between(-1000, 1000) / 1000;
+            delta[i] = Change(i, drawn);
+        }
+
+        int examples = Randomness.For(scenario.Seed, $"{party.Name} examples").Between(1, 5000);
+        return new LocalUpdate(delta, examples, plan.HasValidationData(party));
 
         static float Change(int parameter, float drawn)
         {
@@ -74,7 +78,11 @@ internal sealed record LocalUpdate(float[] Delta, int Count, bool HasValidationD
         Math.Abs(After[parameter]) is > 0 and var size ? Count * ((double)size - MathF.BitDecrement(size)) / 2 : 0;
 
     /// <summary>Computed without the product's encoder, which it checks.</summary>
-    public bool Exceeds(RoundSpec spec) => Enumerable.Range(0, Ring.Dimension).Any(i => Math.Abs(Weighted(i)) > Limit(spec, i));
+    public bool Exceeds(RoundSpec spec)
+    {
+        var parameters = Enumerable.Range(0, Ring.Dimension);
+        return parameters.Any(i => Math.Abs(Weighted(i)) > Limit(spec, i));
+    }
 
     private static int TensorOf(int parameter) => parameter < FirstLength ? 0 : 1;
 }

@@ -36,14 +36,14 @@ internal sealed partial class ConsensusHost
     /// <summary>Steps an input; false if it waits for a model.</summary>
     private bool Deliver(ConsensusInput input)
     {
-        if (
-            input is ConsensusInput.Received { Message: ConsensusMessage.AppendRequest request } m
-            && Machine!.Unproven(request).Select(e => e.Agreement).OfType<Agreement.RoundCommitted>().FirstOrDefault(r => !Models.Has(r))
-                is { } missing
-        )
+        if (input is ConsensusInput.Received { Message: ConsensusMessage.AppendRequest request } received)
         {
-            Fetch(missing, m);
-            return false;
+            var rounds = Machine!.Unproven(request).Select(entry => entry.Agreement).OfType<Agreement.RoundCommitted>();
+            if (rounds.FirstOrDefault(round => !Models.Has(round)) is { } missing)
+            {
+                Fetch(missing, received);
+                return false;
+            }
         }
 
         if (input is ConsensusInput.Propose { Agreement: Agreement.RoundCommitted made })

@@ -20,7 +20,8 @@ internal sealed class ConsensusOperators
         _randomness = Randomness.For(seed, "consensus operators");
         Changes = changes;
         int founders = changes ? Math.Clamp(members, MinMembers, 5) : members;
-        Nodes = [.. Enumerable.Range(0, founders + (changes ? Spares : 0)).Select(i => new NodeId(Hash256.Of([(byte)i])))];
+        int servers = founders + (changes ? Spares : 0);
+        Nodes = [.. Enumerable.Range(0, servers).Select(i => new NodeId(Hash256.Of([(byte)i])))];
         Founders = Nodes[..founders];
         _versions.Add(new MembershipTarget(0, new(Founders), default));
     }

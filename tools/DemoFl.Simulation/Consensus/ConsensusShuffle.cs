@@ -188,13 +188,22 @@ internal sealed class ConsensusShuffle
         Promise.Require(_winners.GetValueOrDefault(ballot, disk) == disk, $"R1: {member} wins ballot {ballot}, which another has won");
         _winners[ballot] = disk;
         _tally.Count("ballots won in any order");
-        long lacking = _committed.Where(c => c.In < ballot && !Has(_disks[member], c.Entry)).Select(c => c.Entry.Index).FirstOrDefault();
+        var absent = _committed.Where(c => c.In < ballot && !Has(_disks[member], c.Entry));
+        long lacking = absent.Select(c => c.Entry.Index).FirstOrDefault();
         Promise.Require(lacking == 0, $"R3: {member} won ballot {ballot} without entry {lacking}, which is committed");
     }
 
-    private static bool Has(SavedConsensus disk, LogEntry entry) =>
-        entry.Index <= disk.Snapshot.Last.Index
-        || (entry.Index <= disk.Last && disk.Entries[(int)(entry.Index - disk.Snapshot.Last.Index - 1)].Ballot == entry.Ballot);
+    private static bool Has(SavedConsensus disk, LogEntry entry)
+    {
+        long compacted = disk.Snapshot.Last.Index;
+        if (entry.Index <= compacted)
+        {
+            return true;
+        }
+
+        int position = (int)(entry.Index - compacted - 1);
+        return entry.Index <= disk.Last && disk.Entries[position].Ballot == entry.Ballot;
+    }
 
     private ConsensusMachine Life(int member) => new(_rules[member], _disks[member].Progress, _randomness.Next(), _clocks[member]);
 

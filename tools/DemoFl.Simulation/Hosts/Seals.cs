@@ -40,10 +40,18 @@ internal sealed class Seals(RunId run, NodeId self, Incarnation incarnation, IKe
     {
         var context = frame.Context with { Run = run, Sender = sender, Receiver = self };
         var (kind, round, attempt) = ContextOf(frame.Content);
-        return Book.Find(context, frame.ToHolder).Channel is { } channel
-            && frame.IsBoundTo(context, frame.ToHolder)
-            && channel.Keys.Accepts(frame)
-            && (context.Kind, context.Round, context.Attempt) == (kind, round ?? context.Round, attempt);
+        if (Book.Find(context, frame.ToHolder).Channel is not { } channel)
+        {
+            return false;
+        }
+
+        if (!frame.IsBoundTo(context, frame.ToHolder) || !channel.Keys.Accepts(frame))
+        {
+            return false;
+        }
+
+        bool isOfRound = round is null || round == context.Round;
+        return context.Kind == kind && isOfRound && context.Attempt == attempt;
     }
 
     private static (NodeId Receiver, PeerFrame.Sealed Frame) Seal(

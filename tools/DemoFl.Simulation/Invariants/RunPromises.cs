@@ -86,11 +86,14 @@ internal sealed class RunPromises(Federation federation, PartyPlan plan)
         }
     }
 
-    private bool IsAnalystTold(string name) =>
-        federation
-            .Server.Reports.OfType<CoordinatorEvent.Warning>()
-            .Any(m => (m.Diagnostic.Code, m.Diagnostic.Subject) == ("party-exposed", name) || m.Diagnostic.Code == "sampling-exposes");
+    private bool IsAnalystTold(string name)
+    {
+        var warnings = federation.Server.Reports.OfType<CoordinatorEvent.Warning>().Select(warning => warning.Diagnostic);
+        return warnings.Any(w => (w.Code == "party-exposed" && w.Subject == name) || w.Code == "sampling-exposes");
+    }
 
     /// <summary>A node that is connected at the end has been told on that connection.</summary>
-    private bool IsOwnerTold(NodeId party) => _told.Contains(party) || federation.Server.Streams.All(s => s.Node.Resident.Id != party);
+    private bool IsOwnerTold(NodeId party) => _told.Contains(party) || !IsConnected(party);
+
+    private bool IsConnected(NodeId party) => federation.Server.Streams.Any(stream => stream.Node.Resident.Id == party);
 }

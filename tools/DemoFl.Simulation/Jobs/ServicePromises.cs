@@ -103,17 +103,29 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
         Promise.Require(isTold || job.Warned.Count == 0 || !job.IsUndisturbed, "P12: owners are warned, and the analyst is not");
     }
 
-    private static bool HasFixed(Site site, RoundOrder round) =>
-        site.Entries.Exists(set => set.Run == round.Run && set.Kind == SiteSetKind.Fixed && set.Sites.SequenceEqual(round.Participants));
+    private static bool HasFixed(Site site, RoundOrder round)
+    {
+        var fixedSets = site.Entries.Where(set => set.Run == round.Run && set.Kind == SiteSetKind.Fixed);
+        return fixedSets.Any(set => set.Sites.SequenceEqual(round.Participants));
+    }
 
     private static bool AreClose(ValueList<NodeId> first, ValueList<NodeId> second, int k) =>
         first != second && first.Count + second.Count - (2 * first.Count(second.Contains)) < k;
 
     private bool IsJudged(Site site) => isHonest || site.DemandsFixedParties;
 
-    private bool IsCloseToEarlier(ServiceJob job, Site site, ValueList<NodeId> set) =>
-        _joined.Any(earlier => earlier.Key.Site == site && AreClose(earlier.Key.Set, set, Math.Max(earlier.Value, job.KMin)))
-        || _queried.Any(query => query.Site == site && AreClose(query.Set, set, job.KMin));
+    private bool IsCloseToEarlier(ServiceJob job, Site site, ValueList<NodeId> set)
+    {
+        foreach (var (earlier, k) in _joined)
+        {
+            if (earlier.Site == site && AreClose(earlier.Set, set, Math.Max(k, job.KMin)))
+            {
+                return true;
+            }
+        }
+
+        return _queried.Any(query => query.Site == site && AreClose(query.Set, set, job.KMin));
+    }
 
     private void OnRecorded(ServiceJob job, NodeHost node, Site site, ValueList<NodeId> set)
     {

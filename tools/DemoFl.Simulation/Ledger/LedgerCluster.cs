@@ -105,8 +105,14 @@ internal sealed class LedgerCluster
         }
     }
 
-    private bool IsOver(long wanted) =>
-        _troubles.Over
-        && (!Scenario.IsProofOfWork || Events.Now >= Scenario.Common.Trouble + Quiet)
-        && Array.TrueForAll(_honest, h => h.IsGone || h.Chain.Count >= wanted);
+    private bool IsOver(long wanted)
+    {
+        bool mayStillConverge = Scenario.IsProofOfWork && Events.Now < Scenario.Common.Trouble + Quiet;
+        if (!_troubles.Over || mayStillConverge)
+        {
+            return false;
+        }
+
+        return Array.TrueForAll(_honest, holder => holder.IsGone || holder.Chain.Count >= wanted);
+    }
 }

@@ -48,9 +48,16 @@ internal sealed class LedgerHolder : ILedgerMember
         {
             var rules = _cluster.Scenario.RulesOf(Number);
             _life++;
-            Machine = _cluster.Scenario.IsProofOfWork
-                ? new BlockWork(rules, LedgerScenario.Target, LedgerCluster.Begin, Chain.Select(b => b.Title), _clock.Now)
-                : new BlockVoting(rules, Chain.Count, Last, _promise, _clock.Now);
+            if (_cluster.Scenario.IsProofOfWork)
+            {
+                var titles = Chain.Select(block => block.Title);
+                Machine = new BlockWork(rules, LedgerScenario.Target, LedgerCluster.Begin, titles, _clock.Now);
+            }
+            else
+            {
+                Machine = new BlockVoting(rules, Chain.Count, Last, _promise, _clock.Now);
+            }
+
             _alarm.Set(Machine.NextDeadline);
             MakeVector();
         }
@@ -307,12 +314,16 @@ internal sealed class LedgerHolder : ILedgerMember
     private void Keep(SimulatedBlock block)
     {
         var branch = new Stack<SimulatedBlock>([block]);
-        while (branch.Peek().Title is var first && first.Previous != LedgerCluster.Begin && !Chain.Exists(b => b.Hash == first.Previous))
+        var previous = block.Title.Previous;
+        while (previous != LedgerCluster.Begin && !Chain.Exists(kept => kept.Hash == previous))
         {
-            branch.Push(_cluster.Blocks[first.Previous]);
+            var ancestor = _cluster.Blocks[previous];
+            branch.Push(ancestor);
+            previous = ancestor.Title.Previous;
         }
 
-        Chain.RemoveRange((int)branch.Peek().Title.Height - 1, Chain.Count - (int)branch.Peek().Title.Height + 1);
+        int shared = (int)branch.Peek().Title.Height - 1;
+        Chain.RemoveRange(shared, Chain.Count - shared);
         Chain.AddRange(branch);
         _cluster.Promises.OnKept(Number, branch, _cluster.Scenario.IsProofOfWork);
     }

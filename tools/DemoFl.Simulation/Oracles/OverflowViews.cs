@@ -56,10 +56,11 @@ internal sealed class OverflowViews(Tally tally)
         var view = new LinearView();
         foreach (var sum in sums)
         {
-            view.Learn(
-                sum.Answers.Where(answer => answer.IsInput(word)).Select(answer => ((object)answer.Party.Name, 1)),
-                sum.Answers.Where(answer => answer.IsRandom(word)).Select(answer => ((object)answer, 1))
-            );
+            var inputs = sum.Answers.Where(answer => answer.IsInput(word));
+            var pads = sum.Answers.Where(answer => answer.IsRandom(word));
+            var inputTerms = inputs.Select(answer => ((object)answer.Party.Name, 1));
+            var padTerms = pads.Select(answer => ((object)answer, 1));
+            view.Learn(inputTerms, padTerms);
         }
 
         return view.OfInputsAlone().Where(combination => combination.Count == 1).Select(combination => combination.Keys.Single());

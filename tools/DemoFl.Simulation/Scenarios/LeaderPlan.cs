@@ -35,7 +35,11 @@ internal sealed record LeaderPlan(int WithoutData)
         rules = rules with { Candidates = jobNames ? CoreAndMore() : default, AuthenticatesNodes = draw.OneIn(2) };
         return scenario with { Leadership = plan, Rules = rules };
 
-        ValueList<string> CoreAndMore() => new(core.Concat(others.Where(_ => !draw.OneIn(3))).Select(Resident.NameOf));
+        ValueList<string> CoreAndMore()
+        {
+            var more = others.Where(_ => !draw.OneIn(3));
+            return new(core.Concat(more).Select(Resident.NameOf));
+        }
 
         ValueList<string> ListOf(int party)
         {

@@ -51,16 +51,16 @@ internal sealed record OutagePlan(ImmutableArray<Outage> Outages)
             Locks = new LockPlan(),
         };
 
-        // Lengths are uniform in their logarithm.
-        Outage Draw() =>
-            new(
-                TimeSpan.FromSeconds(draw.Between(10, rounds * (int)RoundTime.TotalSeconds)),
-                TimeSpan.FromSeconds(
-                    ShortestOutageSeconds * Math.Pow(LongestOutageSeconds / ShortestOutageSeconds, draw.Between(0, 100) / 100.0)
-                ),
-                draw.OneIn(2) ? draw.Below(sites) : null,
-                RestartsServer: draw.OneIn(3)
-            );
+        Outage Draw()
+        {
+            int begins = draw.Between(10, rounds * (int)RoundTime.TotalSeconds);
+
+            // Lengths are uniform in their logarithm.
+            double exponent = draw.Between(0, 100) / 100.0;
+            double length = ShortestOutageSeconds * Math.Pow(LongestOutageSeconds / ShortestOutageSeconds, exponent);
+            int? node = draw.OneIn(2) ? draw.Below(sites) : null;
+            return new Outage(TimeSpan.FromSeconds(begins), TimeSpan.FromSeconds(length), node, RestartsServer: draw.OneIn(3));
+        }
     }
 
     /// <summary>A site's time for one training: 27 to 30 minutes.</summary>
