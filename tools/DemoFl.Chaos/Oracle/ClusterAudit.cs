@@ -65,15 +65,16 @@ internal sealed class ClusterAudit(int dimension, IReadOnlyList<string> nodes, I
 
     /// <summary>Checks that every round reported as committed is in a journal.</summary>
     /// <param name="events">Events observed before the last <see cref="Look"/>.</param>
-    public void Compare(IEnumerable<ChaosEvent> events) =>
-        _wrong.AddRange(
-            events
-                .Where(e =>
-                    (e.IsCommit || e.Kind == "roundAgreed" || (e.Kind == "roundEnded" && e.Line["aborted"] is null))
-                    && !_committed.ContainsKey(e.Round!.Value)
-                )
-                .Select(e => $"{e.Source} said that round {e.Round} is committed, and no server has it")
-        );
+    public void Compare(IEnumerable<ChaosEvent> events)
+    {
+        foreach (var report in events.Where(ReportsCommit))
+        {
+            if (!_committed.ContainsKey(report.Round!.Value))
+            {
+                _wrong.Add($"{report.Source} said that round {report.Round} is committed, and no server has it");
+            }
+        }
+    }
 
     /// <summary>
     /// Checks that servers hold the model of their last committed round. A few may not, if they crashed just after learning of the commit.
@@ -81,9 +82,10 @@ internal sealed class ClusterAudit(int dimension, IReadOnlyList<string> nodes, I
     /// <inheritdoc cref="Look" path="/param"/>
     public void CompareModels(Func<string, string> folderOf)
     {
-        var last = servers
-            .Select(s => (Server: s, Commit: _committed[_last[s]]))
-            .Select(s => (s.Server, s.Commit, Path: Path.Combine(folderOf(s.Server), "checkpoints", s.Commit.Checkpoint)));
+        var last =
+            from server in servers
+            let commit = _committed[_last[server]]
+            select (Server: server, Commit: commit, Path: CheckpointOf(server, commit));
         var there = last.Where(s => File.Exists(s.Path)).ToArray();
         if (there.Length <= servers.Count / 2)
         {
@@ -95,6 +97,8 @@ internal sealed class ClusterAudit(int dimension, IReadOnlyList<string> nodes, I
                 .Where(s => ExactModel.HashOf(Safetensors.Read(s.Path).Values) != HashOf(s.Commit))
                 .Select(s => $"{s.Server}: the checkpoint of round {s.Commit.Round} is not the committed model")
         );
+
+        string CheckpointOf(string server, RoundCommittedRecord commit) => Path.Combine(folderOf(server), "checkpoints", commit.Checkpoint);
     }
 
     private void Compare()
@@ -108,6 +112,12 @@ internal sealed class ClusterAudit(int dimension, IReadOnlyList<string> nodes, I
 
             _compared = commit.Round;
         }
+    }
+
+    private static bool ReportsCommit(ChaosEvent happened)
+    {
+        bool endsWithoutAbort = happened.Kind == "roundEnded" && happened.Line["aborted"] is null;
+        return happened.IsCommit || happened.Kind == "roundAgreed" || endsWithoutAbort;
     }
 
     private static string HashOf(RoundCommittedRecord commit) => Convert.ToHexStringLower(commit.ModelHash.Span);

@@ -14,9 +14,18 @@ internal static class DiskFile
     public static bool Counts(string path, NodeId member)
     {
         var records = JournalFile.Read(path);
-        return records is [{ RunCreated.Disk: var disk }, ..]
-            && records
-                .LastOrDefault(r => r.ConsensusSaved?.Disks.Count > 0)
-                ?.ConsensusSaved.Disks.Any(d => d.Disk == disk && new NodeId(new Hash256(d.Member.Span)) == member) == true;
+        if (records is not [{ RunCreated.Disk: var disk }, ..])
+        {
+            return false;
+        }
+
+        var newest = records.LastOrDefault(record => record.ConsensusSaved?.Disks.Count > 0);
+        if (newest is null)
+        {
+            return false;
+        }
+
+        var admissions = newest.ConsensusSaved.Disks.Where(admitted => admitted.Disk == disk);
+        return admissions.Any(admitted => new NodeId(new Hash256(admitted.Member.Span)) == member);
     }
 }

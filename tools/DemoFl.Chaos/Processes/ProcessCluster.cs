@@ -47,14 +47,16 @@ internal sealed class ProcessCluster : ProcessGroup
 
     /// <summary>The coordinator according to most running servers.</summary>
     /// <exception cref="ChaosException">No server knows of a coordinator.</exception>
-    public string Coordinator =>
-        Events
-            .All.Where(e => e.Kind == "follows" && Runs(e.Source) && Of(e.Source).Life == e.Life)
-            .GroupBy(e => e.Source, e => e.Text("coordinator"))
-            .GroupBy(words => words.Last())
-            .MaxBy(followers => followers.Count())
-            ?.Key
-        ?? throw new ChaosException("Nobody knows of a coordinator.");
+    public string Coordinator
+    {
+        get
+        {
+            var reports = Events.All.Where(e => e.Kind == "follows" && IsOfRunningProcess(e));
+            var opinions = reports.GroupBy(e => e.Source).Select(ofServer => ofServer.Last().Text("coordinator"));
+            var majority = opinions.GroupBy(coordinator => coordinator).MaxBy(followers => followers.Count());
+            return majority?.Key ?? throw new ChaosException("Nobody knows of a coordinator.");
+        }
+    }
 
     /// <summary>Starts all servers and nodes, and waits for a committed round with all nodes.</summary>
     /// <param name="workshop">The working environment.</param>
@@ -178,6 +180,8 @@ internal sealed class ProcessCluster : ProcessGroup
     }
 
     private string AgreementOf(string server) => Path.Combine(RunFolderOf(server), "cluster", "agreement");
+
+    private bool IsOfRunningProcess(ChaosEvent happened) => Runs(happened.Source) && Of(happened.Source).Life == happened.Life;
 
     /// <summary>Writes a server's peers file: the shared names and keys, with its own proxy addresses.</summary>
     private void WritePeersFile(string name) =>

@@ -18,13 +18,7 @@ internal sealed class InterruptedFit : IScenario
 
     public async Task<IReadOnlyList<ChaosResult>> RunAsync(Workshop workshop, CancellationToken cancellation)
     {
-        var rows =
-            from i in Enumerable.Range(0, 900)
-            let a = i * 37 % 101
-            let b = a + (i * 13 % 29)
-            let y = (3 * b) - (2 * a) + (i * 7 % 53)
-            orderby y
-            select (a, b, y);
+        var rows = Enumerable.Range(0, 900).Select(RowOf).OrderBy(row => row.Y);
         await using var fit = new ProcessFit(workshop, [.. rows]);
         string victim = fit.Nodes[^1];
         await fit.StartServerAsync(cancellation);
@@ -43,13 +37,23 @@ internal sealed class InterruptedFit : IScenario
         int exitCode = await fit.Of(ProcessFederation.Server).Completion.WaitAsync(workshop.Patience, cancellation);
 
         var findings = new Findings();
-        string[] sizes = [.. fit.Events.All.Where(e => e.IsCommit).Select(e => e.Text("intersection")).Distinct()];
+        var commits = fit.Events.All.Where(e => e.IsCommit);
+        string[] sizes = [.. commits.Select(e => e.Text("intersection")).Distinct()];
         double distance = fit.Coefficients.Zip(Pooled, (found, pooled) => Math.Abs(found - pooled)).Max();
         findings.Require(exitCode == 0, $"the server ended with {exitCode}");
         findings.Require(sizes is ["4"], $"the sums had {string.Join(" and ", sizes)} parties");
         findings.Require(distance < Tolerance, $"the coefficients are within {distance:G2} of the pooled fit");
         fit.Succeeded(findings.AllHold);
         return [new ChaosResult("kill", "party, then server", "fitting", $"{findings}", findings.AllHold)];
+    }
+
+    /// <summary>Two correlated features, and a target that is linear in them apart from a deterministic noise.</summary>
+    private static (int A, int B, int Y) RowOf(int index)
+    {
+        int a = index * 37 % 101;
+        int b = a + (index * 13 % 29);
+        int noise = index * 7 % 53;
+        return (a, b, (3 * b) - (2 * a) + noise);
     }
 
     private static Task<ChaosEvent> WaitsAsync(ProcessFit fit, int from, CancellationToken cancellation) =>

@@ -61,7 +61,7 @@ internal sealed class LongTraining : IScenario
         var deaths = new List<string>();
         foreach (var (earlier, fault) in faults.Index())
         {
-            bool IsTraining() => service.Calls.Distinct().GroupBy(call => call.Model).Count(model => model.Count() >= KMin) > earlier;
+            bool IsTraining() => RoundsBegun(service) > earlier;
             await UntilAsync(IsTraining, $"round {earlier + 1} is trained", analyst, patience, cancellation);
             await Task.Delay(time / 5, cancellation);
             workshop.Tell($"  {sites} sites, round {earlier + 1}: {fault}");
@@ -75,6 +75,13 @@ internal sealed class LongTraining : IScenario
         CheckCalls(service, committed, deaths, findings);
         service.Succeeded(findings.AllHold);
         return new ChaosResult("five faults", $"{sites} sites", "training", findings.ToString(), findings.AllHold);
+    }
+
+    /// <summary>The number of models on which enough sites for a round have begun to train.</summary>
+    private static int RoundsBegun(ProcessService service)
+    {
+        var byModel = service.Calls.Distinct().GroupBy(call => call.Model);
+        return byModel.Count(calls => calls.Count() >= KMin);
     }
 
     private static async Task StrikeAsync(
@@ -135,12 +142,9 @@ internal sealed class LongTraining : IScenario
         foreach (var commit in committed)
         {
             float[] after = service.Models[commit.ModelHash];
-            ulong round = GridUpdates.RoundOf(before);
-            var updates = commit
-                .Parties.Select(party => (Count: GridUpdates.SamplesOf(party), Delta: GridUpdates.DeltaOf(party, round, last.Length)))
-                .ToArray();
-            var oracle = before.Select((w, i) => w + (updates.Sum(u => u.Count * (double)u.Delta[i]) / updates.Sum(u => u.Count)));
-            if (!oracle.Zip(after).All(pair => Math.Abs(pair.First - pair.Second) <= Math.ScaleB(1, -23)))
+            double[] oracle = FedAvg(before, commit.Parties, last.Length);
+            var errors = oracle.Zip(after, (expected, found) => Math.Abs(expected - found));
+            if (!errors.All(error => error <= Math.ScaleB(1, -23)))
             {
                 wrong.Add($"round {commit.Round} is not the mean of {string.Join(", ", commit.Parties)}");
             }
@@ -152,6 +156,25 @@ internal sealed class LongTraining : IScenario
         findings.Require(committed.Count == service.Plan.Rounds, $"commits of {parties} sites");
         findings.Require(wrong.Count == 0, wrong.Count == 0 ? "every model equals the oracle" : string.Join("; ", wrong));
         return committed;
+    }
+
+    private static double[] FedAvg(float[] before, IReadOnlyList<string> parties, int dimension)
+    {
+        ulong round = GridUpdates.RoundOf(before);
+        var weightedSums = new double[dimension];
+        long samples = 0;
+        foreach (string party in parties)
+        {
+            long count = GridUpdates.SamplesOf(party);
+            float[] delta = GridUpdates.DeltaOf(party, round, dimension);
+            samples += count;
+            for (int i = 0; i < dimension; i++)
+            {
+                weightedSums[i] += count * (double)delta[i];
+            }
+        }
+
+        return [.. before.Select((weight, i) => weight + (weightedSums[i] / samples))];
     }
 
     private static void CheckCalls(ProcessService service, List<CommittedRound> committed, List<string> deaths, Findings findings)

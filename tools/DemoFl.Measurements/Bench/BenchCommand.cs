@@ -24,7 +24,7 @@ internal static class BenchCommand
     private const int Missed = 1;
     private const int Misused = 2;
 
-    private static readonly ISuite[] Suites =
+    private static readonly ISuite[] RoundSuites =
     [
         new SharingSuite(),
         new LearnerSuite(),
@@ -40,12 +40,19 @@ internal static class BenchCommand
         new RelaySuite(),
         new StartSuite(),
         new StreamSuite(),
+    ];
+
+    private static readonly ISuite[] TableSuites =
+    [
         new TableSuite(),
         new StatisticsSuite(),
         new StudySuite(),
         new CoxSuite(),
         new PersonsSuite(),
-        new FlowerSuite(),
+    ];
+
+    private static readonly ISuite[] TreeSuites =
+    [
         new OwnersTreesSuite(),
         new PrivateTreesSuite(),
         new TreesSuite(),
@@ -54,11 +61,25 @@ internal static class BenchCommand
         new TreeGrowthSuite("trees-columns", rowFactor: 1, columnFactor: 10),
         new TreeRoundsSuite(),
         new JointTreesSuite(),
+    ];
+
+    private static readonly ISuite[] LedgerSuites =
+    [
         new LedgerSuite(),
         new LedgerScheduleSuite(),
         new LedgerSizeSuite(),
         new RulesSuite(),
         new RulesCostSuite(),
+    ];
+
+    /// <summary>All suites, in the order in which they run.</summary>
+    private static readonly ISuite[] Suites =
+    [
+        .. RoundSuites,
+        .. TableSuites,
+        new FlowerSuite(),
+        .. TreeSuites,
+        .. LedgerSuites,
         new PrivacySuite(),
         new MarketSuite(),
         new MarketCostSuite(),
@@ -95,7 +116,11 @@ internal static class BenchCommand
             runs,
         };
         command.SetAction(
-            (parsed, _) => MeasureAsync(parsed.GetValue(quick), parsed.GetValue(json), parsed.GetValue(only) ?? [], parsed.GetValue(runs))
+            (parsed, _) =>
+            {
+                string[] names = parsed.GetValue(only) ?? [];
+                return MeasureAsync(parsed.GetValue(quick), parsed.GetValue(json), names, parsed.GetValue(runs));
+            }
         );
         var parsed = command.Parse(arguments);
         int exitCode = await parsed.InvokeAsync(new() { ProcessTerminationTimeout = null });

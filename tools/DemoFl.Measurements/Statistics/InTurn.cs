@@ -26,8 +26,12 @@ internal static class InTurn
     }
 
     /// <summary>Interleaves synchronous measurements.</summary>
-    public static double[][] Run(int warmUps, int turns, params Func<double>[] measurements) =>
-        RunAsync(warmUps, turns, [.. measurements.Select(measure => new Func<Task<double>>(() => Task.FromResult(measure())))]).Result;
+    public static double[][] Run(int warmUps, int turns, params Func<double>[] measurements)
+    {
+        return RunAsync(warmUps, turns, Array.ConvertAll(measurements, AsTask)).Result;
+
+        static Func<Task<double>> AsTask(Func<double> measure) => () => Task.FromResult(measure());
+    }
 
     /// <summary>Mean wall seconds per repetition.</summary>
     public static double SecondsOf(Action work, int times = 1)

@@ -11,9 +11,11 @@ internal sealed class MarkdownTable(params string[] columns)
     public void Add(params IEnumerable<string> cells) => _rows.Add([.. cells]);
 
     /// <summary>Formats the table with padded columns, for reading as plain text.</summary>
-    public string ToAlignedString() => Joined([.. _rows[0].Select((_, column) => _rows.Max(row => row[column].Length))]);
+    public string ToAlignedString() => Joined([.. Enumerable.Range(0, _rows[0].Length).Select(WidthOf)]);
 
     public override string ToString() => Joined(new int[_rows[0].Length]);
+
+    private int WidthOf(int column) => _rows.Max(row => row[column].Length);
 
     private string Joined(int[] widths)
     {
@@ -23,7 +25,8 @@ internal sealed class MarkdownTable(params string[] columns)
             text.Append("| ").AppendJoin(" | ", row.Select((cell, column) => cell.PadRight(widths[column]))).Append(" |\n");
             if (row == _rows[0])
             {
-                text.Append('|').AppendJoin('|', widths.Select(width => new string('-', Math.Max(3, width + 2)))).Append("|\n");
+                var rules = widths.Select(width => new string('-', Math.Max(3, width + 2)));
+                text.Append('|').AppendJoin('|', rules).Append("|\n");
             }
         }
 

@@ -20,7 +20,13 @@ internal static class SettledMedian
         do
         {
             drawn.AddRange(Enumerable.Range(drawn.Count + 1, Portion).AsParallel().Select(draw));
-        } while (drawn.Count < MostDraws && Math.Abs(drawn.Sum(value => value <= limit ? 1 : -1)) < Sigmas * Math.Sqrt(drawn.Count));
+        } while (drawn.Count < MostDraws && !IsSettled(drawn, limit));
         return (Quantile.Median(drawn), drawn.Count);
+    }
+
+    private static bool IsSettled(List<double> drawn, double limit)
+    {
+        int imbalance = drawn.Sum(value => value <= limit ? 1 : -1);
+        return Math.Abs(imbalance) >= Sigmas * Math.Sqrt(drawn.Count);
     }
 }

@@ -35,10 +35,8 @@ internal sealed record FaultOutcome(IReadOnlyList<string> Victims, TimeSpan Writ
         var write = await OthersAsync(e => Writes.Contains(e.Kind), "agree on something");
         var commit = await OthersAsync(e => e.IsCommit, "commit a round");
         await (meanwhile?.Invoke() ?? Task.CompletedTask);
-        if (
-            toCoordinator
-            && cluster.Events.From(from).FirstOrDefault(e => victims.Contains(e.Source) && Commits(e, commit.Round!.Value)) is { } late
-        )
+        bool IsLateCommit(ChaosEvent happened) => victims.Contains(happened.Source) && Commits(happened, commit.Round!.Value);
+        if (toCoordinator && cluster.Events.From(from).FirstOrDefault(IsLateCommit) is { } late)
         {
             throw new ChaosException(
                 $"{late.Source}, {fault.Name}, committed round {late.Round} after the others had committed round {commit.Round}."

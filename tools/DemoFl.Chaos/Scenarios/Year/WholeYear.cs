@@ -144,15 +144,9 @@ internal sealed class WholeYear : IScenario
         CancellationToken cancellation
     )
     {
-        await manager.WhileAsync(
-            cluster.Events.WaitAsync(
-                cluster.Events.Now,
-                e => e.IsCommit && (int?)e.Line["intersection"] == life.Members.Count,
-                "a round of all members is committed",
-                cancellation
-            ),
-            cancellation
-        );
+        bool IsCommitOfAll(ChaosEvent happened) => happened.IsCommit && (int?)happened.Line["intersection"] == life.Members.Count;
+        var committed = cluster.Events.WaitAsync(cluster.Events.Now, IsCommitOfAll, "a round of all members is committed", cancellation);
+        await manager.WhileAsync(committed, cancellation);
         var commits = cluster.Events.From(from).Where(e => e.IsCommit).ToArray();
         var longest = commits.Zip(commits.Skip(1), (one, next) => Stopwatch.GetElapsedTime(one.At, next.At)).Max();
         await cluster.KillAsync(cluster.Servers);

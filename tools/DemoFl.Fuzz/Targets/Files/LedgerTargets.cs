@@ -8,17 +8,18 @@ internal static class LedgerTargets
     private static readonly LedgerTerms Terms = TermsOf(hasPseudonyms: false),
         Hidden = TermsOf(hasPseudonyms: true);
 
-    public static Target LedgerWords() =>
-        new MessageTarget<V1.LedgerWord>(
-            "ledger-words",
-            V1.LedgerWord.Parser,
-            () => Messages().Select(m => Wire.LedgerWords.ToWire(2, m, new byte[64])),
-            word =>
-            {
-                var (holder, message, signature) = Wire.LedgerWords.FromWire(word);
-                return Wire.LedgerWords.ToWire(holder, message, signature);
-            }
-        );
+    public static Target LedgerWords()
+    {
+        return new MessageTarget<V1.LedgerWord>("ledger-words", V1.LedgerWord.Parser, Seeds, RoundTrip);
+
+        static IEnumerable<V1.LedgerWord> Seeds() => Messages().Select(m => Wire.LedgerWords.ToWire(2, m, new byte[64]));
+
+        static V1.LedgerWord RoundTrip(V1.LedgerWord word)
+        {
+            var (holder, message, signature) = Wire.LedgerWords.FromWire(word);
+            return Wire.LedgerWords.ToWire(holder, message, signature);
+        }
+    }
 
     public static Target LedgerBlocks() =>
         new FileBytesTarget("ledger-blocks", () => [BlockOf(Terms, null).ToBytes()], bytes => Block.Read(bytes, Terms).ToBytes());
@@ -37,10 +38,14 @@ internal static class LedgerTargets
             bytes => BlockOutline.Read(bytes).ToBytes()
         );
 
-    public static Target LedgerTermsFile() =>
-        new FileBytesTarget("ledger-terms", () => [Terms.ToBytes(), Hidden.ToBytes(), Extended()], b => LedgerTerms.Read(b).ToBytes());
+    public static Target LedgerTermsFile() => new FileBytesTarget("ledger-terms", TermsFiles, bytes => LedgerTerms.Read(bytes).ToBytes());
 
-    private static byte[] Extended() => (Terms with { Hidden = [3], Epsilon = 0, Schedule = new EpsilonSchedule(1, 5, true) }).ToBytes();
+    private static IEnumerable<byte[]> TermsFiles()
+    {
+        var schedule = new EpsilonSchedule(1, 5, true);
+        var extended = Terms with { Hidden = [3], Epsilon = 0, Schedule = schedule };
+        return [Terms.ToBytes(), Hidden.ToBytes(), extended.ToBytes()];
+    }
 
     private static IEnumerable<BlockMessage> Messages()
     {
@@ -60,19 +65,24 @@ internal static class LedgerTargets
     private static Block BlockOf(LedgerTerms terms, Pseudonym? by)
     {
         var vector = VectorOf(terms, by);
-        return new Block(
-            new BlockHead(1, terms.Hash, 0, BlockHead.HashOf([vector]), Hash256.Of([3])),
-            [vector],
-            1,
-            [new BlockSignature(0, new byte[64]), new BlockSignature(1, new byte[64])]
-        );
+        var head = new BlockHead(1, terms.Hash, 0, BlockHead.HashOf([vector]), Hash256.Of([3]));
+        var first = new BlockSignature(0, new byte[64]);
+        var second = new BlockSignature(1, new byte[64]);
+        return new Block(head, [vector], 1, [first, second]);
     }
 
-    private static Ledger.Contribution VectorOf(LedgerTerms terms, Pseudonym? by) =>
-        new(by is null ? 1 : -1, [.. Enumerable.Range(0, terms.Length).Select(i => (i - 2L) << (5 * i))], new byte[64], by);
+    private static Ledger.Contribution VectorOf(LedgerTerms terms, Pseudonym? by)
+    {
+        var values = Enumerable.Range(0, terms.Length).Select(i => (i - 2L) << (5 * i));
+        int holder = by is null ? 1 : -1;
+        return new Ledger.Contribution(holder, [.. values], new byte[64], by);
+    }
 
-    private static Pseudonym SomePseudonym() =>
-        new(new RoundKey(1, Samples.Filled(BlindSigner.Size, 9), new byte[64]), Samples.Filled(91, 3), Samples.Filled(BlindSigner.Size, 4));
+    private static Pseudonym SomePseudonym()
+    {
+        var roundKey = new RoundKey(1, Samples.Filled(BlindSigner.Size, 9), new byte[64]);
+        return new Pseudonym(roundKey, Samples.Filled(91, 3), Samples.Filled(BlindSigner.Size, 4));
+    }
 
     private static LedgerTerms TermsOf(bool hasPseudonyms) =>
         new()

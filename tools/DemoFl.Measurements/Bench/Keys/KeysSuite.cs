@@ -15,13 +15,11 @@ internal sealed class KeysSuite : ISuite
         int nodes = isQuick ? 10 : 1_000;
         using var run = new KeySetupRun(nodes, Leaders);
         var kem = new BareKem();
-        var costs = await InTurn.RunAsync(
-            isQuick ? 0 : 2,
-            isQuick ? 1 : 21,
-            () => Task.FromResult(run.Measure(hybrid: true)),
-            () => Task.FromResult(run.Measure(hybrid: false)),
-            () => Task.FromResult(run.Measure(hybrid: false, kem.Exchange))
-        );
+        var (warmUps, turns) = isQuick ? (0, 1) : (2, 21);
+        Task<KeySetupCost> HybridAsync() => Task.FromResult(run.Measure(hybrid: true));
+        Task<KeySetupCost> ClassicalAsync() => Task.FromResult(run.Measure(hybrid: false));
+        Task<KeySetupCost> BareAsync() => Task.FromResult(run.Measure(hybrid: false, kem.Exchange));
+        var costs = await InTurn.RunAsync(warmUps, turns, HybridAsync, ClassicalAsync, BareAsync);
         var hybrid = costs[0];
         var classical = costs[1];
         var bare = costs[2];

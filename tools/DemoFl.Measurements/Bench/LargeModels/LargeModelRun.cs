@@ -141,9 +141,17 @@ internal sealed class LargeModelRun(LargeModelCase plan) : IDisposable
     {
         try
         {
-            return File.ReadLines($"/proc/{process}/status")
-                .Select(line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
-                .Sum(row => row is ["RssAnon:" or "RssShmem:", var kib, _] ? long.Parse(kib, CultureInfo.InvariantCulture) * 1024e-6 : 0);
+            double megabytes = 0;
+            foreach (string line in File.ReadLines($"/proc/{process}/status"))
+            {
+                string[] words = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+                if (words is ["RssAnon:" or "RssShmem:", var kib, _])
+                {
+                    megabytes += long.Parse(kib, CultureInfo.InvariantCulture) * 1024e-6;
+                }
+            }
+
+            return megabytes;
         }
         catch (IOException)
         {

@@ -10,19 +10,20 @@ internal sealed class LargeModelSuite(string name, Budget? time, params LargeMod
     public static IEnumerable<ISuite> All =>
         [
             new LargeModelSuite("large", Budget.AtMost(11), new("10m", 10 * Million, 5, 3), new("100m", 100 * Million, 5, 3)),
-            new LargeModelSuite(
-                "large-modes",
-                null,
-                new("plain", 100 * Million, 3, 2, "layout=plain"),
-                new("ring-64", 100 * Million, 3, 2, "ring=64"),
-                new("rotating", 100 * Million, 3, 2, "layout=rotating")
-            ),
+            new LargeModelSuite("large-modes", null, Modes),
             new LargeModelSuite("large-550", null, new LargeModelCase("550m", 550 * Million, 3, 1) { IsBackedUp = true }),
             // The servers replicate a sum of more than 2 GiB.
             new LargeModelSuite("large-cluster", null, new LargeModelCase("cluster", 270 * Million, 3, 1, "ring=64") { Servers = 3 }),
         ];
 
     public string Name => name;
+
+    private static LargeModelCase[] Modes =>
+        [
+            new("plain", 100 * Million, 3, 2, "layout=plain"),
+            new("ring-64", 100 * Million, 3, 2, "ring=64"),
+            new("rotating", 100 * Million, 3, 2, "layout=rotating"),
+        ];
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
@@ -36,7 +37,10 @@ internal sealed class LargeModelSuite(string name, Budget? time, params LargeMod
             var budget = reference is null ? null : time;
             rows.Add(Row.Compare($"{plan.Name}-round", "s", run.Seconds, reference ??= [.. run.Seconds], budget));
             double most = (2.0 * sizeof(float) * plan.Parameters / Million) + 300;
-            rows.AddRange(run.Peaks.OrderBy(p => p.Key).Select(peak => Row.AtMost($"{plan.Name}-{peak.Key}", "MB", most, peak.Value)));
+            foreach (var (process, peak) in run.Peaks.OrderBy(p => p.Key))
+            {
+                rows.Add(Row.AtMost($"{plan.Name}-{process}", "MB", most, peak));
+            }
         }
 
         return rows;

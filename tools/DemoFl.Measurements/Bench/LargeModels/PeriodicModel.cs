@@ -26,8 +26,7 @@ internal sealed class PeriodicModel(int parameters, int parties)
     }
 
     /// <summary>The oracle: one period of the weighted mean after a round, or of the start for round 0.</summary>
-    public byte[] Mean(int round) =>
-        PeriodOf(i => Enumerable.Range(0, parties).Sum(p => CountOf(p) * ValueOf(p, round, i)) / (1L << parties));
+    public byte[] Mean(int round) => PeriodOf(i => WeightedSum(round, i) / (1L << parties));
 
     public IEnumerable<ReadOnlyMemory<byte>> Repeat(byte[] period)
     {
@@ -60,8 +59,24 @@ internal sealed class PeriodicModel(int parameters, int parties)
         }
     }
 
-    private static double ValueOf(int party, int round, int i) =>
-        (i % 2 == 0 ? 1 : -1) * (1.25 + (i / 32768.0) + (round * (((i * (party + 1)) + party) % 7 - 3) / 2048.0));
+    private double WeightedSum(int round, int i)
+    {
+        double sum = 0;
+        for (int party = 0; party < parties; party++)
+        {
+            sum += CountOf(party) * ValueOf(party, round, i);
+        }
+
+        return sum;
+    }
+
+    private static double ValueOf(int party, int round, int i)
+    {
+        int sign = i % 2 == 0 ? 1 : -1;
+        double start = 1.25 + (i / 32768.0);
+        int stepsPerRound = (((i * (party + 1)) + party) % 7) - 3;
+        return sign * (start + (round * stepsPerRound / 2048.0));
+    }
 
     private static byte[] PeriodOf(Func<int, double> value) =>
         MemoryMarshal.AsBytes<float>([.. Enumerable.Range(0, Period).Select(i => (float)value(i))]).ToArray();

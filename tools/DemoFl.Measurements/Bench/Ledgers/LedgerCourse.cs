@@ -56,18 +56,33 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
             Rule = Rule,
         };
         var parts = Partitioner.Split(Data.Train, "iid", Holders, seed: 1);
-        Holder[] holders =
-        [
-            .. keys.Select(
-                (key, i) =>
-                    i < Byzantine ? CreateByzantine(i, key, Data.Train.Subset(parts[i])) : new Holder(i, key, Data.Train.Subset(parts[i]))
-            ),
-        ];
-        var state = HasVotes
-            ? LocalLedger.RunAsync(LedgerStart.Of(terms), holders, Rounds, observer: null, CancellationToken.None).GetAwaiter().GetResult()
-            : Enumerable.Range(0, Rounds).Aggregate(LedgerState.Begin(terms), (before, _) => NextState(before, holders));
+        Holder[] holders = [.. keys.Select(HolderOf)];
+        var state = HasVotes ? RunWithVotes(terms, holders) : RunWithoutVotes(terms, holders);
         Array.ForEach(keys, key => key.Dispose());
         return state.Model;
+
+        Holder HolderOf(IdentityKey key, int index)
+        {
+            var examples = Data.Train.Subset(parts[index]);
+            return index < Byzantine ? CreateByzantine(index, key, examples) : new Holder(index, key, examples);
+        }
+    }
+
+    private LedgerState RunWithVotes(LedgerTerms terms, Holder[] holders)
+    {
+        var run = LocalLedger.RunAsync(LedgerStart.Of(terms), holders, Rounds, observer: null, CancellationToken.None);
+        return run.GetAwaiter().GetResult();
+    }
+
+    private LedgerState RunWithoutVotes(LedgerTerms terms, Holder[] holders)
+    {
+        var state = LedgerState.Begin(terms);
+        for (int round = 0; round < Rounds; round++)
+        {
+            state = NextState(state, holders);
+        }
+
+        return state;
     }
 
     /// <summary>Writes and validates one block with all parties' vectors.</summary>

@@ -33,12 +33,9 @@ internal sealed class LedgerSizeSuite : ISuite
         int length = isQuick ? 20 : 200;
         await WriteAsync(shorter, FewHolders, FewColumns, length);
         await WriteAsync(longer, FewHolders, FewColumns, 10 * length);
-        double[][] chains = InTurn.Run(
-            warmUps: 0,
-            isQuick ? 1 : Checks,
-            () => InTurn.SecondsOf(() => longer.Open()),
-            () => 10 * InTurn.SecondsOf(() => shorter.Open())
-        );
+        double OpenLonger() => InTurn.SecondsOf(() => longer.Open());
+        double OpenTenShorter() => 10 * InTurn.SecondsOf(() => shorter.Open());
+        double[][] chains = InTurn.Run(warmUps: 0, isQuick ? 1 : Checks, OpenLonger, OpenTenShorter);
 
         double[] check = [.. Enumerable.Range(0, WarmUps + Checks).Select(_ => SecondsOfLaterBlock(large)).Skip(WarmUps)];
         double[] numpy = await NumpyBlock.RunAsync(large.Verify().Last().Block!, WarmUps + Checks);
@@ -69,26 +66,22 @@ internal sealed class LedgerSizeSuite : ISuite
             Classes = 2,
             Epsilon = 1,
         };
-        Holder[] all =
-        [
-            .. keys.Select(
-                (key, i) =>
-                    new Holder(
-                        i,
-                        key,
-                        new Dataset(
-                            new InputShape(1, 1, columns),
-                            2,
-                            [.. Enumerable.Range(0, columns).Select(_ => random.NextSingle())],
-                            [i % 2]
-                        )
-                    )
-            ),
-        ];
+        var all = new Holder[holders];
+        for (int i = 0; i < holders; i++)
+        {
+            all[i] = new Holder(i, keys[i], OneExample(random, columns, label: i % 2));
+        }
+
         var clock = new BlockClock(ledger);
         await LocalLedger.RunAsync(ledger.Begin(terms), all, blocks, clock, CancellationToken.None);
         Array.ForEach(keys, key => key.Dispose());
         return clock.Blocks;
+    }
+
+    private static Dataset OneExample(Random random, int columns, int label)
+    {
+        var features = Enumerable.Range(0, columns).Select(_ => random.NextSingle());
+        return new Dataset(new InputShape(1, 1, columns), 2, [.. features], [label]);
     }
 
     /// <summary>Steady-state verification time. The first block is excluded because of page faults.</summary>

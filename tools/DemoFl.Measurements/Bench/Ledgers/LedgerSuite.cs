@@ -53,14 +53,17 @@ internal sealed class LedgerSuite : ISuite
         for (int i = 0; i < BreastCancer.Length; i++)
         {
             double epsilon = Epsilons[i];
-            rows.Add(
-                Median($"ledger-cancer-{epsilon}", BreastCancer[i] + (epsilon == 0.1 ? 3 : 0.5), isQuick, seed =>
-                    ErrorOf(Datasets.Load($"csv:{cancer},test=0.26,seed={seed}"), holders: 10, nearest: 6, garbage: 0, epsilon, isQuick)
-                )
-            );
+            double most = BreastCancer[i] + (epsilon == 0.1 ? 3 : 0.5);
+            rows.Add(Median($"ledger-cancer-{epsilon}", most, isQuick, seed => CancerError(seed, epsilon)));
         }
 
         return rows;
+
+        double CancerError(int seed, double epsilon)
+        {
+            var data = Datasets.Load($"csv:{cancer},test=0.26,seed={seed}");
+            return ErrorOf(data, holders: 10, nearest: 6, garbage: 0, epsilon, isQuick);
+        }
     }
 
     /// <summary>Samples until the median is conclusive: fresh noise moves a median of nine seeds by more than some budgets allow.</summary>
@@ -106,10 +109,5 @@ internal sealed class LedgerSuite : ISuite
         }
     }
 
-    private static double[] Normal(Random random) =>
-        [
-            .. Enumerable
-                .Range(0, Dimensions)
-                .Select(_ => Math.Sqrt(-2 * Math.Log(1 - random.NextDouble())) * Math.Cos(2 * Math.PI * random.NextDouble())),
-        ];
+    private static double[] Normal(Random random) => [.. Enumerable.Range(0, Dimensions).Select(_ => Gaussian.Draw(random))];
 }

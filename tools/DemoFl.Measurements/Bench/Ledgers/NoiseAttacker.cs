@@ -19,7 +19,7 @@ internal sealed class NoiseAttacker(int index, IdentityKey key, Dataset examples
         double[] vector = new double[state.Terms.Length];
         for (int i = 0; i < vector.Length; i++)
         {
-            vector[i] = sigma * Math.Sqrt(-2 * Math.Log(1 - random.NextDouble())) * Math.Cos(2 * Math.PI * random.NextDouble());
+            vector[i] = Gaussian.Draw(random, sigma);
         }
 
         return vector;

@@ -26,7 +26,7 @@ internal sealed class RulesCostSuite : ISuite
     {
         var updates = Make(isQuick ? 1_000 : Length);
         var (blocks, warmUps, turns, least) = isQuick ? (1, 0, 1, TimeSpan.Zero) : (Blocks, WarmUps, Turns, LeastTurn);
-        var taken = NumpyRules.Names.ToDictionary(name => name, _ => (Ours: new List<double>(), Theirs: new List<double>()));
+        var taken = NumpyRules.Names.ToDictionary(name => name, _ => new Milliseconds(Ours: [], Theirs: []));
 
         // Interleaved batches, so that machine slowdowns affect both sides. The first warms up the JIT.
         for (int block = -warmUps; block < blocks; block++)
@@ -47,12 +47,16 @@ internal sealed class RulesCostSuite : ISuite
             }
         }
 
-        return
-        [
-            .. taken
-                .Where(t => t.Value.Theirs.Count > 0)
-                .Select(t => Row.Compare($"rule-{t.Key}", "ms", t.Value.Ours, t.Value.Theirs, Budget.AtMost(1))),
-        ];
+        List<Row> rows = [];
+        foreach (var (name, times) in taken)
+        {
+            if (times.Theirs.Count > 0)
+            {
+                rows.Add(Row.Compare($"rule-{name}", "ms", times.Ours, times.Theirs, Budget.AtMost(1)));
+            }
+        }
+
+        return rows;
     }
 
     private static double SecondsOf(Action rule, TimeSpan least)
@@ -68,23 +72,33 @@ internal sealed class RulesCostSuite : ISuite
     private static ImmutableArray<long>[] Make(int length)
     {
         var random = new Random(1);
-        double[] truth = [.. Enumerable.Range(0, length).Select(_ => Draw())];
-        return
-        [
-            .. Enumerable
-                .Range(0, Updates)
-                .Select(u => truth.Select(t => (long)((u % 10 < 7 ? t + Draw() : 10 * Draw()) * (1 << 20))).ToImmutableArray()),
-        ];
+        double[] truth = [.. Enumerable.Range(0, length).Select(_ => Gaussian.Draw(random))];
+        var updates = new ImmutableArray<long>[Updates];
+        for (int i = 0; i < Updates; i++)
+        {
+            bool isHonest = i % 10 < 7;
+            updates[i] = [.. truth.Select(value => Coordinate(value, isHonest))];
+        }
 
-        double Draw() => Math.Sqrt(-2 * Math.Log(1 - random.NextDouble())) * Math.Cos(2 * Math.PI * random.NextDouble());
+        return updates;
+
+        long Coordinate(double trueValue, bool isHonest)
+        {
+            double noise = Gaussian.Draw(random);
+            double value = isHonest ? trueValue + noise : 10 * noise;
+            return (long)(value * (1 << 20));
+        }
     }
 
     private static void RequireEqual(string rule, RuleOutcome outcome, double[] expected)
     {
-        double apart = outcome.Sum.Zip(expected, (sum, e) => Math.Abs(((double)sum / outcome.Count) - e)).Max();
+        var means = outcome.Sum.Select(sum => (double)sum / outcome.Count);
+        double apart = means.Zip(expected, (ours, theirs) => Math.Abs(ours - theirs)).Max();
         if (!(apart <= Rounding * expected.Max(Math.Abs)))
         {
             throw new MeasurementException($"numpy's {rule} is another: a number differs by {apart}.");
         }
     }
+
+    private sealed record Milliseconds(List<double> Ours, List<double> Theirs);
 }

@@ -29,25 +29,23 @@ internal static class DeltaMlTable
     {
         var columns = DiabetesOwners.Columns();
         var rows = DiabetesOwners.Deal(new ModelColumns(columns.Schema, new Dictionary<string, Usual>()), owners: 1, seed: 0)[0].Rows;
-        return new ModelColumns(
-            columns.Schema,
-            columns
-                .Names.Skip(1)
-                .Select(
-                    (name, i) =>
-                    {
-                        double mean = rows.Average(r => r[i + 1]);
-                        return (name, Usual: new Usual(mean, Math.Sqrt(rows.Sum(r => Math.Pow(r[i + 1] - mean, 2)))));
-                    }
-                )
-                .ToDictionary(c => c.name, c => c.Usual)
-        );
+        Dictionary<string, Usual> scales = [];
+
+        // Column 0 is the intercept.
+        foreach (var (column, name) in columns.Names.Index().Skip(1))
+        {
+            double mean = rows.Average(row => row[column]);
+            double squares = rows.Sum(row => Math.Pow(row[column] - mean, 2));
+            scales.Add(name, new Usual(mean, Math.Sqrt(squares)));
+        }
+
+        return new ModelColumns(columns.Schema, scales);
     }
 
     private static double Plain(PreparedRows[] owners)
     {
         double[] weights = new double[owners[0].Rows[0].Length];
-        (double[] Row, double Label)[] all = [.. owners[..Trainers].SelectMany(o => o.Rows.Zip(o.Labels))];
+        var all = ExamplesOf(owners[..Trainers]);
         for (int step = 0; step < Steps; step++)
         {
             double[] slope = new double[weights.Length];
@@ -71,10 +69,8 @@ internal static class DeltaMlTable
         int columns = owners[0].Rows[0].Length;
         double all = owners[..Trainers].Sum(o => o.Rows.Count);
         var order = new RegressionOrder(columns, Steps, StepLength, RowSize: 1.2, LabelSize: 256);
-        RegressionOwner[] trainers =
-        [
-            .. owners[..Trainers].Select(o => new RegressionOwner(key.Public, order, o.Rows, o.Labels, o.Rows.Count / all)),
-        ];
+        RegressionOwner TrainerOf(PreparedRows owner) => new(key.Public, order, owner.Rows, owner.Labels, owner.Rows.Count / all);
+        RegressionOwner[] trainers = [.. owners[..Trainers].Select(TrainerOf)];
         var buyer = new RegressionBuyer(key, order);
         var model = buyer.Start(new double[columns]);
         for (int step = 0; step < Steps; step++)
@@ -86,8 +82,18 @@ internal static class DeltaMlTable
         return ErrorOf(buyer.Open(model), owners);
     }
 
-    private static double ErrorOf(double[] weights, PreparedRows[] owners) =>
-        owners[Trainers..].SelectMany(o => o.Rows.Zip(o.Labels)).Average(pair => Math.Pow(Miss(weights, pair.First, pair.Second), 2));
+    private static (double[] Row, double Label)[] ExamplesOf(PreparedRows[] owners) =>
+        [.. owners.SelectMany(owner => owner.Rows.Zip(owner.Labels))];
 
-    private static double Miss(double[] weights, double[] row, double label) => weights.Zip(row, (w, x) => w * x).Sum() - label;
+    private static double ErrorOf(double[] weights, PreparedRows[] owners)
+    {
+        var heldOut = ExamplesOf(owners[Trainers..]);
+        return heldOut.Average(example => Math.Pow(Miss(weights, example.Row, example.Label), 2));
+    }
+
+    private static double Miss(double[] weights, double[] row, double label)
+    {
+        double prediction = weights.Zip(row, (w, x) => w * x).Sum();
+        return prediction - label;
+    }
 }

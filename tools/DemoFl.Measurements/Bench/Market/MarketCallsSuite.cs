@@ -34,21 +34,15 @@ internal sealed class MarketCallsSuite : ISuite
         Wallet[] all = [.. Enumerable.Range(0, 6).Select(_ => new Wallet(chain, AccountKey.Create()))];
         try
         {
-            var market = await ModelMarket.CreateAsync(all[0], default);
-            chain.Grant(all[0].Account, BigInteger.Pow(10, 18));
-            var calls = new RandomCalls(seed, market, all[0], all[1], all[2], all[3..5], all[5..], () =>
-                new ModelOffer(
-                    RandomNumberGenerator.GetBytes(32),
-                    all[1].Account,
-                    [all[3].Account, all[4].Account],
-                    [all[5].Account],
-                    2000,
-                    1000,
-                    DateTimeOffset.UtcNow.AddDays(1),
-                    BigInteger.Pow(2, 200),
-                    seed % 2 == 0
-                )
-            );
+            var buyer = all[0];
+            var aggregator = all[1];
+            var stranger = all[2];
+            Wallet[] trainers = all[3..5];
+            Wallet[] validators = all[5..];
+            var market = await ModelMarket.CreateAsync(buyer, default);
+            chain.Grant(buyer.Account, BigInteger.Pow(10, 18));
+            ModelOffer NewOffer() => OfferTo(aggregator, trainers, validators, isLegacy: seed % 2 == 0);
+            var calls = new RandomCalls(seed, market, buyer, aggregator, stranger, trainers, validators, NewOffer);
             for (int i = 0; i < sequences; i++)
             {
                 await calls.RunAsync(Calls);
@@ -60,5 +54,15 @@ internal sealed class MarketCallsSuite : ISuite
         {
             Array.ForEach(all, w => w.Dispose());
         }
+    }
+
+    private static ModelOffer OfferTo(Wallet aggregator, Wallet[] trainers, Wallet[] validators, bool isLegacy)
+    {
+        byte[] terms = RandomNumberGenerator.GetBytes(32);
+        var ofTrainers = Array.ConvertAll(trainers, wallet => wallet.Account);
+        var ofValidators = Array.ConvertAll(validators, wallet => wallet.Account);
+        var deadline = DateTimeOffset.UtcNow.AddDays(1);
+        var largestError = BigInteger.Pow(2, 200);
+        return new ModelOffer(terms, aggregator.Account, ofTrainers, ofValidators, 2000, 1000, deadline, largestError, isLegacy);
     }
 }

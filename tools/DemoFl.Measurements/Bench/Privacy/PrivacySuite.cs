@@ -23,7 +23,8 @@ internal sealed class PrivacySuite : ISuite
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
-        List<Row> rows = [.. Measure("synthetic", holders: 30, nearest: 15, LedgerSuite.SyntheticOf, [0.5, 0.7, 1.6, 7], isQuick)];
+        double[] mostErrors = [0.5, 0.7, 1.6, 7];
+        List<Row> rows = [.. Measure("synthetic", holders: 30, nearest: 15, LedgerSuite.SyntheticOf, mostErrors, isQuick)];
         string cancer = Path.Combine(Environment.GetEnvironmentVariable("DEMOFL_DATA") ?? "", "tabular", "breast_cancer.csv");
         if (File.Exists(cancer))
         {
@@ -48,7 +49,8 @@ internal sealed class PrivacySuite : ISuite
 
     private static IEnumerable<Row> Measure(string set, int holders, int nearest, Func<int, TrainTest> dataOf, double[] most, bool isQuick)
     {
-        foreach (var (i, (who, sources)) in new[] { ("nobody", 0), ("leaders", Leaders), ("holders", holders) }.Index())
+        (string Who, int Sources)[] noises = [("nobody", 0), ("leaders", Leaders), ("holders", holders)];
+        foreach (var (i, (who, sources)) in noises.Index())
         {
             yield return LedgerSuite.Median($"privacy-{set}-{who}", most[i], isQuick, seed =>
                 ErrorOf(dataOf(seed), holders, sources, isQuick ? 5 : Rounds)
@@ -72,7 +74,8 @@ internal sealed class PrivacySuite : ISuite
         {
             Middles = rounds / 5,
         };
-        Dataset[] parties = [.. Partitioner.Split(data.Train, "iid", holders, seed: 1).Select(part => data.Train.Subset(part))];
+        var parts = Partitioner.Split(data.Train, "iid", holders, seed: 1);
+        Dataset[] parties = [.. parts.Select(part => data.Train.Subset(part))];
         float[] trained = PrivateRehearsal.Train(model, start, parties, terms, Rate, sources);
         return 100 * (1 - Evaluator.Evaluate(model, trained, data.Test, CancellationToken.None).Accuracy);
     }

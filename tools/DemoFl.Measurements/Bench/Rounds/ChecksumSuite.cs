@@ -31,12 +31,10 @@ internal sealed class ChecksumSuite : ISuite
         }
 
         await using var paced = await PacedFederation.StartAsync(federation, warmUps + rounds);
-        double[][] taken = await InTurn.RunAsync<double>(
-            warmUps,
-            rounds,
-            () => Task.FromResult(1000 * InTurn.SecondsOf(() => Array.ForEach(vectors, vector => SumChecksum.Write(vector, lanes)))),
-            async () => 1000 * (await paced.RoundAsync()).CpuSeconds
-        );
+        void WriteChecksums() => Array.ForEach(vectors, vector => SumChecksum.Write(vector, lanes));
+        Task<double> ChecksumsMsAsync() => Task.FromResult(1000 * InTurn.SecondsOf(WriteChecksums));
+        async Task<double> RoundMsAsync() => 1000 * (await paced.RoundAsync()).CpuSeconds;
+        double[][] taken = await InTurn.RunAsync<double>(warmUps, rounds, ChecksumsMsAsync, RoundMsAsync);
         double[] rest = [.. taken[1].Zip(taken[0], (round, checksums) => round - checksums)];
         return Row.Compare(name, "CPU-ms", taken[0], rest, Budget.AtMost(0.05));
     }

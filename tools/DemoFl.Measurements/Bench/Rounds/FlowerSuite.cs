@@ -58,15 +58,9 @@ internal sealed class FlowerSuite : ISuite
             double[][] each = await PeerPython.RunAsync(SecAgg, folder, $"{parameters}", $"{shares}", $"{rounds}");
             if (each.Length > 0)
             {
-                rows.Add(
-                    Row.Compare(
-                        $"flower-{shares}-shares",
-                        "CPU-s",
-                        [.. ours.Select(r => r.CpuSeconds)],
-                        [.. each.Select(e => parties * e[0])],
-                        Budget.AtMost(1)
-                    )
-                );
+                double[] ourSeconds = [.. ours.Select(round => round.CpuSeconds)];
+                double[] theirSeconds = [.. each.Select(ofOneParty => parties * ofOneParty[0])];
+                rows.Add(Row.Compare($"flower-{shares}-shares", "CPU-s", ourSeconds, theirSeconds, Budget.AtMost(1)));
             }
         }
 
@@ -79,6 +73,8 @@ internal sealed class FlowerSuite : ISuite
         await using var masked = await PacedFederation.StartAsync(federation, warmUps + rounds);
         await using var plain = await PacedFederation.StartAsync(federation with { Layout = Layout.Plain }, warmUps + rounds);
         var taken = await InTurn.RunAsync(warmUps, rounds, masked.RoundAsync, plain.RoundAsync);
-        return Row.Compare("nvflare-size", "s", [.. taken[0].Select(r => r.Seconds)], [.. taken[1].Select(r => r.Seconds)]);
+        double[] maskedSeconds = [.. taken[0].Select(round => round.Seconds)];
+        double[] plainSeconds = [.. taken[1].Select(round => round.Seconds)];
+        return Row.Compare("nvflare-size", "s", maskedSeconds, plainSeconds);
     }
 }

@@ -24,8 +24,12 @@ internal sealed class RoundArithmetic(int parties) : IDisposable
     }
 
     /// <summary>The leaders' masks and the coordinator's sum, concurrent with the transfers.</summary>
-    public Task SumAsync() =>
-        Task.WhenAll([.. _leaders.Select(leader => Task.Run(leader.AddMasks)), Task.Run(() => _received.Add(parties))]);
+    public Task SumAsync()
+    {
+        Task[] masks = [.. _leaders.Select(leader => Task.Run(leader.AddMasks))];
+        var sum = Task.Run(() => _received.Add(parties));
+        return Task.WhenAll([.. masks, sum]);
+    }
 
     /// <summary>Persists the sum before leaders release.</summary>
     public void Close() => Keep("sum");

@@ -35,7 +35,7 @@ internal sealed class RoundsRole : IWorkerRole
         {
             Time($"round-{many}", secure, plain),
             Time($"round-{many}-least", secure, least, Budget.AtMost(1.1)),
-            Row.Compare($"round-{many}-cpu", "CPU-s", [.. secure.Select(r => r.CpuSeconds)], [.. plain.Select(r => r.CpuSeconds)]),
+            Row.Compare($"round-{many}-cpu", "CPU-s", CpuSeconds(secure), CpuSeconds(plain)),
             Added("security-cpu", secure, plain),
             Added("security-cpu-least", least, plain),
             Bytes("party-upload", ours.Traffic.Up, open.Traffic.Up, 1.01),
@@ -52,7 +52,11 @@ internal sealed class RoundsRole : IWorkerRole
     }
 
     private static Row Time(string name, Cost[] rounds, Cost[] plain, Budget? budget = null) =>
-        Row.Compare(name, "s", [.. rounds.Select(r => r.Seconds)], [.. plain.Select(r => r.Seconds)], budget);
+        Row.Compare(name, "s", Seconds(rounds), Seconds(plain), budget);
+
+    private static double[] Seconds(Cost[] rounds) => Array.ConvertAll(rounds, round => round.Seconds);
+
+    private static double[] CpuSeconds(Cost[] rounds) => Array.ConvertAll(rounds, round => round.CpuSeconds);
 
     private static Row Added(string name, Cost[] rounds, Cost[] plain) =>
         Row.Figure(name, "CPU-s", [.. rounds.Zip(plain, (r, p) => r.CpuSeconds - p.CpuSeconds)]);

@@ -49,7 +49,7 @@ internal sealed class LightRounds : IDisposable
             warmUps: 0,
             effort.Uploading.Times,
             () => BeatAsync(rounds._rivals),
-            async () => Slowest(await bare.MeasureAsync(uploading)),
+            BareBeatAsync,
             () => BeatAsync(rounds._parties)
         );
         return
@@ -60,6 +60,7 @@ internal sealed class LightRounds : IDisposable
 
         async Task<double> BeatAsync(Worker parties) =>
             Slowest((await rounds.RunAsync(uploading, parties, effort.Uploading.Parties)).Beats);
+        async Task<double> BareBeatAsync() => Slowest(await bare.MeasureAsync(uploading));
         static double Slowest(double[] beats) => 1000 * Quantile.Of(beats, 0.99);
     }
 

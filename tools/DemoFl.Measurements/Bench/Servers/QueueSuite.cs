@@ -50,10 +50,16 @@ internal sealed class QueueSuite : ISuite
             var thirds = samples.Chunk(samples.Count / 3).ToArray();
             double[] Peak(int third, int kind) => [thirds[third].Max(sample => sample[kind].Value)];
 
-            // A node's record of what it has sent grows by design.
-            var growth = samples[0]
-                .Select((u, i) => Row.Compare(u.Name, u.Unit, Peak(2, i), Peak(1, i), u.Name == "node disk" ? null : Budget.AtMost(1.15)));
-            return [.. growth, Row.Figure("a query, from the command's start to its exit", "s", seconds)];
+            List<Row> rows = [];
+            foreach (var (kind, usage) in samples[0].Index())
+            {
+                // A node's record of what it has sent grows by design.
+                Budget? budget = usage.Name == "node disk" ? null : Budget.AtMost(1.15);
+                rows.Add(Row.Compare(usage.Name, usage.Unit, Peak(2, kind), Peak(1, kind), budget));
+            }
+
+            rows.Add(Row.Figure("a query, from the command's start to its exit", "s", seconds));
+            return rows;
         }
         finally
         {

@@ -23,24 +23,21 @@ internal sealed class SharingSuite : ISuite
         var received = new ReceivedVectors();
         var keystream = CipherRate.OfKeystream(isQuick);
         var sealing = CipherRate.OfSealing(isQuick);
-        double[][] masks = InTurn.Run(
-            Math.Min(2, warmUps),
-            cipherPairs,
-            () => InTurn.SecondsOf(update.Prepare, updates),
-            () => InTurn.SecondsOf(update.Copy, updates),
-            () => InTurn.SecondsOf(leader.AddMasks) / parties,
-            () => VectorBytes / keystream.BytesPerSecond()
-        );
-        double[][] sums = InTurn.Run(
-            warmUps,
-            pairs,
-            () => InTurn.SecondsOf(() => received.Add(parties)) / parties,
-            () => InTurn.SecondsOf(() => received.AddPlainly(parties)) / parties
-        );
+        double Prepare() => InTurn.SecondsOf(update.Prepare, updates);
+        double Copy() => InTurn.SecondsOf(update.Copy, updates);
+        double AddMask() => InTurn.SecondsOf(leader.AddMasks) / parties;
+        double Keystream() => VectorBytes / keystream.BytesPerSecond();
+        double[][] masks = InTurn.Run(Math.Min(2, warmUps), cipherPairs, Prepare, Copy, AddMask, Keystream);
+
+        double Add() => InTurn.SecondsOf(() => received.Add(parties)) / parties;
+        double AddPlainly() => InTurn.SecondsOf(() => received.AddPlainly(parties)) / parties;
+        double[][] sums = InTurn.Run(warmUps, pairs, Add, AddPlainly);
         if (!received.Agree())
             throw new InvalidOperationException("The two sums differ.");
 
-        double[][] moves = InTurn.Run(warmUps, pairs, () => InTurn.SecondsOf(update.Decode), () => InTurn.SecondsOf(update.Copy));
+        double DecodeOnce() => InTurn.SecondsOf(update.Decode);
+        double CopyOnce() => InTurn.SecondsOf(update.Copy);
+        double[][] moves = InTurn.Run(warmUps, pairs, DecodeOnce, CopyOnce);
         double[][] seals = InTurn.Run(
             Math.Min(2, warmUps),
             cipherPairs,
@@ -70,12 +67,11 @@ internal sealed class SharingSuite : ISuite
         Budget? budget = null,
         int vectors = 1,
         CipherRate? beside = null
-    ) =>
-        Row.Compare(
-            name,
-            beside is null ? "ms" : $"ms ({beside.Maker})",
-            [.. ours.Select(seconds => 1000 * vectors * seconds)],
-            [.. reference.Select(seconds => 1000 * vectors * seconds)],
-            budget
-        );
+    )
+    {
+        string unit = beside is null ? "ms" : $"ms ({beside.Maker})";
+        return Row.Compare(name, unit, Milliseconds(ours), Milliseconds(reference), budget);
+
+        double[] Milliseconds(IEnumerable<double> perVector) => [.. perVector.Select(seconds => 1000 * vectors * seconds)];
+    }
 }

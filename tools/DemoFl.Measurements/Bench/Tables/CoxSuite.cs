@@ -77,7 +77,12 @@ internal sealed class CoxSuite : ISuite
         int age = random.Next(30, 90);
         int stage = random.Next(3);
         int followUp = random.Next(1, 3000);
-        int death = (int)(-5000 * Math.Log(1 - random.NextDouble()) / Math.Exp((0.02 * age) + (0.3 * stage) - (0.4 * arm)));
-        return $"{Math.Min(death, followUp)},{(death < followUp ? 1 : 0)},{arm},{age},{"abc"[stage]},{random.Next(1, 500)}";
+        double logHazard = (0.02 * age) + (0.3 * stage) - (0.4 * arm);
+        double baselineDays = -5000 * Math.Log(1 - random.NextDouble());
+        int death = (int)(baselineDays / Math.Exp(logHazard));
+        int days = Math.Min(death, followUp);
+        int died = death < followUp ? 1 : 0;
+        int marker = random.Next(1, 500);
+        return $"{days},{died},{arm},{age},{"abc"[stage]},{marker}";
     }
 }

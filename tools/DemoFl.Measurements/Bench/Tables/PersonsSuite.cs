@@ -69,6 +69,12 @@ internal sealed class PersonsSuite : ISuite
         }
     }
 
-    private static string Visit(Random random, int patient) =>
-        $"P{patient:D7},{30 + (patient % 59)},{"abc"[patient % 3]},{random.Next(1, 500)},{(random.Next(4) == 0 ? "yes" : "no")}";
+    private static string Visit(Random random, int patient)
+    {
+        int age = 30 + (patient % 59);
+        char stage = "abc"[patient % 3];
+        int marker = random.Next(1, 500);
+        string fell = random.Next(4) == 0 ? "yes" : "no";
+        return $"P{patient:D7},{age},{stage},{marker},{fell}";
+    }
 }

@@ -120,7 +120,8 @@ internal sealed class StatisticsSuite : ISuite
         var run = new TableStatisticsRun();
         var state = TableStatisticsRun.Begin(schema, crossed: [(0, 1)]);
         StatisticsParty[] parties = [.. Enumerable.Range(0, Owners).Select(i => PartyOf(Path.Combine(folder, $"{i}.csv"), file))];
-        NodeId[] ids = [.. Enumerable.Range(0, Owners).Select(i => new NodeId(Hash256.Of([(byte)i]))).OrderBy(id => id.Value)];
+        var unsorted = Enumerable.Range(0, Owners).Select(i => new NodeId(Hash256.Of([(byte)i])));
+        NodeId[] ids = [.. unsorted.OrderBy(id => id.Value)];
         while (run.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
         {
             var order = new SubjectOrder(

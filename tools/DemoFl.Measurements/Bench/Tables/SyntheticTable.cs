@@ -21,10 +21,12 @@ internal sealed class SyntheticTable
     public SyntheticTable(int blockRows)
     {
         var random = new Random(1);
-        _columns =
-        [
-            .. Enumerable.Range(0, Columns).Select(column => Enumerable.Range(0, blockRows).Select(_ => Draw(random, column)).ToArray()),
-        ];
+        _columns = new double[Columns][];
+        for (int column = 0; column < Columns; column++)
+        {
+            _columns[column] = [.. Enumerable.Range(0, blockRows).Select(_ => Draw(random, column))];
+        }
+
         _labels = [.. Enumerable.Range(0, blockRows).Select(row => row % 2 == 0 ? "no" : "yes")];
     }
 

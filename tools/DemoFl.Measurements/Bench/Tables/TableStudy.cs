@@ -40,8 +40,19 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
     public double Evaluate(ITableModel known, string test, CancellationToken cancellation)
     {
         using var rows = known.OpenRows(test);
-        var answers = known.Answer(rows, cancellation).Select(a => (Said: (double)a.Outputs.Span[^1], Truth: a.Target)).ToArray();
-        return tables.IsError ? Math.Sqrt(answers.Average(a => (a.Said - a.Truth) * (a.Said - a.Truth))) : AreaUnderCurve(answers);
+        List<(double Said, double Truth)> answers = [];
+        foreach (var answer in known.Answer(rows, cancellation))
+        {
+            answers.Add((answer.Outputs.Span[^1], answer.Target));
+        }
+
+        if (!tables.IsError)
+        {
+            return AreaUnderCurve([.. answers]);
+        }
+
+        var errors = answers.Select(answer => answer.Said - answer.Truth);
+        return Math.Sqrt(errors.Average(error => error * error));
     }
 
     private static Task CallAsync(CancellationToken cancellation, params string[] arguments) =>
@@ -113,11 +124,9 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
         string? model = null;
         Task[] nodes = [];
         string[] settings = [$"schema={Schema}", "model=linear", $"parties={owners.Length}"];
-        await Demofl.RunAsync(
-            ["server", "--json", "--port", "0", "--folder", Path.Combine(folder, "run"), .. settings.SelectMany(s => new[] { "--set", s })],
-            Told,
-            cancellation
-        );
+        var options = settings.SelectMany(setting => new[] { "--set", setting });
+        string[] server = ["server", "--json", "--port", "0", "--folder", Path.Combine(folder, "run"), .. options];
+        await Demofl.RunAsync(server, Told, cancellation);
         await Task.WhenAll(nodes);
         return model ?? throw new MeasurementException("The server ended without a model.");
 

@@ -62,15 +62,11 @@ internal sealed class TableSuite : ISuite
         var grown = loads[0];
         var agreed = loads[1];
         double most = (rows * Growth * ((SyntheticTable.Columns * sizeof(float)) + RowBytes) / Mega) + BaseMegabytes;
+        double[] grownSeconds = [.. grown.Select(load => load.CpuSeconds)];
+        double[] linearSeconds = [.. agreed.Select(load => load.CpuSeconds * Growth)];
         List<Row> measured =
         [
-            Row.Compare(
-                $"{form}-growth",
-                "CPU-s",
-                [.. grown.Select(g => g.CpuSeconds)],
-                [.. agreed.Select(a => a.CpuSeconds * Growth)],
-                Budget.AtMost(1.1)
-            ),
+            Row.Compare($"{form}-growth", "CPU-s", grownSeconds, linearSeconds, Budget.AtMost(1.1)),
             Row.AtMost($"{form}-memory", "MB", most, grown.Max(g => g.PeakBytes) / Mega),
         ];
         if (form == "csv" && await PeerPython.RunAsync(Pandas, small) is [[var seconds, var megabytes]])

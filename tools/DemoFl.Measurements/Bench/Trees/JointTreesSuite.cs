@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Sharing.Replicated;
 using DemoFl.Tests;
 using DemoFl.Trees;
@@ -41,10 +40,12 @@ internal sealed class JointTreesSuite : ISuite
                 int trees = isQuick ? 1 : Trees;
                 var joint = await RunAsync(folder.FullName, "coopetitive", depth, trees);
                 var open = await RunAsync(folder.FullName, "masked", depth, trees);
-                double area = AreaOf(open.Model, made, test);
+                double openArea = AreaOf(open.Model, made, test);
+                double jointArea = AreaOf(joint.Model, made, test);
+                var areaBudget = Budget.AtLeast(1 - (0.003 / openArea));
                 rows.Add(Row.Compare(name, "s", [joint.Seconds], [open.Seconds]));
                 rows.Add(Row.Compare($"{name}-sent", "MB", [joint.Sent], [open.Sent]));
-                rows.Add(Row.Compare($"{name}-auc", "AUC", [AreaOf(joint.Model, made, test)], [area], Budget.AtLeast(1 - (0.003 / area))));
+                rows.Add(Row.Compare($"{name}-auc", "AUC", [jointArea], [openArea], areaBudget));
             }
 
             var (waits, megabytes) = await TreeAsync(made);
@@ -73,22 +74,14 @@ internal sealed class JointTreesSuite : ISuite
             ]
         );
 
-    private static double AreaOf(string model, SyntheticRows made, string test)
-    {
-        var trees = TreesFile.Read(model);
-        var table = made.Read(test);
-        var examples = Enumerable
-            .Range(0, table.Targets.Length)
-            .Select(row =>
-                ((ReadOnlyMemory<float>)(float[])[.. trees.Predict(table.Values[row]).Select(p => MathF.Log(p))], table.Targets[row])
-            );
-        return ((ClassTally)MeasureTally.Of(2, examples)).Auc;
-    }
+    private static double AreaOf(string model, SyntheticRows made, string test) =>
+        TreesSuite.AreaOf(TreesFile.Read(model), made.Read(test));
 
     /// <summary>Communication rounds and bytes received per leader for one tree, in process. Neither depends on the row count.</summary>
     private static async Task<(double Waits, double Megabytes)> TreeAsync(SyntheticRows made)
     {
-        float[][] edges = [.. Enumerable.Repeat(Enumerable.Range(0, Bins - 1).Select(i => (float)i).ToArray(), Columns)];
+        float[] ofColumn = [.. Enumerable.Range(0, Bins - 1).Select(i => (float)i)];
+        float[][] edges = [.. Enumerable.Repeat(ofColumn, Columns)];
         var progress = JointProgress
             .Read(
                 JointProgress.Begin(

@@ -83,26 +83,14 @@ internal sealed class OwnersTreesSuite : ISuite
             MinRows = 10,
         };
         var together = new PartyTable(all, [.. targets], ImmutableSortedDictionary<string, ColumnVersion>.Empty);
-        return
-        [
-            .. Enumerable
-                .Range(1, seeds)
-                .Select(seed =>
-                    study.Evaluate(
-                        PooledTrees.Grow(
-                            task,
-                            settings with
-                            {
-                                Seed = (ulong)seed,
-                            },
-                            together,
-                            Environment.ProcessorCount,
-                            CancellationToken.None
-                        ),
-                        test,
-                        CancellationToken.None
-                    )
-                ),
-        ];
+        var scores = new double[seeds];
+        for (int i = 0; i < seeds; i++)
+        {
+            var seeded = settings with { Seed = (ulong)(i + 1) };
+            var model = PooledTrees.Grow(task, seeded, together, Environment.ProcessorCount, CancellationToken.None);
+            scores[i] = study.Evaluate(model, test, CancellationToken.None);
+        }
+
+        return scores;
     }
 }

@@ -37,21 +37,14 @@ internal sealed class SyntheticRows(int columns, double mainEffect = 0)
         {
             for (int c = 0; c < columns; c++)
             {
-                x[c] = Math.Sqrt(-2 * Math.Log(1 - _random.NextDouble())) * Math.Cos(2 * Math.PI * _random.NextDouble());
+                x[c] = Gaussian.Draw(_random);
                 file.Write(_random.Next(50) == 0 ? "" : x[c].ToString("F4", CultureInfo.InvariantCulture));
                 file.Write(',');
             }
 
             double chance = _random.NextDouble();
-            double signal =
-                (x[0] * x[1])
-                + (mainEffect * (x[0] + x[1]))
-                + (0.8 * x[2])
-                + Math.Sin(2 * x[3])
-                + (x[4] > 0.3 && x[5] < 0.1 ? 0.5 : 0)
-                + (0.4 * Math.Abs(x[6]))
-                - (0.3 * x[7] * x[8]);
-            file.WriteLine(signal + Math.Log(chance / (1 - chance)) > 0.3 ? 1 : 0);
+            double logisticNoise = Math.Log(chance / (1 - chance));
+            file.WriteLine(SignalOf(x) + logisticNoise > 0.3 ? 1 : 0);
         }
     }
 
@@ -63,4 +56,15 @@ internal sealed class SyntheticRows(int columns, double mainEffect = 0)
             salt: null,
             CancellationToken.None
         );
+
+    private double SignalOf(double[] x)
+    {
+        double strongPair = (x[0] * x[1]) + (mainEffect * (x[0] + x[1]));
+        double slope = 0.8 * x[2];
+        double wave = Math.Sin(2 * x[3]);
+        double step = x[4] > 0.3 && x[5] < 0.1 ? 0.5 : 0;
+        double kink = 0.4 * Math.Abs(x[6]);
+        double weakPair = 0.3 * x[7] * x[8];
+        return strongPair + slope + wave + step + kink - weakPair;
+    }
 }

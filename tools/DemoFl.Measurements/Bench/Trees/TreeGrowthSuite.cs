@@ -25,7 +25,8 @@ internal sealed class TreeGrowthSuite(string name, int rowFactor, int columnFact
             () => TreesSuite.CpuOf(larger.Task, largerTable),
             () => rowFactor * columnFactor * TreesSuite.CpuOf(usual.Task, usualTable)
         );
-        return Task.FromResult<IReadOnlyList<Row>>([Row.Compare(name, "CPU-s", taken[0], taken[1], Budget.AtMost(1.1))]);
+        var row = Row.Compare(name, "CPU-s", taken[0], taken[1], Budget.AtMost(1.1));
+        return Task.FromResult<IReadOnlyList<Row>>([row]);
     }
 
     private static PartyTable TableOf(SyntheticRows source, int rows)

@@ -49,39 +49,22 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
         await Task.WhenAll(nodes);
         return measured;
 
+        Task RunNodeAsync(string address, string owner, int party)
+        {
+            string[] identity = ["--name", $"party-{party}", "--keys", Path.Combine(run, "keys")];
+            string[] disclosureLog = keepsLogs ? [] : ["--no-book"];
+            string[] policy = ["--allow", task, .. disclosureLog, "--allow-plain", "--no-log"];
+            string[] arguments = ["node", "--server", address, .. identity, "--data", owner, .. policy];
+            return Demofl.RunAsync(arguments, _ => Task.CompletedTask, CancellationToken.None, processes.Add);
+        }
+
         Task Told(string line)
         {
             var happened = JsonNode.Parse(line)!;
             if ((string?)happened["event"] == "listening")
             {
                 string address = (string)happened["address"]!;
-                nodes =
-                [
-                    .. owners.Select(
-                        (owner, party) =>
-                            Demofl.RunAsync(
-                                [
-                                    "node",
-                                    "--server",
-                                    address,
-                                    "--name",
-                                    $"party-{party}",
-                                    "--keys",
-                                    Path.Combine(run, "keys"),
-                                    "--data",
-                                    owner,
-                                    "--allow",
-                                    task,
-                                    .. keepsLogs ? (string[])[] : ["--no-book"],
-                                    "--allow-plain",
-                                    "--no-log",
-                                ],
-                                _ => Task.CompletedTask,
-                                CancellationToken.None,
-                                processes.Add
-                            )
-                    ),
-                ];
+                nodes = [.. owners.Select((owner, party) => RunNodeAsync(address, owner, party))];
             }
             else if ((string?)happened["event"] == "round")
             {

@@ -69,20 +69,21 @@ internal sealed class TreesSuite(bool onAllCores = false) : ISuite
                     reference.AddRange((await XgboostAsync(train, test, Environment.ProcessorCount, seeds: 2)).Skip(1).Select(t => t.Wall));
                 }
 
-                return reference.Count == 0 ? [] : [Row.Compare(Name, "s", [.. own], [.. reference], Budget.AtMost(1))];
+                return reference.Count == 0 ? [] : [Row.Compare(Name, "s", own, reference, Budget.AtMost(1))];
             }
 
             List<Row> measured = [];
             var ours = Measure(made.Task, table, fresh, threads: 1, seeds);
             if (await XgboostAsync(train, test, threads: 1, seeds) is { Length: > 0 } theirs)
             {
-                measured.Add(
-                    Row.Compare("trees-cpu", "CPU-s", [.. ours.Select(o => o.Cpu)], [.. theirs.Select(t => t.Cpu)], Budget.AtMost(1.2))
-                );
-                double[] areas = [.. theirs.Select(t => t.Area)];
-                measured.Add(
-                    Row.Compare("trees-auc", "AUC", [.. ours.Select(o => o.Area)], areas, Budget.AtLeast(1 - (0.002 / areas.Average())))
-                );
+                double[] ourCpu = [.. ours.Select(run => run.Cpu)];
+                double[] theirCpu = [.. theirs.Select(run => run.Cpu)];
+                measured.Add(Row.Compare("trees-cpu", "CPU-s", ourCpu, theirCpu, Budget.AtMost(1.2)));
+
+                double[] ourAreas = [.. ours.Select(run => run.Area)];
+                double[] theirAreas = [.. theirs.Select(run => run.Area)];
+                var areaBudget = Budget.AtLeast(1 - (0.002 / theirAreas.Average()));
+                measured.Add(Row.Compare("trees-auc", "AUC", ourAreas, theirAreas, areaBudget));
             }
 
             return measured;
@@ -96,30 +97,30 @@ internal sealed class TreesSuite(bool onAllCores = false) : ISuite
     /// <summary>The CPU seconds of one model on one thread.</summary>
     public static double CpuOf(TableTask task, PartyTable table) => Grow(task, table, threads: 1, seed: 1).Cpu;
 
-    private static (double Cpu, double Wall, double Area)[] Measure(
-        TableTask task,
-        PartyTable table,
-        PartyTable fresh,
-        int threads,
-        int seeds
-    ) =>
-        [
-            .. Enumerable
-                .Range(1, seeds)
-                .Select(seed =>
-                {
-                    var (model, cpu, wall) = Grow(task, table, threads, seed);
-                    var examples = Enumerable
-                        .Range(0, fresh.Targets.Length)
-                        .Select(row =>
-                            (
-                                (ReadOnlyMemory<float>)(float[])[.. model.Predict(fresh.Values[row]).Select(p => MathF.Log(p))],
-                                fresh.Targets[row]
-                            )
-                        );
-                    return (cpu, wall, ((ClassTally)MeasureTally.Of(2, examples)).Auc);
-                }),
-        ];
+    /// <summary>The area under the ROC curve of a binary model on a table.</summary>
+    public static double AreaOf(BoostedTrees model, PartyTable table)
+    {
+        var examples = table.Targets.Select((target, row) => (LogProbabilities(row), target));
+        return ((ClassTally)MeasureTally.Of(2, examples)).Auc;
+
+        ReadOnlyMemory<float> LogProbabilities(int row)
+        {
+            var probabilities = model.Predict(table.Values[row]);
+            return probabilities.Select(p => MathF.Log(p)).ToArray();
+        }
+    }
+
+    private static Trial[] Measure(TableTask task, PartyTable table, PartyTable fresh, int threads, int seeds)
+    {
+        var trials = new Trial[seeds];
+        for (int i = 0; i < seeds; i++)
+        {
+            var (model, cpu, wall) = Grow(task, table, threads, seed: i + 1);
+            trials[i] = new Trial(cpu, wall, AreaOf(model, fresh));
+        }
+
+        return trials;
+    }
 
     private static (BoostedTrees Model, double Cpu, double Wall) Grow(TableTask task, PartyTable table, int threads, int seed)
     {
@@ -130,6 +131,12 @@ internal sealed class TreesSuite(bool onAllCores = false) : ISuite
     }
 
     /// <summary>Runs XGBoost; empty if it is not installed.</summary>
-    private static async Task<(double Cpu, double Wall, double Area)[]> XgboostAsync(string train, string test, int threads, int seeds) =>
-        [.. (await PeerPython.RunAsync(Xgboost, train, test, $"{threads}", $"{seeds}")).Select(line => (line[0], line[1], line[2]))];
+    private static async Task<Trial[]> XgboostAsync(string train, string test, int threads, int seeds)
+    {
+        double[][] lines = await PeerPython.RunAsync(Xgboost, train, test, $"{threads}", $"{seeds}");
+        return Array.ConvertAll(lines, line => new Trial(line[0], line[1], line[2]));
+    }
+
+    /// <summary>The CPU seconds, wall seconds and test AUC of one seed's model.</summary>
+    private readonly record struct Trial(double Cpu, double Wall, double Area);
 }

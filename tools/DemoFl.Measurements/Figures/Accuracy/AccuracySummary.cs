@@ -12,12 +12,12 @@ internal sealed record AccuracySummary(IReadOnlyList<(ulong Seed, double Differe
     public static AccuracySummary Of(AccuracyRecord record, int rounds)
     {
         var complete = record.Runs.Where(r => r.Accuracy.Count >= rounds).ToArray();
-        return new([
-            .. from masked in complete
-            from plain in complete
-            where (masked.Layout, plain.Layout) == ("masked", "plain") && masked.Seed == plain.Seed
-            orderby masked.Seed
-            select (masked.Seed, masked.MeanOfLast - plain.MeanOfLast),
-        ]);
+        var masked = complete.Where(run => run.Layout == "masked").OrderBy(run => run.Seed);
+        var plain = complete.Where(run => run.Layout == "plain");
+        var differences =
+            from ours in masked
+            join reference in plain on ours.Seed equals reference.Seed
+            select (ours.Seed, ours.MeanOfLast - reference.MeanOfLast);
+        return new AccuracySummary([.. differences]);
     }
 }

@@ -21,7 +21,9 @@ internal sealed class CompressionExperiment(Workshop workshop)
     /// <summary>The last setting is the limit of 8 bits: each party's values are -1, 0 or 1.</summary>
     private static readonly (int Parties, int Bits)[] Wanted = [(10, 32), (10, 16), (10, 8), (100, 32), (100, 8)];
 
-    private IEnumerable<(int Parties, int Bits)> Left => Wanted.Except((Measured ?? []).Select(r => (r.Parties, r.Bits)));
+    private IEnumerable<(int Parties, int Bits)> Done => (Measured ?? []).Select(run => (run.Parties, run.Bits));
+
+    private IEnumerable<(int Parties, int Bits)> Left => Wanted.Except(Done);
 
     public override IReadOnlyList<string> Missing() => [.. Left.Select(w => $"{w.Bits} bits, {w.Parties} parties")];
 
@@ -46,17 +48,7 @@ internal sealed class CompressionExperiment(Workshop workshop)
                 new Watch { Reported = reports.Add },
                 cancellation
             );
-            double sent = 0;
-            Keep([
-                .. (Measured ?? []).Append(
-                    new CompressionRun(
-                        bits,
-                        parties,
-                        [.. reports.Select(r => Math.Round(sent += (double)r.Traffic.PartiesUp / r.Parties))],
-                        [.. reports.Select(r => Math.Round(r.Accuracy, 4))]
-                    )
-                ),
-            ]);
+            Keep([.. Measured ?? [], RunOf(bits, parties, reports)]);
             Tell($"{bits} bits, {parties} parties: {reports[^1].Accuracy:0.0 %}");
         }
     }
@@ -96,20 +88,34 @@ internal sealed class CompressionExperiment(Workshop workshop)
         return table.ToString();
     }
 
+    private static CompressionRun RunOf(int bits, int parties, List<RoundReport> reports)
+    {
+        List<double> bytesSoFar = [];
+        double sent = 0;
+        foreach (var report in reports)
+        {
+            sent += (double)report.Traffic.PartiesUp / report.Parties;
+            bytesSoFar.Add(Math.Round(sent));
+        }
+
+        double[] accuracy = [.. reports.Select(report => Math.Round(report.Accuracy, 4))];
+        return new CompressionRun(bits, parties, bytesSoFar, accuracy);
+    }
+
     /// <summary>A strided sample, because a party's examples are sorted by label.</summary>
     private static int[] Some(int[] examples) =>
         [.. Enumerable.Range(0, ExamplesOfEach).Select(i => examples[i * (examples.Length / ExamplesOfEach)])];
 
-    private static Line LineOf(CompressionRun run) =>
-        new(
-            $"{run.Bits} bits, {run.Parties} parties",
-            run.Bits switch
-            {
-                32 => 0,
-                16 => 1,
-                _ => 2,
-            },
-            run.Parties == Wanted[0].Parties ? Stroke.Solid : Stroke.Dashed,
-            [.. run.PartyBytes.Zip(run.Accuracy, (bytes, accuracy) => new Point(bytes / Megabyte, 100 * accuracy))]
-        );
+    private static Line LineOf(CompressionRun run)
+    {
+        int colour = run.Bits switch
+        {
+            32 => 0,
+            16 => 1,
+            _ => 2,
+        };
+        var stroke = run.Parties == Wanted[0].Parties ? Stroke.Solid : Stroke.Dashed;
+        var points = run.PartyBytes.Zip(run.Accuracy, (bytes, accuracy) => new Point(bytes / Megabyte, 100 * accuracy));
+        return new Line($"{run.Bits} bits, {run.Parties} parties", colour, stroke, [.. points]);
+    }
 }

@@ -21,12 +21,19 @@ internal sealed class CrashExperiment(Workshop workshop)
 
     public override Task RunAsync(CancellationToken cancellation)
     {
-        var sizes = Nodes.Select(n => (Nodes: n, Leaders: FewestLeaders)).Union(Leaders.Select(l => (Nodes: NodesOverLeaders, Leaders: l)));
+        var overNodes = Nodes.Select(nodes => (nodes, FewestLeaders));
+        var overLeaders = Leaders.Select(leaders => (NodesOverLeaders, leaders));
         var counts = new List<CrashCount>();
-        foreach (var (size, rate, seed) in sizes.SelectMany(s => Rates.SelectMany(r => Seeds.Select(seed => (s, r, seed)))))
+        foreach (var (nodes, leaders) in overNodes.Union(overLeaders))
         {
-            cancellation.ThrowIfCancellationRequested();
-            counts.Add(CrashCount.Run(rate, size.Nodes, size.Leaders, seed));
+            foreach (double rate in Rates)
+            {
+                foreach (ulong seed in Seeds)
+                {
+                    cancellation.ThrowIfCancellationRequested();
+                    counts.Add(CrashCount.Run(rate, nodes, leaders, seed));
+                }
+            }
         }
 
         foreach (double rate in Rates.Where(rate => rate is 0 or 0.1))
@@ -42,20 +49,13 @@ internal sealed class CrashExperiment(Workshop workshop)
     protected override IEnumerable<(string Name, string Svg)> Draw(CrashCount[] measured)
     {
         CrashCount[] elected = [.. measured.Where(c => !c.HasStableLeaders)];
-        yield return (
-            "crashes-clients",
-            Of(
-                $"{FewestLeaders} leaders",
-                Nodes.Select((n, i) => LineOf($"{n} clients", i, elected.Where(c => c.Nodes == n && c.Leaders == FewestLeaders)))
-            )
-        );
-        yield return (
-            "crashes-leaders",
-            Of(
-                $"{NodesOverLeaders} clients",
-                Leaders.Select((l, i) => LineOf($"{l} leaders", i, elected.Where(c => c.Nodes == NodesOverLeaders && c.Leaders == l)))
-            )
-        );
+        var byClients = Nodes.Select((n, colour) => LineOf($"{n} clients", colour, RunsWith(n, FewestLeaders)));
+        yield return ("crashes-clients", Of($"{FewestLeaders} leaders", byClients));
+
+        var byLeaders = Leaders.Select((l, colour) => LineOf($"{l} leaders", colour, RunsWith(NodesOverLeaders, l)));
+        yield return ("crashes-leaders", Of($"{NodesOverLeaders} clients", byLeaders));
+
+        IEnumerable<CrashCount> RunsWith(int nodes, int leaders) => elected.Where(c => c.Nodes == nodes && c.Leaders == leaders);
 
         static string Of(string setting, IEnumerable<Line> lines) =>
             Chart.OfLines(
@@ -66,13 +66,12 @@ internal sealed class CrashExperiment(Workshop workshop)
                 [.. lines]
             );
 
-        static Line LineOf(string name, int colour, IEnumerable<CrashCount> counts) =>
-            new(
-                name,
-                colour,
-                Stroke.Solid,
-                [.. counts.GroupBy(c => c.Rate).OrderBy(g => g.Key).Select(g => Point.MeanOf(100 * g.Key, [.. g.Select(c => c.PerRound)]))]
-            );
+        static Line LineOf(string name, int colour, IEnumerable<CrashCount> counts)
+        {
+            var byRate = counts.GroupBy(c => c.Rate, c => c.PerRound).OrderBy(messages => messages.Key);
+            var points = byRate.Select(messages => Point.MeanOf(100 * messages.Key, [.. messages]));
+            return new Line(name, colour, Stroke.Solid, [.. points]);
+        }
     }
 
     protected override string Numbers(CrashCount[] measured)
@@ -88,7 +87,8 @@ internal sealed class CrashExperiment(Workshop workshop)
             "messages a committed round",
             "of no crashes"
         );
-        foreach (var runs in measured.Where(c => c.Rate is 0.02 or 0.1).GroupBy(c => (c.Nodes, c.Leaders, c.Rate, c.HasStableLeaders)))
+        var shown = measured.Where(c => c.Rate is 0.02 or 0.1);
+        foreach (var runs in shown.GroupBy(c => (c.Nodes, c.Leaders, c.Rate, c.HasStableLeaders)))
         {
             var (nodes, leaders, rate, stable) = runs.Key;
             double perRound = runs.Average(c => c.PerRound);

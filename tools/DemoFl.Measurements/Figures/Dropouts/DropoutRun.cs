@@ -54,12 +54,10 @@ internal sealed record DropoutRun(double Rate, IReadOnlyList<int> Parties, IRead
         var reports = new List<RoundReport>();
         var watch = new Watch { Reported = reports.Add + told };
         await TrainingFederation.RunAsync(Job.Of("drop-outs", model, Seed, rules, heldOut), parts, MayDropOut, watch, cancellation);
-        return new DropoutRun(
-            rate,
-            [.. reports.Select(r => r.Parties)],
-            [.. reports.Select(r => r.Intersection)],
-            [.. reports.Select(r => Math.Round(r.Accuracy, 6))]
-        );
+        int[] selected = [.. reports.Select(report => report.Parties)];
+        int[] summed = [.. reports.Select(report => report.Intersection)];
+        double[] accuracy = [.. reports.Select(report => Math.Round(report.Accuracy, 6))];
+        return new DropoutRun(rate, selected, summed, accuracy);
 
         void MayDropOut(int party, RoundSpec spec)
         {

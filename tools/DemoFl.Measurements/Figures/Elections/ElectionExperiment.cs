@@ -1,4 +1,5 @@
 using DemoFl.Measurements.Figures.Charts;
+using OxyPlot.Axes;
 
 namespace DemoFl.Measurements.Figures.Elections;
 
@@ -39,40 +40,27 @@ internal sealed class ElectionExperiment(Workshop workshop)
     {
         string election = $"window {measured.WindowMs} ms, {measured.Leaders} leaders; median, least and most";
         string setting = $"heartbeat {measured.HeartbeatMs} ms, {measured.MissedBeats} may be missed, {election}";
-        yield return (
-            Name,
-            Chart.OfLines(
-                "After the death of the coordinating institution",
-                setting,
-                Chart.Scale("institutions", 0),
-                Chart.Scale("seconds from the death", 0),
-                [.. Takeovers(p => p.Death)]
-            )
-        );
-        yield return (
-            $"{Name}-start",
-            Chart.OfLines(
-                "After the start of all institutions, on one machine",
-                setting,
-                Chart.Scale("institutions", 0),
-                Chart.Decades("seconds from the start"),
-                [.. Takeovers(p => p.Start), LineOf("all listen", Palette.Grey, p => p.Listening)]
-            )
-        );
-        yield return (
-            $"{Name}-messages",
-            Chart.OfLines(
-                "Messages of an election of leaders by votes",
-                election,
-                Chart.Scale("institutions", 0),
-                Chart.Scale("messages", 0),
-                LineOf("all", 0, p => p.Messages()),
-                Words("recommendations", 1, ElectionWord.Recommendation),
-                Words("consensus", 2, ElectionWord.Agreement),
-                Words("votes", 3, ElectionWord.Vote),
-                Words("notices", 5, ElectionWord.Notice)
-            )
-        );
+        Line[] afterDeath = Takeovers(p => p.Death);
+        var fromDeath = Chart.Scale("seconds from the death", 0);
+        yield return (Name, ChartOf("After the death of the coordinating institution", setting, fromDeath, afterDeath));
+
+        Line[] afterStart = [.. Takeovers(p => p.Start), LineOf("all listen", Palette.Grey, p => p.Listening)];
+        var fromStart = Chart.Decades("seconds from the start");
+        yield return ($"{Name}-start", ChartOf("After the start of all institutions, on one machine", setting, fromStart, afterStart));
+
+        Line[] messages =
+        [
+            LineOf("all", 0, p => p.Messages()),
+            Words("recommendations", 1, ElectionWord.Recommendation),
+            Words("consensus", 2, ElectionWord.Agreement),
+            Words("votes", 3, ElectionWord.Vote),
+            Words("notices", 5, ElectionWord.Notice),
+        ];
+        var count = Chart.Scale("messages", 0);
+        yield return ($"{Name}-messages", ChartOf("Messages of an election of leaders by votes", election, count, messages));
+
+        static string ChartOf(string title, string subtitle, Axis y, Line[] lines) =>
+            Chart.OfLines(title, subtitle, Chart.Scale("institutions", 0), y, lines);
 
         Line[] Takeovers(Func<ElectionPoint, Takeovers> of) =>
             [
@@ -81,19 +69,26 @@ internal sealed class ElectionExperiment(Workshop workshop)
                 LineOf("round open", 2, p => of(p).Round),
             ];
 
-        Line Words(string name, int colour, ElectionWord word) => LineOf(name, colour, p => p.Words[word].Messages.Select(m => (double)m));
+        Line Words(string name, int colour, ElectionWord word)
+        {
+            IEnumerable<double> Counts(ElectionPoint point) => point.Words[word].Messages.Select(count => (double)count);
+            return LineOf(name, colour, Counts);
+        }
 
-        Line LineOf(string name, int colour, Func<ElectionPoint, IEnumerable<double>> values) =>
-            new(
-                name,
-                colour,
-                Stroke.Solid,
-                [
-                    .. measured
-                        .Points.Where(p => values(p).Any())
-                        .Select(p => new Point(p.Institutions, Quantile.Median(values(p)), values(p).Min(), values(p).Max())),
-                ]
-            );
+        Line LineOf(string name, int colour, Func<ElectionPoint, IEnumerable<double>> valuesOf)
+        {
+            List<Point> points = [];
+            foreach (var point in measured.Points)
+            {
+                double[] values = [.. valuesOf(point)];
+                if (values.Length > 0)
+                {
+                    points.Add(new Point(point.Institutions, Quantile.Median(values), values.Min(), values.Max()));
+                }
+            }
+
+            return new Line(name, colour, Stroke.Solid, points);
+        }
     }
 
     protected override string Numbers(ElectionRecord measured) => ElectionTables.Of(measured);
@@ -104,7 +99,8 @@ internal sealed class ElectionExperiment(Workshop workshop)
         try
         {
             var run = await ElectionRun.RunAsync(size, cancellation);
-            var points = Points.Select(p => p.Institutions == size ? p.With(run) : p).Where(p => p.Listening.Count > 0);
+            var withRun = Points.Select(p => p.Institutions == size ? p.With(run) : p);
+            var points = withRun.Where(p => p.Listening.Count > 0);
             var care = QuietAlliance.Care;
             Keep(
                 new ElectionRecord(

@@ -26,10 +26,7 @@ internal sealed class GrowthExperiment(Workshop workshop)
 
     public override IReadOnlyList<string> Missing() => [.. Left.Select(s => $"{s.Parties:N0} parties with {s.Parameters:N0} parameters")];
 
-    private IEnumerable<(int Parties, int Parameters, int Rounds)> Left =>
-        Sizes.Where(s =>
-            Layouts.Any(layout => Measured?.Any(p => (p.Parties, p.Parameters, p.Layout) == (s.Parties, s.Parameters, layout)) != true)
-        );
+    private IEnumerable<(int Parties, int Parameters, int Rounds)> Left => Sizes.Where(size => !IsMeasured(size.Parties, size.Parameters));
 
     public override async Task RunAsync(CancellationToken cancellation)
     {
@@ -57,29 +54,27 @@ internal sealed class GrowthExperiment(Workshop workshop)
         }
     }
 
-    protected override IEnumerable<(string Name, string Svg)> Draw(GrowthPoint[] measured) =>
-        [
-            (
-                "growth-parties",
-                Chart.OfLines(
-                    "A round against parties",
-                    $"{Small:N0} parameters; all on one machine of two processors",
-                    Chart.Decades("parties, n"),
-                    Chart.Decades("seconds, and MB"),
-                    Lines(measured.Where(p => p.Parameters == Small && p.Parties != Few), p => p.Parties)
-                )
-            ),
-            (
-                "growth-parameters",
-                Chart.OfLines(
-                    "A round against parameters",
-                    $"{Few} parties; all on one machine of two processors",
-                    Chart.Decades("parameters, d"),
-                    Chart.Decades("seconds, and MB"),
-                    Lines(measured.Where(p => p.Parties == Few), p => p.Parameters)
-                )
-            ),
-        ];
+    protected override IEnumerable<(string Name, string Svg)> Draw(GrowthPoint[] measured)
+    {
+        var ofSmallModel = measured.Where(p => p.Parameters == Small && p.Parties != Few);
+        string againstParties = Chart.OfLines(
+            "A round against parties",
+            $"{Small:N0} parameters; all on one machine of two processors",
+            Chart.Decades("parties, n"),
+            Chart.Decades("seconds, and MB"),
+            Lines(ofSmallModel, p => p.Parties)
+        );
+
+        var ofFewParties = measured.Where(p => p.Parties == Few);
+        string againstParameters = Chart.OfLines(
+            "A round against parameters",
+            $"{Few} parties; all on one machine of two processors",
+            Chart.Decades("parameters, d"),
+            Chart.Decades("seconds, and MB"),
+            Lines(ofFewParties, p => p.Parameters)
+        );
+        return [("growth-parties", againstParties), ("growth-parameters", againstParameters)];
+    }
 
     protected override string Numbers(GrowthPoint[] measured)
     {
@@ -96,29 +91,20 @@ internal sealed class GrowthExperiment(Workshop workshop)
             "of a leader for leading",
             "of a party"
         );
-        foreach (var size in Sizes)
+        foreach (var (parties, parameters, _) in Sizes)
         {
-            if (
-                Layouts
-                    .Select(l => measured.FirstOrDefault(p => (p.Parties, p.Parameters, p.Layout) == (size.Parties, size.Parameters, l)))
-                    .ToArray()
-                is [{ } masked, { } plain]
-            )
+            var masked = Find(measured, parties, parameters, Layout.Masked);
+            var plain = Find(measured, parties, parameters, Layout.Plain);
+            if (masked is null || plain is null)
             {
-                table.Add(
-                    $"{size.Parties:N0}",
-                    $"{size.Parameters:N0}",
-                    Of(masked.Seconds),
-                    Of(plain.Seconds),
-                    Of(masked.ServerMegabytes),
-                    Of(plain.ServerMegabytes),
-                    Of(masked.LeaderMegabytes),
-                    Of(masked.ServerBytes),
-                    Of(plain.ServerBytes),
-                    Of(masked.LeaderBytes),
-                    Of(masked.PartyBytes)
-                );
+                continue;
             }
+
+            double[] seconds = [masked.Seconds, plain.Seconds];
+            double[] memory = [masked.ServerMegabytes, plain.ServerMegabytes, masked.LeaderMegabytes];
+            double[] traffic = [masked.ServerBytes, plain.ServerBytes, masked.LeaderBytes, masked.PartyBytes];
+            double[] figures = [.. seconds, .. memory, .. traffic];
+            table.Add([$"{parties:N0}", $"{parameters:N0}", .. figures.Select(Of)]);
         }
 
         return table.ToString();
@@ -134,6 +120,12 @@ internal sealed class GrowthExperiment(Workshop workshop)
         }
     }
 
+    private bool IsMeasured(int parties, int parameters) =>
+        Layouts.All(layout => Find(Measured ?? [], parties, parameters, layout) is not null);
+
+    private static GrowthPoint? Find(GrowthPoint[] points, int parties, int parameters, Layout layout) =>
+        Array.Find(points, p => p.Parties == parties && p.Parameters == parameters && p.Layout == layout);
+
     private static Line[] Lines(IEnumerable<GrowthPoint> points, Func<GrowthPoint, int> at)
     {
         return
@@ -147,12 +139,11 @@ internal sealed class GrowthExperiment(Workshop workshop)
             Of("to and from a leader for leading, MB", 3, Stroke.Solid, Layout.Masked, p => p.LeaderBytes),
         ];
 
-        Line Of(string name, int colour, Stroke stroke, Layout layout, Func<GrowthPoint, double> value) =>
-            new(
-                name,
-                colour,
-                stroke,
-                [.. points.Where(p => p.Layout == layout && value(p) > 0).OrderBy(at).Select(p => new Point(at(p), value(p)))]
-            );
+        Line Of(string name, int colour, Stroke stroke, Layout layout, Func<GrowthPoint, double> value)
+        {
+            var shown = points.Where(p => p.Layout == layout && value(p) > 0).OrderBy(at);
+            var drawn = shown.Select(p => new Point(at(p), value(p)));
+            return new Line(name, colour, stroke, [.. drawn]);
+        }
     }
 }

@@ -47,18 +47,27 @@ internal static class GrowthRun
         long mostServed = await server.AskAsync<long>("peak"),
             mostLed = await leaders.AskAsync<long>("peak");
         var traffic = taken.Last;
+        double seconds = Rounded(Quantile.Median(taken.Seconds[^(rounds / 2)..]));
+        double serverMemory = Megabytes(mostServed - served);
+        double leaderMemory = Megabytes(mostLed - led, nodes: Leaders);
+        double serverTraffic = Megabytes(traffic.Up + traffic.Down);
+        double leaderTraffic = Megabytes(traffic.SumsUp + traffic.RelayDown, nodes: Leaders);
+        double partyTraffic = Megabytes(traffic.VectorsUp + traffic.ModelsDown, nodes: parties);
         return new GrowthPoint(
             parties,
             parameters,
             layout,
-            Rounded(Quantile.Median(taken.Seconds[^(rounds / 2)..])),
-            Rounded((mostServed - served) / 1e6),
-            Rounded((mostLed - led) / 1e6 / Leaders),
-            Rounded((traffic.Up + traffic.Down) / 1e6),
-            Rounded((traffic.SumsUp + traffic.RelayDown) / 1e6 / Leaders),
-            Rounded((traffic.VectorsUp + traffic.ModelsDown) / 1e6 / parties)
+            seconds,
+            serverMemory,
+            leaderMemory,
+            serverTraffic,
+            leaderTraffic,
+            partyTraffic
         );
     }
+
+    /// <summary>Megabytes per node, of bytes that so many nodes share.</summary>
+    private static double Megabytes(double bytes, int nodes = 1) => Rounded(bytes / 1e6 / nodes);
 
     private static double Rounded(double value) => double.Parse($"{value:G4}", System.Globalization.CultureInfo.CurrentCulture);
 }

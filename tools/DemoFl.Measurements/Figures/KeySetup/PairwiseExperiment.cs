@@ -21,8 +21,11 @@ internal sealed class PairwiseExperiment(Workshop workshop)
     private static readonly int[] Sizes = [10, 20, 50, 100, 150];
 
     /// <summary>The exponent of n in a cost: the slope of a line through the logarithms.</summary>
-    public static double Exponent(PairwisePoint[] points, Func<PairwisePoint, double> cost) =>
-        LinearFit.Of([.. points.Select(p => (Math.Log(p.Nodes), Math.Log(cost(p))))]).Slope;
+    public static double Exponent(PairwisePoint[] points, Func<PairwisePoint, double> cost)
+    {
+        var logarithms = points.Select(p => (Math.Log(p.Nodes), Math.Log(cost(p))));
+        return LinearFit.Of([.. logarithms]).Slope;
+    }
 
     public override Task RunAsync(CancellationToken cancellation)
     {
@@ -83,7 +86,11 @@ internal sealed class PairwiseExperiment(Workshop workshop)
 
     private static PairwisePoint MedianOf(IGrouping<int, PairwisePoint> samples)
     {
-        return new(samples.Key, Of(p => p.SetUpMs), Of(p => p.PairwiseSetUpMs), Of(p => p.PartyMs), Of(p => p.AllMasksMs));
+        double setUp = Of(p => p.SetUpMs);
+        double pairwiseSetUp = Of(p => p.PairwiseSetUpMs);
+        double party = Of(p => p.PartyMs);
+        double allMasks = Of(p => p.AllMasksMs);
+        return new PairwisePoint(samples.Key, setUp, pairwiseSetUp, party, allMasks);
 
         double Of(Func<PairwisePoint, double> time) => Math.Round(Quantile.Median(samples.Select(time)), 2);
     }

@@ -38,10 +38,9 @@ internal sealed class PhaseClock : IDisposable
     /// </summary>
     public IReadOnlyList<double[]> Phases()
     {
-        var rounds = _spans
-            .GroupBy(s => s.Activity.TraceId)
-            .Where(r => _trainingBegan.Keys.Any(k => k.Round == r.Key))
-            .OrderBy(r => r.Min(s => s.Start));
+        var traces = _spans.GroupBy(span => span.Activity.TraceId);
+        var withTraining = traces.Where(trace => _trainingBegan.Keys.Any(began => began.Round == trace.Key));
+        var rounds = withTraining.OrderBy(round => round.Min(span => span.Start));
         return [.. rounds.Skip(1).SelectMany(PhasesOf)];
     }
 

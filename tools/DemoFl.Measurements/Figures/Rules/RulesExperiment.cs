@@ -21,15 +21,7 @@ internal sealed class RulesExperiment(Workshop workshop)
                 ["attack", "--rules", "--liars", $"{byzantine}", "--json"],
                 line =>
                 {
-                    measured.AddRange(
-                        JsonNode.Parse(line)!["rules"]!
-                            .AsArray()
-                            .Select(row => new RuleErrors(
-                                ((string)row!["rule"]!).Split(':')[0],
-                                byzantine,
-                                row["errors"]!.AsObject().ToDictionary(e => e.Key, e => (double)e.Value!)
-                            ))
-                    );
+                    measured.AddRange(Parse(line, byzantine));
                     return Task.CompletedTask;
                 },
                 cancellation
@@ -40,19 +32,21 @@ internal sealed class RulesExperiment(Workshop workshop)
         Keep([.. measured]);
     }
 
-    protected override IEnumerable<(string Name, string Svg)> Draw(RuleErrors[] measured) =>
-        Drawn.Select(attack =>
-            (
-                $"rules-{attack.Replace(' ', '-')}",
-                Chart.OfLines(
-                    $"Test error by aggregation rule; attack: {attack}",
-                    "21 parties, softmax, ten rounds; poisoned updates are ten times as long as honest ones; one run each",
-                    Chart.Scale("Byzantine parties", 0, ByzantineCounts[^1]),
-                    Chart.Scale("test error, %", 0, 100),
-                    [.. measured.GroupBy(m => m.Rule).Select((rule, i) => LineOf(rule, i, attack))]
-                )
-            )
-        );
+    protected override IEnumerable<(string Name, string Svg)> Draw(RuleErrors[] measured)
+    {
+        foreach (string attack in Drawn)
+        {
+            var lines = measured.GroupBy(m => m.Rule).Select((rule, i) => LineOf(rule, i, attack));
+            string chart = Chart.OfLines(
+                $"Test error by aggregation rule; attack: {attack}",
+                "21 parties, softmax, ten rounds; poisoned updates are ten times as long as honest ones; one run each",
+                Chart.Scale("Byzantine parties", 0, ByzantineCounts[^1]),
+                Chart.Scale("test error, %", 0, 100),
+                [.. lines]
+            );
+            yield return ($"rules-{attack.Replace(' ', '-')}", chart);
+        }
+    }
 
     protected override string Numbers(RuleErrors[] measured)
     {
@@ -75,12 +69,23 @@ internal sealed class RulesExperiment(Workshop workshop)
         return table.ToString();
     }
 
+    /// <summary>Reads the JSON of <c>demofl attack --rules</c>. A rule's parameter, as in <c>krum:3</c>, is left out.</summary>
+    private static IEnumerable<RuleErrors> Parse(string line, int byzantine)
+    {
+        foreach (var row in JsonNode.Parse(line)!["rules"]!.AsArray())
+        {
+            string rule = (string)row!["rule"]!;
+            var errors = row["errors"]!.AsObject().ToDictionary(e => e.Key, e => (double)e.Value!);
+            yield return new RuleErrors(rule.Split(':')[0], byzantine, errors);
+        }
+    }
+
     /// <summary>There are more rules than colours: the later ones are dashed.</summary>
-    private static Line LineOf(IGrouping<string, RuleErrors> rule, int index, string attack) =>
-        new(
-            rule.Key,
-            index % 5,
-            index < 5 ? Stroke.Solid : Stroke.Dashed,
-            [new Point(0, rule.First().Errors["none"]), .. rule.OrderBy(m => m.Liars).Select(m => new Point(m.Liars, m.Errors[attack]))]
-        );
+    private static Line LineOf(IGrouping<string, RuleErrors> rule, int index, string attack)
+    {
+        var unattacked = new Point(0, rule.First().Errors["none"]);
+        var attacked = rule.OrderBy(m => m.Liars).Select(m => new Point(m.Liars, m.Errors[attack]));
+        var stroke = index < 5 ? Stroke.Solid : Stroke.Dashed;
+        return new Line(rule.Key, index % 5, stroke, [unattacked, .. attacked]);
+    }
 }
