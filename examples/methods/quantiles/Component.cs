@@ -12,12 +12,8 @@ internal sealed record Component(double Variance, double[] Loadings)
     public static Component[] Of(double[,] products, double[] sums, long rows)
     {
         int[] axes = [.. Enumerable.Range(0, sums.Length)];
-
-        // A constant column has only that rounding in its squares. It cannot be standardised, and counts as zeros.
-        bool Varies(int i) => products[i, i] > 2 * sums[i] * sums[i] / rows;
-        double Correlation(int i, int j) => Varies(i) && Varies(j) ? products[i, j] / Math.Sqrt(products[i, i] * products[j, j]) : 0;
-        double[][] matrix = Array.ConvertAll(axes, i => Array.ConvertAll(axes, j => Correlation(i, j)));
-        double[][] vectors = Array.ConvertAll(axes, i => Array.ConvertAll(axes, j => i == j ? 1.0 : 0.0));
+        double[][] matrix = Correlations(products, sums, rows);
+        double[][] vectors = Array.ConvertAll(axes, axis => UnitVector(axis, axes.Length));
         for (int sweep = 0; sweep < Sweeps; sweep++)
         {
             foreach (int p in axes)
@@ -29,14 +25,45 @@ internal sealed record Component(double Variance, double[] Loadings)
             }
         }
 
-        return [.. axes.Select(i => new Component(matrix[i][i], Oriented(vectors[i]))).OrderByDescending(found => found.Variance)];
+        var components = axes.Select(i => new Component(matrix[i][i], Oriented(vectors[i])));
+        return [.. components.OrderByDescending(component => component.Variance)];
+    }
+
+    private static double[][] Correlations(double[,] products, double[] sums, long rows)
+    {
+        var matrix = new double[sums.Length][];
+        for (int i = 0; i < sums.Length; i++)
+        {
+            matrix[i] = new double[sums.Length];
+            for (int j = 0; j < sums.Length; j++)
+            {
+                if (Varies(i) && Varies(j))
+                {
+                    double scale = Math.Sqrt(products[i, i] * products[j, j]);
+                    matrix[i][j] = products[i, j] / scale;
+                }
+            }
+        }
+
+        return matrix;
+
+        // A constant column has only the rounding of its mean in its squares. It cannot be standardised, and counts as zeros.
+        bool Varies(int i) => products[i, i] > 2 * sums[i] * sums[i] / rows;
+    }
+
+    private static double[] UnitVector(int axis, int length)
+    {
+        var vector = new double[length];
+        vector[axis] = 1;
+        return vector;
     }
 
     /// <summary>Rotates the axes p and q so that the matrix has a zero at (p, q).</summary>
     private static void Annihilate(double[][] matrix, double[][] vectors, int p, int q)
     {
-        var (sin, cos) = Math.SinCos(0.5 * Math.Atan(2 * matrix[p][q] / (matrix[q][q] - matrix[p][p])));
-        void Rotate(ref double a, ref double b) => (a, b) = ((cos * a) - (sin * b), (sin * a) + (cos * b));
+        double gap = matrix[q][q] - matrix[p][p];
+        double angle = 0.5 * Math.Atan(2 * matrix[p][q] / gap);
+        var (sin, cos) = Math.SinCos(angle);
         for (int k = 0; k < matrix.Length; k++)
         {
             Rotate(ref matrix[p][k], ref matrix[q][k]);
@@ -46,6 +73,13 @@ internal sealed record Component(double Variance, double[] Loadings)
         foreach (double[] row in matrix)
         {
             Rotate(ref row[p], ref row[q]);
+        }
+
+        void Rotate(ref double a, ref double b)
+        {
+            double rotatedA = (cos * a) - (sin * b);
+            b = (sin * a) + (cos * b);
+            a = rotatedA;
         }
     }
 

@@ -12,8 +12,9 @@ internal static class ExactQuantiles
     public static async Task<double[][]> FindAsync(Sites sites, string[] columns, double[] probabilities, long rows)
     {
         double[] positions = Array.ConvertAll(probabilities, probability => probability * (rows - 1));
-        long[] ranks = [.. positions.SelectMany(position => new[] { (long)Math.Floor(position), (long)Math.Ceiling(position) }).Distinct()];
-        var found = await OrderStatisticsAsync(sites, [.. columns.SelectMany(column => ranks.Select(rank => new Search(column, rank)))]);
+        long[] ranks = [.. positions.SelectMany(RanksAround).Distinct()];
+        var searches = columns.SelectMany(column => ranks.Select(rank => new Search(column, rank)));
+        var found = await OrderStatisticsAsync(sites, [.. searches]);
 
         double Quantile(string column, double position)
         {
@@ -25,6 +26,8 @@ internal static class ExactQuantiles
         return Array.ConvertAll(columns, column => Array.ConvertAll(positions, position => Quantile(column, position)));
     }
 
+    private static long[] RanksAround(double position) => [(long)Math.Floor(position), (long)Math.Ceiling(position)];
+
     /// <summary>The value of zero-based rank r is the smallest double that more than r rows do not exceed.</summary>
     private static async Task<Dictionary<Search, double>> OrderStatisticsAsync(Sites sites, Search[] searches)
     {
@@ -33,7 +36,7 @@ internal static class ExactQuantiles
         long[] low = Array.ConvertAll(high, key => -key);
         for (int call = 0; call < Calls; call++)
         {
-            long[] middle = [.. low.Zip(high, (a, b) => (long)(((Int128)a + b) >> 1))];
+            long[] middle = [.. low.Zip(high, Midpoint)];
             var total = await sites.SumAsync(
                 "count_at_most",
                 new() { ["columns"] = columns, ["thresholds"] = Array.ConvertAll(middle, ValueOf) }
@@ -54,6 +57,9 @@ internal static class ExactQuantiles
 
         return searches.Zip(high.Select(ValueOf)).ToDictionary();
     }
+
+    /// <summary>Rounds down. The sum of two keys can overflow 64 bits.</summary>
+    private static long Midpoint(long low, long high) => (long)(((Int128)low + high) >> 1);
 
     /// <summary>Positive doubles are ordered like their bits, so a key is those bits with the value's sign.</summary>
     private static double ValueOf(long key) => Math.Sign(key) * BitConverter.Int64BitsToDouble(Math.Abs(key));

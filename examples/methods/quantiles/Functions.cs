@@ -10,15 +10,17 @@ internal static class Functions
     /// <summary>For each pair of a column and a threshold, the number of rows that do not exceed it.</summary>
     private static NamedValues CountAtMost(SiteTable table, NamedValues arguments)
     {
-        var pairs = arguments.Get<string[]>("columns").Zip(arguments.Get<double[]>("thresholds"));
-        return new() { ["counts"] = pairs.Select(pair => table.Numbers(pair.First).Count(value => value <= pair.Second)).ToArray() };
+        int Count(string column, double threshold) => table.Numbers(column).Count(value => value <= threshold);
+        var counts = arguments.Get<string[]>("columns").Zip(arguments.Get<double[]>("thresholds"), Count);
+        return new() { ["counts"] = counts.ToArray() };
     }
 
     /// <summary>The number of rows, and the sums and cross-products of the columns' differences from a centre.</summary>
     private static NamedValues Moments(SiteTable table, NamedValues arguments)
     {
-        var pairs = arguments.Get<string[]>("columns").Zip(arguments.Get<double[]>("centre"));
-        double[][] x = [.. pairs.Select(pair => Array.ConvertAll(table.Numbers(pair.First), value => value - pair.Second))];
+        double[] Centred(string column, double centre) => Array.ConvertAll(table.Numbers(column), value => value - centre);
+        string[] columns = arguments.Get<string[]>("columns");
+        double[][] x = [.. columns.Zip(arguments.Get<double[]>("centre"), Centred)];
         var products = new double[x.Length, x.Length];
         for (int i = 0; i < x.Length; i++)
         {

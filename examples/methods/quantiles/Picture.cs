@@ -16,30 +16,39 @@ internal static class Picture
             Svg + "svg",
             new XAttribute("width", 720),
             new XAttribute("height", height),
-            new XAttribute("style", "font: 12px sans-serif; text-anchor: middle"),
-            Bar(0, 720, height / 2.0, height, "white"),
-            Text(270, 20, "5 %, quartiles, median and 95 %")
+            new XAttribute("style", "font: 12px sans-serif; text-anchor: middle")
         );
+        picture.Add(Bar(0, 720, height / 2.0, height, "white"));
+        picture.Add(Text(270, 20, "5 %, quartiles, median and 95 %"));
         foreach (var (k, component) in components.Take(2).Index())
         {
             int zero = 520 + (130 * k);
-            picture.Add(
-                Text(zero, 20, $"PC{k + 1}: {component.Variance / components.Sum(other => other.Variance):P0}"),
-                Bar(zero, zero + 1, (height + 30) / 2.0, height - 40, "grey")
-            );
-            picture.Add(component.Loadings.Select((loading, i) => Bar(zero, zero + (60 * loading), Middle(i), 14, "firebrick")));
+            double share = component.Variance / components.Sum(other => other.Variance);
+            picture.Add(Text(zero, 20, $"PC{k + 1}: {share:P0}"));
+            picture.Add(Bar(zero, zero + 1, (height + 30) / 2.0, height - 40, "grey"));
+            foreach (var (i, loading) in component.Loadings.Index())
+            {
+                picture.Add(Bar(zero, zero + (60 * loading), Middle(i), 14, "firebrick"));
+            }
         }
 
         foreach (var (i, values) in quantiles.Index())
         {
-            double y = Middle(i);
-            double range = values[^1] - values[0];
-            double[] x = Array.ConvertAll(values, value => range > 0 ? 120 + (300 * (value - values[0]) / range) : 270);
-            picture.Add(Text(50, y + 4, columns[i]), Bar(x[0], x[4], y, 1, "black"), Bar(x[1], x[3], y, 14, "lightsteelblue"));
-            picture.Add(Bar(x[2] - 1, x[2] + 1, y, 14, "black"), x.Zip(values, (place, value) => Text(place, y + 20, $"{value:G3}")));
+            picture.Add(BoxPlot(columns[i], values, Middle(i)));
         }
 
         picture.Save(path);
+    }
+
+    private static IEnumerable<XElement> BoxPlot(string column, double[] quantiles, double y)
+    {
+        double range = quantiles[^1] - quantiles[0];
+        double[] x = Array.ConvertAll(quantiles, value => range > 0 ? 120 + (300 * (value - quantiles[0]) / range) : 270);
+        var whiskers = Bar(x[0], x[4], y, 1, "black");
+        var box = Bar(x[1], x[3], y, 14, "lightsteelblue");
+        var median = Bar(x[2] - 1, x[2] + 1, y, 14, "black");
+        var labels = x.Zip(quantiles, (position, value) => Text(position, y + 20, $"{value:G3}"));
+        return [Text(50, y + 4, column), whiskers, box, median, .. labels];
     }
 
     private static double Middle(int row) => RowHeight * (row + 1);
