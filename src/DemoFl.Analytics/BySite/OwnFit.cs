@@ -30,7 +30,9 @@ internal sealed class OwnFit(FittedModel model, StudyRows rows)
         // The term comes last, so it loses a column if covariates determine it or its reference is absent. The others would then
         // estimate something else.
         var present = Array.FindAll(contrasts, column => Array.Exists(rows[column], value => value != 0));
-        var columns = Independent([.. model.Design.Columns.ExceptBy(contrasts.Select(c => c.Key), c => c.Key), .. present]);
+        var termKeys = contrasts.Select(column => column.Key);
+        var covariates = model.Design.Columns.ExceptBy(termKeys, column => column.Key);
+        var columns = Independent([.. covariates, .. present]);
         bool hasComparison = present is not [] && HasTerm(columns) && model.IsInformative(rows, [.. Enumerable.Range(0, rows.Count)]);
         var found = new OwnEstimates(hasComparison, columns.Length, CountComparedRows());
         if (!hasComparison || Converge(columns) is not var (fit, weights))

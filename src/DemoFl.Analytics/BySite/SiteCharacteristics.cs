@@ -66,8 +66,15 @@ internal sealed class SiteCharacteristics(Study study, RowExpression[] by)
 
         double[] known = Array.FindAll(rows[variable], value => !double.IsNaN(value));
         double mean = known.Sum() / known.Length;
-        return FiguresOf(variable, new GroupMoments(known.Length, mean, known.Sum(x => (x - mean) * (x - mean))), rows.Count);
+        double squares = known.Sum(x => (x - mean) * (x - mean));
+        return FiguresOf(variable, new GroupMoments(known.Length, mean, squares), rows.Count);
     }
+
+    private static FigureLine WithDashIfUndefined(FigureLine line) =>
+        line with
+        {
+            Cell = own => double.IsNaN(own[0].Value) ? "-" : line.Cell(own),
+        };
 
     private void Add(RowExpression variable, Measure[] pooled, FigureLine[] lines)
     {
@@ -78,7 +85,7 @@ internal sealed class SiteCharacteristics(Study study, RowExpression[] by)
 
         if (!_variables.Exists(entry => entry.Variable.Name == variable.Name))
         {
-            lines = Array.ConvertAll(lines, line => line with { Cell = own => double.IsNaN(own[0].Value) ? "-" : line.Cell(own) });
+            lines = Array.ConvertAll(lines, WithDashIfUndefined);
             _variables.Add((variable, new FigureGroup($"'{variable.Name}'", pooled) { Lines = lines }));
         }
     }

@@ -48,7 +48,7 @@ internal readonly record struct SitePlaces(int Sites)
 
         ArgumentOutOfRangeException.ThrowIfNotEqual(own.Figures.Length, group.Pooled.Length);
         long[] words = new long[LengthOf(group)];
-        long[] bits = [.. own.Figures.SelectMany(figure => new[] { figure.Value, figure.Error, figure.Low, figure.High }).Select(BitsOf)];
+        long[] bits = [.. own.Figures.SelectMany(ValuesOf).Select(BitsOf)];
         bits.CopyTo(words, 1 + (place * bits.Length));
         return words;
     }
@@ -57,7 +57,7 @@ internal readonly record struct SitePlaces(int Sites)
     public static Measure[] Read(int place, FigureGroup group, long[] sum)
     {
         var values = sum.Skip(1 + (place * FigureWords * group.Pooled.Length)).Select(BitConverter.Int64BitsToDouble).Chunk(FigureWords);
-        return [.. group.Pooled.Zip(values, (pooled, own) => new Measure(pooled.Name, own[0], own[1]) { Low = own[2], High = own[3] })];
+        return [.. group.Pooled.Zip(values, FigureOf)];
     }
 
     /// <summary>Uniform words, which make the sum uniform too. It does not show which sites have withheld, or how many.</summary>
@@ -67,6 +67,13 @@ internal readonly record struct SitePlaces(int Sites)
         RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(words.AsSpan()));
         return words;
     }
+
+    /// <summary>A figure's <see cref="FigureWords"/> values, in the order of its words.</summary>
+    private static double[] ValuesOf(Measure figure) => [figure.Value, figure.Error, figure.Low, figure.High];
+
+    /// <summary>The inverse of <see cref="ValuesOf"/>, with the pooled figure's name.</summary>
+    private static Measure FigureOf(Measure pooled, double[] values) =>
+        new(pooled.Name, values[0], values[1]) { Low = values[2], High = values[3] };
 
     private static long BitsOf(double value) => BitConverter.DoubleToInt64Bits(double.IsFinite(value) ? value : double.NaN);
 

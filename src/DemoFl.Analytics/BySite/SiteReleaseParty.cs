@@ -60,7 +60,10 @@ internal sealed class SiteReleaseParty
             }
 
             OwnFigures.NoteSent(order.Run, sheet, own, offer.Owner);
-            words.AddRange(sheet.AllGroups.Zip(own.AllGroups, (group, figures) => places.Write(place, group, figures)).SelectMany(w => w));
+            foreach (var (group, figures) in sheet.AllGroups.Zip(own.AllGroups))
+            {
+                words.AddRange(places.Write(place, group, figures));
+            }
         }
 
         bool hasData = Array.Exists(offer.Own, own => own.Objection is null);

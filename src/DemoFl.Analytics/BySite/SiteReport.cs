@@ -32,8 +32,9 @@ internal sealed class SiteReport
             [.. places.Select(place => sum is [] ? null : SitePlaces.Read(place, group, sum)), group.Pooled];
     }
 
-    private bool HasUndefined =>
-        _sheet.Forest is not null && _groups.SelectMany(group => group.Figures).Any(own => own?.Any(f => double.IsNaN(f.Value)) == true);
+    private IEnumerable<Measure> RevealedFigures => _groups.SelectMany(group => group.Figures).SelectMany(own => own ?? []);
+
+    private bool HasUndefined => _sheet.Forest is not null && RevealedFigures.Any(figure => double.IsNaN(figure.Value));
 
     /// <summary>The result with the revealed figures of one of the sheets.</summary>
     public static TaskResult AddTo(TaskResult result, SiteRelease release, int sites, SiteSheet[] sheets, int index = 0) =>
@@ -110,12 +111,20 @@ internal sealed class SiteReport
 
     private ResultTable Table()
     {
-        var rows =
-            from site in _names.Index()
-            from entry in _groups
-            let own = entry.Figures[site.Index]
-            from figure in own ?? entry.Group.Pooled.Select(pooled => new Measure(pooled.Name, double.NaN))
-            select (object?[])[site.Item, .. figure.Cells, own is null];
+        List<object?[]> rows = [];
+        foreach (var (site, name) in _names.Index())
+        {
+            foreach (var (group, figures) in _groups)
+            {
+                var own = figures[site];
+                var shown = own ?? group.Pooled.Select(pooled => new Measure(pooled.Name, double.NaN));
+                foreach (var figure in shown)
+                {
+                    rows.Add([name, .. figure.Cells, own is null]);
+                }
+            }
+        }
+
         return new ResultTable(SiteRelease.Key, _sheet.Title, ["site", .. Measure.Columns, "withheld"], [.. rows]);
     }
 
@@ -131,8 +140,16 @@ internal sealed class SiteReport
             }
         }
 
-        string[][] cells = _sheet.HasSiteColumns ? [.. lines] : [.. lines[0].Select((_, i) => lines.Select(line => line[i]).ToArray())];
-        return new ResultTable(SiteRelease.Key, _sheet.Title, cells[0], [.. cells.Skip(1).Select(row => row.ToArray<object?>())]);
+        string[][] cells = _sheet.HasSiteColumns ? [.. lines] : Transposed(lines);
+        var rows = cells.Skip(1).Select(row => row.ToArray<object?>());
+        return new ResultTable(SiteRelease.Key, _sheet.Title, cells[0], [.. rows]);
+    }
+
+    private static string[][] Transposed(List<string[]> lines)
+    {
+        return [.. Enumerable.Range(0, lines[0].Length).Select(ColumnAt)];
+
+        string[] ColumnAt(int index) => [.. lines.Select(line => line[index])];
     }
 
     private string Draw(SiteForest forest)

@@ -35,7 +35,7 @@ internal sealed record FigureGroup(string Name, Measure[] Pooled)
     public string? Heading { get; init; }
 
     /// <summary>The printed lines. By default each figure has one, with its interval.</summary>
-    public FigureLine[] Lines { get; init; } = [.. Pooled.Select((figure, i) => new FigureLine(figure.Name, own => TextOf(own[i])))];
+    public FigureLine[] Lines { get; init; } = [.. Pooled.Select(LineOf)];
 
     public static string TextOf(Measure figure)
     {
@@ -48,6 +48,8 @@ internal sealed record FigureGroup(string Name, Measure[] Pooled)
         string value = isCount ? ResultTable.TextOf((long)figure.Value) : ResultTable.TextOf(figure.Value);
         return figure.Interval is "" ? value : $"{value} ({figure.Interval})";
     }
+
+    private static FigureLine LineOf(Measure pooled, int index) => new(pooled.Name, own => TextOf(own[index]));
 }
 
 /// <summary>A heading of the printed table, and the cell for one site's figures of a group.</summary>

@@ -66,8 +66,8 @@ internal static class EqualWidthGrid
         }
 
         int bins = (int)Math.Clamp(counts.Sum() / (2 * least.Threshold()), 5, 50);
-        var edges =
-            last == 0 ? Enumerable.Range(0, grid.Count - 1).Select(grid.To) : NiceBinEdges.Between(grid.From(first), grid.To(last), bins);
+        var allEdges = Enumerable.Range(0, grid.Count - 1).Select(grid.To);
+        var edges = last == 0 ? allEdges : NiceBinEdges.Between(grid.From(first), grid.To(last), bins);
         return [.. areWhole ? edges.Select(Math.Floor).Distinct() : edges];
     }
 }

@@ -54,11 +54,13 @@ public sealed class RegressionRun : IRoundSubject
             return new NextStep.End(run.State.Refusal is null, run.State.Refusal ?? $"{run.State.Scales[0]} rows used");
         }
 
-        return new NextStep.Ask(
-            run.State.AwaitsDryRun()
-                ? QueryLevels.DryRun(Subject, level, state, run.Round.Words, parties)
-                : QueryLevels.Question(QueryLevels.SubjectOf(Subject, level), state, run.Round.Words, parties)
-        );
+        if (run.State.AwaitsDryRun())
+        {
+            return new NextStep.Ask(QueryLevels.DryRun(Subject, level, state, run.Round.Words, parties));
+        }
+
+        string subject = QueryLevels.SubjectOf(Subject, level);
+        return new NextStep.Ask(QueryLevels.Question(subject, state, run.Round.Words, parties));
     }
 
     /// <inheritdoc/>

@@ -77,23 +77,8 @@ internal sealed record RegressionState(string Schema, int[] Inputs, RegressionFa
     {
         try
         {
-            return
-                JsonSerializer.Deserialize(content.Span, RegressionStateJson.Default.RegressionState)
-                    is {
-                        Schema: not null,
-                        Inputs: not null,
-                        Least: > 0,
-                        Parties: not null,
-                        Sizes: not null,
-                        Barred: not null,
-                        Scales: not null,
-                        Coefficients: not null,
-                        Before: not null,
-                        Covariance: not null
-                    } state
-                && Enum.IsDefined(state.Stage)
-                ? state
-                : throw RegressionPlan.Invalid();
+            var state = JsonSerializer.Deserialize(content.Span, RegressionStateJson.Default.RegressionState);
+            return state is not null && state.IsValid() ? state : throw RegressionPlan.Invalid();
         }
         catch (JsonException e)
         {
@@ -146,6 +131,13 @@ internal sealed record RegressionState(string Schema, int[] Inputs, RegressionFa
     public bool AwaitsDryRun() => Parties is [] || NeedsCheck;
 
     public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, RegressionStateJson.Default.RegressionState));
+
+    /// <summary>JSON can put null into any member, and any number into an enum.</summary>
+    private bool IsValid()
+    {
+        object?[] required = [Schema, Inputs, Parties, Sizes, Barred, Scales, Coefficients, Before, Covariance];
+        return Array.TrueForAll(required, member => member is not null) && Least > 0 && Enum.IsDefined(Stage);
+    }
 }
 
 /// <summary>JSON serialisation of the regression state.</summary>

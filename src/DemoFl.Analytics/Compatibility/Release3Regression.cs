@@ -39,11 +39,7 @@ internal sealed class Release3Regression
             _ when !Plan.IsCounted => throw RegressionPlan.Invalid(),
             RegressionStage.Scales => moments,
             _ when _fit is null && (state.Stage == RegressionStage.Steps || state.Refusal is null) => throw RegressionPlan.Invalid(),
-            _ => new Iteration(
-                new(LikelihoodSums.LengthOf(Plan.Width), rows =>
-                    _scales!.SumsOf(rows, _fit!) is var sums && sums.Weights.AreDominated(Plan.Question.MinRows) ? null : sums.Values
-                )
-            ),
+            _ => new Iteration(new StudyRound.Reals(LikelihoodSums.LengthOf(Plan.Width), SumsAtIterate)),
         };
     }
 
@@ -92,6 +88,13 @@ internal sealed class Release3Regression
             {
                 NeedsCheck = next is { Stage: RegressionStage.Scales, Level: ProtectionLevel.Strict },
             };
+    }
+
+    /// <summary>A site's sums for a Newton step; null if one row dominates their weights.</summary>
+    private double[]? SumsAtIterate(StudyRows rows)
+    {
+        var sums = _scales!.SumsOf(rows, _fit!);
+        return sums.Weights.AreDominated(Plan.Question.MinRows) ? null : sums.Values;
     }
 
     private RegressionState AfterStep(NewtonFit fit, double[] values)

@@ -21,7 +21,7 @@ internal static class Release3Study
         Merged = 1,
         Kept = 2;
 
-    private static readonly StudyRules Rules = new()
+    private static readonly StudyRules Rules = Release4Study.Rules with
     {
         TestsIsolatedRows = false,
         TestsDeclaredWeights = false,
@@ -42,16 +42,6 @@ internal static class Release3Study
         PoolsEventMinimum = false,
         SupportsPropensityAndPhTest = false,
         SupportsValidation = false,
-        RequiresSitesWithRows = false,
-        CountsSitesWithoutValues = false,
-        DealsPersonsWhole = false,
-        RefusesSmallStrata = false,
-        CountsEmptyFollowUp = false,
-        SkipsWeightedPhSums = false,
-        SignalsPersons = false,
-        OffersSiteChecks = false,
-        OffersFurtherCounts = false,
-        OffersFlowAndQuartiles = false,
     };
 
     /// <summary>The signal needs only a coordinator that reads it, so it does not depend on the format.</summary>
@@ -100,11 +90,10 @@ internal static class Release3Study
     }
 
     /// <summary>The categories that the fates leave, each as the original ones that it joins.</summary>
-    private static int[][] GroupsOf(long[] fates) =>
-        [
-            .. Enumerable
-                .Range(0, fates.Length)
-                .Where(level => fates[level] != Dropped)
-                .GroupBy(level => fates[level] == Merged ? -1 : level, (_, levels) => levels.ToArray()),
-        ];
+    private static int[][] GroupsOf(long[] fates)
+    {
+        var remaining = Enumerable.Range(0, fates.Length).Where(level => fates[level] != Dropped);
+        var groups = remaining.GroupBy(level => fates[level] == Merged ? -1 : level);
+        return [.. groups.Select(levels => levels.ToArray())];
+    }
 }

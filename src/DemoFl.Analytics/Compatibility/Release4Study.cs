@@ -3,7 +3,7 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>The study rules of release 4, for its stored runs and its servers. Its nodes can answer today's rounds.</summary>
 internal static class Release4Study
 {
-    private static readonly StudyRules Rules = Release7Study.Rules with
+    public static readonly StudyRules Rules = Release7Study.Rules with
     {
         RequiresSitesWithRows = false,
         CountsSitesWithoutValues = false,

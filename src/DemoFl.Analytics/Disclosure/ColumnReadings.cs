@@ -21,11 +21,13 @@ internal sealed class ColumnReadings
     {
         _source = source;
         _schema = rows.Schema;
-        _asked = [.. fields.Distinct().Select(field => (Field: field, Reading: rows.ReadingOf(field)!)).Where(a => a.Reading is not null)];
+        var asked = fields.Distinct().Select(field => (Field: field, Reading: rows.ReadingOf(field)!));
+        _asked = [.. asked.Where(entry => entry.Reading is not null)];
 
         // The owner may have checked the schema where the table's folder is writable, and the node see it read-only or in parts.
         string[] books = [source.Book, OwnerTableSource.BookOf(source.Path, parts: 1, part: 0)];
-        _accepted = [.. books.Distinct().SelectMany(book => ReadingPins.Read(ReadingPins.AcceptedOf(book)).Pins, (_, pin) => pin.Reading)];
+        var acceptedPins = books.Distinct().SelectMany(book => ReadingPins.Read(ReadingPins.AcceptedOf(book)).Pins);
+        _accepted = [.. acceptedPins.Select(pin => pin.Reading)];
 
         var pins = ReadingPins.Read(ReadingPins.PinnedOf(source.Book));
         int[] undecided = [.. _asked.Where(a => InForce(pins, a.Reading) is []).Select(a => a.Field)];
@@ -41,10 +43,9 @@ internal sealed class ColumnReadings
         using var rows = source.Open(schema, fields);
         var readings = new ColumnReadings(source, rows, fields, default);
         var pins = ReadingPins.Read(ReadingPins.PinnedOf(source.Book));
-        return (
-            [.. readings._asked.Select(asked => readings.LineOf(pins, asked)).Distinct()],
-            [.. readings._asked.Where(asked => readings.IsDoubtful(pins, asked.Field, asked.Reading)).Select(asked => asked.Reading.Column)]
-        );
+        string[] lines = [.. readings._asked.Select(asked => readings.LineOf(pins, asked)).Distinct()];
+        var doubtful = readings._asked.Where(asked => readings.IsDoubtful(pins, asked.Field, asked.Reading));
+        return (lines, [.. doubtful.Select(asked => asked.Reading.Column)]);
     }
 
     /// <summary>Records that the owner accepts how the schema reads these fields.</summary>
@@ -138,14 +139,19 @@ internal sealed class ColumnReadings
             );
         }
 
-        return open is []
-            ? null
-            : request with
-            {
-                Title = $"A schema's reading of {FieldDraft.Quoted(open.Select(o => o.Column).Distinct())}",
-                Details = [.. open.Select(o => o.Line).Distinct()],
-                Summary = RequestRatings.OfReading([.. open.Select(o => o.Column)], [.. _asked.Select(a => a.Reading.Column)]),
-            };
+        if (open is [])
+        {
+            return null;
+        }
+
+        string[] openColumns = [.. open.Select(entry => entry.Column)];
+        string[] askedColumns = [.. _asked.Select(asked => asked.Reading.Column)];
+        return request with
+        {
+            Title = $"A schema's reading of {FieldDraft.Quoted(openColumns.Distinct())}",
+            Details = [.. open.Select(entry => entry.Line).Distinct()],
+            Summary = RequestRatings.OfReading(openColumns, askedColumns),
+        };
     }
 
     private bool Holds(string request)
@@ -159,24 +165,32 @@ internal sealed class ColumnReadings
         return holds;
     }
 
-    private bool IsDoubtful(ReadingPins pins, int field, ColumnReading reading) =>
-        InForce(pins, reading) is [_, ..] inForce
-            ? !Array.Exists(inForce, other => reading.IsSameAs(other) || reading.Widens(other))
-            : _concerns.Contains(field) || reading.Properties.ContainsKey(ColumnReading.BypassesMapping);
+    private bool IsDoubtful(ReadingPins pins, int field, ColumnReading reading)
+    {
+        var inForce = InForce(pins, reading);
+        if (inForce is [])
+        {
+            return _concerns.Contains(field) || reading.Properties.ContainsKey(ColumnReading.BypassesMapping);
+        }
+
+        return !Array.Exists(inForce, other => reading.IsSameAs(other) || reading.Widens(other));
+    }
 
     private bool IsFirst(ReadingPins pins, ColumnReading reading) =>
         !_accepted.Concat(pins.Pins.Select(pin => pin.Reading)).Any(other => other.Column == reading.Column);
 
-    private ColumnReading[] InForce(ReadingPins pins, ColumnReading reading) =>
-        [
-            .. _accepted.Where(other => other.Column == reading.Column),
-            .. pins.Pins.Where(pin => pin.Reading.Column == reading.Column && Holds(pin.Request)).Select(pin => pin.Reading),
-        ];
+    private ColumnReading[] InForce(ReadingPins pins, ColumnReading reading)
+    {
+        var accepted = _accepted.Where(other => other.Column == reading.Column);
+        var pinned = pins.Pins.Where(pin => pin.Reading.Column == reading.Column && Holds(pin.Request));
+        return [.. accepted, .. pinned.Select(pin => pin.Reading)];
+    }
 
     private string LineOf(ReadingPins pins, (int Field, ColumnReading Reading) asked)
     {
         var (field, reading) = asked;
-        string[]? changes = InForce(pins, reading).Select(other => reading.ChangesFrom(other).ToArray()).MinBy(list => list.Length);
+        var differences = InForce(pins, reading).Select(other => reading.ChangesFrom(other).ToArray());
+        string[]? changes = differences.MinBy(list => list.Length);
         return changes is null or []
             ? string.Join(' ', _concerns[field].Prepend($"'{reading.Column}' is read as {reading.InWords()}."))
             : $"'{reading.Column}' is read differently: {string.Join("; ", changes)}.";

@@ -80,19 +80,34 @@ internal sealed class DisclosurePreview
             .. _questions.SelectMany(question =>
                 new ExpressionFindings(question.Name, question.Study, _table).Find(RowsOf(question.Study).Used)
             ),
-            .. from question in _questions
-            where question.Study is { Analysis: SurvivalAnalysis, IsStrict: false }
-            let fields = question.Study.Analysis.Variables.SelectMany(variable => variable.Fields)
-            select new DisclosureFinding(FindingKind.ExactCurves, [$"'{question.Name}'"], [.. fields.Select(_table.NameOf)]),
-            .. from question in _questions
-            where question.Study.State.Question.Fitted is not null
-            select new DisclosureFinding(FindingKind.FittedModel, [$"'{question.Name}'"], [])
-            {
-                Key = DisclosureKeys.FittedModel(question.Name),
-            },
+            .. ExactCurves(),
+            .. FittedModels(),
         ];
 
         DisclosureFinding[] After(QuestionWeights[] answers) =>
             new LinearFindings(log, answers, asked, _table, _cancellation).Find(_questions.Max(question => question.Study.MinRows));
+    }
+
+    private IEnumerable<DisclosureFinding> ExactCurves()
+    {
+        foreach (var (name, study) in _questions)
+        {
+            if (study is { Analysis: SurvivalAnalysis, IsStrict: false })
+            {
+                var fields = study.Analysis.Variables.SelectMany(variable => variable.Fields);
+                yield return new DisclosureFinding(FindingKind.ExactCurves, [$"'{name}'"], [.. fields.Select(_table.NameOf)]);
+            }
+        }
+    }
+
+    private IEnumerable<DisclosureFinding> FittedModels()
+    {
+        foreach (var (name, study) in _questions)
+        {
+            if (study.State.Question.Fitted is not null)
+            {
+                yield return new DisclosureFinding(FindingKind.FittedModel, [$"'{name}'"], []) { Key = DisclosureKeys.FittedModel(name) };
+            }
+        }
     }
 }

@@ -107,19 +107,27 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
 
         return released is [] || Passes(released) ? null : "with those that you have released before, they could single out a few persons";
 
-        bool Passes(QuestionWeights[] earlier) =>
-            _weights.Test(earlier, [WeightsOf(query)!], query.Table, Cancellation).Test is { } test
-            && !test.HasLargePerson(includesPooled: true)
-            && !test.Alone().Concat(test.Combined()).Concat(test.CloseGroups(query.MinRows, includesPooled: true)).Any();
+        bool Passes(QuestionWeights[] earlier)
+        {
+            var test = _weights.Test(earlier, [WeightsOf(query)!], query.Table, Cancellation).Test;
+            return test is not null && !IsolatesPerson(test) && !test.CloseGroups(query.MinRows, includesPooled: true).Any();
+        }
     }
 
-    private bool IsSafeAlone(TableQuery query) =>
-        !query.HasBins
-        && Located(query.Provisional, query) is { } weights
-        && _weights.Test([], [weights], query.Table, Cancellation).Test is { } test
-        && !test.HasSmallCell(query.MinRows)
-        && !test.HasLargePerson(includesPooled: true)
-        && !test.Alone().Concat(test.Combined()).Any();
+    private bool IsSafeAlone(TableQuery query)
+    {
+        if (query.HasBins || Located(query.Provisional, query) is not { } weights)
+        {
+            return false;
+        }
+
+        var test = _weights.Test([], [weights], query.Table, Cancellation).Test;
+        return test is not null && !test.HasSmallCell(query.MinRows) && !IsolatesPerson(test);
+    }
+
+    /// <summary>Whether the sums can isolate a person when no other site's rows hide them.</summary>
+    private static bool IsolatesPerson(LinearTest test) =>
+        test.HasLargePerson(includesPooled: true) || test.Alone().Any() || test.Combined().Any();
 
     public static ExactAnswers EntryOf(RoundOrder order, TableQuery query) =>
         new(ExactGroup.Of(order), query.MinRows, query.Sketches ?? query.Table.VersionOfRows(query.Fields, query.Rows, areNearlyAll: true));

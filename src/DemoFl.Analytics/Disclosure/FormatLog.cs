@@ -77,9 +77,15 @@ internal sealed class FormatLog(OwnerTableSource source, EarlierAnswers earlier)
     }
 
     /// <summary>A stored run keeps its format. The run id alone would not show that, because the server chooses it.</summary>
-    private bool BeganBefore(AnsweredFormat better, RoundOrder order, TableQuery query) =>
-        better.Run != $"{order.Run}"
-        && Array.Exists(QuestionLog.Read(source.Book), logged =>
-            logged.Time < better.Time && logged.Run == $"{order.Run}" && logged.Text == query.Text
-        );
+    private bool BeganBefore(AnsweredFormat better, RoundOrder order, TableQuery query)
+    {
+        string run = $"{order.Run}";
+        if (better.Run == run)
+        {
+            return false;
+        }
+
+        var earlierQuestions = QuestionLog.Read(source.Book).Where(logged => logged.Time < better.Time);
+        return earlierQuestions.Any(logged => logged.Run == run && logged.Text == query.Text);
+    }
 }

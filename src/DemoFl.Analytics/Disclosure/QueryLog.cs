@@ -128,14 +128,16 @@ internal sealed class QueryLog(OwnerTableSource source, OwnerBook? transient = n
     private LoggedQuestion EntryOf(RoundOrder order, TableQuery query)
     {
         var names = QueryLevels.PartiesOf(order).ToDictionary(party => party, source.NameOfSite);
+        string level = query.IsApproved ? "approved" : QueryLevels.NameOf(query.Level);
+        var sketches = query.Subsets.Prepend(query.Rows).Select(rows => query.Table.SketchOf(query.Fields, rows));
         return new LoggedQuestion(
             order.Run.ToString(),
             source.Author,
             query.Text,
-            query.IsApproved ? "approved" : QueryLevels.NameOf(query.Level),
+            level,
             query.MinRows,
             QueryLevels.PartiesOf(order),
-            [.. query.Subsets.Prepend(query.Rows).Select(rows => query.Table.SketchOf(query.Fields, rows))]
+            [.. sketches]
         )
         {
             SiteNames = names.Values.Any(name => name is not null) ? names : null,

@@ -129,7 +129,10 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
     }
 
     /// <summary>Such a run has answers in the log, and no entry of its admission.</summary>
-    private bool BeganInEarlierRelease() =>
-        !AskedQuestion.Read(source.Book).Exists(asked => asked.Run == $"{run}" && asked.Refusal is "")
-        && QuestionLog.Read(source.Book).Any(answered => answered.Run == $"{run}");
+    private bool BeganInEarlierRelease()
+    {
+        string id = $"{run}";
+        bool isAdmitted = AskedQuestion.Read(source.Book).Exists(asked => asked.Run == id && asked.Refusal is "");
+        return !isAdmitted && QuestionLog.Read(source.Book).Any(answered => answered.Run == id);
+    }
 }

@@ -15,11 +15,17 @@ internal static class GammaFunction
             steps *= x;
         }
 
+        // Horner's scheme in 1 / x², from the smallest term on.
         double r = 1 / (x * x);
-        double series =
-            ((1.0 / 12) - (r * ((1.0 / 360) - (r * ((1.0 / 1260) - (r * ((1.0 / 1680) - (r * ((1.0 / 1188) - (r * 691 / 360360))))))))))
-            / x;
-        return ((x - 0.5) * Math.Log(x)) - x + (0.5 * Math.Log(2 * Math.PI)) + series - Math.Log(steps);
+        double series = (1.0 / 1188) - (r * 691 / 360360);
+        series = (1.0 / 1680) - (r * series);
+        series = (1.0 / 1260) - (r * series);
+        series = (1.0 / 360) - (r * series);
+        series = (1.0 / 12) - (r * series);
+
+        double logRootTwoPi = 0.5 * Math.Log(2 * Math.PI);
+        double stirling = ((x - 0.5) * Math.Log(x)) - x + logRootTwoPi;
+        return stirling + (series / x) - Math.Log(steps);
     }
 
     /// <summary>ln Γ(x + 1/2) - ln Γ(x) for x > 0, without the cancellation of a direct subtraction when x is in the millions.</summary>
@@ -32,8 +38,10 @@ internal static class GammaFunction
         }
 
         double r = 1 / (x * x);
-        return steps
-            + (0.5 * Math.Log(x))
-            - (((1.0 / 8) - (r * ((1.0 / 192) - (r * ((1.0 / 640) - (r * ((17.0 / 14336) - (r * 31 / 18432)))))))) / x);
+        double series = (17.0 / 14336) - (r * 31 / 18432);
+        series = (1.0 / 640) - (r * series);
+        series = (1.0 / 192) - (r * series);
+        series = (1.0 / 8) - (r * series);
+        return steps + (0.5 * Math.Log(x)) - (series / x);
     }
 }

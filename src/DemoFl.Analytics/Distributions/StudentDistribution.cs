@@ -59,11 +59,17 @@ public readonly record struct StudentDistribution(double Freedom)
         }
     }
 
-    private double Density(double t) =>
-        double.IsInfinity(Freedom)
-            ? Math.Exp(-t * t / 2) / Math.Sqrt(2 * Math.PI)
-            : Math.Exp(GammaFunction.LogHalfStep(Freedom / 2) - ((Freedom + 1) / 2 * Log1P(t * t / Freedom)))
-                / Math.Sqrt(Freedom * Math.PI);
+    private double Density(double t)
+    {
+        if (double.IsInfinity(Freedom))
+        {
+            return Math.Exp(-t * t / 2) / Math.Sqrt(2 * Math.PI);
+        }
+
+        double logGammaRatio = GammaFunction.LogHalfStep(Freedom / 2);
+        double logDecay = (Freedom + 1) / 2 * Log1P(t * t / Freedom);
+        return Math.Exp(logGammaRatio - logDecay) / Math.Sqrt(Freedom * Math.PI);
+    }
 
     /// <summary>
     /// The normal deviate with the same tail probability as <paramref name="t"/> (Hill 1970, Algorithm 395, without terms below 1 /
@@ -107,11 +113,12 @@ public readonly record struct StudentDistribution(double Freedom)
             value = d;
         for (int m = 1; ; m++)
         {
-            double even = m * (b - m) * x / ((a + (2 * m) - 1) * (a + (2 * m)));
+            double shifted = a + (2 * m);
+            double even = m * (b - m) * x / ((shifted - 1) * shifted);
             d = 1 / (1 + (even * d));
             c = 1 + (even / c);
             value *= d * c;
-            double odd = -(a + m) * (a + b + m) * x / ((a + (2 * m)) * (a + (2 * m) + 1));
+            double odd = -(a + m) * (a + b + m) * x / (shifted * (shifted + 1));
             d = 1 / (1 + (odd * d));
             c = 1 + (odd / c);
             value *= d * c;

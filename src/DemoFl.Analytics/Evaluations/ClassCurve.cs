@@ -40,7 +40,11 @@ internal sealed record ClassCurve(int Model, int Label, StudyReplay Replay)
     public long[] Answer(ExampleScores? scores) => Replay.Next?.Answer(RowsOf(scores)) ?? [];
 
     /// <summary>The curve's aggregates with that round's sum.</summary>
-    public double[][] SumsAfter(long[] sum) => Replay.Next is { } round ? [.. Replay.State.Sums, round.Decode(sum)] : Replay.State.Sums;
+    public double[][] SumsAfter(long[] sum)
+    {
+        double[][] sums = Replay.State.Sums;
+        return Replay.Next is { } round ? [.. sums, round.Decode(sum)] : sums;
+    }
 
     /// <summary>The exact <see cref="Measures"/> of one site. With one class, its AUC and its fits are undefined.</summary>
     public Measure[] At(ExampleScores? scores)
@@ -50,9 +54,12 @@ internal sealed record ClassCurve(int Model, int Label, StudyReplay Replay)
             return Array.ConvertAll(Measures, pooled => new Measure(pooled.Name, double.NaN));
         }
 
-        // Sums at one site are at hand, so the task has completed.
         var rows = RowsOf(scores);
-        return [RocArea.At(rows, Scored), .. ScoreMeasures.OfAsync(Summation.At(rows), Scored, Findings!.Bins).GetAwaiter().GetResult()];
+        var area = RocArea.At(rows, Scored);
+
+        // Sums at one site are at hand, so the task has completed.
+        var calibration = ScoreMeasures.OfAsync(Summation.At(rows), Scored, Findings!.Bins);
+        return [area, .. calibration.GetAwaiter().GetResult()];
     }
 
     /// <summary>The rows last for one answer, so that a node keeps no column but the scores. No round draws noise.</summary>

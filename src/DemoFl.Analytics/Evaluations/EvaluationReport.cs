@@ -47,7 +47,7 @@ internal sealed class EvaluationReport
     private TaskResult Pooled()
     {
         Line[] lines = [.. Models.SelectMany((_, model) => LinesOf(model))];
-        var rows = lines.Select(line => (object?[])[Models[line.Model].Name, ClassOf(line.Curve), .. line.Measure.Cells]);
+        var rows = lines.Select(CellsOf);
         var measures = new ResultTable("measures", "Measures", ["model", "class", .. Measure.Columns], [.. rows]);
         ResultTable[] ofCurves = _curves is [] ? [] : [Joined(groups => groups.Table()), Joined(groups => groups.Roc())];
         ResultTable[] confusion = State.Confusion is [] ? [] : [Confusion()];
@@ -98,26 +98,40 @@ internal sealed class EvaluationReport
 
     private string? ClassOf(ClassCurve? curve) => curve is null ? null : _pooled.ClassName(curve.Model, curve.Label);
 
+    private object?[] CellsOf(Line line) => [Models[line.Model].Name, ClassOf(line.Curve), .. line.Measure.Cells];
+
     private bool IsOneOfSeveral(Line line) => line.Curve is not null && State.Census[line.Model].Classes > 2;
 
     /// <summary>A row for each measure, and a column for each model.</summary>
     private ResultTable SideBySide(ResultTable measures, Line[] lines)
     {
-        var rows =
-            from line in lines
-            where !IsOneOfSeveral(line)
-            group line by line.Measure.Name into named
-            let cells = Models.Select((_, model) => TextOf(named.FirstOrDefault(own => own.Model == model)?.Measure))
-            select (object?[])[named.Key, .. cells];
-        return measures with { Columns = ["measure", .. Models.Select(model => model.Name)], Rows = [.. rows] };
+        List<object?[]> rows = [];
+        var shown = lines.Where(line => !IsOneOfSeveral(line));
+        foreach (var ofMeasure in shown.GroupBy(line => line.Measure.Name))
+        {
+            var byModel = Models.Select((_, model) => ofMeasure.FirstOrDefault(line => line.Model == model));
+            rows.Add([ofMeasure.Key, .. byModel.Select(line => TextOf(line?.Measure))]);
+        }
+
+        return measures with
+        {
+            Columns = ["measure", .. Models.Select(model => model.Name)],
+            Rows = [.. rows],
+        };
     }
 
     private IEnumerable<ResultTable> ByClass(Line[] lines)
     {
         string[] shown = ["n in class", RocArea.Name, Precision, ScoreMeasures.Slope];
         var curves = lines.Where(line => IsOneOfSeveral(line) && shown.Contains(line.Measure.Name)).GroupBy(line => line.Curve!);
-        object?[][] rows = [.. curves.Select(own => RowOf(own.Key, own.Select(line => TextOf(line.Measure))))];
-        return rows is [] ? [] : [new ResultTable("classes", "Each class against the rest", ["model", "class", .. shown], rows)];
+        List<object?[]> rows = [];
+        foreach (var ofCurve in curves)
+        {
+            var cells = ofCurve.Select(line => TextOf(line.Measure));
+            rows.Add(RowOf(ofCurve.Key, cells));
+        }
+
+        return rows is [] ? [] : [new ResultTable("classes", "Each class against the rest", ["model", "class", .. shown], [.. rows])];
     }
 
     private object?[] RowOf(ClassCurve curve, IEnumerable<object?> cells) => [Models[curve.Model].Name, ClassOf(curve), .. cells];
@@ -150,12 +164,18 @@ internal sealed class EvaluationReport
     private static ResultTable AsMatrix(ResultTable cells)
     {
         object?[] classes = [.. cells.Rows.Select(cell => cell[2]).Distinct()];
-        var rows =
-            from cell in cells.Rows
-            group cell by (Model: cell[0], Class: cell[1]) into row
-            let counts = classes.Select(predicted => row.FirstOrDefault(own => Equals(own[2], predicted)))
-            select (object?[])[row.Key.Model, row.Key.Class, .. counts.Select(CountIn)];
-        return cells with { Columns = ["model", "true class", .. classes.Select(name => $"predicted {name}")], Rows = [.. rows] };
+        List<object?[]> rows = [];
+        foreach (var ofClass in cells.Rows.GroupBy(cell => (Model: cell[0], Class: cell[1])))
+        {
+            var counts = classes.Select(predicted => ofClass.FirstOrDefault(cell => Equals(cell[2], predicted)));
+            rows.Add([ofClass.Key.Model, ofClass.Key.Class, .. counts.Select(CountIn)]);
+        }
+
+        return cells with
+        {
+            Columns = ["model", "true class", .. classes.Select(name => $"predicted {name}")],
+            Rows = [.. rows],
+        };
 
         static object? CountIn(object?[]? cell) => cell is [.., var exact, var low, var high] ? exact ?? $"{low} to {high}" : null;
     }

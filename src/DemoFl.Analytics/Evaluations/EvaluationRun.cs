@@ -68,6 +68,14 @@ internal sealed class EvaluationRun(string subject, int? minSites) : IRoundSubje
         }
 
         long digest = sum[^1];
-        return digest == (before.Digest ?? digest) ? round.Take(sum[..^1]) with { Digest = digest } : before with { HasChanged = true };
+        if (before.Digest is { } earlier && earlier != digest)
+        {
+            return before with { HasChanged = true };
+        }
+
+        return round.Take(sum[..^1]) with
+        {
+            Digest = digest,
+        };
     }
 }

@@ -29,7 +29,8 @@ internal sealed class EvaluationSheet
             }
         }
 
-        Sheet = new SiteSheet("Measures by site", (long)pooled.State.Totals[0][0].Count, [.. _groups.Select(entry => entry.Group)])
+        long examples = (long)pooled.State.Totals[0][0].Count;
+        Sheet = new SiteSheet("Measures by site", examples, [.. _groups.Select(entry => entry.Group)])
         {
             Forest = _areas is [] ? ForestOfMetric() : new SiteForest(RocArea.Name, [.. _areas]) { Origin = 0.5 },
             HasSiteColumns = _groups.Sum(entry => entry.Group.Pooled.Length) > MaxColumns,

@@ -114,9 +114,15 @@ internal sealed class ExampleScores
         }
     }
 
-    private static bool AreProbabilities(double[] values, int width) =>
-        Array.TrueForAll(values, value => value is >= 0 and <= 1)
-        && (width == 1 || values.Chunk(width).All(row => Math.Abs(row.Sum() - 1) <= SumTolerance));
+    private static bool AreProbabilities(double[] values, int width)
+    {
+        if (!Array.TrueForAll(values, value => value is >= 0 and <= 1))
+        {
+            return false;
+        }
+
+        return width == 1 || values.Chunk(width).All(row => Math.Abs(row.Sum() - 1) <= SumTolerance);
+    }
 
     private static double OfProbability(double p) => Math.Clamp(Math.Log(p) - Math.Log(1 - p), -Certainty, Certainty);
 

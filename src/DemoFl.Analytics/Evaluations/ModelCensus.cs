@@ -42,7 +42,7 @@ internal sealed record ModelCensus(long[] Sites, bool[] IsShown, int Classes, lo
     {
         int figures = state.Request.FigureNames.Length;
         long[] sites = sum[..figures];
-        bool[] isShown = [.. sites.Zip(sum[figures..], (count, examples) => count >= state.MinSites && examples >= state.Request.MinRows)];
+        bool[] isShown = [.. sites.Zip(sum[figures..], AreEnough)];
 
         // The sites agree exactly if the variance of their numbers is 0.
         long classes = sum[^3];
@@ -55,6 +55,8 @@ internal sealed record ModelCensus(long[] Sites, bool[] IsShown, int Classes, lo
             InPercent = isShown[SiteResult.Accuracy] ? Count(counts, 2) : 0,
             InUnstatedUnit = isShown[SiteResult.Accuracy] ? Count(counts, 3) : 0,
         };
+
+        bool AreEnough(long contributors, long examples) => contributors >= state.MinSites && examples >= state.Request.MinRows;
     }
 
     private static long Mark(bool isSet, int position) => isSet ? 1L << (CountBits * position) : 0;

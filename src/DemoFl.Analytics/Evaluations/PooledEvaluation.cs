@@ -139,11 +139,15 @@ internal sealed class PooledEvaluation
     private PooledRound CensusRound()
     {
         int length = ModelCensus.LengthOf(Request);
-        return new PooledRound(
-            length * Request.Models.Length,
-            results => results.SelectMany(result => ModelCensus.Of(result, State)),
-            sum => State with { Census = [.. sum.Chunk(length).Select(words => ModelCensus.Read(words, State))] }
-        );
+        return new PooledRound(length * Request.Models.Length, Answer, Take);
+
+        IEnumerable<long> Answer(SiteResult[] results) => results.SelectMany(result => ModelCensus.Of(result, State));
+
+        EvaluationState Take(long[] sum)
+        {
+            var byModel = sum.Chunk(length).Select(words => ModelCensus.Read(words, State));
+            return State with { Census = [.. byModel] };
+        }
     }
 
     private PooledRound TotalsRound()
@@ -169,21 +173,25 @@ internal sealed class PooledEvaluation
     private PooledRound CurvesRound()
     {
         int[] lengths = Array.ConvertAll(Curves, curve => curve.Replay.Next?.Words ?? 0);
-        return new PooledRound(
-            lengths.Sum(),
-            results => Curves.SelectMany(curve => curve.Answer(results[curve.Model].Scores)),
-            sum => State with { Curves = [.. Curves.Zip(Split(sum, lengths), (curve, words) => curve.SumsAfter(words))] }
-        );
+        return new PooledRound(lengths.Sum(), Answer, Take);
+
+        IEnumerable<long> Answer(SiteResult[] results) => Curves.SelectMany(curve => curve.Answer(results[curve.Model].Scores));
+
+        EvaluationState Take(long[] sum)
+        {
+            var byCurve = Curves.Zip(Split(sum, lengths), (curve, words) => curve.SumsAfter(words));
+            return State with { Curves = [.. byCurve] };
+        }
     }
 
     private PooledRound ConfusionRound()
     {
         int[] lengths = Array.ConvertAll(State.Census, census => census.Classes * census.Classes);
-        return new PooledRound(
-            lengths.Sum(),
-            results => results.SelectMany((result, model) => result.Scores?.Confusion() ?? new long[lengths[model]]),
-            sum => State with { Confusion = [.. Split(sum, lengths).Select(Redacted)] }
-        );
+        return new PooledRound(lengths.Sum(), results => results.SelectMany(Answer), Take);
+
+        IEnumerable<long> Answer(SiteResult result, int model) => result.Scores?.Confusion() ?? new long[lengths[model]];
+
+        EvaluationState Take(long[] sum) => State with { Confusion = [.. Split(sum, lengths).Select(Redacted)] };
 
         ConfusionMatrix Redacted(long[] cells, int model)
         {

@@ -34,8 +34,9 @@ internal sealed record SiteResult(Ratio[] Figures, ExampleScores? Scores)
     public Hash256 Digest()
     {
         double[] counts = Array.ConvertAll(Figures, figure => figure.Count);
+        byte[] scores = BitConverter.GetBytes(Scores?.Digest() ?? 0);
         byte[] remarks = HasUntrainedLocal ? [1] : [];
-        return Hash256.Of([.. MemoryMarshal.AsBytes(counts.AsSpan()), .. BitConverter.GetBytes(Scores?.Digest() ?? 0), .. remarks]);
+        return Hash256.Of([.. MemoryMarshal.AsBytes(counts.AsSpan()), .. scores, .. remarks]);
     }
 }
 

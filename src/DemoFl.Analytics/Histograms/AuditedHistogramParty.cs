@@ -31,7 +31,8 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
             var opened = new QueryLog(source());
             using var file = source().OpenByName?.Invoke(new TableSchema([new SchemaField(state.Column, FieldType.Number)], null, null));
             var persons = file is null ? null : ReadPersons(file, values.Length, cancellation);
-            var read = OwnerTable.Of(values.Length, [(state.Column, values)], opened.Book.Salt, persons, file?.MappingOf(0).Column);
+            string? fileColumn = file?.MappingOf(0).Column;
+            var read = OwnerTable.Of(values.Length, [(state.Column, values)], opened.Book.Salt, persons, fileColumn);
             _read = (state.Column, opened, read);
         }
 
@@ -54,7 +55,16 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
         double[] values = table[0];
         int BinOf(int row) => double.IsNaN(values[row]) ? -1 : HistogramParty.BinOf(values[row], state.Edges);
         var persons = table.ByPerson?.Mergeable(counts.Length - 1, BinOf, state.MinRows ?? 0);
-        var bins = counts[..^1].Select((rows, bin) => persons is null ? rows : PersonSignal.Pack(rows, rows - persons[bin].Count));
+        long[] bins = counts[..^1];
+        if (persons is not null)
+        {
+            for (int bin = 0; bin < bins.Length; bin++)
+            {
+                long repeats = bins[bin] - persons[bin].Count;
+                bins[bin] = PersonSignal.Pack(bins[bin], repeats);
+            }
+        }
+
         long signal = PersonSignal.AddTo(counts[^1], table);
         return [.. bins, Array.TrueForAll(values, double.IsNaN) ? PersonSignal.MarkEmpty(signal, state.Parties!.Length) : signal];
     }

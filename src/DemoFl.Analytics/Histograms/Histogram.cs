@@ -59,9 +59,14 @@ public sealed class Histogram : IRoundSubject
             return new NextStep.End(true, $"{counts.Sum().ToString("N0", CultureInfo.InvariantCulture)} rows counted");
         }
 
-        return IsAudited || current.RangeParties is not null
-            ? new NextStep.Ask(QueryLevels.Question(Name, state, current.AnswerLength, current.Parties ?? current.RangeParties ?? []))
-            : new NextStep.Ask(new SubjectQuestion(new SubjectTerms(Name, state.Hash, current.AnswerLength)));
+        if (IsAudited || current.RangeParties is not null)
+        {
+            string[] parties = current.Parties ?? current.RangeParties ?? [];
+            return new NextStep.Ask(QueryLevels.Question(Name, state, current.AnswerLength, parties));
+        }
+
+        var terms = new SubjectTerms(Name, state.Hash, current.AnswerLength);
+        return new NextStep.Ask(new SubjectQuestion(terms));
     }
 
     /// <inheritdoc/>
@@ -153,11 +158,13 @@ public sealed class Histogram : IRoundSubject
         int first = counts[0] == 0 ? 1 : 0;
         int end = counts.Length - (counts[^2] == 0 ? 2 : 1);
         var bins = NumberGrid.Merged(persons.AsSpan(first..end), new SmallestCount(least, 1) { IsExact = true });
-        int[] cuts = [.. bins.Select(bin => first + bin.First).Prepend(0).Append(end).Append(counts.Length - 1).Distinct()];
+        int[] bounds = [0, .. bins.Select(bin => first + bin.First), end, counts.Length - 1];
+        int[] cuts = [.. bounds.Distinct()];
+        var merged = cuts.Zip(cuts.Skip(1), (from, to) => counts[from..to].Sum());
         return current with
         {
             Edges = [.. cuts[1..^1].Select(cut => current.Edges[cut - 1])],
-            Counts = bins.Count == 0 ? [] : [.. cuts.Zip(cuts.Skip(1), (from, to) => counts[from..to].Sum()), counts[^1]],
+            Counts = bins.Count == 0 ? [] : [.. merged, counts[^1]],
         };
     }
 
@@ -199,7 +206,10 @@ public sealed class Histogram : IRoundSubject
             .Range(1, Math.Max(0, edges.Length - 1))
             .Select(i => new PlotBar($"{Text(edges[i - 1])} to {Text(edges[i])}", counts[i]))
             .ToList();
-        bars = [.. bars.SkipWhile(b => b.Value == 0).Reverse().SkipWhile(b => b.Value == 0).Reverse()];
+
+        // Empty bins at either end are not drawn.
+        int end = bars.FindLastIndex(bar => bar.Value != 0) + 1;
+        bars = [.. bars.Take(end).SkipWhile(bar => bar.Value == 0)];
         bars.InsertRange(0, counts[0] > 0 ? [new PlotBar(edges is [] ? "all" : $"below {Text(edges[0])}", counts[0])] : []);
         bars.AddRange(counts[^2] > 0 && edges.Length > 0 ? [new PlotBar($"{beyond} {Text(edges[^1])}", counts[^2])] : []);
         bars.AddRange(counts[^1] > 0 ? [new PlotBar("missing", counts[^1])] : []);
@@ -248,13 +258,8 @@ internal sealed record HistogramState(string Column, int Bins, double[] Edges, l
     {
         try
         {
-            return
-                JsonSerializer.Deserialize(content.Span, HistogramJson.Default.HistogramState)
-                    is { Column: not null, Edges: { } edges } state
-                && (edges.Length > 1 || state.Counts is not null)
-                && edges.Zip(edges.Skip(1)).All(pair => pair.First < pair.Second)
-                ? state
-                : throw new InvalidDataException("The histogram query is invalid.");
+            var state = JsonSerializer.Deserialize(content.Span, HistogramJson.Default.HistogramState);
+            return state is not null && state.IsValid() ? state : throw new InvalidDataException("The histogram query is invalid.");
         }
         catch (JsonException e)
         {
@@ -263,6 +268,17 @@ internal sealed record HistogramState(string Column, int Bins, double[] Edges, l
     }
 
     public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, HistogramJson.Default.HistogramState));
+
+    private bool IsValid()
+    {
+        if (Column is null || Edges is null)
+        {
+            return false;
+        }
+
+        bool areAscending = Edges.Zip(Edges.Skip(1)).All(pair => pair.First < pair.Second);
+        return areAscending && (Edges.Length > 1 || Counts is not null);
+    }
 }
 
 /// <summary>JSON serialisation of the histogram state.</summary>

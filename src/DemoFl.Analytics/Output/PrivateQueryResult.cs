@@ -54,16 +54,20 @@ internal sealed class PrivateQueryResult(PrivateQuery query)
         [.. labels, estimate.Value, estimate.Low, estimate.High];
 
     /// <summary>Shows counts as integers.</summary>
-    private static ResultTable Rounded(ResultTable table) =>
-        table with
+    private static ResultTable Rounded(ResultTable table)
+    {
+        List<object?[]> rows = [];
+        foreach (object?[] row in table.Rows)
         {
-            Rows =
-            [
-                .. from row in table.Rows
-                let isCount = table.Name != "numbers" || row[1] is "values" or "missing"
-                select Array.ConvertAll(row, cell => isCount && cell is double count ? (long)Math.Round(count) : cell),
-            ],
+            bool isCount = table.Name != "numbers" || row[1] is "values" or "missing";
+            rows.Add(Array.ConvertAll(row, cell => isCount && cell is double count ? (long)Math.Round(count) : cell));
+        }
+
+        return table with
+        {
+            Rows = [.. rows],
         };
+    }
 
     private IEnumerable<int> Having(AnswerPart part) => Layout.Fields.Where(field => Layout.Parts.Has(part, field));
 
@@ -109,10 +113,13 @@ internal sealed class PrivateQueryResult(PrivateQuery query)
     private IEnumerable<object?[]> Categories(int field) =>
         LabelsOf(field).Zip(_estimates.Counts(AnswerPart.Levels, field), (label, rows) => Row(rows, NameOf(field), label));
 
-    private IEnumerable<object?[]> Crossed(int[] pair, int index) =>
-        LabelsOf(pair[0])
-            .SelectMany(_ => LabelsOf(pair[1]), (down, across) => new[] { NameOf(pair[0]), down, NameOf(pair[1]), across })
-            .Zip(_estimates.Counts(AnswerPart.Crossed, index), (labels, rows) => Row(rows, labels));
+    private IEnumerable<object?[]> Crossed(int[] pair, int index)
+    {
+        var cells = LabelsOf(pair[0]).SelectMany(_ => LabelsOf(pair[1]), LabelsOfCell);
+        return cells.Zip(_estimates.Counts(AnswerPart.Crossed, index), (labels, rows) => Row(rows, labels));
+
+        string[] LabelsOfCell(string down, string across) => [NameOf(pair[0]), down, NameOf(pair[1]), across];
+    }
 
     private IEnumerable<object?[]> Bins(int field)
     {

@@ -19,12 +19,8 @@ internal static class RegressionResult
             $"{regression.Spared} of {regression.Rows + regression.Spared} rows were dropped at random to prevent differencing: an earlier "
                 + "answer covered nearly the same rows. To use all rows, ask at level audited, or fix a cohort before the first question."
         );
-        var coefficients = new ResultTable(
-            "coefficients",
-            "Coefficients",
-            ["term", "coefficient", "std. error", "statistic", "p", "low", "high"],
-            [.. regression.Coefficients.Select(c => new object?[] { c.Name, c.Value, c.Error, c.Statistic, c.Probability, c.Low, c.High })]
-        );
+        string[] columns = ["term", "coefficient", "std. error", "statistic", "p", "low", "high"];
+        var coefficients = new ResultTable("coefficients", "Coefficients", columns, [.. regression.Coefficients.Select(RowOf)]);
         return new TaskResult($"Regression of {regression.Target}, {regression.Rows:N0} rows", [coefficients])
         {
             Diagnostics = regression.Spared > 0 ? [.. warnings, dropped] : [.. warnings],
@@ -34,4 +30,7 @@ internal static class RegressionResult
             Text = output => RegressionText.Write(regression, output),
         }.AtLevel(level, sites);
     }
+
+    private static object?[] RowOf(Coefficient term) =>
+        [term.Name, term.Value, term.Error, term.Statistic, term.Probability, term.Low, term.High];
 }

@@ -32,10 +32,7 @@ internal static class RegressionText
     /// <summary>The table that people see.</summary>
     public static ResultTable Table(Regression regression)
     {
-        var rows =
-            from c in regression.Coefficients
-            let p = c.Probability < SmallestShown ? "<0.0001" : $"{c.Probability:0.0000}"
-            select new object?[] { c.Name, Text(c.Value), Text(c.Error), $"{c.Statistic:0.00}", p, Text(c.Low), Text(c.High) };
+        var rows = regression.Coefficients.Select(RowOf);
         string statistic = regression.Family == RegressionFamily.Gaussian ? "t" : "z";
         string[] columns = ["", "coefficient", "std. error", statistic, "p", "95 % from", "to"];
         return new ResultTable("coefficients", "Coefficients", columns, [.. rows]);
@@ -82,6 +79,12 @@ internal static class RegressionText
         {
             yield return $"{regression.BarredRows} rows were not used, because these categories are rare or empty: {string.Join(", ", regression.Barred)}.";
         }
+    }
+
+    private static object?[] RowOf(Coefficient term)
+    {
+        string p = term.Probability < SmallestShown ? "<0.0001" : $"{term.Probability:0.0000}";
+        return [term.Name, Text(term.Value), Text(term.Error), $"{term.Statistic:0.00}", p, Text(term.Low), Text(term.High)];
     }
 
     /// <summary>Formats a value with five significant digits.</summary>

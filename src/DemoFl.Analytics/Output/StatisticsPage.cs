@@ -26,13 +26,9 @@ internal static class StatisticsPage
         {
             page.Append(CultureInfo.InvariantCulture, $"<h2>{Text(crossed.Down.Name)} and {Text(crossed.Across.Name)}</h2>\n");
             double most = Math.Max(1, crossed.Cells.SelectMany(c => c).Max(c => c.Rows));
-            AddTable(
-                page,
-                crossed.Across.Levels.Append("(missing)"),
-                crossed
-                    .Down.Levels.Append("(missing)")
-                    .Zip(crossed.Cells, (level, line) => (level, line.Select(c => ($"{c}", c.Rows / most))))
-            );
+            var shaded = crossed.Cells.Select(line => line.Select(count => ($"{count}", count.Rows / most)));
+            var lines = crossed.Down.Levels.Append("(missing)").Zip(shaded);
+            AddTable(page, crossed.Across.Levels.Append("(missing)"), lines);
         }
 
         if (statistics.Correlations is { } correlations)
@@ -41,13 +37,9 @@ internal static class StatisticsPage
                 CultureInfo.InvariantCulture,
                 $"<h2>Correlations</h2>\n<p>Over {correlations.Rows:N0} rows that have all of these columns{StatisticsText.LeftOut(correlations)}.</p>\n"
             );
-            AddTable(
-                page,
-                correlations.Fields.Select(f => f.Name),
-                correlations.Fields.Zip(correlations.Values, (field, line) =>
-                    (field.Name, line.Select(c => (c.ToString("0.00", CultureInfo.InvariantCulture), c)))
-                )
-            );
+            var names = correlations.Fields.Select(field => field.Name);
+            var shaded = correlations.Values.Select(line => line.Select(r => (r.ToString("0.00", CultureInfo.InvariantCulture), r)));
+            AddTable(page, names, names.Zip(shaded));
         }
 
         return PageHead.Around("Statistics of all tables", page.ToString());

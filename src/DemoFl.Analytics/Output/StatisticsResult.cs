@@ -88,40 +88,58 @@ internal static class StatisticsResult
 
     private static ResultTable Numbers(TableStatistics statistics)
     {
-        var rows =
-            from f in statistics.Fields
-            where !f.Field.HasLevels
-            let quantiles = StatisticsText.Shares.Select(share => StatisticsText.Quantile(f, share))
-            select (object?[])
-                [f.Field.Name, f.Values.Rows, f.Missing.Rows, f.Values.IsExact && f.Missing.IsExact, f.Mean, f.Deviation, .. quantiles];
+        List<object?[]> rows = [];
+        foreach (var number in statistics.Fields.Where(column => !column.Field.HasLevels))
+        {
+            bool isExact = number.Values.IsExact && number.Missing.IsExact;
+            var quantiles = StatisticsText.Shares.Select(share => StatisticsText.Quantile(number, share));
+            rows.Add([number.Field.Name, number.Values.Rows, number.Missing.Rows, isExact, number.Mean, number.Deviation, .. quantiles]);
+        }
+
         string[] columns = ["column", "values", "missing", "exact", "mean", "sd", .. StatisticsText.Shares.Select(share => $"{share:0%}")];
         return new ResultTable("numbers", "Numeric columns", columns, [.. rows]);
     }
 
     private static ResultTable Categories(TableStatistics statistics)
     {
-        var rows =
-            from f in statistics.Fields
-            where f.Field.HasLevels
-            from cell in f.Cells.Append(new CountedCell(Missing, f.Missing))
-            select new object?[] { f.Field.Name, cell.Label, cell.Rows.Rows, cell.Rows.IsExact };
+        List<object?[]> rows = [];
+        foreach (var factor in statistics.Fields.Where(column => column.Field.HasLevels))
+        {
+            foreach (var cell in factor.Cells.Append(new CountedCell(Missing, factor.Missing)))
+            {
+                rows.Add([factor.Field.Name, cell.Label, cell.Rows.Rows, cell.Rows.IsExact]);
+            }
+        }
+
         return new ResultTable("categories", "Categories", ["column", "category", "rows", "exact"], [.. rows]);
     }
 
     private static ResultTable Crossed(TableStatistics statistics)
     {
-        var rows =
-            from table in statistics.Crossed
-            from line in table.Down.Levels.Append(Missing).Zip(table.Cells)
-            from cell in table.Across.Levels.Append(Missing).Zip(line.Second)
-            select new object?[] { table.Down.Name, line.First, table.Across.Name, cell.First, cell.Second.Rows, cell.Second.IsExact };
+        List<object?[]> rows = [];
+        foreach (var table in statistics.Crossed)
+        {
+            foreach (var (down, line) in table.Down.Levels.Append(Missing).Zip(table.Cells))
+            {
+                foreach (var (across, count) in table.Across.Levels.Append(Missing).Zip(line))
+                {
+                    rows.Add([table.Down.Name, down, table.Across.Name, across, count.Rows, count.IsExact]);
+                }
+            }
+        }
+
         return new ResultTable("cross", "Cross tables", ["column", "category", "by column", "by category", "rows", "exact"], [.. rows]);
     }
 
     private static ResultTable Correlated(Correlations? correlations)
     {
         string[] names = [.. correlations?.Fields.Select(field => field.Name) ?? []];
-        var rows = names.Select((name, i) => (object?[])[name, .. correlations!.Values[i].Cast<object>()]);
+        List<object?[]> rows = [];
+        foreach (var (index, name) in names.Index())
+        {
+            rows.Add([name, .. correlations!.Values[index].Cast<object>()]);
+        }
+
         return new ResultTable("correlations", "Correlations", ["column", .. names], [.. rows]);
     }
 }

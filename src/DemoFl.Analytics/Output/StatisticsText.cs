@@ -48,42 +48,16 @@ internal static class StatisticsText
     /// <summary>The tables that people see.</summary>
     public static IEnumerable<ResultTable> Tables(TableStatistics statistics)
     {
-        var numbers =
-            from f in statistics.Fields
-            where !f.Field.HasLevels
-            let mean = f.Mean is { } known ? f.TextOf(known) : "-"
-            select (object?[])[f.Field.Name, $"{f.Values}", $"{f.Missing}", mean, Text(f.Deviation), .. Shares.Select(s => Quantile(f, s))];
-        string[] columns = ["column", "values", "missing", "mean", "std. dev.", .. Shares.Select(share => $"{share:0%}")];
-        yield return new ResultTable("numbers", "Numeric columns", columns, [.. numbers]);
-
-        var categories =
-            from f in statistics.Fields
-            where f.Field.HasLevels
-            from cell in f.Cells.Append(new CountedCell(Missing, f.Missing))
-            select new object?[] { f.Field.Name, cell.Label, $"{cell.Rows}" };
-        yield return new ResultTable("categories", "Categories", ["column", "category", "rows"], [.. categories]);
-
+        yield return NumberTable(statistics);
+        yield return CategoryTable(statistics);
         foreach (var (index, crossed) in statistics.Crossed.Index())
         {
-            var down = crossed.Down;
-            var across = crossed.Across;
-            yield return new ResultTable(
-                $"cross-{index + 1}",
-                $"{down.Name} and {across.Name}",
-                [$"{down.Name} / {across.Name}", .. across.Levels, Missing],
-                [.. down.Levels.Append(Missing).Zip(crossed.Cells, (level, line) => (object?[])[level, .. line.Select(c => $"{c}")])]
-            );
+            yield return ContingencyTable($"cross-{index + 1}", crossed);
         }
 
         if (statistics.Correlations is { } correlations)
         {
-            string[] names = [.. correlations.Fields.Select(field => field.Name)];
-            yield return new ResultTable(
-                CorrelationsName,
-                $"Correlations over {correlations.Rows:N0} rows that have all of these columns{LeftOut(correlations)}",
-                ["", .. names],
-                [.. names.Zip(correlations.Values, (name, line) => (object?[])[name, .. line.Select(c => $"{c:0.000}")])]
-            );
+            yield return CorrelationTable(correlations);
         }
     }
 
@@ -114,4 +88,59 @@ internal static class StatisticsText
         };
 
     public static string Text(double? value) => value is { } known ? NumberText.Trimmed(known, 6) : "-";
+
+    private static ResultTable NumberTable(TableStatistics statistics)
+    {
+        List<object?[]> rows = [];
+        foreach (var number in statistics.Fields.Where(column => !column.Field.HasLevels))
+        {
+            string mean = number.Mean is { } known ? number.TextOf(known) : "-";
+            var quantiles = Shares.Select(share => Quantile(number, share));
+            rows.Add([number.Field.Name, $"{number.Values}", $"{number.Missing}", mean, Text(number.Deviation), .. quantiles]);
+        }
+
+        string[] columns = ["column", "values", "missing", "mean", "std. dev.", .. Shares.Select(share => $"{share:0%}")];
+        return new ResultTable("numbers", "Numeric columns", columns, [.. rows]);
+    }
+
+    private static ResultTable CategoryTable(TableStatistics statistics)
+    {
+        List<object?[]> rows = [];
+        foreach (var factor in statistics.Fields.Where(column => column.Field.HasLevels))
+        {
+            foreach (var cell in factor.Cells.Append(new CountedCell(Missing, factor.Missing)))
+            {
+                rows.Add([factor.Field.Name, cell.Label, $"{cell.Rows}"]);
+            }
+        }
+
+        return new ResultTable("categories", "Categories", ["column", "category", "rows"], [.. rows]);
+    }
+
+    private static ResultTable ContingencyTable(string name, CrossTable crossed)
+    {
+        var down = crossed.Down;
+        var across = crossed.Across;
+        List<object?[]> rows = [];
+        foreach (var (level, line) in down.Levels.Append(Missing).Zip(crossed.Cells))
+        {
+            rows.Add([level, .. line.Select(count => $"{count}")]);
+        }
+
+        string[] columns = [$"{down.Name} / {across.Name}", .. across.Levels, Missing];
+        return new ResultTable(name, $"{down.Name} and {across.Name}", columns, [.. rows]);
+    }
+
+    private static ResultTable CorrelationTable(Correlations correlations)
+    {
+        string[] names = [.. correlations.Fields.Select(field => field.Name)];
+        List<object?[]> rows = [];
+        foreach (var (name, line) in names.Zip(correlations.Values))
+        {
+            rows.Add([name, .. line.Select(r => $"{r:0.000}")]);
+        }
+
+        string title = $"Correlations over {correlations.Rows:N0} rows that have all of these columns{LeftOut(correlations)}";
+        return new ResultTable(CorrelationsName, title, ["", .. names], [.. rows]);
+    }
 }

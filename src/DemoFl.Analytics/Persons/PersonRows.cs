@@ -130,7 +130,8 @@ internal sealed class PersonRows
         var inSmallCells = FirstInCells(cells, cellOf).Where(first => distinct[first.Cell].Count < minimum);
         foreach (var ofPerson in inSmallCells.GroupBy(first => PersonOf[first.Index]))
         {
-            var (index, cell) = ofPerson.OrderBy(first => tallies[first.Cell].Count).ThenBy(first => HashOf(first.Index)).First();
+            var emptiestFirst = ofPerson.OrderBy(first => tallies[first.Cell].Count);
+            var (index, cell) = emptiestFirst.ThenBy(first => HashOf(first.Index)).First();
             tallies[cell].Add(HashOf(index));
         }
 

@@ -13,7 +13,8 @@ internal static class RepeatedRows
             return counts;
         }
 
-        double[] persons = await sums.AskAsync(new StudyRound.Counts(1, IsExact: true, rows => [rows.Persons?.Count ?? rows.Count]));
+        var round = new StudyRound.Counts(1, IsExact: true, rows => [rows.Persons?.Count ?? rows.Count]);
+        double[] persons = await sums.AskAsync(round);
         return counts with { Persons = (long)persons[0] };
     }
 
@@ -67,12 +68,21 @@ internal static class RepeatedRows
         var exceptions = new Tabulation([variable], ["persons with independent rows"], rows =>
         {
             double[] values = rows[variable];
-            var firsts = (rows.Persons?.Groups ?? []).Where(group => IsException(group, values)).Select(group => group[0]).ToHashSet();
+            var persons = rows.Persons?.Groups ?? [];
+            var firsts = persons.Where(group => IsException(group, values)).Select(group => group[0]).ToHashSet();
             return row => firsts.Contains(row) ? 0 : -1;
         }) { Redact = count => [study.SmallCells.IsEnough(count[0]) ? 1 : 0] };
         return await study.Cells.EstimateAsync(exceptions) is [[1]];
 
-        bool IsException(ArraySegment<int> group, double[] values) =>
-            unit is null ? group.Count(row => values[row] != 0) > 1 : group.Any(row => values[row] != values[group[0]]);
+        bool IsException(ArraySegment<int> group, double[] values)
+        {
+            if (unit is null)
+            {
+                int events = group.Count(row => values[row] != 0);
+                return events > 1;
+            }
+
+            return group.Any(row => values[row] != values[group[0]]);
+        }
     }
 }

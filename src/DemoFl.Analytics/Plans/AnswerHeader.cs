@@ -24,16 +24,21 @@ internal static class AnswerHeader
     /// <summary>The faults in a summed header, as a clause; null if there are none.</summary>
     public static string? FailureIn(StudyPlan plan, long[] sum)
     {
-        string[] clauses =
-        [
-            .. from fault in Enum.GetValues<SiteFault>()
-            from site in Enumerable.Range(0, LengthOf(plan))
-            where (sum[site] / WordOf(fault)) % (1 << CounterBits) != 0
-            group plan.Sites.ElementAtOrDefault(site) ?? "a site" by fault into sites
-            select $"at {string.Join(", ", sites)}, {TextOf(sites.Key)}",
-        ];
+        List<string> clauses = [];
+        foreach (var fault in Enum.GetValues<SiteFault>())
+        {
+            var faulty = Enumerable.Range(0, LengthOf(plan)).Where(site => HasFault(sum[site], fault));
+            string[] sites = [.. faulty.Select(site => plan.Sites.ElementAtOrDefault(site) ?? "a site")];
+            if (sites is not [])
+            {
+                clauses.Add($"at {string.Join(", ", sites)}, {TextOf(fault)}");
+            }
+        }
+
         return clauses is [] ? null : string.Join("; ", clauses);
     }
+
+    private static bool HasFault(long word, SiteFault fault) => (word / WordOf(fault)) % (1 << CounterBits) != 0;
 
     private static string TextOf(SiteFault fault) =>
         fault switch

@@ -56,16 +56,8 @@ internal sealed class PlanCheck(Analysis analysis)
             return false;
         }
 
-        Syntax[] comparisons =
-        [
-            .. ExpressionParser
-                .Parse(analysis.Question.Where!)
-                .Conjuncts.Where(part =>
-                    part
-                        is { Value: "<" or "<=" or ">" or ">=" or "==", Operands: [{ Kind: SyntaxKind.Name }, { Kind: SyntaxKind.Number }] }
-                )
-                .Where(part => part.Operands[0].Value == column.Name),
-        ];
+        var conjuncts = ExpressionParser.Parse(analysis.Question.Where!).Conjuncts;
+        Syntax[] comparisons = [.. conjuncts.Where(part => ComparesWithNumber(part, column.Name))];
         var tests = Array.ConvertAll(comparisons, analysis.Scope.Bind);
         double lowest = column.Minimum ?? double.MinValue;
         double highest = column.Maximum ?? double.MaxValue;
@@ -75,6 +67,12 @@ internal sealed class PlanCheck(Analysis analysis)
         return !values.Any(value => Array.TrueForAll(tests, test => test.Evaluate(RowWith(field, value)) == 1));
     }
 
+    private static bool ComparesWithNumber(Syntax part, string column)
+    {
+        bool isComparison = part.Value is "<" or "<=" or ">" or ">=" or "==";
+        return isComparison && part.Operands is [{ Kind: SyntaxKind.Name } name, { Kind: SyntaxKind.Number }] && name.Value == column;
+    }
+
     private string? FlawOf(ModelFormula formula)
     {
         if (formula.Terms is [] && (analysis.Survival is not null || !formula.HasIntercept))
@@ -82,7 +80,8 @@ internal sealed class PlanCheck(Analysis analysis)
             return "the model has no coefficient; add a term";
         }
 
-        var numbers = formula.Terms.Where(term => term is [_]).Select(term => formula.Variables[term[0]]).Where(IsSmooth);
+        var mainEffects = formula.Terms.Where(term => term is [_]);
+        var numbers = mainEffects.Select(term => formula.Variables[term[0]]).Where(IsSmooth);
         double[][] sample = Sample();
         List<Vector<double>> basis = formula.HasIntercept ? [CreateVector.Dense(SampleRows, 1.0).Normalize(2)] : [];
         foreach (var number in numbers)
@@ -106,10 +105,13 @@ internal sealed class PlanCheck(Analysis analysis)
     }
 
     /// <summary>A sample may miss the values for which a condition holds, or those beyond a knot.</summary>
-    private bool IsSmooth(RowExpression variable) =>
-        variable.Fields.All(field => analysis.Schema.Fields[field].Type is FieldType.Number or FieldType.Integer)
-        && !ExpressionFindings.ConditionsIn(variable, analysis.Scope).Any()
-        && !Array.Exists(Piecewise, call => variable.Key.Contains(call, StringComparison.Ordinal));
+    private bool IsSmooth(RowExpression variable)
+    {
+        var types = variable.Fields.Select(field => analysis.Schema.Fields[field].Type);
+        bool isOfNumbers = types.All(type => type is FieldType.Number or FieldType.Integer);
+        bool isPiecewise = Array.Exists(Piecewise, call => variable.Key.Contains(call, StringComparison.Ordinal));
+        return isOfNumbers && !isPiecewise && !ExpressionFindings.ConditionsIn(variable, analysis.Scope).Any();
+    }
 
     /// <summary>Synthetic numbers within the schema's bounds, the same every time.</summary>
     private double[][] Sample()
@@ -118,7 +120,8 @@ internal sealed class PlanCheck(Analysis analysis)
         for (int row = 0; row < SampleRows; row++)
         {
             ulong seed = Privacy.Mixing.Of((ulong)row + 1);
-            var shares = analysis.Schema.Fields.Select((_, field) => (double)Privacy.Mixing.Of(seed ^ (ulong)field) / ulong.MaxValue);
+            var draws = analysis.Schema.Fields.Select((_, field) => Privacy.Mixing.Of(seed ^ (ulong)field));
+            var shares = draws.Select(draw => (double)draw / ulong.MaxValue);
             rows[row] = [.. shares.Zip(analysis.Schema.Fields, ValueAt)];
         }
 
@@ -131,11 +134,22 @@ internal sealed class PlanCheck(Analysis analysis)
         }
     }
 
-    private bool IsConstant(RowExpression variable) =>
-        variable.Fields is [var field]
-        && double.IsNaN(variable.Evaluate(RowWith(field, double.NaN)))
-        && RowsPassing(field) is { } rows
-        && rows.Select(variable.Evaluate).Where(value => !double.IsNaN(value)).Distinct().Count() < 2;
+    private bool IsConstant(RowExpression variable)
+    {
+        if (variable.Fields is not [var field])
+        {
+            return false;
+        }
+
+        bool dropsMissing = double.IsNaN(variable.Evaluate(RowWith(field, double.NaN)));
+        if (!dropsMissing || RowsPassing(field) is not { } rows)
+        {
+            return false;
+        }
+
+        var values = rows.Select(variable.Evaluate).Where(value => !double.IsNaN(value));
+        return values.Distinct().Count() < 2;
+    }
 
     /// <summary>
     /// A row for each value of a field that the filter may keep; null if they cannot be listed. All other fields are missing, so in
@@ -151,15 +165,25 @@ internal sealed class PlanCheck(Analysis analysis)
             return null;
         }
 
-        var values = analysis.Schema.Fields[field] switch
-        {
-            { HasLevels: true } column => Enumerable.Range(0, column.Levels.Length).Select(level => (double)level),
-            { Type: FieldType.Integer, Minimum: { } low, Maximum: { } high } when high - low is >= 0 and < MaxValues => Enumerable
-                .Range(0, 1 + (int)(high - low))
-                .Select(step => Math.Ceiling(low) + step),
-            _ => null,
-        };
+        var values = ValuesOf(analysis.Schema.Fields[field]);
         return values?.Select(value => RowWith(field, value)).Where(row => _filter?.Evaluate(row) != 0).ToArray();
+    }
+
+    /// <summary>The values that the schema allows in a column; null if they are too many to list.</summary>
+    private static IEnumerable<double>? ValuesOf(SchemaField column)
+    {
+        if (column.HasLevels)
+        {
+            return Enumerable.Range(0, column.Levels.Length).Select(level => (double)level);
+        }
+
+        if (column is { Type: FieldType.Integer, Minimum: { } low, Maximum: { } high } && high - low is >= 0 and < MaxValues)
+        {
+            int count = 1 + (int)(high - low);
+            return Enumerable.Range(0, count).Select(step => Math.Ceiling(low) + step);
+        }
+
+        return null;
     }
 
     private double[] RowWith(int field, double value) =>

@@ -74,11 +74,17 @@ internal sealed class PlanEvaluation
     private static bool HasOneGroup(Study study, StudyRows rows) =>
         study.Analysis.Compared.Any(variable => variable.HasLevels && rows[variable].Distinct().Count() == 1);
 
-    private IEnumerable<DisclosureFinding> OwnGroups() =>
-        from question in _questions
-        let study = Study.Of(StudyState.Of(_plan.QuestionOf(question)))
-        where question.Keys.HazardRatio || (_preview is not null && HasOneGroup(study, _preview.RowsOf(study)))
-        select new DisclosureFinding(FindingKind.OwnGroup, [$"'{question.Name}'"], []);
+    private IEnumerable<DisclosureFinding> OwnGroups()
+    {
+        foreach (var question in _questions)
+        {
+            var study = Study.Of(StudyState.Of(_plan.QuestionOf(question)));
+            if (question.Keys.HazardRatio || (_preview is not null && HasOneGroup(study, _preview.RowsOf(study))))
+            {
+                yield return new DisclosureFinding(FindingKind.OwnGroup, [$"'{question.Name}'"], []);
+            }
+        }
+    }
 
     private string? Rehearse(PlannedQuestion question, DisclosurePreview preview)
     {

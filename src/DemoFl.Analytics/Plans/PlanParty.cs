@@ -95,15 +95,16 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         var ids = order.Participants.ToDictionary(party => party.Value.ToString());
         var expected = state.Parties is [] ? QueryLevels.PartiesOf(order) : [.. state.Parties.Order(StringComparer.Ordinal)];
         ExactGroup.Require(order, expected, Offer.Plan.MinRows, minRows);
-        bool areTheSites =
-            sites.Length == ids.Count
-            && sites.Contains(Offer.Site)
-            && sites
-                .Zip(state.Parties, (name, id) => name == Offer.Site ? ids[id] == self : Offer.IsListed(name, ids[id]))
-                .All(isIt => isIt);
+        bool areTheSites = sites.Length == ids.Count && sites.Contains(Offer.Site) && sites.Zip(state.Parties).All(HasItsOwnId);
         if (sites is not [] && !areTheSites)
         {
             throw new NoAnswerException($"the round's parties are not the plan's sites, {string.Join(", ", sites)}");
+        }
+
+        bool HasItsOwnId((string Name, string Id) site)
+        {
+            var party = ids[site.Id];
+            return site.Name == Offer.Site ? party == self : Offer.IsListed(site.Name, party);
         }
     }
 
@@ -205,7 +206,8 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         bool isApproved = !Offer.NeedsApproval || source().Consent.ApprovedVersionOf(Offer.Request) == version;
         StudyParty.OwnPart[] parts = isApproved ? [.. bySite.Questions.Select(PartOf).OfType<StudyParty.OwnPart>()] : [];
         var request = PlanSheets.RequestOf(Offer.Plan, version, ExactGroup.Of(order));
-        var own = new SiteOffer(Owner.Of(source()), request, [.. parts.Select(part => part.Figures)], index => parts[index].Record());
+        var figures = Array.ConvertAll(parts, part => part.Figures);
+        var own = new SiteOffer(Owner.Of(source()), request, figures, index => parts[index].Record());
         return _release.Answer(order, self, state.BySite!, bySite.Sheets, own);
 
         StudyParty.OwnPart? PartOf((string Name, StudyFindings Findings) question)

@@ -168,13 +168,17 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     private static string NotesOf(StudyPlan plan) => JsonSerializer.Serialize(plan.Notes, StudyJson.Default.ColumnNotesArray);
 
     /// <summary>Whether a request is for an approved plan with the same purpose, or with one of the same questions.</summary>
-    private bool IsAmended(OwnerRequest request) =>
-        SketchOfApproval(request) is not ""
-        && StudyPlan.Find(request.Terms) is { } other
-        && (
-            (other.Purpose is not "" && other.Purpose == _plan.Purpose)
-            || other.Questions.Select(PlanWords.Of).Intersect(_plan.Questions.Select(PlanWords.Of)).Any()
-        );
+    private bool IsAmended(OwnerRequest request)
+    {
+        if (SketchOfApproval(request) is "" || StudyPlan.Find(request.Terms) is not { } other)
+        {
+            return false;
+        }
+
+        bool hasSamePurpose = other.Purpose is not "" && other.Purpose == _plan.Purpose;
+        var sharedQuestions = other.Questions.Select(PlanWords.Of).Intersect(_plan.Questions.Select(PlanWords.Of));
+        return hasSamePurpose || sharedQuestions.Any();
+    }
 
     private string[] Whole(TableVersion version, string[] readings) =>
         [

@@ -61,7 +61,8 @@ internal sealed class PlanSheets
     {
         var questions = Array.FindAll(plan.Questions, planned => Covers(plan, planned));
         var fields = TableSchema.Parse(Encoding.UTF8.GetBytes(plan.Schema)).Fields;
-        string[] columns = [.. questions.SelectMany(planned => plan.FieldsOf(planned)).Distinct().Select(field => fields[field].Name)];
+        var used = questions.SelectMany(planned => plan.FieldsOf(planned)).Distinct();
+        string[] columns = [.. used.Select(field => fields[field].Name)];
         string terms = $"plan: {OwnerRequest.IdOf(plan.Text)}\nsites: {(plan.Sites is [] ? parties : string.Join(", ", plan.Sites))}\n";
         var request = SiteOwner.RequestOf(terms, PlanWords.Title(plan), DisclosurePreview.Uncounted, columns);
         return request with

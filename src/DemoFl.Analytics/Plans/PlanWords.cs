@@ -44,19 +44,25 @@ internal static class PlanWords
     /// <summary>
     /// One finding for each question that has this site, while another on some of the same columns has only the other sites.
     /// </summary>
-    public static IEnumerable<DisclosureFinding> SiteDifferences(PlanOffer offer) =>
-        from with in offer.Own
-        let fields = offer.Plan.FieldsOf(with)
-        let without = offer
-            .Plan.Questions.Where(other => other.Sites.ToHashSet().SetEquals(with.Sites.Where(site => site != offer.Site)))
-            .Where(other => offer.Plan.FieldsOf(other).Intersect(fields).Any())
-            .Select(other => $"'{other.Name}'")
-            .ToArray()
-        where without is not []
-        select new DisclosureFinding(FindingKind.SiteTotals, [$"'{with.Name}'", .. without], [])
+    public static IEnumerable<DisclosureFinding> SiteDifferences(PlanOffer offer)
+    {
+        var plan = offer.Plan;
+        foreach (var with in offer.Own)
         {
-            Key = DisclosureKeys.SiteTotals(with.Name, without),
-        };
+            var fields = plan.FieldsOf(with);
+            var otherSites = with.Sites.Where(site => site != offer.Site).ToHashSet();
+            var ofOtherSites = plan.Questions.Where(other => otherSites.SetEquals(other.Sites));
+            var overlapping = ofOtherSites.Where(other => plan.FieldsOf(other).Intersect(fields).Any());
+            string[] without = [.. overlapping.Select(other => $"'{other.Name}'")];
+            if (without is not [])
+            {
+                yield return new DisclosureFinding(FindingKind.SiteTotals, [$"'{with.Name}'", .. without], [])
+                {
+                    Key = DisclosureKeys.SiteTotals(with.Name, without),
+                };
+            }
+        }
+    }
 
     /// <summary>One finding for each question that compares within sites. A node cannot see whether the other sites can too.</summary>
     public static IEnumerable<DisclosureFinding> OwnEstimates(PlanOffer offer) =>

@@ -85,12 +85,18 @@ internal sealed record StudyPlan(
         Questions.Length is > 0 and <= MaxQuestions
         && AreDistinct(Sites)
         && AreDistinct(Questions.Select(question => question?.Name))
-        && Questions.All(question =>
-            AreDistinct(question.Sites)
-            && question.Sites.All(Sites.Contains)
-            && (question.Sites is []) == (Sites is [])
-            && MaxWordsOf(question) > 0
-        );
+        && Questions.All(IsValid);
+
+    private bool IsValid(PlannedQuestion question)
+    {
+        if (!AreDistinct(question.Sites) || !question.Sites.All(Sites.Contains))
+        {
+            return false;
+        }
+
+        // A question names sites exactly if the plan does.
+        return (question.Sites is []) == (Sites is []) && MaxWordsOf(question) > 0;
+    }
 }
 
 /// <summary>One question of a plan.</summary>

@@ -30,25 +30,47 @@ internal sealed class Subgroup
     private IEnumerable<string> Keys => _conditions.Select(condition => condition.Probed.Expression.Key);
 
     /// <summary>Whether the other's filter has all conditions of this one, and so selects some of its rows.</summary>
-    public bool Contains(Subgroup other) => !Keys.Except(other.Keys).Any() && !other.Study.State.Parties.Except(Study.State.Parties).Any();
+    public bool Contains(Subgroup other)
+    {
+        var addedSites = other.Study.State.Parties.Except(Study.State.Parties);
+        return !Keys.Except(other.Keys).Any() && !addedSites.Any();
+    }
 
     public bool IsAdjustedLike(Subgroup other) => Effect.AdjustmentKey == other.Effect.AdjustmentKey;
 
     /// <summary>Whether the two estimates are known to rest on different persons, and to be adjusted alike.</summary>
     public bool IsComparableWith(Subgroup other) =>
-        IsAdjustedLike(other)
-        && HasIndependentRows(Study)
-        && HasIndependentRows(other.Study)
-        && _conditions.Any(own =>
-            other._conditions.Any(theirs => Exclude(own.Probed, theirs.Probed) || Negate(own.Syntax, other, theirs.Syntax))
-        );
+        IsAdjustedLike(other) && HasIndependentRows(Study) && HasIndependentRows(other.Study) && IsDisjointFrom(other);
 
     private static bool HasIndependentRows(Study study) => !study.Counts.HasRepeats && study.Cohort.Unit is null;
 
-    private bool Exclude(ProbedExpression one, ProbedExpression other) =>
-        one.Expression.Fields.Overlaps(other.Expression.Fields)
-        && _rows.For(one, other) is { } rows
-        && !Array.Exists(rows, row => one.Expression.Evaluate(row) == 1 && other.Expression.Evaluate(row) == 1);
+    /// <summary>Whether a condition of this filter rules out one of the other's.</summary>
+    private bool IsDisjointFrom(Subgroup other)
+    {
+        foreach (var own in _conditions)
+        {
+            foreach (var theirs in other._conditions)
+            {
+                if (Exclude(own.Probed, theirs.Probed) || Negate(own.Syntax, other, theirs.Syntax))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private bool Exclude(ProbedExpression one, ProbedExpression other)
+    {
+        bool shareField = one.Expression.Fields.Overlaps(other.Expression.Fields);
+        if (!shareField || _rows.For(one, other) is not { } rows)
+        {
+            return false;
+        }
+
+        return !Array.Exists(rows, row => one.Expression.Evaluate(row) == 1 && other.Expression.Evaluate(row) == 1);
+    }
 
     /// <summary>Whether two conditions are opposite comparisons of the same computed value, for which no rows can be listed.</summary>
     private bool Negate(Syntax own, Subgroup other, Syntax theirs)

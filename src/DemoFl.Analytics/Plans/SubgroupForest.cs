@@ -41,12 +41,19 @@ internal sealed class SubgroupForest
     }
 
     /// <summary>A result with only a figure and notes for each such effect.</summary>
-    public static IEnumerable<TaskResult> Of(IEnumerable<(string Name, StudyFindings Findings)> questions) =>
-        from question in questions
-        where question.Findings.Exposure is not null
-        group question by question.Findings.Exposure!.Key into models
-        where models.Select(model => model.Findings.Study.State.Question.Where).Distinct().Count() > 1
-        select new SubgroupForest([.. models.Select(model => new Subgroup(model.Name, model.Findings))]).ToResult();
+    public static IEnumerable<TaskResult> Of(IEnumerable<(string Name, StudyFindings Findings)> questions)
+    {
+        var withExposure = questions.Where(question => question.Findings.Exposure is not null);
+        foreach (var models in withExposure.GroupBy(question => question.Findings.Exposure!.Key))
+        {
+            var filters = models.Select(model => model.Findings.Study.State.Question.Where);
+            if (filters.Distinct().Count() > 1)
+            {
+                var subgroups = models.Select(model => new Subgroup(model.Name, model.Findings));
+                yield return new SubgroupForest([.. subgroups]).ToResult();
+            }
+        }
+    }
 
     private TaskResult ToResult()
     {

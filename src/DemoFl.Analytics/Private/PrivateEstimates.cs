@@ -26,16 +26,24 @@ internal sealed class PrivateEstimates(PrivateQuery query)
             return null;
         }
 
-        var of = Layout.Schema.Fields[field];
-        double half = (of.Maximum!.Value - of.Minimum!.Value) / 2,
-            z = sum / n,
-            q = squares / n;
-        var mean = Around(z, Noise / n * Math.Sqrt(1 + (z * z)));
-        var variance = Around(((q + 1) / 2) - (z * z), Noise / n * Math.Sqrt(0.25 + (4 * z * z) + Math.Pow((2 * z * z) - (q / 2), 2)));
-        return (
-            mean.Map(value => of.Minimum.Value + (half * (1 + Math.Clamp(value, -1, 1)))),
-            variance.Map(value => half * Math.Sqrt(Math.Clamp(value, 0, 1) * n / (n - 1)))
-        );
+        var column = Layout.Schema.Fields[field];
+        double minimum = column.Minimum!.Value;
+        double half = (column.Maximum!.Value - minimum) / 2;
+
+        // The sums are those of 1, z and 2z² - 1, for values scaled to z in [-1, 1]. Each has the same noise.
+        double z = sum / n;
+        double q = squares / n;
+        double relativeNoise = Noise / n;
+        var scaledMean = Around(z, relativeNoise * Math.Sqrt(1 + (z * z)));
+
+        // The variance's gradient by the three sums is (2z² - q/2, -2z, 1/2) / n.
+        double slopeByCount = (2 * z * z) - (q / 2);
+        double gradientNorm = Math.Sqrt(0.25 + (4 * z * z) + Math.Pow(slopeByCount, 2));
+        var scaledVariance = Around(((q + 1) / 2) - (z * z), relativeNoise * gradientNorm);
+
+        var mean = scaledMean.Map(value => minimum + (half * (1 + Math.Clamp(value, -1, 1))));
+        var deviation = scaledVariance.Map(value => half * Math.Sqrt(Math.Clamp(value, 0, 1) * n / (n - 1)));
+        return (mean, deviation);
     }
 
     /// <summary>
@@ -44,12 +52,15 @@ internal sealed class PrivateEstimates(PrivateQuery query)
     /// </summary>
     public Interval Quantile(int field, double share)
     {
-        double[] edges = Layout.EdgesOf(field),
-            bins = Sums(AnswerPart.Numbers, field)[..^1];
-        double[] excess = [.. edges.Select((_, edge) => bins.Take(edge).Sum() - (share * bins.Sum()))];
-        int high = Array.FindIndex(excess, 1, rows => rows >= 0) is > 0 and var found ? found : bins.Length,
-            low = high - 1;
-        double value = double.Lerp(edges[low], edges[high], Math.Clamp(-excess[low] / Math.Max(1, bins[low]), 0, 1));
+        double[] edges = Layout.EdgesOf(field);
+        double[] bins = Sums(AnswerPart.Numbers, field)[..^1];
+        double rank = share * bins.Sum();
+        double[] excess = [.. edges.Select((_, edge) => bins.Take(edge).Sum() - rank)];
+        int reached = Array.FindIndex(excess, 1, rows => rows >= 0);
+        int high = reached > 0 ? reached : bins.Length;
+        int low = high - 1;
+        double shareOfBin = Math.Clamp(-excess[low] / Math.Max(1, bins[low]), 0, 1);
+        double value = double.Lerp(edges[low], edges[high], shareOfBin);
         while (low > 0 && excess[low] > -Margin(low))
         {
             low--;
@@ -62,7 +73,13 @@ internal sealed class PrivateEstimates(PrivateQuery query)
 
         return new Interval(value, edges[low], edges[high]);
 
-        double Margin(int edge) => Z * Noise * Math.Sqrt((Math.Pow(1 - share, 2) * edge) + (share * share * (bins.Length - edge)));
+        // An edge's excess weights the noise of each bin below it by 1 - share, and of each bin above it by share.
+        double Margin(int edge)
+        {
+            double below = Math.Pow(1 - share, 2) * edge;
+            double above = share * share * (bins.Length - edge);
+            return Z * Noise * Math.Sqrt(below + above);
+        }
     }
 
     private static Interval Around(double value, double error) => new(value, value - (Z * error), value + (Z * error));

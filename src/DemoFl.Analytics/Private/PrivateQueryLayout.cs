@@ -30,10 +30,7 @@ internal sealed class PrivateQueryLayout
         _query = query;
         Schema = TableSchema.Parse(Encoding.UTF8.GetBytes(query.Schema));
         Fields = StatisticsPlan.FieldsOf(Schema);
-        if (
-            query.Crossed.Any(pair => pair is not [_, _] || pair.Any(f => !Fields.Contains(f) || !Schema.Fields[f].HasLevels))
-            || (query.Bins > 0 && !(Fields is [0] && IsBounded(Schema.Fields[0])))
-        )
+        if (!query.Crossed.All(IsPairOfFactors) || (query.Bins > 0 && !HasOneBoundedField))
         {
             throw new InvalidDataException("The statistics query is invalid.");
         }
@@ -79,17 +76,21 @@ internal sealed class PrivateQueryLayout
     /// <summary>One row, in ring units.</summary>
     public long Unit { get; }
 
+    private bool HasOneBoundedField => Fields is [0] && IsBounded(Schema.Fields[0]);
+
     /// <summary>A bounded column's public bin edges, from its minimum to its maximum.</summary>
     public double[] EdgesOf(int field)
     {
-        double from = Schema.Fields[field].Minimum!.Value;
-        double to = Schema.Fields[field].Maximum!.Value;
-        var inner =
-            _query.Bins > 0
-                ? NiceBinEdges.Equal(from, to, _query.Bins)
-                : NiceBinEdges
-                    .Between(from, to, QuantileBins)
-                    .Select(e => Schema.Fields[field].Type == FieldType.Integer ? Math.Ceiling(e) : e);
+        var column = Schema.Fields[field];
+        double from = column.Minimum!.Value;
+        double to = column.Maximum!.Value;
+        bool isHistogram = _query.Bins > 0;
+        IEnumerable<double> inner = isHistogram ? NiceBinEdges.Equal(from, to, _query.Bins) : NiceBinEdges.Between(from, to, QuantileBins);
+        if (!isHistogram && column.Type == FieldType.Integer)
+        {
+            inner = inner.Select(Math.Ceiling);
+        }
+
         return [from, .. inner.Where(edge => edge > from && edge < to).Distinct(), to];
     }
 
@@ -128,6 +129,9 @@ internal sealed class PrivateQueryLayout
     }
 
     private static bool IsBounded(SchemaField field) => field.IsNumeric && field.Maximum - field.Minimum is > 1e-300 and < 1e300;
+
+    private bool IsPairOfFactors(int[] pair) =>
+        pair is [_, _] && pair.All(field => Fields.Contains(field) && Schema.Fields[field].HasLevels);
 
     private void Count(int field, double[] values, Span<long> answer)
     {

@@ -9,18 +9,18 @@ internal sealed class PrivateQueryRun(PrivateQuery query, NoiseTerms noise) : IR
 
     public int Length { get; } = new PrivateQueryLayout(query).Parts.Length;
 
-    public NextStep Next(SubjectState state) =>
-        PrivateQuery.In(state.Content) is { Sum: not null } done
-            ? new NextStep.End(true, $"about {new PrivateEstimates(done).Rows.Value:N0} rows counted")
-            : new NextStep.Ask(
-                new SubjectQuestion(new SubjectTerms(Name, state.Hash, Length) { Noise = noise })
-                {
-                    Until = new Expiry(
-                        new Round((ulong)noise.Rounds),
-                        new NextStep.End(false, "a round was lost, and repeating it would exceed the job's epsilon; start a new query")
-                    ),
-                }
-            );
+    public NextStep Next(SubjectState state)
+    {
+        if (PrivateQuery.In(state.Content) is { Sum: not null } done)
+        {
+            return new NextStep.End(true, $"about {new PrivateEstimates(done).Rows.Value:N0} rows counted");
+        }
+
+        var terms = new SubjectTerms(Name, state.Hash, Length) { Noise = noise };
+        var overBudget = new NextStep.End(false, "a round was lost, and repeating it would exceed the job's epsilon; start a new query");
+        var expiry = new Expiry(new Round((ulong)noise.Rounds), overBudget);
+        return new NextStep.Ask(new SubjectQuestion(terms) { Until = expiry });
+    }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {

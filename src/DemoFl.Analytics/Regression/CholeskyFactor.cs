@@ -25,7 +25,8 @@ internal sealed class CholeskyFactor
             _lower[i] = row;
             for (int j = 0; j < i; j++)
             {
-                row[j] = ((matrix[i][j] / (_norms[i] * _norms[j])) - Dot(row, _lower[j], j)) / _lower[j][j];
+                double scaled = matrix[i][j] / (_norms[i] * _norms[j]);
+                row[j] = (scaled - Dot(row, _lower[j], j)) / _lower[j][j];
             }
 
             double pivot = 1 - Dot(row, row, i);
@@ -61,7 +62,18 @@ internal sealed class CholeskyFactor
     }
 
     /// <summary>The inverse matrix, by rows.</summary>
-    public double[][] Inverse() => [.. _norms.Select((_, i) => Solve([.. _norms.Select((_, j) => i == j ? 1.0 : 0.0)]))];
+    public double[][] Inverse()
+    {
+        double[][] inverse = new double[_norms.Length][];
+        for (int i = 0; i < inverse.Length; i++)
+        {
+            double[] unit = new double[inverse.Length];
+            unit[i] = 1;
+            inverse[i] = Solve(unit);
+        }
+
+        return inverse;
+    }
 
     /// <summary>The preceding columns of which this one is a linear combination.</summary>
     private IEnumerable<int> DependenciesOf(double[] row, int column)

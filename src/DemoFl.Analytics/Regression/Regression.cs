@@ -67,27 +67,31 @@ public sealed record Regression(
         double likelihood = isGaussian
             ? -scales.Rows / 2.0 * (Math.Log(2 * Math.PI * fit.Deviance / scales.Rows) + 1)
             : scales.SaturatedLogLikelihood - (fit.Deviance / 2);
+        double aic = (2 * plan.Width) - (2 * likelihood);
+
+        string target = plan.Target.HasLevels ? $"{plan.Target.Name}={plan.Target.Levels[1]}" : plan.Target.Name;
+        var barredRows = new RowCount(screening.BarredRows, screening.Barred.Length == 0);
+        long spared = screening.Counts[RegressionPlan.Spared];
+        var inputs = plan.Terms.SkipLast(1);
+        ImmutableArray<Coefficient> coefficients = [.. Enumerable.Range(0, plan.Width).Select(CoefficientOf)];
+        ImmutableArray<RegressionFactor> factors = [.. inputs.SelectMany((term, i) => FactorOf(plan, term, i))];
+        var withoutColumn = inputs.Where(term => !plan.Columns.Any(column => column.Term == term));
+        ImmutableArray<string> unused = [.. withoutColumn.Select(term => term.Name)];
         return new Regression(
             plan.Family,
-            plan.Target.HasLevels ? $"{plan.Target.Name}={plan.Target.Levels[1]}" : plan.Target.Name,
+            target,
             scales.Rows,
-            plan.RevealsIncomplete
-                ? new RowCount(scales.Incomplete, true)
-                : new RowCount(Math.Max(0, screening.Counts[RegressionPlan.Incomplete]), false),
-            [
-                .. plan
-                    .Terms.Zip(screening.Barred)
-                    .SelectMany(barred => barred.Second.Select(level => $"{barred.First.Name}={barred.First.Levels[level]}")),
-            ],
-            new RowCount(screening.BarredRows, screening.Barred.Length == 0),
-            screening.Counts[RegressionPlan.Spared],
-            [.. Enumerable.Range(0, plan.Width).Select(CoefficientOf)],
-            [.. plan.Terms.SkipLast(1).SelectMany((term, i) => FactorOf(plan, term, i))],
-            [.. plan.Terms.SkipLast(1).Where(term => !plan.Columns.Any(c => c.Term == term)).Select(term => term.Name)],
+            IncompleteRows(scales),
+            BarredCategories(plan),
+            barredRows,
+            spared,
+            coefficients,
+            factors,
+            unused,
             fit.Deviance,
             fit.FirstDeviance,
             dispersion,
-            (2 * plan.Width) - (2 * likelihood),
+            aic,
             fit.Steps
         );
 
@@ -109,6 +113,23 @@ public sealed record Regression(
                 distribution
             );
         }
+    }
+
+    private static RowCount IncompleteRows(RegressionScales scales)
+    {
+        var plan = scales.Plan;
+        return plan.RevealsIncomplete ? new RowCount(scales.Incomplete, true) : new RowCount(Math.Max(0, plan.IncompleteCount), false);
+    }
+
+    private static ImmutableArray<string> BarredCategories(RegressionPlan plan)
+    {
+        List<string> categories = [];
+        foreach (var (term, levels) in plan.Terms.Zip(plan.Screening.Barred))
+        {
+            categories.AddRange(levels.Select(level => $"{term.Name}={term.Levels[level]}"));
+        }
+
+        return [.. categories];
     }
 
     private static IEnumerable<RegressionFactor> FactorOf(RegressionPlan plan, RegressionTerm term, int index)

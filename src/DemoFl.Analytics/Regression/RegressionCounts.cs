@@ -56,7 +56,9 @@ internal sealed record RegressionCounts(RegressionPlan Plan) : StudyRound(Plan.S
     private long IncompletePersons(StudyRows rows)
     {
         double[][] columns = [.. Plan.Fields.Select(field => rows.Table[field])];
-        return rows.Table.ByPerson?.Having(row => Array.Exists(columns, column => double.IsNaN(column[row]))).Count ?? rows.Missing;
+        return rows.Table.ByPerson?.Having(IsIncomplete).Count ?? rows.Missing;
+
+        bool IsIncomplete(int row) => Array.Exists(columns, column => double.IsNaN(column[row]));
     }
 
     private void Count(StudyRows rows, RegressionTerm term, Span<long> answer)

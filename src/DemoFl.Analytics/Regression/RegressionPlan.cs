@@ -68,7 +68,8 @@ internal sealed class RegressionPlan
         }
 
         Sizes = [.. sizes];
-        if ((IsCounted && Counts.Length != end) || (Barred is not [] && (Barred.Length != Terms.Length - 1 || Barred.Any(b => b is null))))
+        bool countsFit = !IsCounted || Counts.Length == end;
+        if (!countsFit || !BarredFitsInputs)
         {
             throw Invalid();
         }
@@ -165,10 +166,19 @@ internal sealed class RegressionPlan
 
     private int[][] Barred => Screening.Barred;
 
+    private bool BarredFitsInputs => Barred is [] || (Barred.Length == Terms.Length - 1 && Barred.All(levels => levels is not null));
+
     private long MostRows => Counts[Complete] + Least.Threshold() - MinRows;
 
     /// <summary>Whether enough rows differ from the target's mode, since X'y reveals their sums in all columns.</summary>
-    private bool IsTargetSpread => Counts[Sizes[^1]].Take(Math.Max(1, Target.Levels.Length)).All(rows => Least.IsReachedBy(rows));
+    private bool IsTargetSpread
+    {
+        get
+        {
+            int cells = Math.Max(1, Target.Levels.Length);
+            return Counts[Sizes[^1]].Take(cells).All(rows => Least.IsReachedBy(rows));
+        }
+    }
 
     public static InvalidDataException Invalid() => new("The regression query is invalid.");
 
@@ -192,24 +202,24 @@ internal sealed class RegressionPlan
             return counted;
         }
 
-        int[][] barred = [.. Terms.SkipLast(1).Select((term, i) => term.HasLevels ? counted.LevelsOf(i).Barred.ToArray() : [])];
-        int levels = barred.Sum(b => b.Length);
-        long rows = barred.Select((b, i) => b.Sum(level => counts[Sizes[i].Start.Value + level])).Sum();
+        int[][] barred = new int[Terms.Length - 1][];
+        long rows = 0;
+        for (int i = 0; i < barred.Length; i++)
+        {
+            int start = Sizes[i].Start.Value;
+            barred[i] = Terms[i].HasLevels ? [.. counted.LevelsOf(i).Barred] : [];
+            rows = checked(rows + barred[i].Sum(level => counts[start + level]));
+        }
+
+        int levels = barred.Sum(ofTerm => ofTerm.Length);
         var next = Screening with { AreNearlyAllUsed = !Least.IsReachedBy(rows + counts[Incomplete], 1 + levels) };
-        return new RegressionPlan(
-            Question,
-            levels == 0 && (counts[AnyIncomplete] == 0 || !next.AreNearlyAllUsed)
-                ? next with
-                {
-                    Counts = counts,
-                }
-                : next with
-                {
-                    IsRecount = true,
-                    Barred = levels > 0 ? barred : [],
-                    BarredRows = Math.Max(0, rows),
-                }
-        );
+        if (levels == 0 && (counts[AnyIncomplete] == 0 || !next.AreNearlyAllUsed))
+        {
+            return new RegressionPlan(Question, next with { Counts = counts });
+        }
+
+        var recount = next with { IsRecount = true, Barred = levels > 0 ? barred : [], BarredRows = Math.Max(0, rows) };
+        return new RegressionPlan(Question, recount);
     }
 
     /// <summary>The categories of a term that get a coefficient.</summary>
@@ -219,10 +229,9 @@ internal sealed class RegressionPlan
         int levels = counts.Length / 2;
 
         // At level strict, only a category whose rows were excluded is known to be empty.
-        long[] any =
-            Screening.Level == Protection.Strict
-                ? [.. Enumerable.Range(0, levels).Select(level => Barred.ElementAtOrDefault(term)?.Contains(level) == true ? 0L : 1)]
-                : [.. counts[levels..]];
+        int[] excluded = Barred.ElementAtOrDefault(term) ?? [];
+        var notExcluded = Enumerable.Range(0, levels).Select(level => excluded.Contains(level) ? 0L : 1);
+        long[] any = Screening.Level == Protection.Strict ? [.. notExcluded] : [.. counts[levels..]];
         return RegressionLevels.Of(counts[..levels], any, Least, mayBar: !Screening.IsRecount && !Least.IsExact);
     }
 
@@ -231,7 +240,14 @@ internal sealed class RegressionPlan
     {
         for (int i = 0; i < Barred.Length; i++)
         {
-            if (Barred[i].Length > 0 && Barred[i].Contains((int)Terms[i].ValueOf(table[Terms[i].Field][row])))
+            if (Barred[i].Length == 0)
+            {
+                continue;
+            }
+
+            var term = Terms[i];
+            int level = (int)term.ValueOf(table[term.Field][row]);
+            if (Barred[i].Contains(level))
             {
                 return true;
             }

@@ -26,25 +26,16 @@ internal static class RegressionRows
                 Weights = previous?.Query.Weights ?? WeightsOf(plan, query, isSample: rows.Dropped > 0),
             }
             : query;
-        return new RowSelection(rows, query, plan.Fields.Aggregate(Mixing.Of(rows.Digest), (sum, field) => sum + table.DigestOf(field)));
+        ulong digest = plan.Fields.Aggregate(Mixing.Of(rows.Digest), (sum, field) => sum + table.DigestOf(field));
+        return new RowSelection(rows, query, digest);
     }
 
     private static QuestionWeights WeightsOf(RegressionPlan plan, TableQuery query, bool isSample)
     {
-        var variables = plan.Columns.GroupBy(
-            column => column.Term,
-            (term, columns) =>
-            {
-                int[] codes = new int[term.Levels.Length];
-                foreach (var (index, level) in columns.Index().SelectMany(c => c.Item.Levels, (c, level) => (c.Index, level)))
-                {
-                    codes[level] = index + 1;
-                }
-
-                return new WeightVariable(NameOf(term.Field), term.HasLevels ? codes : null, term.HasLevels ? term.Part : null);
-            }
-        );
-        var set = new WeightSet([.. plan.Fields.Select(NameOf)], [.. variables.Append(new(plan.Target.Name)).Chunk(1)], [.. plan.Fields])
+        var inputs = plan.Columns.GroupBy(column => column.Term, VariableOf);
+        var variables = inputs.Append(new WeightVariable(plan.Target.Name));
+        string[] names = [.. plan.Fields.Select(NameOf)];
+        var set = new WeightSet(names, [.. variables.Chunk(1)], [.. plan.Fields])
         {
             Dropped = [.. NoisedAnswer.CompleteRows(query.Table, plan.Fields).Except(query.Rows)],
             IsSample = isSample,
@@ -52,6 +43,21 @@ internal static class RegressionRows
         return new QuestionWeights(query.Text, plan.Question.Schema, [set]);
 
         string NameOf(int field) => plan.Schema.Fields[field].Name;
+
+        WeightVariable VariableOf(RegressionTerm term, IEnumerable<RegressionColumn> columns)
+        {
+            // The categories of one column share a code. Those without a column keep 0.
+            int[] codes = new int[term.Levels.Length];
+            foreach (var (index, column) in columns.Index())
+            {
+                foreach (int level in column.Levels)
+                {
+                    codes[level] = index + 1;
+                }
+            }
+
+            return new WeightVariable(NameOf(term.Field), term.HasLevels ? codes : null, term.HasLevels ? term.Part : null);
+        }
     }
 
     /// <summary>The complete rows without an excluded category, minus those that <see cref="RowSuppression"/> removes.</summary>

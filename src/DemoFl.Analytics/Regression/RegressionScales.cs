@@ -41,10 +41,16 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
     /// <summary>The value subtracted from a column, and the multiplier after that; 0 for a constant column.</summary>
     public (double Center, double Factor) ScaleOf(int column)
     {
+        if (plan.Columns[column].Term.HasLevels)
+        {
+            return (0, 1);
+        }
+
         int at = 2 + (2 * plan.Numbers.IndexOf(column));
-        return plan.Columns[column].Term.HasLevels
-            ? (0, 1)
-            : (moments[at], moments[at + 1] > MinRelativeStdDev * Math.Abs(moments[at]) ? 1 / moments[at + 1] : 0);
+        double mean = moments[at];
+        double deviation = moments[at + 1];
+        bool varies = deviation > MinRelativeStdDev * Math.Abs(mean);
+        return (mean, varies ? 1 / deviation : 0);
     }
 
     /// <summary>Starts Newton's method at the intercept-only model.</summary>
@@ -133,7 +139,9 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
             }
 
             var columns = sum[2..^ExactSum.Words].Chunk(ColumnMoments.Words).Select(words => ColumnMoments.Read(words));
-            return [rows, sum[1], .. columns.SelectMany(c => new[] { c.Mean, c.Deviation }), RealOf(sum[^ExactSum.Words..])];
+            double[] scales = [.. columns.SelectMany(column => new[] { column.Mean, column.Deviation })];
+            double likelihood = RealOf(sum[^ExactSum.Words..]);
+            return [rows, sum[1], .. scales, likelihood];
         }
     }
 }

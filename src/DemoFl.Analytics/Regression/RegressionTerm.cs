@@ -15,15 +15,15 @@ internal sealed record RegressionTerm(int Field, string Name, ImmutableArray<str
     /// <summary>The terms of a field; none for a date without components.</summary>
     public static IEnumerable<RegressionTerm> Of(TableSchema schema, int field)
     {
-        var of = schema.Fields[field];
-        return of.Type != FieldType.Date
-            ? [new RegressionTerm(field, of.Name, of.HasLevels ? of.Levels : [])]
-            : of.Parts.Select(part => new RegressionTerm(
-                field,
-                part == DatePart.Day ? of.Name : $"{of.Name} {part.ToString().ToLowerInvariant()}",
-                DateLevels.Of(part),
-                part
-            ));
+        var column = schema.Fields[field];
+        if (column.Type != FieldType.Date)
+        {
+            return [new RegressionTerm(field, column.Name, column.HasLevels ? column.Levels : [])];
+        }
+
+        return column.Parts.Select(part => new RegressionTerm(field, NameOf(part), DateLevels.Of(part), part));
+
+        string NameOf(DatePart part) => part == DatePart.Day ? column.Name : $"{column.Name} {part.ToString().ToLowerInvariant()}";
     }
 
     /// <summary>The numeric value or category index of a non-missing cell.</summary>

@@ -40,16 +40,17 @@ internal readonly record struct RowFit(double Residual, double Weight, double De
             unlikely = small / (1 + small);
         bool isUnlikely = target > 0 == effects < 0;
         double miss = isUnlikely ? 1 - unlikely : unlikely;
-        return new RowFit(
-            target > 0 ? miss : -miss,
-            small / ((1 + small) * (1 + small)),
-            2 * (Math.Log(1 + small) + (isUnlikely ? Math.Abs(effects) : 0))
-        );
+        double residual = target > 0 ? miss : -miss;
+        double weight = small / ((1 + small) * (1 + small));
+        double logLoss = Math.Log(1 + small) + (isUnlikely ? Math.Abs(effects) : 0);
+        return new RowFit(residual, weight, 2 * logLoss);
     }
 
     private static RowFit OfCount(double target, double effects)
     {
         double mean = Math.Exp(effects);
-        return new RowFit(target - mean, mean, 2 * ((target > 0 ? target * (Math.Log(target) - effects) : 0) - (target - mean)));
+        double residual = target - mean;
+        double logRatioTerm = target > 0 ? target * (Math.Log(target) - effects) : 0;
+        return new RowFit(residual, mean, 2 * (logRatioTerm - residual));
     }
 }

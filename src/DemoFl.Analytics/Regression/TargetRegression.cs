@@ -61,12 +61,16 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
             ).DueToInput();
         }
 
-        return isBinomial == target.HasLevels && (!isBinomial || target.Levels.Length == 2)
-            ? new StudyQuestion(Name, schema.ToJson(), IsStrict: true, minRows) { Inputs = inputs, Family = name }
-            : throw new ArgumentException(
+        bool suitsTarget = isBinomial ? target is { HasLevels: true, Levels.Length: 2 } : !target.HasLevels;
+        if (!suitsTarget)
+        {
+            throw new ArgumentException(
                 $"The family {name} is for {(isBinomial ? "two categories" : "numbers")}, and the target '{target.Name}' has "
                     + $"{(target.HasLevels ? $"{target.Levels.Length} categories" : "numbers")}."
             ).DueToInput();
+        }
+
+        return new StudyQuestion(Name, schema.ToJson(), IsStrict: true, minRows) { Inputs = inputs, Family = name };
     }
 
     public override RowSelection Select(Study study, OwnerTable table, QueryLog log, RoundOrder order, RowSelection? previous) =>

@@ -80,14 +80,20 @@ internal sealed class CellSuppression
     /// <summary>
     /// Whether a column's exact value count is revealed. It implies the missing count, even a small one, but the mean requires it.
     /// </summary>
-    public bool HasValues(int field) =>
-        HasRows
-        && !_plan.HasTooFewSites(field)
-        && (
-            IsAudited
-                ? _plan.FineOf(AnswerPart.ScreenedField, field)[0] != 0
-                : _least.IsReachedBy(_plan.SizesOf(AnswerPart.Values, field)[0])
-        );
+    public bool HasValues(int field)
+    {
+        if (!HasRows || _plan.HasTooFewSites(field))
+        {
+            return false;
+        }
+
+        if (IsAudited)
+        {
+            return _plan.FineOf(AnswerPart.ScreenedField, field)[0] != 0;
+        }
+
+        return _least.IsReachedBy(_plan.SizesOf(AnswerPart.Values, field)[0]);
+    }
 
     /// <summary>Whether each category's count is revealed; empty if the column's value count is suppressed.</summary>
     public ImmutableArray<bool> LevelsOf(int field) => _levels[field];
@@ -159,16 +165,48 @@ internal sealed class CellSuppression
     {
         int lines = _plan.Schema.Fields[pair[0]].Levels.Length;
         int columns = _plan.Schema.Fields[pair[1]].Levels.Length;
-        return IsAudited
-            ? _plan.FineOf(AnswerPart.ScreenedCrossed, index)[0] != 0
-            : _plan.SizesOf(AnswerPart.Crossed, index).ToArray().Index().All(cell => _least.IsReachedBy(cell.Item) || IsEmpty(cell.Index));
+        if (IsAudited)
+        {
+            return _plan.FineOf(AnswerPart.ScreenedCrossed, index)[0] != 0;
+        }
 
-        bool IsEmpty(int cell) =>
-            IsStrict
-                ? (cell / (columns + 1) == lines && IsComplete(pair[0])) || (cell % (columns + 1) == columns && IsComplete(pair[1]))
-                : _plan.FineOf(AnswerPart.AnyOfCrossed, index)[cell] == 0;
+        var counts = _plan.SizesOf(AnswerPart.Crossed, index);
+        for (int cell = 0; cell < counts.Length; cell++)
+        {
+            if (!_least.IsReachedBy(counts[cell]) && !IsEmpty(cell))
+            {
+                return false;
+            }
+        }
+
+        return true;
+
+        bool IsEmpty(int cell)
+        {
+            if (!IsStrict)
+            {
+                return _plan.FineOf(AnswerPart.AnyOfCrossed, index)[cell] == 0;
+            }
+
+            // Level strict knows only whether a column has missing values, which the last line and the last column count.
+            bool isInLastLine = cell / (columns + 1) == lines;
+            bool isInLastColumn = cell % (columns + 1) == columns;
+            return (isInLastLine && IsComplete(pair[0])) || (isInLastColumn && IsComplete(pair[1]));
+        }
 
         bool IsComplete(int field) => _plan.FineOf(AnswerPart.AnyMissing, field)[0] == 0;
+    }
+
+    private bool HasEnoughCompleteRows()
+    {
+        if (IsAudited)
+        {
+            return _plan.FineOf(AnswerPart.ScreenedRows)[1] != 0;
+        }
+
+        // Each party may have to exclude m more rows because of its earlier answers.
+        long mostExcluded = (long)(LeftOut + _plan.State.Least) * _least.Parties;
+        return _least.IsReachedBy(_plan.FineOf(AnswerPart.Complete)[0] - mostExcluded);
     }
 
     private void AddCompared()
@@ -181,10 +219,7 @@ internal sealed class CellSuppression
         LeftOut = isSafe ? 0 : _plan.State.Least;
         ImmutableArray<int> compared = [.. _plan.Compared.Where(HasMoments)];
 
-        // Each party may have to exclude m more rows because of its earlier answers.
-        bool areEnough = IsAudited
-            ? _plan.FineOf(AnswerPart.ScreenedRows)[1] != 0
-            : _least.IsReachedBy(_plan.FineOf(AnswerPart.Complete)[0] - ((long)(LeftOut + _plan.State.Least) * _least.Parties));
+        bool areEnough = HasEnoughCompleteRows();
         if (compared.Length < 2 || !areEnough || _plan.Compared.Any(_plan.HasTooFewSites))
         {
             return;

@@ -41,6 +41,7 @@ internal static class EqualFrequencyEdges
         }
 
         // Adding zero turns -0 into 0.
-        return [.. edges.Where(double.IsFinite).Select(edge => (areWhole ? Math.Ceiling(edge) : edge) + 0.0).Distinct().Order()];
+        var rounded = edges.Where(double.IsFinite).Select(edge => (areWhole ? Math.Ceiling(edge) : edge) + 0.0);
+        return [.. rounded.Distinct().Order()];
     }
 }

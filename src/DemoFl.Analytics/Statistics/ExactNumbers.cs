@@ -15,9 +15,13 @@ internal sealed class ExactNumbers(StatisticsPlan plan, OwnerTable table)
     public static List<int> ComparedRows(StatisticsPlan plan, OwnerTable table)
     {
         var complete = NoisedAnswer.CompleteRows(table, plan.Compared);
-        return plan.Open is { LeftOut: > 0 and var leftOut }
-            ? [.. RowSuppression.WithoutFirst(table, [.. complete.OrderBy(row => table.RowHashes[row])], leftOut).Order()]
-            : complete;
+        if (plan.Open is not { LeftOut: > 0 } open)
+        {
+            return complete;
+        }
+
+        int[] shuffled = [.. complete.OrderBy(row => table.RowHashes[row])];
+        return [.. RowSuppression.WithoutFirst(table, shuffled, open.LeftOut).Order()];
     }
 
     /// <summary>Computes the answer.</summary>
@@ -146,10 +150,12 @@ internal sealed class ExactNumbers(StatisticsPlan plan, OwnerTable table)
                     blocks[one][i] = columns[one][rows[first + i]];
                 }
 
-                sums[one].AddProducts(blocks[one].AsSpan(0, length), ones.AsSpan(0, length));
+                var block = blocks[one].AsSpan(0, length);
+                sums[one].AddProducts(block, ones.AsSpan(0, length));
                 for (int other = 0; other <= one; other++)
                 {
-                    products[(other * fields.Length) + one].AddProducts(blocks[other].AsSpan(0, length), blocks[one].AsSpan(0, length));
+                    int pair = (other * fields.Length) + one;
+                    products[pair].AddProducts(blocks[other].AsSpan(0, length), block);
                 }
             }
         }
@@ -158,9 +164,11 @@ internal sealed class ExactNumbers(StatisticsPlan plan, OwnerTable table)
         for (int one = 0; one < fields.Length; one++)
         {
             sums[one].Write(PartOf(AnswerPart.CompleteSum, fields[one]));
+            var words = PartOf(AnswerPart.Products, fields[one]);
             for (int other = one; other < fields.Length; other++)
             {
-                products[(one * fields.Length) + other].Write(PartOf(AnswerPart.Products, fields[one])[((other - one) * ExactSum.Words)..]);
+                int start = (other - one) * ExactSum.Words;
+                products[(one * fields.Length) + other].Write(words[start..]);
             }
         }
     }

@@ -119,12 +119,20 @@ internal static class ExactScreening
 
         for (int pair = 0; pair < plan.State.Crossed.Length; pair++)
         {
-            Replace(AnswerPart.ScreenedCrossed, pair, counts => Enumerable.Repeat(counts.All(n => n == 0 || IsEnough(n)), counts.Length));
+            Replace(AnswerPart.ScreenedCrossed, pair, counts =>
+            {
+                bool isOpen = counts.All(rows => rows == 0 || IsEnough(rows));
+                return Enumerable.Repeat(isOpen, counts.Length);
+            });
         }
 
         bool IsEnough(long rows) => least.IsReachedBy(rows);
 
-        void Replace(AnswerPart part, int index, Func<long[], IEnumerable<bool>> verdicts) =>
-            verdicts(sum[plan.Parts[part, index]]).Select(isOpen => isOpen ? 1L : 0).ToArray().CopyTo(sum.AsSpan(plan.Parts[part, index]));
+        void Replace(AnswerPart part, int index, Func<long[], IEnumerable<bool>> verdicts)
+        {
+            var range = plan.Parts[part, index];
+            long[] words = [.. verdicts(sum[range]).Select(isOpen => isOpen ? 1L : 0)];
+            words.CopyTo(sum.AsSpan(range));
+        }
     }
 }

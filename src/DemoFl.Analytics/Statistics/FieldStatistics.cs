@@ -81,7 +81,9 @@ public sealed record FieldStatistics(SchemaField Field, RowCount Values, RowCoun
         {
             if (below + cell.Rows.Rows >= wanted && Cells.Length > 1)
             {
-                return (cell.From, Field.Type == FieldType.Integer ? cell.To - 1 : cell.To, (wanted - below) / Math.Max(1, cell.Rows.Rows));
+                double last = Field.Type == FieldType.Integer ? cell.To - 1 : cell.To;
+                double position = (wanted - below) / Math.Max(1, cell.Rows.Rows);
+                return (cell.From, last, position);
             }
 
             below += cell.Rows.Rows;

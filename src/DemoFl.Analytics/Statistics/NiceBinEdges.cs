@@ -12,7 +12,8 @@ internal static class NiceBinEdges
         double width = step * Math.Pow(10, exponent);
         long low = (long)Math.Floor(from / width),
             high = (long)Math.Ceiling(to / width);
-        return [.. Enumerable.Range(0, (int)(high - low) + 1).Select(i => Scaled((low + i) * step, exponent))];
+        int edges = (int)(high - low) + 1;
+        return [.. Enumerable.Range(0, edges).Select(i => Scaled((low + i) * step, exponent))];
     }
 
     /// <summary>The edges of equal bins. Each is the double that its decimal text gives, so 0.3 and not 3 × 0.1.</summary>

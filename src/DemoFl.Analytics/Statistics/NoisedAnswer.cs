@@ -86,7 +86,15 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         return tallies;
     }
 
-    private CellTally Having(Func<int, bool> holds) => table.ByPerson?.Having(holds) ?? RowsIn(1, row => holds(row) ? 0 : -1)[0];
+    private CellTally Having(Func<int, bool> holds)
+    {
+        if (table.ByPerson is { } persons)
+        {
+            return persons.Having(holds);
+        }
+
+        return RowsIn(1, row => holds(row) ? 0 : -1)[0];
+    }
 
     private void PutLevels(int field)
     {
@@ -102,7 +110,8 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         int levels = plan.Schema.Fields[field].Levels.Length;
         double[] values = table[field];
         var cells = RowsIn(levels + 1, row => double.IsNaN(values[row]) ? levels : (int)values[row]);
-        var persons = table.ByPerson?.Mergeable(levels, row => double.IsNaN(values[row]) ? -1 : (int)values[row], plan.State.Least);
+        int LevelOf(int row) => double.IsNaN(values[row]) ? -1 : (int)values[row];
+        var persons = table.ByPerson?.Mergeable(levels, LevelOf, plan.State.Least);
         PutValues(field);
         Put(AnswerPart.Levels, field, table.DigestOf(field), persons ?? cells[..levels], level => table.LevelHash(field, level));
         PutAny(AnswerPart.AnyOfLevels, field, cells.AsSpan(0, levels));
@@ -119,14 +128,27 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         var grid = plan.State.Stage == StatisticsStage.Sizes ? null : plan.GridOf(field);
         int bins = grid?.Count ?? PowerOfTwoBins.Count;
         double[] values = table[field];
-        int BinOf(int row) => double.IsNaN(values[row]) ? -1 : grid?.PlaceOf(values[row]) ?? PowerOfTwoBins.PlaceOf(values[row]);
         var cells = table.ByPerson?.Sampled(bins, BinOf) ?? RowsIn(bins, BinOf);
         PutValues(field);
-        Put(AnswerPart.Numbers, field, table.DigestOf(field), cells, cell =>
-            grid is null
-                ? (ulong)cell + 1
-                : Mixing.Of(BitConverter.DoubleToUInt64Bits(grid.From(cell))) + BitConverter.DoubleToUInt64Bits(grid.To(cell))
-        );
+        Put(AnswerPart.Numbers, field, table.DigestOf(field), cells, NoiseKeyOf);
+
+        int BinOf(int row)
+        {
+            double value = values[row];
+            return double.IsNaN(value) ? -1 : grid?.PlaceOf(value) ?? PowerOfTwoBins.PlaceOf(value);
+        }
+
+        ulong NoiseKeyOf(int bin)
+        {
+            if (grid is null)
+            {
+                return (ulong)bin + 1;
+            }
+
+            ulong from = BitConverter.DoubleToUInt64Bits(grid.From(bin));
+            ulong to = BitConverter.DoubleToUInt64Bits(grid.To(bin));
+            return Mixing.Of(from) + to;
+        }
     }
 
     private void PutValues(int field)
@@ -134,7 +156,8 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         if (plan.Parts.Has(AnswerPart.Values, field))
         {
             double[] values = table[field];
-            Put(AnswerPart.Values, field, table.DigestOf(field), [Having(row => !double.IsNaN(values[row]))], _ => 0);
+            var withValue = Having(row => !double.IsNaN(values[row]));
+            Put(AnswerPart.Values, field, table.DigestOf(field), [withValue], _ => 0);
         }
     }
 
@@ -149,10 +172,16 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
             width = plan.Schema.Fields[across].Levels.Length + 1;
         var cellOf = ExactNumbers.CrossedCells(table, plan.Schema, [down, across]);
         var cells = table.ByPerson?.Distinct(lines * width, cellOf) ?? RowsIn(lines * width, cellOf);
-        Put(AnswerPart.Crossed, index, table.DigestOf(down) + table.DigestOf(across), cells, cell =>
-            Mixing.Of(table.LevelHash(down, cell / width)) + Mixing.Of(table.LevelHash(across, cell % width))
-        );
+        ulong columns = table.DigestOf(down) + table.DigestOf(across);
+        Put(AnswerPart.Crossed, index, columns, cells, NoiseKeyOf);
         PutAny(AnswerPart.AnyOfCrossed, index, cells);
+
+        ulong NoiseKeyOf(int cell)
+        {
+            ulong line = table.LevelHash(down, cell / width);
+            ulong column = table.LevelHash(across, cell % width);
+            return Mixing.Of(line) + Mixing.Of(column);
+        }
     }
 
     private void PutComplete()

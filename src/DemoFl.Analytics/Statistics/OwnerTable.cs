@@ -85,7 +85,7 @@ internal sealed class OwnerTable
                     values[i] = rows[fields[i]];
                     if (firstCells[i] is not [] && !double.IsNaN(values[i]))
                     {
-                        firstCells[i][(int)values[i]] ??= rows.TextOf(fields[i]).Aggregate(salt, (hash, c) => Mixing.Of(hash ^ c));
+                        firstCells[i][(int)values[i]] ??= HashOfLetters(rows.TextOf(fields[i]), salt);
                     }
                 }
             }
@@ -113,7 +113,8 @@ internal sealed class OwnerTable
         double[][] columns = own.ToColumns();
         if (rows.FindPersons() is { } persons)
         {
-            table.Persons = persons.Rows == own.Count ? persons : persons.Among(Enumerable.Range(0, persons.Rows).Where(row => isOwn(row)));
+            var ownRows = Enumerable.Range(0, persons.Rows).Where(row => isOwn(row));
+            table.Persons = persons.Rows == own.Count ? persons : persons.Among(ownRows);
         }
 
         foreach (var (index, field) in fields.Index())
@@ -183,29 +184,30 @@ internal sealed class OwnerTable
     public ulong LevelHash(int field, int level) => _levelHashes[field][level];
 
     /// <summary>The column fingerprints that the disclosure log records for exact sums over these fields.</summary>
-    public ImmutableSortedDictionary<string, ColumnVersion> VersionOf(IEnumerable<int> fields) =>
-        fields
-            .DistinctBy(field => _versions[field].Name)
-            .ToImmutableSortedDictionary(field => _versions[field].Name, field => _versions[field].Version, StringComparer.Ordinal)
-            .SetItems(FeaturesOf(fields, All))
-            .SetItems(fields.SelectMany(field => PersonsOf(All, HashesOf(field), NameOf(field))));
+    public ImmutableSortedDictionary<string, ColumnVersion> VersionOf(IEnumerable<int> fields)
+    {
+        var columns = fields
+            .DistinctBy(NameOf)
+            .ToImmutableSortedDictionary(NameOf, field => _versions[field].Version, StringComparer.Ordinal);
+        var byPerson = fields.SelectMany(field => PersonsOf(All, HashesOf(field), NameOf(field)));
+        return columns.SetItems(FeaturesOf(fields, All)).SetItems(byPerson);
+    }
 
     /// <summary>The log's entry for an exact histogram of a column; without edges, for one of release 2.</summary>
     public ExactBins BinsOf(int field, IEnumerable<double>? edges) => ExactBins.Of(_versions[field].Name, _versions[field].Version, edges);
 
     /// <summary>A row set for the question log.</summary>
-    public RowSetSketch SketchOf(IEnumerable<int> fields, int[] rows) =>
-        new(
-            rows.Length,
-            Rows,
-            RowSetSketch.Pack(Sketch(rows, row => (ulong)row)),
-            fields
-                .DistinctBy(f => _versions[f].Name)
-                .ToDictionary(f => _versions[f].Name, f => new RowSetSketch.Column(DigestOf(f), RowSetSketch.Pack(ValuesOf(f, rows))))
-        )
+    public RowSetSketch SketchOf(IEnumerable<int> fields, int[] rows)
+    {
+        var rowSet = RowSetSketch.Pack(Sketch(rows, row => (ulong)row));
+        var columns = fields.DistinctBy(NameOf).ToDictionary(NameOf, ColumnOf);
+        return new RowSetSketch(rows.Length, Rows, rowSet, columns)
         {
             Persons = Persons is null ? null : PersonSketch.OfSet(Persons, rows, _salt),
         };
+
+        RowSetSketch.Column ColumnOf(int field) => new(DigestOf(field), RowSetSketch.Pack(ValuesOf(field, rows)));
+    }
 
     /// <summary>The fingerprints recorded for exact sums and cross products over a subset of rows.</summary>
     /// <param name="fields">The fields.</param>
@@ -239,7 +241,8 @@ internal sealed class OwnerTable
             string name = _versions[field].Name;
             double[] values = _columns[field];
             bool isNumber = !_levelHashes.ContainsKey(field);
-            ulong PositionOf(int row) => double.IsNaN(values[row]) || (isNumber && values[row] == 0) ? 0 : (ulong)row + 1;
+            bool AddsToSum(int row) => !double.IsNaN(values[row]) && !(isNumber && values[row] == 0);
+            ulong PositionOf(int row) => AddsToSum(row) ? (ulong)row + 1 : 0;
             Add(ValuesOf(field, ordered), HashesOf(field), areNearlyAll ? [SketchKeys.Subset(name), name] : [SketchKeys.Subset(name)]);
             Add(Sketch(ordered, PositionOf), PositionOf, SketchKeys.Positions(name, DigestOf(field)));
         }
@@ -325,8 +328,14 @@ internal sealed class OwnerTable
             : levels[double.IsNaN(value) ? ^1 : (int)value];
 
     /// <summary>Case-insensitive, like the parsing of cells.</summary>
-    private static ulong HashOf(string level) =>
-        level.ToUpperInvariant().Where(letter => !char.IsWhiteSpace(letter)).Aggregate(0UL, (hash, letter) => Mixing.Of(hash ^ letter));
+    private static ulong HashOf(string level)
+    {
+        var letters = level.ToUpperInvariant().Where(letter => !char.IsWhiteSpace(letter));
+        return HashOfLetters(letters, seed: 0);
+    }
+
+    private static ulong HashOfLetters(IEnumerable<char> letters, ulong seed) =>
+        letters.Aggregate(seed, (hash, letter) => Mixing.Of(hash ^ letter));
 
     private sealed record SketchedRows(
         int[] Fields,

@@ -22,8 +22,11 @@ internal static class PowerOfTwoBins
     }
 
     /// <summary>A bin's lower edge.</summary>
-    public static double From(int cell) => cell > Side ? Math.ScaleB(1, cell - Side - 1 + Lowest) : -To((2 * Side) - cell);
+    public static double From(int cell) => cell > Side ? To(cell - 1) : -To(MirrorOf(cell));
 
     /// <summary>A bin's upper edge.</summary>
-    public static double To(int cell) => cell >= Side ? Math.ScaleB(1, cell - Side + Lowest) : -From((2 * Side) - cell);
+    public static double To(int cell) => cell >= Side ? Math.ScaleB(1, cell - Side + Lowest) : -From(MirrorOf(cell));
+
+    /// <summary>The bin of the same magnitudes on the other side of zero.</summary>
+    private static int MirrorOf(int cell) => (2 * Side) - cell;
 }

@@ -37,11 +37,17 @@ internal static class RowSuppression
         // The choice depends on the row set: excluding the same rows from two sets would leave their difference exposed.
         ulong digest = table.RowHashesOf(rows);
         int[] shuffled = [.. rows.OrderBy(row => Mixing.Of(table.RowHashes[row] ^ digest))];
-        return Enumerable
-            .Range(1, MaxMultiple(table.Persons?.CountIn(all) ?? all.Length, least))
-            .Select(times => WithoutFirst(table, shuffled, times * least).Order().ToArray())
-            .FirstOrDefault(fewer => book.RefusalOf(answers(fewer)) is null)
-            ?? all;
+        int maxMultiple = MaxMultiple(table.Persons?.CountIn(all) ?? all.Length, least);
+        for (int multiple = 1; multiple <= maxMultiple; multiple++)
+        {
+            int[] fewer = [.. WithoutFirst(table, shuffled, multiple * least).Order()];
+            if (book.RefusalOf(answers(fewer)) is null)
+            {
+                return fewer;
+            }
+        }
+
+        return all;
     }
 
     /// <summary>The rows without all those of the first persons among them.</summary>

@@ -105,7 +105,8 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
 
         var weights = isGuarded ? StatisticsWeights.OfCorrelations(plan, query.Text, table, rows) : null;
         var compared = query with { Subsets = [rows], Sketches = entry?.Columns, Weights = weights };
-        if (plan.Parts.Has(AnswerPart.WithheldProducts) && (log.Book.RefusalOf(entry!) is not null || !log.Earlier.Admits(compared)))
+        bool canWithhold = plan.Parts.Has(AnswerPart.WithheldProducts);
+        if (canWithhold && (log.Book.RefusalOf(entry!) is not null || !log.Earlier.Admits(compared)))
         {
             Withhold(answer.AsSpan(plan.Parts[AnswerPart.WithheldProducts].Start));
         }
@@ -115,7 +116,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
         }
 
         int[] binned = [.. plan.Numbers.Where(field => plan.Parts.Has(AnswerPart.WithheldBins, field))];
-        var histograms = Array.ConvertAll(binned, f => table.BinsOf(f, plan.Open.CellsOf(f).Select(bin => plan.GridOf(f).From(bin.First))));
+        var histograms = Array.ConvertAll(binned, HistogramOf);
         foreach (var (field, _) in binned.Zip(log.Book.Admit(histograms, records: true)).Where(admitted => !admitted.Second))
         {
             Withhold(answer.AsSpan(plan.Parts[AnswerPart.WithheldBins, field]));
@@ -126,6 +127,12 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
 
         ExactAnswers EntryOf(int[] used) =>
             new(ExactGroup.Of(order), query.MinRows, query.Sketches!.AddRange(table.VersionOfRows(fields, used)));
+
+        ExactBins HistogramOf(int field)
+        {
+            var edges = plan.Open.CellsOf(field).Select(bin => plan.GridOf(field).From(bin.First));
+            return table.BinsOf(field, edges);
+        }
     }
 
     /// <summary>Random words make the sum unreadable. Zeros would reveal the other parties' sum.</summary>

@@ -25,12 +25,8 @@ internal sealed class StatisticsPlan
         Least = new SmallestCount(state.Least, Math.Max(1, state.Parties.Length));
         Fields = FieldsOf(Schema);
         Numbers = [.. Fields.Where(f => !Schema.Fields[f].HasLevels)];
-        if (
-            state.Crossed.Any(pair => pair.Length != 2 || pair.Any(f => f < 0 || f >= Schema.Fields.Length || !Schema.Fields[f].HasLevels))
-            || (
-                state.Stage is StatisticsStage.Look or StatisticsStage.Fine or StatisticsStage.Exact && state.Grids.Length != Numbers.Length
-            )
-        )
+        bool needsGrids = state.Stage is StatisticsStage.Look or StatisticsStage.Fine or StatisticsStage.Exact;
+        if (!state.Crossed.All(IsPairOfFactors) || (needsGrids && state.Grids.Length != Numbers.Length))
         {
             throw new InvalidDataException("The statistics query is invalid.");
         }
@@ -88,8 +84,11 @@ internal sealed class StatisticsPlan
     private AnswerParts Fine { get; }
 
     /// <summary>All fields except free text and the identifier.</summary>
-    public static ImmutableArray<int> FieldsOf(TableSchema schema) =>
-        [.. Enumerable.Range(0, schema.Fields.Length).Where(f => f != schema.Identifier && schema.Fields[f].Type != FieldType.Text)];
+    public static ImmutableArray<int> FieldsOf(TableSchema schema)
+    {
+        var all = Enumerable.Range(0, schema.Fields.Length);
+        return [.. all.Where(field => field != schema.Identifier && schema.Fields[field].Type != FieldType.Text)];
+    }
 
     /// <summary>The cell count of a contingency table, including a row and a column for missing values.</summary>
     public static int CellsOf(TableSchema schema, int[] pair) =>
@@ -112,6 +111,10 @@ internal sealed class StatisticsPlan
 
     /// <summary>Whether a column's exact figures would show a site's own numbers, which level strict forbids.</summary>
     public bool HasTooFewSites(int field) => State.Level == ProtectionLevel.Strict && SitesWith(field) < State.MinSites;
+
+    private bool IsPairOfFactors(int[] pair) => pair.Length == 2 && pair.All(IsFactor);
+
+    private bool IsFactor(int field) => field >= 0 && field < Schema.Fields.Length && Schema.Fields[field].HasLevels;
 
     private bool IsCompared(int field) =>
         Schema.Fields[field].IsNumeric && SizesOf(AnswerPart.Values, field)[0] >= ComparedShare * SizesOf(AnswerPart.Rows)[0];

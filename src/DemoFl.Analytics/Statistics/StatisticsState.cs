@@ -71,14 +71,8 @@ internal sealed record StatisticsState(string Schema, int Least, int[][] Crossed
     {
         try
         {
-            return
-                JsonSerializer.Deserialize(content.Span, StatisticsStateJson.Default.StatisticsState)
-                    is { Schema: not null, Least: > 0, Crossed: not null, Grids: not null, Parties: not null } state
-                && Array.TrueForAll(state.Grids, grid =>
-                    grid is not null && grid.Length <= NumberGrid.MaxEdges && grid.Zip(grid.Skip(1)).All(pair => pair.First < pair.Second)
-                )
-                ? state
-                : throw new InvalidDataException("The statistics query is invalid.");
+            var state = JsonSerializer.Deserialize(content.Span, StatisticsStateJson.Default.StatisticsState);
+            return state is not null && state.IsValid() ? state : throw new InvalidDataException("The statistics query is invalid.");
         }
         catch (JsonException e)
         {
@@ -87,6 +81,26 @@ internal sealed record StatisticsState(string Schema, int Least, int[][] Crossed
     }
 
     public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, StatisticsStateJson.Default.StatisticsState));
+
+    private static bool IsValidGrid(double[]? edges)
+    {
+        if (edges is null || edges.Length > NumberGrid.MaxEdges)
+        {
+            return false;
+        }
+
+        return edges.Zip(edges.Skip(1)).All(pair => pair.First < pair.Second);
+    }
+
+    private bool IsValid()
+    {
+        if (Schema is null || Crossed is null || Grids is null || Parties is null)
+        {
+            return false;
+        }
+
+        return Least > 0 && Array.TrueForAll(Grids, IsValidGrid);
+    }
 }
 
 /// <summary>JSON serialisation of the statistics state.</summary>

@@ -30,46 +30,45 @@ public sealed record TableStatistics(
             : throw new InvalidDataException($"{path} has no statistics yet; continue with --resume.");
     }
 
-    internal static TableStatistics Of(StatisticsPlan plan) =>
-        new(
-            plan.Open is { HasRows: true } open
-                ? new RowCount(plan.State.Exact[open.Parts[AnswerPart.Rows]][0], true)
-                : Noised(plan.SizesOf(AnswerPart.Rows)[0]),
-            plan.Least.Deviation,
-            [.. plan.Fields.Select(f => FieldOf(plan, f))],
-            [.. plan.State.Crossed.Select((pair, index) => CrossTableOf(plan, index, pair))],
-            CorrelationsOf(plan)
-        );
+    internal static TableStatistics Of(StatisticsPlan plan)
+    {
+        var open = plan.Open is { HasRows: true } known ? known : null;
+        var rows = CountOf(FirstWord(plan, open, AnswerPart.Rows), isExact: open is not null);
+        var fields = plan.Fields.Select(field => FieldOf(plan, field));
+        var crossed = plan.State.Crossed.Select((pair, index) => CrossTableOf(plan, index, pair));
+        return new TableStatistics(rows, plan.Least.Deviation, [.. fields], [.. crossed], CorrelationsOf(plan));
+    }
 
     private static RowCount Noised(long count) => new(Math.Max(0, count), false);
+
+    private static RowCount CountOf(long count, bool isExact) => isExact ? new RowCount(count, true) : Noised(count);
+
+    /// <summary>The first word of a section: of the exact sum if <paramref name="open"/> is given, or else the noisy one.</summary>
+    private static long FirstWord(StatisticsPlan plan, CellSuppression? open, AnswerPart part, int index = 0) =>
+        open is null ? plan.SizesOf(part, index)[0] : plan.State.Exact[open.Parts[part, index]][0];
 
     private static FieldStatistics FieldOf(StatisticsPlan plan, int field)
     {
         var open = plan.Open is { } known && known.HasValues(field) ? known : null;
-        long rows = open is null ? plan.SizesOf(AnswerPart.Rows)[0] : plan.State.Exact[open.Parts[AnswerPart.Rows]][0];
-        long values = open is null ? plan.SizesOf(AnswerPart.Values, field)[0] : plan.State.Exact[open.Parts[AnswerPart.Values, field]][0];
+        bool isExact = open is not null;
+        long rows = FirstWord(plan, open, AnswerPart.Rows);
+        long values = FirstWord(plan, open, AnswerPart.Values, field);
         var of = plan.Schema.Fields[field];
-        var statistics = new FieldStatistics(
-            of,
-            open is null ? Noised(values) : new RowCount(values, true),
-            open is null ? Noised(rows - values) : new RowCount(rows - values, true),
-            of.HasLevels ? LevelsOf(plan, open, field) : CellsOf(plan, open, field)
-        );
+        var cells = of.HasLevels ? LevelsOf(plan, open, field) : CellsOf(plan, open, field);
+        var statistics = new FieldStatistics(of, CountOf(values, isExact), CountOf(rows - values, isExact), cells);
         if (open is null || of.HasLevels || !open.HasMoments(field))
         {
             return statistics;
         }
 
         var moments = plan.State.Exact.AsSpan(open.Parts[AnswerPart.Moments, field]);
-        BigInteger sum = ExactSum.Read(moments[..ExactSum.Words]),
-            squares = ExactSum.Read(moments[ExactSum.Words..]);
-        return statistics with
-        {
-            Mean = ExactSum.Ratio(sum, values * ExactSum.Whole(1)),
-            Deviation = Math.Sqrt(
-                ExactSum.Ratio(Spread(values, sum, sum, squares), (BigInteger)values * (values - 1) * ExactSum.Whole(1) * ExactSum.Whole(1))
-            ),
-        };
+        var sum = ExactSum.Read(moments[..ExactSum.Words]);
+        var squares = ExactSum.Read(moments[ExactSum.Words..]);
+        var unit = ExactSum.Whole(1);
+        double mean = ExactSum.Ratio(sum, values * unit);
+        var divisor = (BigInteger)values * (values - 1) * unit * unit;
+        double variance = ExactSum.Ratio(Spread(values, sum, sum, squares), divisor);
+        return statistics with { Mean = mean, Deviation = Math.Sqrt(variance) };
     }
 
     /// <summary>
@@ -82,15 +81,13 @@ public sealed record TableStatistics(
     {
         var noised = plan.SizesOf(AnswerPart.Levels, field).ToArray();
         long[] exact = open is null ? [] : plan.State.Exact[open.Parts[AnswerPart.Levels, field]];
-        return
-        [
-            .. plan
-                .Schema.Fields[field]
-                .Levels.Select(
-                    (level, i) =>
-                        new CountedCell(level, open?.LevelsOf(field)[i] == true ? new RowCount(exact[i], true) : Noised(noised[i]))
-                ),
-        ];
+        return [.. plan.Schema.Fields[field].Levels.Select(CellOf)];
+
+        CountedCell CellOf(string label, int level)
+        {
+            bool isExact = open is not null && open.LevelsOf(field)[level];
+            return new CountedCell(label, isExact ? new RowCount(exact[level], true) : Noised(noised[level]));
+        }
     }
 
     private static ImmutableArray<CountedCell> CellsOf(StatisticsPlan plan, CellSuppression? open, int field)
@@ -99,18 +96,19 @@ public sealed record TableStatistics(
         var grid = plan.GridOf(field);
         long[] noised = plan.FineOf(AnswerPart.Numbers, field).ToArray();
         long[] exact = open is null ? [] : plan.State.Exact[open.Parts[AnswerPart.Numbers, field]];
-        return
-        [
-            .. (open?.CellsOf(field) ?? NumberGrid.Merged(noised, plan.Least)).Select(
-                (cell, i) =>
-                {
-                    double from = grid.From(cell.First);
-                    double to = grid.To(cell.First + cell.Cells - 1);
-                    var rows = open is null ? Noised(noised.Skip(cell.First).Take(cell.Cells).Sum()) : new RowCount(exact[i], true);
-                    return new CountedCell(Label(from, to, plan.Schema.Fields[field].Type), rows) { From = from, To = to };
-                }
-            ),
-        ];
+        var bins = open?.CellsOf(field) ?? NumberGrid.Merged(noised, plan.Least);
+        var type = plan.Schema.Fields[field].Type;
+        List<CountedCell> cells = [];
+        foreach (var (index, (first, width)) in bins.Index())
+        {
+            double from = grid.From(first);
+            double to = grid.To(first + width - 1);
+            long count = open is null ? noised.Skip(first).Take(width).Sum() : exact[index];
+            var rows = CountOf(count, isExact: open is not null);
+            cells.Add(new CountedCell(Label(from, to, type), rows) { From = from, To = to });
+        }
+
+        return [.. cells];
     }
 
     /// <summary>Labels a bin. Integer bins show their inclusive range.</summary>
@@ -136,15 +134,9 @@ public sealed record TableStatistics(
             : plan.SizesOf(AnswerPart.Crossed, index).ToArray();
         var down = plan.Schema.Fields[pair[0]];
         var across = plan.Schema.Fields[pair[1]];
-        return new CrossTable(
-            down,
-            across,
-            [
-                .. counts
-                    .Chunk(across.Levels.Length + 1)
-                    .Select(line => line.Select(c => isExact ? new RowCount(c, true) : Noised(c)).ToImmutableArray()),
-            ]
-        );
+        var cells = counts.Select(count => CountOf(count, isExact));
+        var lines = cells.Chunk(across.Levels.Length + 1).Select(line => line.ToImmutableArray());
+        return new CrossTable(down, across, [.. lines]);
     }
 
     private static Correlations? CorrelationsOf(StatisticsPlan plan)
@@ -155,7 +147,8 @@ public sealed record TableStatistics(
         }
 
         long rows = plan.State.Exact[open.Parts[AnswerPart.Complete]][0];
-        BigInteger[] sums = [.. fields.Select(f => ExactSum.Read(plan.State.Exact.AsSpan(open.Parts[AnswerPart.CompleteSum, f])))];
+        var sumRanges = fields.Select(field => open.Parts[AnswerPart.CompleteSum, field]);
+        BigInteger[] sums = [.. sumRanges.Select(range => ExactSum.Read(plan.State.Exact.AsSpan(range)))];
         var spreads = new BigInteger[fields.Length, fields.Length];
         for (int one = 0; one < fields.Length; one++)
         {
@@ -168,22 +161,24 @@ public sealed record TableStatistics(
             }
         }
 
-        return new Correlations(
-            [.. fields.Select(f => plan.Schema.Fields[f])],
-            rows,
-            (open.LeftOut * plan.Least.Parties) + (int)plan.ExactWord(AnswerPart.Dropped),
-            [
-                .. fields.Select(
-                    (_, one) =>
-                        fields
-                            .Select((_, other) => Correlation(spreads[one, other], spreads[one, one], spreads[other, other]))
-                            .ToImmutableArray()
-                ),
-            ]
-        );
+        var columns = fields.Select(field => plan.Schema.Fields[field]);
+        int leftOut = (open.LeftOut * plan.Least.Parties) + (int)plan.ExactWord(AnswerPart.Dropped);
+        var indices = Enumerable.Range(0, fields.Length);
+        return new Correlations([.. columns], rows, leftOut, [.. indices.Select(LineOf)]);
+
+        ImmutableArray<double> LineOf(int one) =>
+            [.. indices.Select(other => Correlation(spreads[one, other], spreads[one, one], spreads[other, other]))];
     }
 
     /// <summary>Pearson's r; NaN for a constant column.</summary>
-    private static double Correlation(BigInteger both, BigInteger one, BigInteger other) =>
-        one.Sign <= 0 || other.Sign <= 0 ? double.NaN : both.Sign * Math.Min(1, Math.Sqrt(ExactSum.Ratio(both * both, one * other)));
+    private static double Correlation(BigInteger both, BigInteger one, BigInteger other)
+    {
+        if (one.Sign <= 0 || other.Sign <= 0)
+        {
+            return double.NaN;
+        }
+
+        double squared = ExactSum.Ratio(both * both, one * other);
+        return both.Sign * Math.Min(1, Math.Sqrt(squared));
+    }
 }

@@ -71,13 +71,12 @@ public sealed class TableStatisticsRun : IRoundSubject
     {
         var plan = new StatisticsPlan(StatisticsState.In(begin.Content));
         int compared = Math.Min(StatisticsPlan.MaxCorrelated, plan.Numbers.Length);
-        return checked(
-            plan.Parts.Length
-            + 3
-            + plan.Fields.Length
-            + (plan.Numbers.Length * (NumberGrid.MaxEdges + 1 + (2 * ExactSum.Words)))
-            + (compared * (2 + (ExactSum.Words * (1 + compared))))
-        );
+        checked
+        {
+            int ofNumbers = plan.Numbers.Length * (NumberGrid.MaxEdges + 1 + (2 * ExactSum.Words));
+            int ofCorrelations = compared * (2 + (ExactSum.Words * (1 + compared)));
+            return plan.Parts.Length + 3 + plan.Fields.Length + ofNumbers + ofCorrelations;
+        }
     }
 
     /// <inheritdoc/>
@@ -86,13 +85,18 @@ public sealed class TableStatisticsRun : IRoundSubject
         var plan = new StatisticsPlan(StatisticsState.In(state.Content));
         var level = plan.State.Level;
         string[] parties = plan.State.Parties;
-        return plan.State.Stage == StatisticsStage.Done
-            ? new NextStep.End(true, $"{TableStatistics.Of(plan).Rows} rows counted")
-            : new NextStep.Ask(
-                parties is []
-                    ? QueryLevels.DryRun(Subject, level, state, plan.Parts.Length, parties)
-                    : QueryLevels.Question(QueryLevels.SubjectOf(Subject, level), state, plan.Parts.Length, parties)
-            );
+        if (plan.State.Stage == StatisticsStage.Done)
+        {
+            return new NextStep.End(true, $"{TableStatistics.Of(plan).Rows} rows counted");
+        }
+
+        if (parties is [])
+        {
+            return new NextStep.Ask(QueryLevels.DryRun(Subject, level, state, plan.Parts.Length, parties));
+        }
+
+        string subject = QueryLevels.SubjectOf(Subject, level);
+        return new NextStep.Ask(QueryLevels.Question(subject, state, plan.Parts.Length, parties));
     }
 
     /// <inheritdoc/>
@@ -152,21 +156,24 @@ public sealed class TableStatisticsRun : IRoundSubject
     private static StatisticsState AfterLook(StatisticsPlan plan, long[] answer)
     {
         var rules = plan.State.Rules();
-        var columns = plan
-            .Numbers.Select(f => (Grid: plan.GridOf(f), Counts: answer[plan.Parts[AnswerPart.Numbers, f]], IsWhole: IsInteger(plan, f)))
-            .ToArray();
-        var closer = Array.ConvertAll(columns, c => rules.CloserGrid(c.Grid, c.Counts, plan.Least, c.IsWhole));
-        return plan.State.Looks < MaxSearchRounds && Array.Exists(closer, grid => grid is not null)
-            ? plan.State with
-            {
-                Looks = plan.State.Looks + 1,
-                Grids = [.. closer.Zip(plan.State.Grids, (finer, grid) => finer ?? grid)],
-            }
-            : plan.State with
-            {
-                Stage = StatisticsStage.Fine,
-                Grids = Array.ConvertAll(columns, c => rules.FineGrid(c.Grid, c.Counts, plan.Least, c.IsWhole)),
-            };
+        var closer = plan.Numbers.Select(CloserGridOf).ToArray();
+        if (plan.State.Looks < MaxSearchRounds && Array.Exists(closer, grid => grid is not null))
+        {
+            var grids = closer.Zip(plan.State.Grids, (finer, grid) => finer ?? grid);
+            return plan.State with { Looks = plan.State.Looks + 1, Grids = [.. grids] };
+        }
+
+        return plan.State with
+        {
+            Stage = StatisticsStage.Fine,
+            Grids = [.. plan.Numbers.Select(FineGridOf)],
+        };
+
+        long[] CountsOf(int field) => answer[plan.Parts[AnswerPart.Numbers, field]];
+
+        double[]? CloserGridOf(int field) => rules.CloserGrid(plan.GridOf(field), CountsOf(field), plan.Least, IsInteger(plan, field));
+
+        double[] FineGridOf(int field) => rules.FineGrid(plan.GridOf(field), CountsOf(field), plan.Least, IsInteger(plan, field));
     }
 
     private static bool IsInteger(StatisticsPlan plan, int field) => plan.Schema.Fields[field].Type == FieldType.Integer;

@@ -22,7 +22,7 @@ internal sealed class AnalystChoices
             _scope.Define(definitions);
         }
 
-        var texts = question.Sets.SelectMany(set => set.Complete.Concat(set.Terms.SelectMany(term => term, (_, v) => v.Expression)));
+        var texts = question.Sets.SelectMany(ExpressionsIn);
         var computed = texts.Distinct().Select(_scope.BindGroup).Where(variable => variable.Column is null);
         _choices = [.. computed, .. ConjunctsOf(_scope, question.Where)];
     }
@@ -36,11 +36,7 @@ internal sealed class AnalystChoices
     /// and plain comparisons drop them all.
     /// </summary>
     public IEnumerable<string?> ProbedColumns =>
-        from choice in _choices
-        let inner = ExpressionFindings.ConditionsIn(choice, _scope).Where(condition => condition.Key != choice.Key)
-        where (choice.Fields.Count > 1 && inner.Any()) || !double.IsNaN(choice.Evaluate([.. Schema.Fields.Select(_ => double.NaN)]))
-        from index in choice.Fields
-        select _question.Columns.GetValueOrDefault(index);
+        _choices.Where(PicksAmongMissing).SelectMany(choice => choice.Fields).Select(_question.Columns.GetValueOrDefault);
 
     /// <summary>The parts of a filter that are joined by <c>and</c>.</summary>
     public static RowExpression[] ConjunctsOf(ExpressionScope scope, string? filter) =>
@@ -81,5 +77,23 @@ internal sealed class AnalystChoices
         }
 
         return rows;
+    }
+
+    private static IEnumerable<string> ExpressionsIn(WeightSet set)
+    {
+        var variables = set.Terms.SelectMany(term => term);
+        return set.Complete.Concat(variables.Select(variable => variable.Expression));
+    }
+
+    private bool PicksAmongMissing(RowExpression choice)
+    {
+        var inner = ExpressionFindings.ConditionsIn(choice, _scope).Where(condition => condition.Key != choice.Key);
+        if (choice.Fields.Count > 1 && inner.Any())
+        {
+            return true;
+        }
+
+        double[] allMissing = [.. Schema.Fields.Select(_ => double.NaN)];
+        return !double.IsNaN(choice.Evaluate(allMissing));
     }
 }

@@ -52,5 +52,9 @@ internal sealed record DisclosureFinding(FindingKind Kind, string[] Sources, str
     /// <summary>The first row of each single person.</summary>
     public int[] Rows { get; init; } = [];
 
-    public static string[] KeysOf(IEnumerable<DisclosureFinding> findings) => [.. findings.Select(f => f.Key).OfType<string>().Distinct()];
+    public static string[] KeysOf(IEnumerable<DisclosureFinding> findings)
+    {
+        var keys = findings.Select(finding => finding.Key).OfType<string>();
+        return [.. keys.Distinct()];
+    }
 }

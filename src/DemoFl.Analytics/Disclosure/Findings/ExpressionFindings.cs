@@ -28,9 +28,14 @@ internal sealed class ExpressionFindings(string name, Study study, OwnerTable ta
         var variables = study.Analysis.Variables.Concat(study.Cohort.Required).Where(v => v is { Column: null, Fields.IsEmpty: false });
         var mixed = AnalystChoices.ConjunctsOf(study.Analysis.Scope, study.State.Question.Where).Where(part => part.Fields.Count > 1);
         var findings = variables.Concat(mixed).DistinctBy(whole => whole.Key).SelectMany(whole => Within(whole, used));
-        return study.Cohort.Filter is { } filter && DisclosurePreview.CountPersons(table, used) is > 1 and int kept && kept < study.MinRows
-            ? findings.Append(About(FindingKind.RareCondition, filter, kept))
-            : findings;
+        if (study.Cohort.Filter is not { } filter)
+        {
+            return findings;
+        }
+
+        int kept = DisclosurePreview.CountPersons(table, used);
+        bool keepsFew = kept > 1 && kept < study.MinRows;
+        return keepsFew ? findings.Append(About(FindingKind.RareCondition, filter, kept)) : findings;
     }
 
     private IEnumerable<DisclosureFinding> Within(RowExpression whole, int[] used)
@@ -74,7 +79,9 @@ internal sealed class ExpressionFindings(string name, Study study, OwnerTable ta
         }
 
         double[] values = table[whole.Fields[0]];
-        bool isExtreme = !Array.Exists(values, value => value > values[row]) || !Array.Exists(values, value => value < values[row]);
+        double own = values[row];
+        bool isLargest = !Array.Exists(values, value => value > own);
+        bool isExtreme = isLargest || !Array.Exists(values, value => value < own);
         return whole.Fields.Count > 1 || !(isOfCategories || isExtreme);
     }
 

@@ -40,8 +40,11 @@ internal static class FindingWords
         }
     }
 
-    private static IEnumerable<DisclosureFinding[]> Ranked(IEnumerable<DisclosureFinding> findings) =>
-        findings.OrderBy(found => found.Kind).ThenBy(found => found.Persons).GroupBy(found => found.Kind, (_, group) => group.ToArray());
+    private static IEnumerable<DisclosureFinding[]> Ranked(IEnumerable<DisclosureFinding> findings)
+    {
+        var worstFirst = findings.OrderBy(found => found.Kind).ThenBy(found => found.Persons);
+        return worstFirst.GroupBy(found => found.Kind, (_, group) => group.ToArray());
+    }
 
     private static RequestFinding Of(DisclosureFinding[] group)
     {

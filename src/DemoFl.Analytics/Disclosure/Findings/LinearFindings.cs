@@ -31,8 +31,7 @@ internal sealed class LinearFindings(
         Exposure[] alone = [.. test.Alone()];
         var choices = combined is [] && alone is [] ? [] : Array.ConvertAll(all, question => new AnalystChoices(question));
         var withoutGaps = choices is [] ? null : IsolatedWithoutGaps(choices);
-        var plain = Array.ConvertAll(choices, question => question.WithoutComputedNumbers());
-        var plainTest = plain is [] ? null : log.Test(plain[..^asked.Length], plain[^asked.Length..], table, cancellation).Test;
+        var plainTest = choices is [] ? null : TestWithoutComputedNumbers(choices);
         var plainlyCombined = (plainTest?.Combined() ?? []).Select(exposure => exposure.Row).ToHashSet();
         var plainlyAlone = (plainTest?.Alone() ?? []).Select(exposure => exposure.Row).ToHashSet();
         return
@@ -55,11 +54,13 @@ internal sealed class LinearFindings(
         // If no computed number is needed, and all conditions leave the person in a broad group, their own values set them apart.
         FindingKind KindOf(Exposure exposure, HashSet<int?> withoutNumbers)
         {
-            var peers = exposure.Questions.Aggregate(table.All.AsEnumerable(), (rows, index) =>
-                all[index].Schema == asked[0].Schema || choices[index].IsEmpty
-                    ? choices[index].PeersOf(exposure.Row!.Value, rows, table)
-                    : []
-            );
+            IEnumerable<int> peers = table.All;
+            foreach (int index in exposure.Questions)
+            {
+                bool canEvaluate = all[index].Schema == asked[0].Schema || choices[index].IsEmpty;
+                peers = canEvaluate ? choices[index].PeersOf(exposure.Row!.Value, peers, table) : [];
+            }
+
             bool isChance = withoutNumbers.Contains(exposure.Row) && peers.DistinctBy(PersonOf).Take(minRows).Count() == minRows;
             return isChance ? FindingKind.RareValue : FindingKind.SinglePerson;
         }
@@ -69,27 +70,46 @@ internal sealed class LinearFindings(
             IEnumerable<Exposure> exposures,
             Func<DisclosureFinding, string, string> keyOf,
             Func<Exposure, FindingKind> kindOf
-        ) =>
-            from ofQuestions in exposures.GroupBy(exposure => string.Join(',', exposure.Questions))
-            let key = keyOf(FindingOf(default, [.. ofQuestions], all), test.Unit)
-            from ofKind in ofQuestions.GroupBy(kindOf)
-            select FindingOf(ofKind.Key, [.. ofKind], all) with
+        )
+        {
+            foreach (var ofQuestions in exposures.GroupBy(exposure => string.Join(',', exposure.Questions)))
             {
-                Key = key,
-            };
+                string key = keyOf(FindingOf(default, [.. ofQuestions], all), test.Unit);
+                foreach (var ofKind in ofQuestions.GroupBy(kindOf))
+                {
+                    yield return FindingOf(ofKind.Key, [.. ofKind], all) with
+                    {
+                        Key = key,
+                    };
+                }
+            }
+        }
     }
 
     /// <summary>Replaces missing values by the column's other values, in turn.</summary>
     private static double[] Filled(double[] values)
     {
         double[] known = Array.FindAll(values, value => !double.IsNaN(value));
-        return known is [] ? values : [.. values.Select((value, row) => double.IsNaN(value) ? known[row % known.Length] : value)];
+        if (known is [])
+        {
+            return values;
+        }
+
+        return [.. values.Select((value, row) => double.IsNaN(value) ? known[row % known.Length] : value)];
+    }
+
+    private LinearTest? TestWithoutComputedNumbers(AnalystChoices[] choices)
+    {
+        var plain = Array.ConvertAll(choices, question => question.WithoutComputedNumbers());
+        int firstNew = plain.Length - asked.Length;
+        return log.Test(plain[..firstNew], plain[firstNew..], table, cancellation).Test;
     }
 
     private DisclosureFinding FindingOf(FindingKind kind, Exposure[] found, QuestionWeights[] all)
     {
         int firstNew = all.Length - asked.Length;
-        var sources = found[0].Questions.OrderBy(i => i < firstNew).Select(i => DisclosureKeys.Source(all[i].Name, i < firstNew));
+        var newFirst = found[0].Questions.OrderBy(i => i < firstNew);
+        var sources = newFirst.Select(i => DisclosureKeys.Source(all[i].Name, i < firstNew));
         int[] rows = [.. found.Select(exposure => exposure.Row).OfType<int>().Distinct()];
         int persons = rows is [] ? found.Min(exposure => exposure.Rows) : rows.Length;
         return new DisclosureFinding(kind, [.. sources], [.. found.Select(exposure => exposure.Column).Distinct()], persons)
@@ -138,7 +158,9 @@ internal sealed class LinearFindings(
             from field in all[index].Columns.Keys
             where choices[index].Schema.Fields[field].HasLevels || ExpressionFindings.AreCodes(table[field])
             select table[field];
-        return choices[index].IsEmpty || categories.Any(values => values.Count(value => value == values[exposure.Row!.Value]) == 1);
+        return choices[index].IsEmpty || categories.Any(IsOnlyInCategory);
+
+        bool IsOnlyInCategory(double[] values) => values.Count(value => value == values[exposure.Row!.Value]) == 1;
     }
 
     private int PersonOf(int row) => table.ByPerson?.PersonOf[row] ?? row;

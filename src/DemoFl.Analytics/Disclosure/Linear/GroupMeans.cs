@@ -22,7 +22,9 @@ internal sealed class GroupMeans
     /// <param name="bySize">See <see cref="WeightGroups.BySize"/>.</param>
     public GroupMeans(IEnumerable<Func<int, double>> keys, BitArray used, bool bySize)
     {
-        var columns = keys.Append(row => used[row] ? 1 : 0).Select(key => Enumerable.Range(0, used.Length).Select(key).ToArray());
+        var allRows = Enumerable.Range(0, used.Length);
+        var keysAndUse = keys.Append(row => used[row] ? 1 : 0);
+        var columns = keysAndUse.Select(key => allRows.Select(key).ToArray());
         _groups = RowGroups.By(used.Length, columns);
         _sizes = Array.ConvertAll(_groups.Rows, rows => used[rows[0]] ? Math.Min(rows.Length, bySize ? LargestSize : 1) : 0);
     }
@@ -30,11 +32,26 @@ internal sealed class GroupMeans
     /// <summary>One vector for each size, which is zero in the groups of other sizes.</summary>
     public IEnumerable<(int Size, Func<int, double> MeanAt)> Of(Func<int, double> column)
     {
-        double[] means = [.. _groups.Rows.Zip(_sizes, (rows, size) => size == 0 ? 0 : MeanOf([.. rows.Select(column)]))];
-        return _sizes
-            .Except([0])
-            .Select(size => (size, (Func<int, double>)(row => _groups.IndexOf[row] is var at && _sizes[at] == size ? means[at] : 0)));
+        double[] means = new double[_sizes.Length];
+        for (int group = 0; group < means.Length; group++)
+        {
+            means[group] = _sizes[group] == 0 ? 0 : MeanOf(_groups.Rows[group], column);
+        }
+
+        return _sizes.Except([0]).Select(size => (size, VectorOf(size)));
+
+        Func<int, double> VectorOf(int size) =>
+            row =>
+            {
+                int group = _groups.IndexOf[row];
+                return _sizes[group] == size ? means[group] : 0;
+            };
     }
 
-    private static double MeanOf(double[] values) => Math.Abs(values.Sum()) > Rounding * values.Sum(Math.Abs) ? values.Average() : 0;
+    private static double MeanOf(int[] rows, Func<int, double> column)
+    {
+        double[] values = [.. rows.Select(column)];
+        double roundingError = Rounding * values.Sum(Math.Abs);
+        return Math.Abs(values.Sum()) > roundingError ? values.Average() : 0;
+    }
 }

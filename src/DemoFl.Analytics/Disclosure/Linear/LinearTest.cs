@@ -49,32 +49,63 @@ internal sealed class LinearTest
     /// <summary>The word for what its findings count.</summary>
     public string Unit => _persons is null ? "rows" : "persons";
 
-    private IEnumerable<WeightUse[]> Columns =>
-        _vectors.Uses.GroupBy(use => use.Column, (_, uses) => uses.ToArray()).Where(uses => Array.Exists(uses, IsNew));
+    /// <summary>The uses of each column that a new question reads.</summary>
+    private IEnumerable<WeightUse[]> Columns
+    {
+        get
+        {
+            var byColumn = _vectors.Uses.GroupBy(use => use.Column, (_, uses) => uses.ToArray());
+            return byColumn.Where(uses => Array.Exists(uses, IsNew));
+        }
+    }
 
     /// <summary>
     /// The rows that only a combination of sets isolates. One set does so for a site's only patient in a common category, whom the other
     /// sites' rows hide; the test within the question has checked that. Such a row is tested without the vectors that isolate it there.
     /// </summary>
     /// <remarks>An outlier is nearly isolated from the start, so the step from there to its exact value is tested too.</remarks>
-    public IEnumerable<Exposure> Combined() =>
-        from uses in Columns
-        from limit in (double[])[Projection.MaxLeverage, Projection.Exact]
-        from person in _candidates
-        where Isolates(uses, person.Values, limit)
-        let isAlone = SetsOf(uses).Any(set => Isolates(set, person.Values, limit))
-        let tested = isAlone ? WithoutIsolating(uses, person.Values) : uses
-        let reached = isAlone ? Projection.Exact : limit
-        where IsNewlyIsolated(tested, person.Values, reached)
-        select new Exposure(uses[0].Column, Needed(tested, person.Values, reached), person.Row);
+    public IEnumerable<Exposure> Combined()
+    {
+        double[] limits = [Projection.MaxLeverage, Projection.Exact];
+        foreach (var uses in Columns)
+        {
+            foreach (double limit in limits)
+            {
+                foreach (var (row, values) in _candidates.Where(person => Isolates(uses, person.Values, limit)))
+                {
+                    bool isAlone = SetsOf(uses).Any(set => Isolates(set, values, limit));
+                    var tested = isAlone ? WithoutIsolating(uses, values) : uses;
+                    double reached = isAlone ? Projection.Exact : limit;
+                    if (IsNewlyIsolated(tested, values, reached))
+                    {
+                        yield return new Exposure(uses[0].Column, Needed(tested, values, reached), row);
+                    }
+                }
+            }
+        }
+    }
 
     /// <summary>The rows that a new set isolates on its own.</summary>
-    public IEnumerable<Exposure> Alone() =>
-        from uses in Columns
-        from person in _candidates
-        where IsNewlyIsolated(uses, person.Values, Projection.MaxLeverage)
-        from set in SetsOf(uses.Where(IsNew)).Where(set => Isolates(set, person.Values, Projection.MaxLeverage)).Take(1)
-        select new Exposure(uses[0].Column, [set.First().Question], person.Row);
+    public IEnumerable<Exposure> Alone()
+    {
+        foreach (var uses in Columns)
+        {
+            var newSets = SetsOf(uses.Where(IsNew));
+            foreach (var (row, values) in _candidates)
+            {
+                if (!IsNewlyIsolated(uses, values, Projection.MaxLeverage))
+                {
+                    continue;
+                }
+
+                var isolating = newSets.FirstOrDefault(set => Isolates(set, values, Projection.MaxLeverage));
+                if (isolating is not null)
+                {
+                    yield return new Exposure(uses[0].Column, [isolating.First().Question], row);
+                }
+            }
+        }
+    }
 
     /// <summary>
     /// Whether a person has so many rows that ordinary values of a number could isolate them. Their leverage would then decide a refusal
@@ -89,40 +120,71 @@ internal sealed class LinearTest
     /// <param name="includesPooled">
     /// Whether to include the pairs that other rules judge by pooled counts: those within a set, and those of two sets' whole rows.
     /// </param>
-    public IEnumerable<Exposure> CloseGroups(int minRows, bool includesPooled = false) =>
-        from uses in Columns
-        let groups = uses.Where(use => !use.IsSample && _vectors.IsIndicator(use.Vector)).DistinctBy(use => use.Vector).ToArray()
-        from pair in groups.SelectMany((_, i) => groups.Take(i), (later, earlier) => (Later: later, Earlier: earlier))
-        where IsNew(pair.Later) || IsNew(pair.Earlier)
-        let areWhole = _vectors.IsWhole(pair.Later.Vector) && _vectors.IsWhole(pair.Earlier.Vector)
-        where includesPooled || !(areWhole || pair.Later.Set == pair.Earlier.Set)
-        let common = _gram[pair.Later.Vector][pair.Earlier.Vector]
-        where common > 0
-        let distance = DistanceOf(pair.Later.Vector, pair.Earlier.Vector, minRows)
-        where distance >= 2 && distance < Math.Min(minRows, common)
-        select new Exposure(
-            uses[0].Column,
-            [.. new[] { pair.Earlier.Question, pair.Later.Question }.Distinct().Order()],
-            null,
-            (int)distance
-        );
+    public IEnumerable<Exposure> CloseGroups(int minRows, bool includesPooled = false)
+    {
+        foreach (var uses in Columns)
+        {
+            foreach (var (later, earlier) in NewPairsOfGroups(uses))
+            {
+                bool areWhole = _vectors.IsWhole(later.Vector) && _vectors.IsWhole(earlier.Vector);
+                bool isPooled = areWhole || later.Set == earlier.Set;
+                double common = _gram[later.Vector][earlier.Vector];
+                if ((isPooled && !includesPooled) || common == 0)
+                {
+                    continue;
+                }
+
+                double distance = DistanceOf(later.Vector, earlier.Vector, minRows);
+                if (distance >= 2 && distance < Math.Min(minRows, common))
+                {
+                    int[] questions = [earlier.Question, later.Question];
+                    yield return new Exposure(uses[0].Column, [.. questions.Distinct().Order()], Row: null, (int)distance);
+                }
+            }
+        }
+    }
 
     /// <summary>Whether a group, or the intersection of two, has 1 to m - 1 persons.</summary>
     public bool HasSmallCell(int minRows)
     {
         int[] groups = [.. Enumerable.Range(0, _vectors.Count).Where(_vectors.IsIndicator)];
-        return groups.SelectMany(_ => groups, (a, b) => OverlapOf(a, b, minRows)).Any(persons => persons > 0 && persons < minRows);
+        var overlaps = groups.SelectMany(_ => groups, (one, other) => OverlapOf(one, other, minRows));
+        return overlaps.Any(persons => persons > 0 && persons < minRows);
     }
 
     private static IEnumerable<IEnumerable<WeightUse>> SetsOf(IEnumerable<WeightUse> uses) =>
         uses.Where(use => use.Set is not null).OrderBy(use => use.Question).GroupBy(use => use.Set);
 
+    /// <summary>The pairs of different indicators of which a new question uses at least one.</summary>
+    private IEnumerable<(WeightUse Later, WeightUse Earlier)> NewPairsOfGroups(WeightUse[] uses)
+    {
+        var indicators = uses.Where(use => !use.IsSample && _vectors.IsIndicator(use.Vector));
+        WeightUse[] groups = [.. indicators.DistinctBy(use => use.Vector)];
+        foreach (var (index, later) in groups.Index())
+        {
+            foreach (var earlier in groups.Take(index))
+            {
+                if (IsNew(later) || IsNew(earlier))
+                {
+                    yield return (later, earlier);
+                }
+            }
+        }
+    }
+
     /// <summary>The persons in whom two indicators differ, or any number from the limit on.</summary>
-    private double DistanceOf(int one, int other, int limit) =>
-        PersonsIn(_gram[one][one] + _gram[other][other] - (2 * _gram[one][other]), () => _vectors.RowsBetween(one, other), limit);
+    private double DistanceOf(int one, int other, int limit)
+    {
+        double rows = _gram[one][one] + _gram[other][other] - (2 * _gram[one][other]);
+        return PersonsIn(rows, () => _vectors.RowsBetween(one, other), limit);
+    }
 
     /// <summary>The persons with a row in both indicators, or any number from the limit on.</summary>
-    private double OverlapOf(int one, int other, int limit) => PersonsIn(_gram[one][other], () => _vectors.RowsInBoth(one, other), limit);
+    private double OverlapOf(int one, int other, int limit)
+    {
+        double rows = _gram[one][other];
+        return PersonsIn(rows, () => _vectors.RowsInBoth(one, other), limit);
+    }
 
     /// <summary>Lists the rows only if their number does not settle the matter.</summary>
     private double PersonsIn(double rows, Func<IEnumerable<int>> list, int limit)
@@ -143,10 +205,14 @@ internal sealed class LinearTest
         double odds = Projection.MaxLeverage / (1 - Projection.MaxLeverage);
         double maxShare = odds / (odds + Math.Pow(Math.Sqrt(rank) + OrdinaryExcess, 2));
         var cohorts = uses.Where(IsNew).Select(use => use.Vector).Where(_vectors.IsWhole).Distinct();
-        return cohorts.Any(cohort => HasPersonWith(cohort, Math.Max(2, maxShare * _gram[cohort][cohort])))
-            && Exceeds(uses.Where(use => _vectors.IsIndicator(use.Vector)))
-            && Exceeds(uses.Where(use => !IsNew(use)))
-            && (includesPooled || SetsOf(uses).All(Exceeds));
+        if (!cohorts.Any(cohort => HasPersonWith(cohort, Math.Max(2, maxShare * _gram[cohort][cohort]))))
+        {
+            return false;
+        }
+
+        var indicators = uses.Where(use => _vectors.IsIndicator(use.Vector));
+        var earlier = uses.Where(use => !IsNew(use));
+        return Exceeds(indicators) && Exceeds(earlier) && (includesPooled || SetsOf(uses).All(Exceeds));
 
         bool Exceeds(IEnumerable<WeightUse> part) => rank > ProjectionOf(part).Rank;
 

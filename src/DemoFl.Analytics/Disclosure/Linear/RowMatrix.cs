@@ -39,7 +39,16 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
             AddLowerProducts(gram, columns, columns);
         }
 
-        return [.. gram.Select((row, i) => row.Select((value, j) => j <= i ? value : gram[j][i]).ToArray())];
+        // Only the lower triangle has been summed.
+        for (int i = 0; i < width; i++)
+        {
+            for (int j = i + 1; j < width; j++)
+            {
+                gram[i][j] = gram[j][i];
+            }
+        }
+
+        return gram;
     }
 
     /// <summary>
@@ -67,11 +76,18 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
     {
         personOf ??= [.. Enumerable.Range(0, rows)];
         double[] estimates = EstimateLeverages(projection, personOf);
-        var bounds = RowsWhere(row => estimates[personOf[row]] >= WorstEstimate * Projection.MaxLeverage)
-            .AggregateBy(found => personOf[found.Row], 0.0, (sum, found) => sum + projection.LeverageOf(found.Values));
+        var candidates = RowsWhere(row => estimates[personOf[row]] >= WorstEstimate * Projection.MaxLeverage);
+        var bounds = new Dictionary<int, double>();
+        foreach (var (row, values) in candidates)
+        {
+            int person = personOf[row];
+            bounds[person] = bounds.GetValueOrDefault(person) + projection.LeverageOf(values);
+        }
+
         var suspects = bounds.Where(bound => bound.Value >= Projection.MaxLeverage).Select(bound => bound.Key).ToHashSet();
-        return from found in RowsWhere(row => suspects.Contains(personOf[row]))
-            group found by personOf[found.Row] into person
+        var rowsOfSuspects = RowsWhere(row => suspects.Contains(personOf[row]));
+        var byPerson = rowsOfSuspects.GroupBy(found => personOf[found.Row]);
+        return from person in byPerson
             let values = person.Select(own => own.Values).ToArray()
             where projection.Isolates(values)
             select (person.First().Row, values);
@@ -99,10 +115,13 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
     private double[] EstimateLeverages(Projection projection, int[] personOf)
     {
         double[] estimates = new double[rows == 0 ? 0 : personOf.Max() + 1];
-        double[][] directions =
-        [
-            .. Enumerable.Range(0, Projections).Select(_ => projection.Direction([.. Normal.Samples(0, 1).Take(width)], width)),
-        ];
+        double[][] directions = new double[Projections][];
+        for (int i = 0; i < Projections; i++)
+        {
+            double[] gaussian = [.. Normal.Samples(0, 1).Take(width)];
+            directions[i] = projection.Direction(gaussian, width);
+        }
+
         var projected = new double[Block];
         var squares = new double[Block];
         foreach (var (first, columns) in Blocks)

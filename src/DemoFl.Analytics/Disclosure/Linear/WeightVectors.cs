@@ -56,12 +56,7 @@ internal sealed class WeightVectors
 
                 foreach (var set in question.Sets)
                 {
-                    int number = sets++;
-                    Uses.AddRange(
-                        from vector in Add(source, question.Where, set)
-                        from field in set.Values.Except(vector.Fields)
-                        select new WeightUse(index, vector.IsMean ? null : number, vector.Index, question.Columns[field], set.IsSample)
-                    );
+                    AddUses(source, question, index, set, setIndex: sets++);
                 }
             }
         }
@@ -99,7 +94,11 @@ internal sealed class WeightVectors
         double[][] block = Buffers(Count);
         return new RowMatrix(_rows, Count, BlockAt, cancellation);
 
-        static double[][] Buffers(int count) => [.. Enumerable.Range(0, count).Select(_ => new double[RowMatrix.Block])];
+        static double[][] Buffers(int count)
+        {
+            var buffers = Enumerable.Range(0, count).Select(_ => new double[RowMatrix.Block]);
+            return [.. buffers];
+        }
 
         double[][] BlockAt(int first)
         {
@@ -130,6 +129,17 @@ internal sealed class WeightVectors
             }
 
             return block;
+        }
+    }
+
+    private void AddUses(Source source, QuestionWeights question, int questionIndex, WeightSet set, int setIndex)
+    {
+        foreach (var (vector, fields, isMean) in Add(source, question.Where, set))
+        {
+            foreach (int field in set.Values.Except(fields))
+            {
+                Uses.Add(new WeightUse(questionIndex, isMean ? null : setIndex, vector, question.Columns[field], set.IsSample));
+            }
         }
     }
 
@@ -208,27 +218,29 @@ internal sealed class WeightVectors
             variable.Part is { } placed ? row => valueAt(row) is var day and not double.NaN ? DateLevels.PlaceOf(placed, day) : 0 : valueAt,
             out int index
         );
+        var known = Enumerable.Range(0, _rows).Select(valueAt).Where(value => !double.IsNaN(value));
         if (levels == 0)
         {
-            var known = Enumerable.Range(0, _rows).Select(valueAt).Where(value => !double.IsNaN(value));
             return [new Factor(index, null, isAlone ? known.Take(RowMatrix.Block).DefaultIfEmpty().Average() : 0)];
         }
 
         int[] codes = variable.Codes ?? [.. Enumerable.Range(0, levels)];
-        var present =
-            levels > ExpressionFunctions.MaxIntervals
-                ? Enumerable.Range(0, _rows).Select(valueAt).Where(level => !double.IsNaN(level)).Select(level => codes[(int)level])
-                : codes;
-        return present
-            .Distinct()
-            .Where(code => code >= 0)
-            .Select(code => new Factor(index, Array.ConvertAll(codes, c => c == code ? 1.0 : 0), 0));
+        var present = levels > ExpressionFunctions.MaxIntervals ? known.Select(level => codes[(int)level]) : codes;
+        return present.Distinct().Where(code => code >= 0).Select(IndicatorOf);
+
+        Factor IndicatorOf(int code) => new(index, Array.ConvertAll(codes, other => other == code ? 1.0 : 0), 0);
     }
 
     private int MaskOf(Source source, string? where, WeightSet set)
     {
         var mask = new BitArray(_rows, true);
-        foreach (var (text, isFilter) in set.Complete.Select(text => (text, false)).Concat(where is null ? [] : [(where, true)]))
+        var conditions = set.Complete.Select(text => (Text: text, IsFilter: false));
+        if (where is not null)
+        {
+            conditions = conditions.Append((where, true));
+        }
+
+        foreach (var (text, isFilter) in conditions)
         {
             var expression = source.Scope.BindGroup(text);
             string key = $"{source.Id} {isFilter} {expression.Key}";
@@ -267,7 +279,9 @@ internal sealed class WeightVectors
             int row = 0;
             for (; Holds is null && row < column.Length; row += Vector<double>.Count)
             {
-                (new Vector<double>(column, row) * (new Vector<double>(values, row) - new Vector<double>(Centre))).CopyTo(column, row);
+                var centred = new Vector<double>(values, row) - new Vector<double>(Centre);
+                var product = new Vector<double>(column, row) * centred;
+                product.CopyTo(column, row);
             }
 
             for (; row < column.Length; row++)

@@ -25,10 +25,12 @@ internal sealed partial class DatasetIndex(string state)
 
     /// <summary>The recorded uses, and one by an unknown node for each of <see cref="All"/>.</summary>
     /// <exception cref="InvalidDataException">A file is damaged.</exception>
-    public IEnumerable<DatasetUse> Uses() =>
-        Files("*.json")
-            .Select(file => JsonLines.ReadWhole(file, DatasetJson.Default.DatasetUse)!)
-            .Concat(All.Select(log => new DatasetUse(log.Table, BookSuffix().Replace(log.Beside, ""))));
+    public IEnumerable<DatasetUse> Uses()
+    {
+        var recorded = Files("*.json").Select(file => JsonLines.ReadWhole(file, DatasetJson.Default.DatasetUse)!);
+        var ofUnknownNodes = All.Select(log => new DatasetUse(log.Table, BookSuffix().Replace(log.Beside, "")));
+        return recorded.Concat(ofUnknownNodes);
+    }
 
     /// <summary>Notes a dataset if the state folder can be written. Otherwise its owner has to name the table.</summary>
     public void Add(string table, string beside) => WriteNew(EntryOf(beside), $"{table}\n{beside}\n");

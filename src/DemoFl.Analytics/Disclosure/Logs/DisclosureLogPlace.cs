@@ -236,10 +236,16 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
     private static long QuestionBytes(string book) =>
         Growing.Sum(pathOf => new FileInfo(pathOf(book)) is { Exists: true } file ? file.Length : 0);
 
-    private static bool Continues(DisclosureLogFile later, DisclosureLogFile earlier) =>
-        later.Marks.AsSpan().StartsWith(earlier.Marks.AsSpan())
-        && later.HasKeyOf(earlier)
-        && (later.IsOutdated || !earlier.IsOutdated || later.Marks.Length > earlier.Marks.Length);
+    private static bool Continues(DisclosureLogFile later, DisclosureLogFile earlier)
+    {
+        bool hasAllMarks = later.Marks.AsSpan().StartsWith(earlier.Marks.AsSpan());
+        if (!hasAllMarks || !later.HasKeyOf(earlier))
+        {
+            return false;
+        }
+
+        return later.IsOutdated || !earlier.IsOutdated || later.Marks.Length > earlier.Marks.Length;
+    }
 
     private static bool IsWritable(string folder)
     {

@@ -54,7 +54,11 @@ internal static class LogInheritance
         }
     }
 
-    private static string[] CompleteLines(string path) => File.Exists(path) ? File.ReadAllText(path).Split('\n')[..^1] : [];
+    private static string[] CompleteLines(string path)
+    {
+        string text = File.Exists(path) ? File.ReadAllText(path) : "";
+        return text.Split('\n')[..^1];
+    }
 
     private static void CopyMissingFiles(string earlier, string heir)
     {

@@ -21,7 +21,8 @@ internal sealed class LogSearch
         var log = PlaceOf(own).Newest() is { } path ? DisclosureLogFile.Read(path) : null;
         bool isNew = log is null or { Marks: [], Inherited: [] };
         var known = new DatasetIndex(state).Uses().Concat(MisplacedLogs.Of(own.Path));
-        var others = known.Concat(offered.Where(Path.Exists).Select(table => DatasetUse.Of(table))).Where(use => use.Target != own.Target);
+        var existing = offered.Where(Path.Exists).Select(table => DatasetUse.Of(table));
+        var others = known.Concat(existing).Where(use => use.Target != own.Target);
         List<DisclosureLogPlace> withdrawn = [];
         foreach (var uses in others.GroupBy(use => use.Target))
         {

@@ -46,7 +46,18 @@ internal sealed class TableComparison(string file, Func<TableReader>? open)
     public bool Overlaps(TableSketch other)
     {
         _sketch ??= Read(like: null);
-        return _sketch is not null && (_sketch.Overlaps(other) || (_sketch.LacksSamplesOf(other) && Read(other)?.Overlaps(other) == true));
+        if (_sketch is null)
+        {
+            return false;
+        }
+
+        if (_sketch.Overlaps(other))
+        {
+            return true;
+        }
+
+        // A table with other columns has other projections, so this one is read again with those.
+        return _sketch.LacksSamplesOf(other) && Read(like: other)?.Overlaps(other) == true;
     }
 
     public static string VersionOf(string path) =>

@@ -30,12 +30,10 @@ internal sealed record TableSketch(string Version, ulong[] Columns, RowSample[] 
         ulong[] names = [.. table.Columns.Select(name => HashOf(string.Concat(name.Where(char.IsLetterOrDigit))))];
         ulong[] sorted = [.. names.Order()];
         var projections = like?.Samples.Select(sample => sample.Columns) ?? ProjectionsOf([.. sorted.Distinct().Take(MaxColumns)]);
-        RowSample[] samples = [.. projections.Where(columns => columns.All(names.Contains)).Select(columns => new RowSample(columns, []))];
+        var available = projections.Where(columns => columns.All(names.Contains));
+        RowSample[] samples = [.. available.Select(columns => new RowSample(columns, []))];
         int[] leading = [.. Enumerable.Range(0, Math.Min(names.Length, MaxColumns))];
-        int[][] positions =
-        [
-            .. samples.Select(s => s.Columns is [] ? leading : Array.ConvertAll(s.Columns, name => Array.IndexOf(names, name))),
-        ];
+        int[][] positions = Array.ConvertAll(samples, sample => sample.Columns is [] ? leading : PositionsOf(sample.Columns));
         var histograms = positions.SelectMany(columns => columns).Distinct().ToDictionary(column => column, _ => new int[Buckets]);
         ulong[] cells = new ulong[names.Length];
         while (ReadSoundRow(table))
@@ -60,6 +58,8 @@ internal sealed record TableSketch(string Version, ulong[] Columns, RowSample[] 
         }
 
         return new TableSketch(version, sorted, samples);
+
+        int[] PositionsOf(ulong[] columns) => Array.ConvertAll(columns, name => Array.IndexOf(names, name));
     }
 
     /// <summary>Whether the tables share most rows of the smaller one, by the projections that both sketches have.</summary>
@@ -107,7 +107,8 @@ internal sealed record TableSketch(string Version, ulong[] Columns, RowSample[] 
             names,
         ];
         int windows = Math.Min(Windows, names.Length);
-        foreach (int width in WindowWidths.Select(width => Math.Min(width, names.Length - 1)).Where(width => width > 1).Distinct())
+        var widths = WindowWidths.Select(width => Math.Min(width, names.Length - 1));
+        foreach (int width in widths.Where(width => width > 1).Distinct())
         {
             for (int window = 0; window < windows; window++)
             {

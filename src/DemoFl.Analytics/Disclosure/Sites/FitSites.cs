@@ -56,8 +56,8 @@ internal sealed class FitSites(Func<OwnerTableSource> dataset, string[] columns,
     private bool HasBegun(string run)
     {
         string book = dataset().Book;
-        return LoggedFit.Read(book).Exists(fit => fit.Run == run && fit.IsAttempt)
-            || QuestionLog.Read(book).Any(q => q.Run == run && q.Sites is not []);
+        bool hasAttempt = LoggedFit.Read(book).Exists(fit => fit.Run == run && fit.IsAttempt);
+        return hasAttempt || QuestionLog.Read(book).Any(question => question.Run == run && question.Sites is not []);
     }
 
     private void AdmitFirstRound(RoundOrder order)

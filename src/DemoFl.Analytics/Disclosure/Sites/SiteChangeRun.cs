@@ -11,10 +11,16 @@ internal sealed class SiteChangeRun(IRoundSubject question, SubjectState first, 
 {
     public string Name => question.Name;
 
-    public NextStep Next(SubjectState state) =>
-        SiteChange.Find(state.Content) is { } change
-            ? new NextStep.Ask(QueryLevels.Question(change.Subject, state, Math.Min(change.WordsLeft(), longestAnswer), change.Parties))
-            : question.Next(state);
+    public NextStep Next(SubjectState state)
+    {
+        if (SiteChange.Find(state.Content) is not { } change)
+        {
+            return question.Next(state);
+        }
+
+        int words = Math.Min(change.WordsLeft(), longestAnswer);
+        return new NextStep.Ask(QueryLevels.Question(change.Subject, state, words, change.Parties));
+    }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {

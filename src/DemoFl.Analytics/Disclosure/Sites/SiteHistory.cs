@@ -22,10 +22,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
     private LoggedQuestion[] Questions => _requests.Questions;
 
     /// <summary>The earlier answers, oldest first; none if the set of sites has never changed.</summary>
-    private Answer[] Answers =>
-        field ??= book.Answers.All(entry => entry.Group == _group)
-            ? []
-            : [.. book.Answers.Select(AnswerOf), .. Questions.Select(q => new Answer(q.Text, q.Sites, [.. q.Subsets[0].Columns.Keys]))];
+    private Answer[] Answers => field ??= ReadAnswers();
 
     /// <summary>The ids of the parties that were missing from an answer which the question repeats, wholly or in part.</summary>
     public string[] NewcomersTo(TableQuery query) =>
@@ -92,7 +89,8 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
             return;
         }
 
-        List<Answer> earlier = [.. fits.Where(other => other.Run != fit.Run).Select(other => new Answer(Text: null, other.Sites, []))];
+        var ofOtherRuns = fits.Where(other => other.Run != fit.Run);
+        List<Answer> earlier = [.. ofOtherRuns.Select(other => new Answer(Text: null, other.Sites, []))];
         if (!fit.IsEvaluation)
         {
             // The other entries are also among the questions, which name their run.
@@ -141,6 +139,18 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
     }
 
     private static HashSet<string> ColumnsOf(ExactAnswers entry) => [.. entry.Columns.Keys.Select(SketchKeys.ColumnOf).OfType<string>()];
+
+    private Answer[] ReadAnswers()
+    {
+        if (book.Answers.All(entry => entry.Group == _group))
+        {
+            return [];
+        }
+
+        return [.. book.Answers.Select(AnswerOf), .. Questions.Select(AnswerTo)];
+    }
+
+    private static Answer AnswerTo(LoggedQuestion question) => new(question.Text, question.Sites, [.. question.Subsets[0].Columns.Keys]);
 
     private Answer AnswerOf(ExactAnswers entry)
     {

@@ -17,8 +17,7 @@ internal sealed class SiteRequests(OwnerTableSource source)
     private const int KeyDigits = 8;
 
     /// <summary>The questions that level strict compares, oldest first.</summary>
-    public LoggedQuestion[] Questions =>
-        field ??= Array.FindAll(QuestionLog.Read(source.Book), q => q.Sites is not [] && q.Level != ProtectionLevel.Audited.Name());
+    public LoggedQuestion[] Questions => field ??= Array.FindAll(QuestionLog.Read(source.Book), IsCompared);
 
     /// <summary>The <see cref="ExactAnswers.Group"/> of these parties.</summary>
     public static string GroupOf(string[] parties) => $"{Hash256.Of(Convert.FromHexString(string.Concat(parties)))}";
@@ -63,6 +62,8 @@ internal sealed class SiteRequests(OwnerTableSource source)
                 .Select(party => party == Unrecorded ? "an earlier site" : $"{NameOf(party) ?? "a site"} (key {party[..KeyDigits]})")
                 .Order(StringComparer.Ordinal)
         );
+
+    private static bool IsCompared(LoggedQuestion question) => question.Sites is not [] && question.Level != ProtectionLevel.Audited.Name();
 
     private static OwnerRequest RequestOf(string[] parties, string work) =>
         new(RequestKind.Question, $"question: {work}\nsites: {GroupOf(parties)}\n", $"{work} with a changed set of {parties.Length} sites");
