@@ -20,10 +20,11 @@ public static class JobFactory
         job = CodeKey.Apply(job, values);
         job = PartyLossKey.Apply(job, values);
         var expressions = new JobExpressions(values);
+        var resources = job.HeldOut is null ? [] : task.ServerResources(values);
         return job with
         {
             Settings = values.Texts,
-            HasTestFile = job.HeldOut is not null && task.ServerResources(values).Any(resource => resource.Path is not null),
+            HasTestFile = resources.Any(resource => resource.Path is not null),
             ConvertsDurations = values.HasSchema && values.ReadSchema(values.Schema).ConvertsDurations,
             Submission = new() { GivenKeys = [.. values.Given.Keys] },
             Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds)

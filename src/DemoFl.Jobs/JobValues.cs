@@ -200,7 +200,14 @@ public sealed partial class JobValues
     public TimeSpan CloseDeadline => Get(DeadlineKeys.Close);
 
     /// <summary>The longest wait for training and transfers; null for fixed deadlines.</summary>
-    internal TimeSpan? DeadlineCap => Get(DeadlineKeys.Cap) is { Ticks: > 0 } cap ? cap : null;
+    internal TimeSpan? DeadlineCap
+    {
+        get
+        {
+            var cap = Get(DeadlineKeys.Cap);
+            return cap > TimeSpan.Zero ? cap : null;
+        }
+    }
 
     /// <summary>Differential privacy epsilon of the whole job, per row or owner; 0 to disable.</summary>
     public double Epsilon => Get(PrivateJob.Epsilon);

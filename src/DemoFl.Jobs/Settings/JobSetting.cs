@@ -39,50 +39,54 @@ internal abstract record JobSetting(string Key, string Default, string Range, st
         string range,
         string meaning,
         Func<string, (string Value, string Canonical)>? parse = null
-    ) =>
-        new(
-            key,
-            preset,
-            range,
-            meaning,
-            () => FormOf("string", ("minLength", 1), ("maxLength", MaxTextLength)),
-            text => text.Length is > 0 and <= MaxTextLength ? parse?.Invoke(text) ?? (text, text) : null
-        );
+    )
+    {
+        return new(key, preset, range, meaning, TextForm, Parse);
+
+        static JsonObject TextForm() => FormOf("string", ("minLength", 1), ("maxLength", MaxTextLength));
+
+        (string Value, string Canonical)? Parse(string text)
+        {
+            if (text.Length is 0 or > MaxTextLength)
+            {
+                return null;
+            }
+
+            return parse?.Invoke(text) ?? (text, text);
+        }
+    }
 
     public static JobSetting<T> Integer<T>(string key, T preset, long low, long high, string meaning, bool shapes = true)
-        where T : IBinaryInteger<T> =>
-        new(
-            key,
-            preset.ToString(null, CultureInfo.InvariantCulture),
-            $"{low} to {high}",
-            meaning,
-            () => FormOf("integer", ("minimum", low), ("maximum", high)),
-            text =>
-                long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value)
-                && value >= low
-                && value <= high
-                    ? (T.CreateChecked(value), value.ToString(CultureInfo.InvariantCulture))
-                    : null
-        )
-        {
-            Shapes = shapes,
-        };
+        where T : IBinaryInteger<T>
+    {
+        string presetText = preset.ToString(null, CultureInfo.InvariantCulture);
+        return new(key, presetText, $"{low} to {high}", meaning, IntegerForm, Parse) { Shapes = shapes };
 
-    public static JobSetting<double> Number(string key, double preset, double low, double high, string meaning, bool shapes = true) =>
-        new(
-            key,
-            preset.ToString(CultureInfo.InvariantCulture),
-            string.Create(CultureInfo.InvariantCulture, $"{low} to {high}"),
-            meaning,
-            () => FormOf("number", ("minimum", low), ("maximum", high)),
-            text =>
-                double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double value) && value >= low && value <= high
-                    ? (value, value.ToString(CultureInfo.InvariantCulture))
-                    : null
-        )
+        JsonObject IntegerForm() => FormOf("integer", ("minimum", low), ("maximum", high));
+
+        (T Value, string Canonical)? Parse(string text)
         {
-            Shapes = shapes,
-        };
+            bool isInteger = long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value);
+            bool isAllowed = isInteger && value >= low && value <= high;
+            return isAllowed ? (T.CreateChecked(value), value.ToString(CultureInfo.InvariantCulture)) : null;
+        }
+    }
+
+    public static JobSetting<double> Number(string key, double preset, double low, double high, string meaning, bool shapes = true)
+    {
+        string presetText = preset.ToString(CultureInfo.InvariantCulture);
+        string range = string.Create(CultureInfo.InvariantCulture, $"{low} to {high}");
+        return new(key, presetText, range, meaning, NumberForm, Parse) { Shapes = shapes };
+
+        JsonObject NumberForm() => FormOf("number", ("minimum", low), ("maximum", high));
+
+        (double Value, string Canonical)? Parse(string text)
+        {
+            bool isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double value);
+            bool isAllowed = isNumber && value >= low && value <= high;
+            return isAllowed ? (value, value.ToString(CultureInfo.InvariantCulture)) : null;
+        }
+    }
 
     public static JobSetting<T> Choice<T>(
         string key,
@@ -91,22 +95,20 @@ internal abstract record JobSetting(string Key, string Default, string Range, st
         (string Name, T Value)[] choices,
         bool shapes = true,
         bool ignoresCase = false
-    ) =>
-        new(
-            key,
-            preset,
-            string.Join(", ", choices.Select(c => c.Name)),
-            meaning,
-            () => new JsonObject { ["enum"] = new JsonArray([.. choices.Select(c => Literal(c.Name))]) },
-            text =>
-                Array.Find(choices, c => c.Name.Equals(text, ignoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal))
-                    is ({ } name, var value)
-                    ? (value, name)
-                    : null
-        )
+    )
+    {
+        var names = choices.Select(choice => choice.Name);
+        var comparison = ignoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
+        return new(key, preset, string.Join(", ", names), meaning, ChoiceForm, Parse) { Shapes = shapes };
+
+        JsonObject ChoiceForm() => new() { ["enum"] = new JsonArray([.. names.Select(Literal)]) };
+
+        (T Value, string Canonical)? Parse(string text)
         {
-            Shapes = shapes,
-        };
+            int index = Array.FindIndex(choices, choice => choice.Name.Equals(text, comparison));
+            return index < 0 ? null : (choices[index].Value, choices[index].Name);
+        }
+    }
 
     /// <summary>YAML has True and TRUE for the same.</summary>
     public static JobSetting<bool> Flag(string key, bool preset, string meaning, bool shapes = true) =>
@@ -123,14 +125,15 @@ internal abstract record JobSetting(string Key, string Default, string Range, st
     ) => new(key, preset, range, meaning, () => FormOf("string", ("pattern", pattern)), parse);
 
     /// <summary>A time as a number with the unit ms, s, m or h.</summary>
-    public static JobSetting<TimeSpan> Duration(string key, string preset, TimeSpan low, TimeSpan high, string meaning) =>
+    public static JobSetting<TimeSpan> Duration(string key, string preset, TimeSpan low, TimeSpan high, string meaning)
+    {
+        string range = $"{DurationText.Show(low)} to {DurationText.Show(high)}";
+        return Patterned<TimeSpan>(key, preset, range, DurationText.Pattern, meaning, Parse) with { Shapes = false };
+
         // A schema cannot say the range of a time; the reader does.
-        Patterned<TimeSpan>(key, preset, $"{DurationText.Show(low)} to {DurationText.Show(high)}", DurationText.Pattern, meaning, text =>
-            DurationText.TryParse(text, out var value) && value >= low && value <= high ? (value, text) : null
-        ) with
-        {
-            Shapes = false,
-        };
+        (TimeSpan Value, string Canonical)? Parse(string text) =>
+            DurationText.TryParse(text, out var value) && value >= low && value <= high ? (value, text) : null;
+    }
 
     /// <summary>A scalar as YAML and JSON understand it unquoted: a number, a truth value or else text.</summary>
     public static JsonNode Literal(string text)
@@ -153,8 +156,16 @@ internal abstract record JobSetting(string Key, string Default, string Range, st
         return text;
     }
 
-    private static JsonObject FormOf(string type, params (string Key, JsonNode Value)[] limits) =>
-        new(limits.Select(l => KeyValuePair.Create(l.Key, (JsonNode?)l.Value)).Prepend(KeyValuePair.Create("type", (JsonNode?)type)));
+    private static JsonObject FormOf(string type, params (string Key, JsonNode Value)[] limits)
+    {
+        var form = new JsonObject { ["type"] = type };
+        foreach (var (key, value) in limits)
+        {
+            form.Add(key, value);
+        }
+
+        return form;
+    }
 }
 
 /// <summary>A key with typed values, which <see cref="JobValues.Get"/> returns.</summary>

@@ -6,8 +6,13 @@ namespace DemoFl.Jobs;
 // The values by key, on which the public properties rest.
 public sealed partial class JobValues
 {
+    /// <summary>The canonical text of each key that has a valid value.</summary>
     private readonly SortedDictionary<string, string> _texts = new(StringComparer.Ordinal);
+
+    /// <summary>The parsed values of the same keys. They follow from the texts, except after <see cref="WithInputsIn"/>.</summary>
     private readonly Dictionary<string, object?> _values = [];
+
+    /// <summary>The keys that the job sets explicitly.</summary>
     private readonly IReadOnlySet<string> _given;
 
     /// <param name="given">The keys that the job sets explicitly.</param>
@@ -29,19 +34,16 @@ public sealed partial class JobValues
     internal JobTask Task => TaskRegistry.For(this);
 
     /// <summary>The files that the job names, with their original paths.</summary>
-    internal IEnumerable<(JobInput Input, string Path)> Inputs => JobInput.NamedBy(Texts).Select(n => (n.Input, HomePath.Locate(n.Path)));
+    internal IEnumerable<(JobInput Input, string Path)> Inputs =>
+        from named in JobInput.NamedBy(Texts)
+        select (named.Input, HomePath.Locate(named.Path));
 
     /// <summary>The keys that were set explicitly, with their canonical values.</summary>
     internal IReadOnlyDictionary<string, string> Given => _texts.Where(text => _given.Contains(text.Key)).ToDictionary();
 
     /// <summary>The values that a resumed run must share, as one canonical line.</summary>
     internal string Identity =>
-        string.Join(
-            ' ',
-            JobSettings
-                .All.Where(s => s.Shapes && s.IsInIdentity && !Task.KeysInState.Contains(s.Key) && ReleasedKeys.IsWritten(s, Texts[s.Key]))
-                .Select(s => $"{s.Key}={Texts[s.Key]}")
-        );
+        string.Join(' ', JobSettings.All.Where(IsInIdentity).Select(setting => $"{setting.Key}={Texts[setting.Key]}"));
 
     private Func<string, TableSchema> SchemaReader { get; init; } = TableSchema.Read;
 
@@ -50,15 +52,12 @@ public sealed partial class JobValues
     /// calibrated.
     /// </summary>
     /// <param name="begun">The <see cref="Texts"/> that the run was begun with; keys that it lacks are not compared.</param>
-    public IEnumerable<string> ChangesSince(IReadOnlyDictionary<string, string> begun) =>
-        JobSettings
-            .All.Where(s =>
-                (s.Shapes || (IsPrivate && s.Key == ModelKeys.Rounds.Key))
-                && begun.TryGetValue(s.Key, out string? old)
-                && old != Texts[s.Key]
-            )
-            .Select(s => s.Key)
-            .Except(Task.KeysInState);
+    public IEnumerable<string> ChangesSince(IReadOnlyDictionary<string, string> begun)
+    {
+        var fixedKeys = JobSettings.All.Where(IsFixedForRun).Select(setting => setting.Key);
+        var changed = fixedKeys.Where(key => begun.TryGetValue(key, out string? old) && old != Texts[key]);
+        return changed.Except(Task.KeysInState);
+    }
 
     /// <summary>Reads a schema file for this job. A resumed run reads it as the version that stored the run did.</summary>
     /// <exception cref="InvalidDataException">The schema is missing or invalid.</exception>
@@ -116,11 +115,29 @@ public sealed partial class JobValues
                 continue;
             }
 
-            copy._values[input.Key] = copy._values[input.Key] is NamedFile[] files
-                ? files.Select((file, item) => item == input.Item ? file with { Path = path } : file).ToArray()
-                : path;
+            if (copy._values[input.Key] is NamedFile[] files)
+            {
+                var relocated = files.Select((file, item) => item == input.Item ? file with { Path = path } : file);
+                copy._values[input.Key] = relocated.ToArray();
+            }
+            else
+            {
+                copy._values[input.Key] = path;
+            }
         }
 
         return copy;
+    }
+
+    private bool IsFixedForRun(JobSetting setting) => setting.Shapes || (IsPrivate && setting.Key == ModelKeys.Rounds.Key);
+
+    private bool IsInIdentity(JobSetting setting)
+    {
+        if (!setting.Shapes || !setting.IsInIdentity || Task.KeysInState.Contains(setting.Key))
+        {
+            return false;
+        }
+
+        return ReleasedKeys.IsWritten(setting, Texts[setting.Key]);
     }
 }

@@ -15,11 +15,13 @@ internal sealed record JobVariant(string Label, string Condition, Func<IReadOnly
         new(value, $"{key} {value}", texts => texts.GetValueOrDefault(key) == value, settings);
 
     /// <summary>The narrower variant in which, in addition, these keys have these values.</summary>
-    public JobVariant And((string Key, string Value)[] others, string settings) =>
-        new(
-            string.Join(", ", others.Select(other => other.Value).Prepend(Label)),
-            string.Join(" and ", others.Select(other => $"{other.Key} {other.Value}").Prepend(Condition)),
-            texts => Holds(texts) && others.All(other => texts.GetValueOrDefault(other.Key) == other.Value),
-            settings
-        );
+    public JobVariant And((string Key, string Value)[] others, string settings)
+    {
+        var labels = others.Select(other => other.Value).Prepend(Label);
+        var conditions = others.Select(other => $"{other.Key} {other.Value}").Prepend(Condition);
+        return new JobVariant(string.Join(", ", labels), string.Join(" and ", conditions), HoldsToo, settings);
+
+        bool HoldsToo(IReadOnlyDictionary<string, string> texts) =>
+            Holds(texts) && others.All(other => texts.GetValueOrDefault(other.Key) == other.Value);
+    }
 }

@@ -110,7 +110,8 @@ internal abstract class JobTask
     public virtual Declaration DeclarationOf(JobValues values)
     {
         var all = Declarations.OfTask(ConsentFor(values)!).ToArray();
-        return Array.Find(all, d => d.Level == values.Level()) ?? Array.Find(all, d => d.Protection == Protection.ByName) ?? all[0];
+        var ofLevel = Array.Find(all, declared => declared.Level == values.Level());
+        return ofLevel ?? Array.Find(all, declared => declared.Protection == Protection.ByName) ?? all[0];
     }
 
     /// <summary>The privacy cost of the whole job; null without noise.</summary>
@@ -144,18 +145,15 @@ internal abstract class JobTask
     }
 
     /// <summary>The error for a key of another task, or null.</summary>
-    public virtual string? KeyObjection(JobValues values) =>
-        values.FirstChanged(
-            Strangers
-                .SelectMany(task => task.Keys)
-                .Concat(CohortKeys.Settings.Select(s => s.Key))
-                .Except(Keys)
-                .Except(SharedKeys)
-                .Where(key => key != CodeKey.Key) // its own rule asks for trainers
-        )
-            is { } key
-            ? $"{key} is set, but does not apply to task {Name}. Leave it out, or set another task."
-            : null;
+    public virtual string? KeyObjection(JobValues values)
+    {
+        var cohortKeys = CohortKeys.Settings.Select(setting => setting.Key);
+        var foreignKeys = Strangers.SelectMany(task => task.Keys).Concat(cohortKeys).Except(Keys).Except(SharedKeys);
+
+        // The key code has a rule of its own, which asks for trainers.
+        string? key = values.FirstChanged(foreignKeys.Where(foreign => foreign != CodeKey.Key));
+        return key is null ? null : $"{key} is set, but does not apply to task {Name}. Leave it out, or set another task.";
+    }
 
     /// <summary>The error for keys of this task that contradict each other, or null. Keys with invalid values are absent.</summary>
     public virtual string? Objection(JobValues values) => null;
@@ -199,10 +197,8 @@ internal abstract class JobTask
     protected (string Task, string Remedy)? Lacks(ProtectionLevel level, JobValues values)
     {
         string task = ConsentFor(values) ?? Name;
-        string[] offered =
-        [
-            .. Declarations.OfTask(task).Select(d => d.Level?.Name()).OfType<string>().Distinct().Order(StringComparer.Ordinal),
-        ];
+        var levels = Declarations.OfTask(task).Select(declared => declared.Level?.Name());
+        string[] offered = [.. levels.OfType<string>().Distinct().Order(StringComparer.Ordinal)];
         return offered.Contains(level.Name())
             ? null
             : (task, offered is [] ? "Leave level out." : $"Set level to {string.Join(" or ", offered)}.");

@@ -58,20 +58,25 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     public bool IsAudited { get; init; }
 
     /// <summary>The disclosure log and the approvals of a trainer's data, which cannot be opened; null if no log is kept.</summary>
-    public OwnerTableSource? TrainerLog() =>
-        Owner.Book is null
-            ? null
-            : new OwnerTableSource(Owner.Data, (schema, fields) => Source().Open(schema, fields))
-            {
-                FindBook = Owner.Book,
-                OnRequest = Owner.OnRequest,
-                IsAudited = IsAudited,
-                HasTwoSites = HasTwoSites,
-                Author = Author,
-                Purpose = Purpose,
-                NameOfSite = NameOfSite,
-                HasPrivateJobs = HasPrivateJobs,
-            };
+    public OwnerTableSource? TrainerLog()
+    {
+        if (Owner.Book is null)
+        {
+            return null;
+        }
+
+        return new OwnerTableSource(Owner.Data, (schema, fields) => Source().Open(schema, fields))
+        {
+            FindBook = Owner.Book,
+            OnRequest = Owner.OnRequest,
+            IsAudited = IsAudited,
+            HasTwoSites = HasTwoSites,
+            Author = Author,
+            Purpose = Purpose,
+            NameOfSite = NameOfSite,
+            HasPrivateJobs = HasPrivateJobs,
+        };
+    }
 
     private bool IsOwnJob { get; init; }
 

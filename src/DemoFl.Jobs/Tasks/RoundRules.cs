@@ -39,26 +39,29 @@ internal static class RoundRules
         var target = values is { StopAccuracy: 0, StopLoss: 0 }
             ? null
             : new StopTarget(Wanted(values.StopAccuracy), Wanted(values.StopLoss));
-        return new CoordinatorRules(
+        int minimumNodes = values.Parties;
+        var aggregationMode = values.Layout;
+        var rules = new CoordinatorRules(
             default,
             values.Leaders,
             values.Election,
             values.ElectionWindow,
             values.KeyDeadline,
-            values.Parties,
+            minimumNodes,
             values.Fraction,
             values.KMin,
-            values.Layout,
+            aggregationMode,
             encoding,
             training,
             values.UploadDeadline,
             values.CloseDeadline,
-            values.Rounds,
-            Target: target,
-            Standardize: values.Standardize,
-            MaxConsecutiveAborts: isGrouped ? GroupAttempts : 20
-        )
+            values.Rounds
+        );
+        return rules with
         {
+            Target = target,
+            Standardize = values.Standardize,
+            MaxConsecutiveAborts = isGrouped ? GroupAttempts : 20,
             Groups = values.Rule.Groups,
             Candidates = new ValueList<string>(values.Candidates),
             HybridKeys = values.HybridKeys,

@@ -89,12 +89,13 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
             .. answer.Model == "" ? [] : new[] { ($"result-{prefix}model.json", answer.Model + "\n") },
         ];
 
+    private static string CsvOf(ResultTable table)
+    {
+        var header = table.Columns.Select(FormulaGuard.Cell);
+        var rows = table.Rows.Select(row => row.Select(CsvCellOf));
+        return string.Concat(rows.Prepend(header).Select(cells => string.Join(',', cells) + "\n"));
+    }
+
     /// <summary>Only text is guarded against formulas, so that -Inf reads back as a number.</summary>
-    private static string CsvOf(ResultTable table) =>
-        string.Concat(
-            table
-                .Rows.Select(row => row.Select(cell => cell is string text ? FormulaGuard.Cell(text) : ResultTable.ExactTextOf(cell)))
-                .Prepend(table.Columns.Select(FormulaGuard.Cell))
-                .Select(cells => string.Join(',', cells) + "\n")
-        );
+    private static string CsvCellOf(object? cell) => cell is string text ? FormulaGuard.Cell(text) : ResultTable.ExactTextOf(cell);
 }

@@ -41,7 +41,11 @@ internal static class TaskRegistry
     public static JobTask? Find(string? name) => All.FirstOrDefault(task => task.Name == name);
 
     /// <summary>The task that runs a job.</summary>
-    public static JobTask For(JobValues values) => All.Last(task => task.Name == values.Get(CommonKeys.Task) && task.Runs(values));
+    public static JobTask For(JobValues values)
+    {
+        string name = values.Get(CommonKeys.Task);
+        return All.Last(task => task.Name == name && task.Runs(values));
+    }
 
     /// <summary>The task that has a handler for the declared rounds, or null. A node cannot rely on the name in a job's brief.</summary>
     public static JobTask? Answering(Declaration declared) =>

@@ -13,12 +13,7 @@ internal static class AggregationKeys
         "aggregation mode; masked and rotating: secure aggregation, with masked updates sent to the server or to a leader "
             + "respectively; plain: no privacy; ledger: every party sees all noisy gradients and recomputes each step; coopetitive: "
             + "trees by three-party computation, whose sums are never revealed",
-        [
-            .. Delivery
-                .Names.Select(l => (Name: l.Key, l.Value))
-                .Concat(TaskRegistry.All.SelectMany(task => task.Layouts))
-                .OrderBy(l => l.Name, StringComparer.Ordinal),
-        ]
+        AllLayouts()
     );
     public static readonly JobSetting<int> KMin = Integer(
         "k-min",
@@ -80,6 +75,14 @@ internal static class AggregationKeys
     /// <summary>The nodes' lowest k-min in a local run, whose user owns all data and consents by writing the job.</summary>
     public static int LocalFloor(this JobValues v, int floor) => v.Get(AllowsTwo) ? TwoSites.Lowered(floor) : floor;
 
+    /// <summary>The aggregation modes and the layouts that tasks add, by name.</summary>
+    private static (string Name, Layout Value)[] AllLayouts()
+    {
+        var modes = Delivery.Names.Select(mode => (Name: mode.Key, mode.Value));
+        var ofTasks = TaskRegistry.All.SelectMany(task => task.Layouts);
+        return [.. modes.Concat(ofTasks).OrderBy(layout => layout.Name, StringComparer.Ordinal)];
+    }
+
     private static IEnumerable<(string Key, string Text)> Defaults(JobValues v)
     {
         if (v is { Task.NeedsEveryParty: true, Parties: > 0 })
@@ -133,12 +136,17 @@ internal static class AggregationKeys
                 + "Lower fraction."
             : null;
 
-    private static string? TooManyLeaders(JobValues v) =>
-        !LacksConsentToTwo(v)
-        && v.Candidates is []
-        && Math.Min(v.Parties, v.Processes) is var processes
-        && v.Delivery.Leaders(v.Leaders) > processes
+    private static string? TooManyLeaders(JobValues v)
+    {
+        if (LacksConsentToTwo(v) || v.Candidates is not [])
+        {
+            return null;
+        }
+
+        int processes = Math.Min(v.Parties, v.Processes);
+        return v.Delivery.Leaders(v.Leaders) > processes
             ? $"leaders is {v.Leaders}; one process holds at most one slot, and there are {processes}. "
                 + "Lower leaders, raise processes, or name candidates without data."
             : null;
+    }
 }

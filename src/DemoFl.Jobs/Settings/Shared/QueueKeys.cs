@@ -55,7 +55,7 @@ internal static class QueueKeys
         {
             Shapes = false,
             Form = () => TextOf(MaxPurposeLength),
-            Parse = text => text.Trim() is { Length: > 0 and <= MaxPurposeLength } line && !line.Any(char.IsControl) ? (line, line) : null,
+            Parse = ParsePurpose,
         },
         QueryKey.Text(
             Readers,
@@ -86,11 +86,24 @@ internal static class QueueKeys
     };
 
     /// <summary>The names in the key's value; empty unless it is a valid list.</summary>
-    public static string[] SitesIn(string? text) =>
-        text?.Split(',', StringSplitOptions.TrimEntries) is { } names and not [QueryKey.None or AllSites]
-        && names.Where(NodeName.IsValid).Distinct().Count() == names.Length
-            ? names
-            : [];
+    public static string[] SitesIn(string? text)
+    {
+        string[]? names = text?.Split(',', StringSplitOptions.TrimEntries);
+        if (names is null or [QueryKey.None or AllSites])
+        {
+            return [];
+        }
+
+        bool areValidAndDistinct = names.Where(NodeName.IsValid).Distinct().Count() == names.Length;
+        return areValidAndDistinct ? names : [];
+    }
+
+    private static (string Value, string Canonical)? ParsePurpose(string text)
+    {
+        string line = text.Trim();
+        bool isValid = line.Length is > 0 and <= MaxPurposeLength && !line.Any(char.IsControl);
+        return isValid ? (line, line) : null;
+    }
 
     /// <summary>The canonical value, or null if it is invalid. The service checks that the users exist.</summary>
     private static string? ReadersIn(string text)

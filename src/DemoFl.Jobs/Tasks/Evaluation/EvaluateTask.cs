@@ -21,7 +21,7 @@ internal sealed class EvaluateTask : QueryTask
         QueryKey.None,
         $"none, or up to {JobInput.Models.Count} safetensors files, each as FILE or NAME=FILE, separated by commas or as a list",
         "the models that the owners' trainers evaluate",
-        () => new JsonObject { ["type"] = new JsonArray("array", "string"), ["minLength"] = 1 },
+        ModelsForm,
         ParseModels
     )
     {
@@ -151,6 +151,8 @@ internal sealed class EvaluateTask : QueryTask
         var result = EvaluationReport.Of(state);
         return result with { Diagnostics = [.. result.Diagnostics, .. MetricNames.NotesOnAreas(state.Request.Metrics)] };
     }
+
+    private static JsonObject ModelsForm() => new() { ["type"] = new JsonArray("array", "string"), ["minLength"] = 1 };
 
     private static (NamedFile[] Value, string Canonical)? ParseModels(string text)
     {

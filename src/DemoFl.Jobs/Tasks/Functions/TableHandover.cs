@@ -63,7 +63,14 @@ internal sealed class TableHandover
     public string[] ColumnNames => Array.ConvertAll(_columns, column => column.Name);
 
     /// <summary>The keys and the columns of free text that the code does not get.</summary>
-    public string[] WithheldNames => [.. _schema.Fields.Where(one => !one.IsExcluded).Select(one => one.Name).Except(ColumnNames)];
+    public string[] WithheldNames
+    {
+        get
+        {
+            var included = _schema.Fields.Where(column => !column.IsExcluded);
+            return [.. included.Select(column => column.Name).Except(ColumnNames)];
+        }
+    }
 
     /// <summary>The schema's open questions about the columns, any of which the code may use.</summary>
     public IEnumerable<Diagnostic> Warnings => OpenQuestions.WarningsFor(_schema, _columns.SelectMany(column => column.Fields));
@@ -116,10 +123,16 @@ internal sealed class TableHandover
             return true;
         }
 
-        ValueColumn ColumnOf(RowExpression column) =>
-            _texts.TryGetValue(column.Name, out int field)
-                ? new ValueColumn(column.Name, ColumnKind.Text) { Texts = Array.ConvertAll(cohort, row => texts[field][row]) }
-                : Typed(column, [.. cohort.Select(ReaderOf(column, table))]);
+        ValueColumn ColumnOf(RowExpression column)
+        {
+            if (_texts.TryGetValue(column.Name, out int field))
+            {
+                string?[] cells = Array.ConvertAll(cohort, row => texts[field][row]);
+                return new ValueColumn(column.Name, ColumnKind.Text) { Texts = cells };
+            }
+
+            return Typed(column, [.. cohort.Select(ReaderOf(column, table))]);
+        }
     }
 
     private static ValueColumn Typed(RowExpression column, double[] values) =>
@@ -181,7 +194,9 @@ internal sealed class TableHandover
     {
         var passes = ReaderOf(_filter ?? RowExpression.One, table);
         var required = Array.ConvertAll(_required, variable => ReaderOf(variable, table));
-        return Array.FindAll(table.All, row => passes(row) > 0 && !Array.Exists(required, at => double.IsNaN(at(row))));
+        return Array.FindAll(table.All, row => passes(row) > 0 && IsComplete(row));
+
+        bool IsComplete(int row) => !Array.Exists(required, valueAt => double.IsNaN(valueAt(row)));
     }
 
     private bool IsText(int field) => field == _schema.Identifier || _schema.Fields[field].Type == FieldType.Text;

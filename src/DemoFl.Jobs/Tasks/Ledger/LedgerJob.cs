@@ -129,7 +129,13 @@ public static class LedgerJob
     /// <summary>The data of a computing node: no examples, with the columns of the job's schema or data.</summary>
     internal static TrainTest WithoutExamples(JobValues job)
     {
-        var none = TaskOf(job) is { } task ? new Dataset(task.Input, task.Objective.Outputs, [], []) : Load(job).Train.Subset([]);
+        if (TaskOf(job) is { } task)
+        {
+            var ofSchema = new Dataset(task.Input, task.Objective.Outputs, [], []);
+            return new TrainTest(ofSchema, ofSchema);
+        }
+
+        var none = Load(job).Train.Subset([]);
         return new TrainTest(none, none);
     }
 }

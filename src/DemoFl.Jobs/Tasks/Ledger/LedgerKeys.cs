@@ -71,7 +71,7 @@ internal sealed partial class LedgerKeys(JobValues job)
                 ["minimum"] = 0,
                 ["pattern"] = NodesPattern,
             },
-        text => Nodes().IsMatch(text) ? (text, string.Join(',', text.Split(',', StringSplitOptions.TrimEntries).Distinct())) : null
+        ParseNodes
     )
     {
         Separator = ',',
@@ -119,10 +119,19 @@ internal sealed partial class LedgerKeys(JobValues job)
     public double Reward => job.Get(BlockReward);
 
     /// <summary>The computing nodes' names; generated if the job gives a count.</summary>
-    public string[] ComputingNodes =>
-        uint.TryParse(job.TextOf(NodesKey) ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out uint count)
-            ? [.. Numbered("compute", (int)Math.Min(count, LedgerTerms.MaxHolders))]
-            : job.Texts[NodesKey].Split(',');
+    public string[] ComputingNodes
+    {
+        get
+        {
+            string text = job.TextOf(NodesKey) ?? "0";
+            if (uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint count))
+            {
+                return [.. Numbered("compute", (int)Math.Min(count, LedgerTerms.MaxHolders))];
+            }
+
+            return job.Texts[NodesKey].Split(',');
+        }
+    }
 
     public int DataHolders => job.Parties - ComputingNodes.Length;
 
@@ -139,16 +148,14 @@ internal sealed partial class LedgerKeys(JobValues job)
                 return [];
             }
 
-            if (
-                job.Model.Split(':') is ["mlp", var layers]
-                && Array.ConvertAll(layers.Split(','), UnitsOf) is { Length: <= Models.MaxHiddenLayers } units
-                && units.All(n => n is > 0 and <= Models.MaxUnits)
-            )
+            if (job.Model.Split(':') is not ["mlp", var layers])
             {
-                return ImmutableArray.Create(units);
+                return null;
             }
 
-            return null;
+            int[] units = Array.ConvertAll(layers.Split(','), UnitsOf);
+            bool isSupported = units.Length <= Models.MaxHiddenLayers && units.All(count => count is > 0 and <= Models.MaxUnits);
+            return isSupported ? ImmutableArray.Create(units) : null;
         }
     }
 
@@ -254,6 +261,12 @@ internal sealed partial class LedgerKeys(JobValues job)
         {
             yield return LedgerCodes.BatchUnused.Of("batch does not apply to a ledger. Set mini-batch instead.");
         }
+    }
+
+    private static (string Value, string Canonical)? ParseNodes(string text)
+    {
+        var names = text.Split(',', StringSplitOptions.TrimEntries).Distinct();
+        return Nodes().IsMatch(text) ? (text, string.Join(',', names)) : null;
     }
 
     private static IEnumerable<string> Numbered(string role, int count) =>

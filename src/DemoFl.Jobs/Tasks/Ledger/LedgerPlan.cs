@@ -25,7 +25,8 @@ internal sealed record LedgerPlan(JobValues Job, LedgerTerms Terms, Dataset Exam
     {
         var data = LedgerJob.Load(job);
         _ = LedgerJob.StopOf(job, () => data.Test);
-        var terms = LedgerJob.TermsOf(job, data.Train, [.. new LedgerKeys(job).LocalNames.Select(name => new LedgerHolder(name, []))]);
+        var holders = new LedgerKeys(job).LocalNames.Select(name => new LedgerHolder(name, []));
+        var terms = LedgerJob.TermsOf(job, data.Train, [.. holders]);
         return new LedgerPlan(job, terms, data.Train, folder);
     }
 

@@ -23,16 +23,22 @@ internal static class ColumnList
     {
         for (int comma = pair.IndexOf(','); comma > 0; comma = pair.IndexOf(',', comma + 1))
         {
-            if ((IndexOf(schema, pair[..comma]), IndexOf(schema, pair[(comma + 1)..])) is (>= 0, >= 0) found)
+            int down = IndexOf(schema, pair[..comma]);
+            int across = IndexOf(schema, pair[(comma + 1)..]);
+            if (down >= 0 && across >= 0)
             {
-                return found;
+                return (down, across);
             }
         }
 
         return null;
     }
 
-    private static int IndexOf(TableSchema schema, string name) => schema.Fields.Select(f => f.Name).ToList().IndexOf(name.Trim());
+    private static int IndexOf(TableSchema schema, string name)
+    {
+        var names = schema.Fields.Select(field => field.Name).ToList();
+        return names.IndexOf(name.Trim());
+    }
 
     /// <summary>Takes the longest known item at each position.</summary>
     private static List<string> Split(string list, char separator, Func<string, bool> isKnown)

@@ -103,7 +103,8 @@ internal sealed class HistogramTask : QueryTask
         }
 
         var plot = new Histogram().Show(new SubjectState(state)).Plot!;
-        var bins = new ResultTable("bins", "Bins", ["bin", "rows"], [.. plot.Bars.Select(b => new object?[] { b.Label, (long)b.Value })]);
+        var rows = plot.Bars.Select(bar => new object?[] { bar.Label, (long)bar.Value });
+        var bins = new ResultTable("bins", "Bins", ["bin", "rows"], [.. rows]);
         var lines = PlotText.Of(plot);
         var result = new TaskResult(plot.Title, [bins])
         {
@@ -120,13 +121,16 @@ internal sealed class HistogramTask : QueryTask
             : result.Labelled("none", "Protection level none: the owners have allowed exact counts, however small.");
     }
 
-    private static (double From, double To)? RangeOf(JobValues values) =>
-        values.TextOf(Range)?.Split(',') is [var first, var last]
-        && double.TryParse(first, NumberStyles.Float, CultureInfo.InvariantCulture, out double from)
-        && double.TryParse(last, NumberStyles.Float, CultureInfo.InvariantCulture, out double to)
-        && double.IsFinite(from)
-        && double.IsFinite(to)
-        && from < to
-            ? (from, to)
-            : null;
+    private static (double From, double To)? RangeOf(JobValues values)
+    {
+        if (values.TextOf(Range)?.Split(',') is not [var first, var last])
+        {
+            return null;
+        }
+
+        return TryParseEdge(first, out double from) && TryParseEdge(last, out double to) && from < to ? (from, to) : null;
+    }
+
+    private static bool TryParseEdge(string text, out double edge) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out edge) && double.IsFinite(edge);
 }

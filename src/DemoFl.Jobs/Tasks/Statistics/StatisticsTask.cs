@@ -46,9 +46,12 @@ internal sealed class StatisticsTask : QueryTask
         var state = StatisticsState.In(begin.Content) with { Level = values.NamedLevel() };
         var run = new TableStatisticsRun { Level = state.Level, MinSites = StudyTask.NamedKMin(values) };
         int longest = TableStatisticsRun.LongestAnswer(begin);
-        return values.IsPrivate
-            ? PrivateQueryJob.Create(values, new PrivateQuery(state.Schema, state.Crossed, Bins: 0), Title)
-            : JobOf(values, run, state.ToState(), longest, 1 + TableStatisticsRun.Rounds, Title);
+        if (values.IsPrivate)
+        {
+            return PrivateQueryJob.Create(values, new PrivateQuery(state.Schema, state.Crossed, Bins: 0), Title);
+        }
+
+        return JobOf(values, run, state.ToState(), longest, 1 + TableStatisticsRun.Rounds, Title);
     }
 
     public override TaskResult Result(string checkpoint)

@@ -44,15 +44,18 @@ internal static class FittedFile
         var family = Enum.Parse<RegressionFamily>(described.Family, ignoreCase: true);
         var outputs = model is BoostedTrees trees ? trees.Predict(rows, cancellation) : ((TableModel)model).Predict(rows, cancellation);
 
+        return [.. outputs.Select(output => LinearPredictorOf(family, output.Span))];
+    }
+
+    private static double LinearPredictorOf(RegressionFamily family, ReadOnlySpan<float> output)
+    {
         // The smaller of two probabilities has the more digits.
-        return
-        [
-            .. outputs.Select(output =>
-                output.Span is [var no, var yes] && no < yes
-                    ? -PublishedScore.LinkOf(family, no)
-                    : PublishedScore.LinkOf(family, output.Span[^1])
-            ),
-        ];
+        if (output is [var no, var yes] && no < yes)
+        {
+            return -PublishedScore.LinkOf(family, no);
+        }
+
+        return PublishedScore.LinkOf(family, output[^1]);
     }
 
     /// <summary>Null for anything but trees or a network with a schema.</summary>

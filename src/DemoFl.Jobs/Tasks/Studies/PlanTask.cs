@@ -27,8 +27,17 @@ internal sealed class PlanTask : QueryTask
 
     private static IEnumerable<StudyTask> QuestionTasks => TaskRegistry.All.OfType<StudyTask>();
 
-    public override string[] SitesOf(JobValues values) =>
-        base.SitesOf(values) is { Length: > 0 } common ? [.. common.Union(SiteLists(values).SelectMany(sites => sites))] : [];
+    public override string[] SitesOf(JobValues values)
+    {
+        string[] common = base.SitesOf(values);
+        if (common is [])
+        {
+            return [];
+        }
+
+        var ofQuestions = SiteLists(values).SelectMany(sites => sites);
+        return [.. common.Union(ofQuestions)];
+    }
 
     public override bool HasOwnApproval(PartyDataset dataset) => dataset.Plan is not null;
 
@@ -74,15 +83,12 @@ internal sealed class PlanTask : QueryTask
     {
         values = SubmittedExpressions.Apply(values);
         var schema = values.ReadSchema(values.Schema);
-        return new StudyPlan(
-            values.TextOf(QueueKeys.Purpose) ?? "",
-            schema.ToJson(),
-            [.. schema.Fields.Select(ColumnNotes.Of)],
-            values.Get(TreeKeys.MinRows),
-            values.KMin,
-            [.. SitesOf(values).Order(StringComparer.Ordinal)],
-            [.. QuestionsOf(values).Select(q => Naming(q.Name, () => PlannedQuestion.Of(q.Name, q.Sites, q.Task.QuestionOf(q.Values))))]
-        )
+        string purpose = values.TextOf(QueueKeys.Purpose) ?? "";
+        ColumnNotes[] notes = [.. schema.Fields.Select(ColumnNotes.Of)];
+        int minRows = values.Get(TreeKeys.MinRows);
+        string[] sites = [.. SitesOf(values).Order(StringComparer.Ordinal)];
+        var questions = Array.ConvertAll(QuestionsOf(values), question => Naming(question.Name, question.ToPlanned));
+        return new StudyPlan(purpose, schema.ToJson(), notes, minRows, values.KMin, sites, questions)
         {
             NamedKMin = StudyTask.NamedKMin(values),
         };
@@ -121,17 +127,21 @@ internal sealed class PlanTask : QueryTask
         var flaws = PlanCheck.FlawsOf(plan);
         string reasons = string.Join(" ", flaws.WarningTexts());
         int rounds = 1 + (plan.Questions.Length * StudyRun.Rounds);
-        return plan.Text.Length <= StudyPlan.MaxLength
-            ? JobFactory.Make(values, run, PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts) with
+        if (plan.Text.Length > StudyPlan.MaxLength)
+        {
+            throw new SettingsException("The plan and its schema are larger than 1 MiB. Remove unused columns from the schema.");
+        }
+
+        var job = JobFactory.Make(values, run, PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts);
+        return job with
+        {
+            Description = new()
             {
-                Description = new()
-                {
-                    Plan = plan.Text,
-                    Diagnostics = flaws,
-                    Objection = flaws.Length == plan.Questions.Length ? $"No owner was asked. {reasons}" : null,
-                },
-            }
-            : throw new SettingsException("The plan and its schema are larger than 1 MiB. Remove unused columns from the schema.");
+                Plan = plan.Text,
+                Diagnostics = flaws,
+                Objection = flaws.Length == plan.Questions.Length ? $"No owner was asked. {reasons}" : null,
+            },
+        };
 
         int CheckedWordsOf(PlannedQuestion question)
         {
@@ -147,13 +157,29 @@ internal sealed class PlanTask : QueryTask
 
     /// <summary>Each question's sites, before the questions have been validated.</summary>
     private static IEnumerable<string[]> SiteLists(JobValues plan) =>
-        from question in QuestionsKey.In(plan)
-        let own = question.Keys.GetValueOrDefault(QueueKeys.Sites)
-        select QueueKeys.SitesIn(own is null ? plan.TextOf(QueueKeys.Sites) : string.Join(',', JobFile.ListIn(own) ?? [own]));
+        QuestionsKey.In(plan).Select(question => SiteListOf(plan, question.Keys));
+
+    private static string[] SiteListOf(JobValues plan, Dictionary<string, string> keys)
+    {
+        if (!keys.TryGetValue(QueueKeys.Sites, out string? own))
+        {
+            return QueueKeys.SitesIn(plan.TextOf(QueueKeys.Sites));
+        }
+
+        return QueueKeys.SitesIn(string.Join(',', JobFile.ListIn(own) ?? [own]));
+    }
 
     /// <exception cref="SettingsException">A question's keys are invalid.</exception>
-    private static Question[] QuestionsOf(JobValues plan) =>
-        [.. QuestionsKey.In(plan).Select(question => Naming(question.Name, () => Read(plan, question.Name, question.Keys)))];
+    private static Question[] QuestionsOf(JobValues plan)
+    {
+        List<Question> questions = [];
+        foreach (var (name, keys) in QuestionsKey.In(plan))
+        {
+            questions.Add(Naming(name, () => Read(plan, name, keys)));
+        }
+
+        return [.. questions];
+    }
 
     /// <summary>Reads a question as a job of its own, with the plan's values for the keys that it does not set.</summary>
     private static Question Read(JobValues plan, string name, Dictionary<string, string> keys)
@@ -181,10 +207,9 @@ internal sealed class PlanTask : QueryTask
             keys[CohortKeys.Derive] = string.Join(';', [common, .. JobFile.ListIn(own) ?? [own]]);
         }
 
-        var inherited = plan
-            .Task.SharedKeys.Append(QueueKeys.Sites)
-            .Where(key => plan.Texts.ContainsKey(key) && key != ValidateTask.Fitted.Key && key != SiteKeys.BySite.Key)
-            .Select(key => $"{key}={plan.Texts[key]}");
+        var shared = plan.Task.SharedKeys.Append(QueueKeys.Sites).Where(plan.Texts.ContainsKey);
+        var inheritedKeys = shared.Where(key => key != ValidateTask.Fitted.Key && key != SiteKeys.BySite.Key);
+        var inherited = inheritedKeys.Select(key => $"{key}={plan.Texts[key]}");
 
         // Only the plan's own key names a file, because that is the one which a client uploads.
         if (task is ValidateTask && !keys.ContainsKey("formula") && !keys.ContainsKey("score"))
@@ -217,5 +242,8 @@ internal sealed class PlanTask : QueryTask
         }
     }
 
-    private sealed record Question(string Name, StudyTask Task, JobValues Values, string[] Sites);
+    private sealed record Question(string Name, StudyTask Task, JobValues Values, string[] Sites)
+    {
+        public PlannedQuestion ToPlanned() => PlannedQuestion.Of(Name, Sites, Task.QuestionOf(Values));
+    }
 }

@@ -29,9 +29,14 @@ internal static partial class QuestionsKey
     };
 
     /// <summary>Each question's keys, with values as <c>--set</c> takes them.</summary>
-    public static IEnumerable<(string Name, Dictionary<string, string> Keys)> In(JobValues values) =>
-        from question in JsonNode.Parse(values.TextOf(Key) ?? "{}")!.AsObject()
-        select (question.Key, question.Value!.AsObject().ToDictionary(key => key.Key, key => key.Value!.GetValue<string>()));
+    public static IEnumerable<(string Name, Dictionary<string, string> Keys)> In(JobValues values)
+    {
+        var questions = JsonNode.Parse(values.TextOf(Key) ?? "{}")!.AsObject();
+        return questions.Select(question => (question.Key, KeysIn(question.Value!)));
+    }
+
+    private static Dictionary<string, string> KeysIn(JsonNode question) =>
+        question.AsObject().ToDictionary(key => key.Key, key => key.Value!.GetValue<string>());
 
     private static (string Value, string Canonical)? Parse(string text)
     {
@@ -84,12 +89,22 @@ internal static partial class QuestionsKey
         node switch
         {
             YamlScalarNode scalar => scalar.Value,
-            YamlSequenceNode list
-                when list.Children.All(item => item is YamlScalarNode) && list.Sum(item => (long)$"{item}".Length) <= MaxLength =>
-                JsonSerializer.Serialize(list.Select(item => $"{item}")),
+            YamlSequenceNode list => JsonOfList(list),
             YamlMappingNode map => ConfigKey.ToJson(map),
             _ => null,
         };
+
+    /// <summary>Null unless all items are scalars, and together short enough.</summary>
+    private static string? JsonOfList(YamlSequenceNode list)
+    {
+        if (!list.Children.All(item => item is YamlScalarNode))
+        {
+            return null;
+        }
+
+        var items = list.Select(item => $"{item}");
+        return items.Sum(item => (long)item.Length) <= MaxLength ? JsonSerializer.Serialize(items) : null;
+    }
 
     /// <summary>A name becomes part of file names, in which a hyphen separates it from the name of a table.</summary>
     [GeneratedRegex(@"\A[a-z0-9][a-z0-9_]{0,62}\z")]

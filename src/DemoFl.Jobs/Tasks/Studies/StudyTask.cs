@@ -12,20 +12,19 @@ internal abstract class StudyTask : QueryTask
     public override IReadOnlyList<string> SharedKeys =>
         [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), .. WeightingKeys];
 
-    public override IEnumerable<PartyHandler> Handlers =>
-        ((bool[])[false, true]).Select(isStrict => new PartyHandler(
-            Name,
-            StudyQuestion.SubjectOf(Method, isStrict),
-            dataset => new StudyParty(dataset.LoggedSource, dataset.MinRows) { Owner = dataset.Owner }
-        ));
+    public override IEnumerable<PartyHandler> Handlers => [HandlerFor(isStrict: false), HandlerFor(isStrict: true)];
 
     protected static string[] WeightingKeys => [StudyKeys.Propensity.Key, StudyKeys.MaxWeight.Key, StudyKeys.Estimand.Key];
 
     /// <summary>Selects the analysis.</summary>
     protected virtual string Method => Name;
 
-    public virtual StudyQuestion QuestionOf(JobValues values) =>
-        new(Method, values.ReadSchema(values.Schema).ToJson(), values.Level() == ProtectionLevel.Strict, values.Get(TreeKeys.MinRows))
+    public virtual StudyQuestion QuestionOf(JobValues values)
+    {
+        string schema = values.ReadSchema(values.Schema).ToJson();
+        bool isStrict = values.Level() == ProtectionLevel.Strict;
+        int minRows = values.Get(TreeKeys.MinRows);
+        return new StudyQuestion(Method, schema, isStrict, minRows)
         {
             Where = values.TextOf(CohortKeys.Where),
             Derive = values.TextOf(CohortKeys.Derive),
@@ -45,6 +44,7 @@ internal abstract class StudyTask : QueryTask
             MaxWeight = values.TextOf(StudyKeys.MaxWeight),
             Estimand = values.TextOf(StudyKeys.Estimand) is Propensity.Att ? Propensity.Att : null,
         };
+    }
 
     /// <summary>Null unless the job sets k-min. Its default for a query is every party, since all must answer.</summary>
     public static int? NamedKMin(JobValues values) => values.IsGiven(AggregationKeys.KMin.Key) ? values.KMin : null;
@@ -61,4 +61,10 @@ internal abstract class StudyTask : QueryTask
     }
 
     public override TaskResult Result(string checkpoint) => StudySheets.ResultOf(StudyState.In(File.ReadAllBytes(checkpoint)));
+
+    private PartyHandler HandlerFor(bool isStrict)
+    {
+        string subject = StudyQuestion.SubjectOf(Method, isStrict);
+        return new PartyHandler(Name, subject, dataset => new StudyParty(dataset.LoggedSource, dataset.MinRows) { Owner = dataset.Owner });
+    }
 }

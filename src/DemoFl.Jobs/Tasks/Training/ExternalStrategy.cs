@@ -151,5 +151,9 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
     private static ByteString IdOf(NodeId node) => ByteString.CopyFrom(node.Value.ToArray());
 
     /// <summary>Truncates to one short line.</summary>
-    private static string Quoted(string text) => string.Concat(text.Take(200).Select(c => char.IsControl(c) ? ' ' : c)).TrimEnd('.', ' ');
+    private static string Quoted(string text)
+    {
+        var printable = text.Take(200).Select(letter => char.IsControl(letter) ? ' ' : letter);
+        return string.Concat(printable).TrimEnd('.', ' ');
+    }
 }

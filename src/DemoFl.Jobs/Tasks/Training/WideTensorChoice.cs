@@ -14,11 +14,9 @@ internal static class WideTensorChoice
     public static WideTensors Of(ParameterLayout layout)
     {
         int budget = Math.Clamp(layout.Length / ParametersPerValue, MinValues, WideTensors.MaxValues);
-        var candidates = layout
-            .Tensors.Index()
-            .Where(t => t.Item.Dimensions.Count(size => size > 1) == 1)
-            .OrderByDescending(t => t.Item.Name.Contains("var", StringComparison.OrdinalIgnoreCase))
-            .ThenBy(t => t.Item.Length);
+        var perFeature = layout.Tensors.Index().Where(tensor => tensor.Item.Dimensions.Count(size => size > 1) == 1);
+        var variancesFirst = perFeature.OrderByDescending(tensor => tensor.Item.Name.Contains("var", StringComparison.OrdinalIgnoreCase));
+        var candidates = variancesFirst.ThenBy(tensor => tensor.Item.Length);
         var chosen = new List<int>();
         int values = 0;
         foreach (var (index, tensor) in candidates)

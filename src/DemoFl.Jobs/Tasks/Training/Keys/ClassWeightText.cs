@@ -26,8 +26,12 @@ internal static class ClassWeightText
                     float.TryParse(w, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out float weight) ? weight : -1
                 ),
         ];
-        return weights.Length > 1 && weights.All(w => w is >= 0 and <= Objective.MaxClassWeight)
-            ? ([.. weights], string.Join('/', weights.Select(w => w.ToString(CultureInfo.InvariantCulture))))
-            : null;
+        if (weights.Length < 2 || !weights.All(weight => weight is >= 0 and <= Objective.MaxClassWeight))
+        {
+            return null;
+        }
+
+        string canonical = string.Join('/', weights.Select(weight => weight.ToString(CultureInfo.InvariantCulture)));
+        return ([.. weights], canonical);
     }
 }

@@ -47,13 +47,15 @@ internal static class ConfigKey
             {
                 YamlScalarNode scalar => scalar.Style == ScalarStyle.Plain ? Typed(scalar.Value ?? "") : scalar.Value,
                 YamlSequenceNode list => new JsonArray([.. list.Children.Select(item => Convert(item, depth + 1))]),
-                YamlMappingNode inner when inner.Children.Keys.All(key => key is YamlScalarNode) => new JsonObject(
-                    inner
-                        .Children.Select(child => KeyValuePair.Create(child.Key.ToString(), Convert(child.Value, depth + 1)))
-                        .OrderBy(child => child.Key, StringComparer.Ordinal)
-                ),
+                YamlMappingNode inner when inner.Children.Keys.All(key => key is YamlScalarNode) => ConvertMap(inner, depth),
                 _ => throw new FormatException(),
             };
+
+        JsonObject ConvertMap(YamlMappingNode inner, int depth)
+        {
+            var members = inner.Children.Select(child => KeyValuePair.Create(child.Key.ToString(), Convert(child.Value, depth + 1)));
+            return new JsonObject(members.OrderBy(member => member.Key, StringComparer.Ordinal));
+        }
     }
 
     private static (string Value, string Canonical)? Parse(string text)

@@ -133,13 +133,23 @@ internal static class EvaluationKeys
             CountsContributors = v.Rule.IsMean && v.Delivery.HasLeaders,
             EvaluateEvery = v.EvaluateEvery,
 
-            // A job with a schema ends with an evaluation of its own.
-            PartiesEvaluate = v.Rule.IsMean && (v.Metrics.Count > 0 || (!serverEvaluates && (!v.PreparesTable || v.Patience > 0))),
+            PartiesEvaluate = v.Rule.IsMean && NeedsPartyEvaluation(v, serverEvaluates),
             Patience = v.Patience,
             BestBy = v.BestBy == Accuracy ? null : MetricOf(v.BestBy),
             Minimises = v.BestBy.StartsWith(Lowest, StringComparison.Ordinal) || IsErrorName(v.BestBy),
             IsDirectionInferred = MetricSum.IsValidName(v.BestBy),
         };
+
+    private static bool NeedsPartyEvaluation(JobValues v, bool serverEvaluates)
+    {
+        if (v.Metrics.Count > 0)
+        {
+            return true;
+        }
+
+        // A job with a schema ends with an evaluation of its own.
+        return !serverEvaluates && (!v.PreparesTable || v.Patience > 0);
+    }
 
     private static bool IsErrorName(string bestBy) =>
         MetricSum.IsValidName(bestBy) && MetricNames.DirectionOf(bestBy) == MetricDirection.Lower;
@@ -149,8 +159,8 @@ internal static class EvaluationKeys
     private static (string[] Value, string Canonical)? ParseNames(string text)
     {
         string[] names = text == None ? [] : text.Split(',', StringSplitOptions.TrimEntries);
-        return names.Length <= RoundDetails.MaxMetrics && names.All(MetricSum.IsValidName) && names.Distinct().Count() == names.Length
-            ? (names, string.Join(',', names.DefaultIfEmpty(None)))
-            : null;
+        bool areDistinct = names.Distinct().Count() == names.Length;
+        bool isValid = names.Length <= RoundDetails.MaxMetrics && names.All(MetricSum.IsValidName) && areDistinct;
+        return isValid ? (names, string.Join(',', names.DefaultIfEmpty(None))) : null;
     }
 }

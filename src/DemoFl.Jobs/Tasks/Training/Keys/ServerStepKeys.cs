@@ -97,7 +97,7 @@ internal static class ServerStepKeys
         try
         {
             // The tilde stays in the job, because a submitted job is read again on the server's machine.
-            if (text.Split(':', 2) is ["unix", var path] && (path is ['~', ..] || CommandContext.Current.PathOf(path) != path))
+            if (text.Split(':', 2) is ["unix", var path] && NeedsLocating(path))
             {
                 return (TrainerAddress.Parse($"unix:{HomePath.Locate(path)}"), text);
             }
@@ -115,4 +115,6 @@ internal static class ServerStepKeys
             return null;
         }
     }
+
+    private static bool NeedsLocating(string path) => path is ['~', ..] || CommandContext.Current.PathOf(path) != path;
 }
