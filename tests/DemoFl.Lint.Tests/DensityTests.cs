@@ -31,7 +31,7 @@ public sealed class DensityTests
     [InlineData("Run(() => {", "F(a, b);", "});")]
     public void Check_PartsThatStandAlone_AreCountedOneByOne(string opening, string part, string closing)
     {
-        string[] lines = [opening, .. Enumerable.Repeat(part, 20), closing];
+        string[] lines = [opening, .. Enumerable.Repeat(part, 60), closing];
         string dense = part.Replace("a", string.Join("\n+ ", Enumerable.Repeat("a", 26)), StringComparison.Ordinal);
 
         Assert.Empty(MessagesOf(string.Join('\n', lines)));

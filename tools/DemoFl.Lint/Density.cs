@@ -65,8 +65,20 @@ internal static class Density
             _ => false,
         };
 
-    private static int OwnTokensOf(SyntaxNode expression) =>
-        TokensOf(expression, isLeftOut: part => part is BlockSyntax || IsReadAlone(part) || IsTable(part)).Sum(WeightOf);
+    /// <summary>A part that stands alone counts nothing here, and neither does its comma, so a list of any length is allowed.</summary>
+    private static int OwnTokensOf(SyntaxNode expression)
+    {
+        var tokens = TokensOf(expression, isLeftOut: part => part is BlockSyntax || IsReadAlone(part) || IsTable(part));
+        return tokens.Where(token => !IsOfPart(token) && !IsCommaAfterPart(token)).Sum(WeightOf);
+
+        bool IsCommaAfterPart(SyntaxToken token) => token.IsKind(SyntaxKind.CommaToken) && IsOfPart(token.GetPreviousToken());
+
+        bool IsOfPart(SyntaxToken token)
+        {
+            var enclosing = token.Parent!.AncestorsAndSelf().TakeWhile(node => node != expression);
+            return enclosing.Any(IsReadAlone);
+        }
+    }
 
     /// <summary>The compiler takes an operator such as <c>??=</c>, or a number such as <c>1.5</c>, for one token.</summary>
     private static int WeightOf(SyntaxToken token)
