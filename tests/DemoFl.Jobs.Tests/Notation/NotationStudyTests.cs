@@ -64,6 +64,36 @@ public sealed class NotationStudyTests : InMemoryFolderTests
         Assert.Equal(rejects, job.Definition.Task.Requirements.Any(needed => needed.Cause == "DERIVATIONS_UNKNOWN"));
     }
 
+    [Theory]
+    [InlineData("y ~ x:treated", true)]
+    [InlineData("y ~ 0 + treated", true)]
+    [InlineData("y ~ x * treated", false)]
+    [InlineData("y ~ x:factor(treated)", false)]
+    [InlineData("y ~ x:as.numeric(treated)", false)]
+    public async Task Ask_ColumnOfZerosAndOnes_WarnsWhereRWouldGiveANumberFewerCoefficients(string formula, bool warns)
+    {
+        const string Schema = """
+            {"fields": [{"name": "y", "type": "number"}, {"name": "x", "type": "number"},
+              {"name": "treated", "type": "boolean", "trueValues": ["1"], "falseValues": ["0"]}]}
+            """;
+        string[] lines = ["y,x,treated", .. Enumerable.Range(0, 60).Select(row => $"{row * row % 17},{row},{row % 2}")];
+        var sites = new Hospitals(Folder, Schema, [lines, lines, lines]) { KeepsBooks = false };
+
+        var result = await sites.AskAsync($"regression | level=audited | formula={formula}");
+
+        Assert.Equal(warns, CodesOf(result).Contains(Misread));
+    }
+
+    [Theory]
+    [InlineData("none", false)]
+    [InlineData("no > 0", true)]
+    public async Task Ask_Scale_SaysSoIfItsRowsAreNotAll(string where, bool hasNote)
+    {
+        var result = await Sites.AskAsync($"regression | level=audited | formula=time ~ scale(x) | where={where}");
+
+        Assert.Equal(hasNote, result.Notes.Any(note => note.StartsWith("scale()", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Make_PlanThatComparesUnorderedCategories_IsRefusedWithTheQuestion()
     {

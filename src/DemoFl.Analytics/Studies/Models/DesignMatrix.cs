@@ -87,6 +87,31 @@ internal sealed class DesignMatrix
             .Where(c => c.Term is not [])
             .GroupBy(c => c.Term, (term, columns) => (NameOf(term), columns.Select(c => c.Value).ToArray()));
 
+    /// <summary>
+    /// A warning for each column of 0 and 1 that has a coefficient for both values, as in <c>dose:treated</c> without <c>dose</c>. R gives
+    /// such a column one coefficient, unless it holds it as a factor.
+    /// </summary>
+    public IEnumerable<Diagnostic> WarningsOnCoding()
+    {
+        foreach (var (index, variable) in _formula.Variables.Index())
+        {
+            bool mayBeNumber = variable is { Column.Type: FieldType.YesNo, Origin: LevelOrigin.Column, Levels: ["0", "1"] };
+            if (!mayBeNumber || _formula.IsStatedFactor(variable) || !_columns.Exists(column => HasFirstLevel(column, index)))
+            {
+                continue;
+            }
+
+            yield return StudyCodes.NotationReadOtherwise.Of(
+                $"coding of {variable.Name}",
+                $"'{variable.Name}' has the categories 0 and 1, and this formula gives each a coefficient, whereas R gives a number only "
+                    + $"one. Write as.numeric({variable.Name}) or factor({variable.Name}) to say which you mean."
+            );
+        }
+
+        static bool HasFirstLevel((int[] Term, int[] Levels, RowExpression Value) column, int variable) =>
+            column.Term.IndexOf(variable) is >= 0 and int at && column.Levels[at] == 0;
+    }
+
     /// <summary>A column, and the same product with any of its categories replaced by the reference that it is compared with.</summary>
     public RowExpression[] ContrastOf(int column)
     {

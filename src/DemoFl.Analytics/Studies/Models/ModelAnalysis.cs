@@ -180,7 +180,7 @@ internal abstract class ModelAnalysis : Analysis
             await Dominance.RequireEvenPersonsAsync(study);
         }
 
-        study.Diagnostics.AddRange(Formula.Groups.Warnings());
+        study.Diagnostics.AddRange([.. Formula.Groups.Warnings(), .. design.WarningsOnCoding()]);
         await study.LoggedWeights.DeclareAsync();
         var scaled = await ScaledVariables.ScaleAsync(study.Sums, Formula, design.Variables);
         return new DesignMatrix(Formula, scaled, hasBaseline);
@@ -250,7 +250,7 @@ internal abstract class ModelAnalysis : Analysis
             IsRobust = IsRobust,
             ShowsCovariance = showsCovariance,
             HasLikelihoodTests = withTests,
-            Remarks = remarks,
+            Remarks = [.. remarks, .. ScaledVariables.RemarksOn(study, design.Variables)],
             RefitAsync = RefitAsync,
             SumsOf = sumsOf,
             IsInformative = InformativeStrata(study),

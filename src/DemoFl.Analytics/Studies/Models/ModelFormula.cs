@@ -13,6 +13,7 @@ internal sealed class ModelFormula
     private readonly string _text;
     private readonly Dictionary<string, FactorReference> _references = [];
     private readonly HashSet<string> _scaled = [];
+    private readonly HashSet<string> _statedFactors = [];
     private readonly List<RowExpression> _named = [];
 
     /// <exception cref="ExpressionException">The formula is malformed, or does not fit the scope.</exception>
@@ -59,6 +60,9 @@ internal sealed class ModelFormula
 
     /// <summary>Whether a variable is written <c>scale(x)</c>. Its values are those of x until the pooled moments are known.</summary>
     public bool IsScaled(RowExpression variable) => _scaled.Contains(variable.Key);
+
+    /// <summary>Whether a variable is written as a factor, as in <c>factor(x)</c> or <c>C(x)</c>.</summary>
+    public bool IsStatedFactor(RowExpression variable) => _statedFactors.Contains(variable.Key);
 
     /// <summary>Equal for formulas that have the same terms from this one on, in any order.</summary>
     public string KeyOfTerms(int first)
@@ -196,6 +200,7 @@ internal sealed class ModelFormula
                 Name = plain.Name,
                 Source = $"factor({call.Operands[0].Source})",
             };
+        _statedFactors.Add(factor.Key);
         if (FactorReference.Of(factor, call) is { } reference)
         {
             _references[factor.Key] = reference;

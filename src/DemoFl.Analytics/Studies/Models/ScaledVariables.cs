@@ -17,6 +17,16 @@ internal static class ScaledVariables
         );
     }
 
+    /// <summary>R standardises a variable before it leaves out rows, so its coefficient differs if some were left out.</summary>
+    public static string[] RemarksOn(Study study, RowExpression[] variables)
+    {
+        bool leavesOutRows = study.Cohort.Filter is not null || study.SmallCells.IsSome(study.Counts.Missing.Rows);
+        bool isScaled = Array.Exists(variables, variable => variable.Scaling is not null);
+        return leavesOutRows && isScaled
+            ? ["scale() has the mean and standard deviation of the rows used, and in R those of all rows."]
+            : [];
+    }
+
     public static RowExpression Standardised(RowExpression x, double center, double scale) =>
         x with
         {
