@@ -225,10 +225,18 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
     }
 
     /// <summary>The part of each tensor that lies in a block of the vector.</summary>
-    private IEnumerable<(int Tensor, int From, int To)> PartsIn(int start, int length) =>
-        tensors
-            .Select((range, t) => (t, From: Math.Max(start, range.Start.Value), To: Math.Min(start + length, range.End.Value)))
-            .Where(part => part.From < part.To);
+    private IEnumerable<(int Tensor, int From, int To)> PartsIn(int start, int length)
+    {
+        for (int t = 0; t < tensors.Count; t++)
+        {
+            int from = Math.Max(start, tensors[t].Start.Value);
+            int to = Math.Min(start + length, tensors[t].End.Value);
+            if (from < to)
+            {
+                yield return (t, from, to);
+            }
+        }
+    }
 
     /// <summary>Each wide tensor with its first counter.</summary>
     private IEnumerable<(int Tensor, int Lane)> WideLanes(RingVector lanes)

@@ -31,11 +31,13 @@ internal static class LargeVectors
     public static int ValuesFor(long bytes) => checked((int)((bytes + sizeof(float) - 1) / sizeof(float)));
 
     /// <summary>A range of the bytes of values that may exceed 2 GiB, without copying.</summary>
-    public static Memory<byte> BytesAt(this Memory<float> values, long offset, int length) =>
-        new CastMemory<float, byte>(values[(int)(offset / sizeof(float))..ValuesFor(offset + length)]).Memory.Slice(
-            (int)(offset % sizeof(float)),
-            length
-        );
+    public static Memory<byte> BytesAt(this Memory<float> values, long offset, int length)
+    {
+        int firstValue = (int)(offset / sizeof(float));
+        int skippedBytes = (int)(offset % sizeof(float));
+        var covering = values[firstValue..ValuesFor(offset + length)];
+        return new CastMemory<float, byte>(covering).Memory.Slice(skippedBytes, length);
+    }
 
     /// <inheritdoc cref="BytesAt(Memory{float}, long, int)"/>
     public static ReadOnlyMemory<byte> BytesAt(this ReadOnlyMemory<float> values, long offset, int length) =>

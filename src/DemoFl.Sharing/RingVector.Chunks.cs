@@ -26,10 +26,19 @@ public sealed partial class RingVector
         Ring = RingWidth.Bits64;
         Length = even.Length;
         int wholeBlocks = Length / LargeVectors.ChunkValues;
-        _chunks = Split(
-            (i, bytes) =>
-                i / 2 < wholeBlocks ? (i % 2 == 0 ? even : odd).AsMemory().BytesAt(i / 2 * (long)ChunkBytes, bytes) : new byte[bytes]
-        );
+        _chunks = Split(ChunkAt);
+
+        Memory<byte> ChunkAt(int index, int bytes)
+        {
+            int block = index / 2;
+            if (block >= wholeBlocks)
+            {
+                return new byte[bytes];
+            }
+
+            float[] array = index % 2 == 0 ? even : odd;
+            return array.AsMemory().BytesAt(block * (long)ChunkBytes, bytes);
+        }
     }
 
     /// <summary>d * k / 8.</summary>
@@ -146,12 +155,24 @@ public sealed partial class RingVector
         }
     }
 
-    private Memory<byte>[] Split(Memory<float> memory) => Split((i, bytes) => memory.BytesAt((long)i * ChunkBytes, bytes));
+    private Memory<byte>[] Split(Memory<float> memory)
+    {
+        return Split(ChunkAt);
 
-    private Memory<byte>[] Split(Func<int, int, Memory<byte>> chunk) =>
-        [
-            .. Enumerable
-                .Range(0, (int)((LongByteLength + ChunkBytes - 1) / ChunkBytes))
-                .Select(i => chunk(i, (int)Math.Min(ChunkBytes, LongByteLength - ((long)i * ChunkBytes)))),
-        ];
+        Memory<byte> ChunkAt(int index, int bytes) => memory.BytesAt((long)index * ChunkBytes, bytes);
+    }
+
+    /// <param name="chunkAt">Provides a chunk's memory, given its index and its number of bytes.</param>
+    private Memory<byte>[] Split(Func<int, int, Memory<byte>> chunkAt)
+    {
+        int count = (int)((LongByteLength + ChunkBytes - 1) / ChunkBytes);
+        var chunks = new Memory<byte>[count];
+        for (int i = 0; i < count; i++)
+        {
+            long remaining = LongByteLength - ((long)i * ChunkBytes);
+            chunks[i] = chunkAt(i, (int)Math.Min(ChunkBytes, remaining));
+        }
+
+        return chunks;
+    }
 }

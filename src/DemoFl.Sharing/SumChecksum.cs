@@ -124,7 +124,11 @@ internal static class SumChecksum
     // The first word's multipliers are odd, so it changes with any one word. If all were odd, two flipped top bits would always cancel.
     private static ulong OfPosition(int position, int j) => SplitMix64((2L * Words * position) + j + 1) | (j == 0 ? 1UL : 0);
 
-    private static ulong OfBlock(long block, int j) => SplitMix64((2L * Words * block) + Words + j + 1) & (j == 0 ? ~1UL : ~0UL);
+    private static ulong OfBlock(long block, int j)
+    {
+        ulong number = SplitMix64((2L * Words * block) + Words + j + 1);
+        return j == 0 ? number & ~1UL : number;
+    }
 
     /// <summary>The nth output of SplitMix64 from the seed 0 (Steele, Lea and Flood, 2014).</summary>
     private static ulong SplitMix64(long n)
@@ -141,6 +145,15 @@ internal static class SumChecksum
         /// <summary><see cref="OfPosition"/> by checksum word and position.</summary>
         public static readonly T[][] Numbers = [.. Enumerable.Range(0, Words).Select(Of)];
 
-        private static T[] Of(int j) => [.. Enumerable.Range(0, BlockWords).Select(at => T.CreateTruncating(OfPosition(at, j)))];
+        private static T[] Of(int j)
+        {
+            var numbers = new T[BlockWords];
+            for (int position = 0; position < BlockWords; position++)
+            {
+                numbers[position] = T.CreateTruncating(OfPosition(position, j));
+            }
+
+            return numbers;
+        }
     }
 }

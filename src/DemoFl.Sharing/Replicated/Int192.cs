@@ -50,18 +50,24 @@ public readonly record struct Int192(ulong Low, ulong Middle, ulong High)
         ulong second = Math.BigMul(a.Low, b.Middle, out ulong one),
             third = Math.BigMul(a.Middle, b.Low, out ulong other);
         UInt128 middle = (UInt128)first + one + other;
-        return new Int192(
-            low,
-            (ulong)middle,
-            (ulong)(middle >> 64) + second + third + (a.Low * b.High) + (a.Middle * b.Middle) + (a.High * b.Low)
-        );
+        ulong carries = (ulong)(middle >> 64) + second + third;
+        ulong high = (a.Low * b.High) + (a.Middle * b.Middle) + (a.High * b.Low);
+        return new Int192(low, (ulong)middle, carries + high);
     }
 
     /// <summary>Left shift by 0 to 63 bits.</summary>
-    public static Int192 operator <<(Int192 a, int bits) =>
-        bits == 0
-            ? a
-            : new Int192(a.Low << bits, (a.Middle << bits) | (a.Low >> (64 - bits)), (a.High << bits) | (a.Middle >> (64 - bits)));
+    public static Int192 operator <<(Int192 a, int bits)
+    {
+        // C# takes shift counts modulo 64, so a shift by 64 - 0 would not clear a word.
+        if (bits == 0)
+        {
+            return a;
+        }
+
+        ulong middle = (a.Middle << bits) | (a.Low >> (64 - bits));
+        ulong high = (a.High << bits) | (a.Middle >> (64 - bits));
+        return new Int192(a.Low << bits, middle, high);
+    }
 
     /// <summary>The signed value as a big integer.</summary>
     public BigInteger ToBigInteger() => (new BigInteger((long)High) << 128) + (new BigInteger(Middle) << 64) + Low;

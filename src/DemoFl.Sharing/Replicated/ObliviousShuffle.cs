@@ -19,12 +19,7 @@ internal sealed class ObliviousShuffle(int index, Neighbours neighbours)
             all = await StepAsync(all, count, size, first);
         }
 
-        return
-        [
-            .. rows.Select(
-                (_, row) => new SharedNumbers(all.Own[(row * count)..((row + 1) * count)], all.Next[(row * count)..((row + 1) * count)])
-            ),
-        ];
+        return all.SplitInto(rows.Count);
     }
 
     /// <summary>

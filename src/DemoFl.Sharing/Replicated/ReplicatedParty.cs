@@ -52,7 +52,8 @@ public sealed class ReplicatedParty : IDisposable
         var summands = new Int192[a.Count];
         for (int i = 0; i < summands.Length; i++)
         {
-            summands[i] = (a.Own[i] * (b.Own[i] + b.Next[i])) + (a.Next[i] * b.Own[i]);
+            var ownTerms = a.Own[i] * (b.Own[i] + b.Next[i]);
+            summands[i] = ownTerms + (a.Next[i] * b.Own[i]);
         }
 
         return summands;
@@ -67,7 +68,8 @@ public sealed class ReplicatedParty : IDisposable
         ulong[] summands = new ulong[a.Own.Length];
         for (int i = 0; i < summands.Length; i++)
         {
-            summands[i] = (a.Own[i] & (b.Own[i] ^ b.Next[i])) ^ (a.Next[i] & b.Own[i]);
+            ulong ownTerms = a.Own[i] & (b.Own[i] ^ b.Next[i]);
+            summands[i] = ownTerms ^ (a.Next[i] & b.Own[i]);
         }
 
         return ShareAsync(summands);
@@ -81,30 +83,55 @@ public sealed class ReplicatedParty : IDisposable
     }
 
     /// <summary>Adds a public constant.</summary>
-    public SharedNumbers Plus(SharedNumbers numbers, Int192 known) =>
-        new(
-            Index == 0 ? Array.ConvertAll(numbers.Own, x => x + known) : numbers.Own,
-            Index == Parties - 1 ? Array.ConvertAll(numbers.Next, x => x + known) : numbers.Next
-        );
+    public SharedNumbers Plus(SharedNumbers numbers, Int192 known)
+    {
+        // Only share 0 changes. It is the first party's own share, and the last party's next.
+        var own = Index == 0 ? Add(numbers.Own) : numbers.Own;
+        var next = Index == Parties - 1 ? Add(numbers.Next) : numbers.Next;
+        return new SharedNumbers(own, next);
+
+        Int192[] Add(Int192[] shares) => Array.ConvertAll(shares, x => x + known);
+    }
 
     /// <summary>A trivial sharing of public values.</summary>
     public SharedNumbers Known(Int192[] numbers) =>
         new(Index == 0 ? numbers : new Int192[numbers.Length], Index == Parties - 1 ? numbers : new Int192[numbers.Length]);
 
     /// <summary>Bitwise NOT.</summary>
-    public SharedBits Not(SharedBits bits) =>
-        new(
-            Index == 0 ? Array.ConvertAll(bits.Own, x => ~x) : bits.Own,
-            Index == Parties - 1 ? Array.ConvertAll(bits.Next, x => ~x) : bits.Next
-        );
+    public SharedBits Not(SharedBits bits)
+    {
+        ulong[] own = Index == 0 ? Flip(bits.Own) : bits.Own;
+        ulong[] next = Index == Parties - 1 ? Flip(bits.Next) : bits.Next;
+        return new SharedBits(own, next);
+
+        static ulong[] Flip(ulong[] shares) => Array.ConvertAll(shares, x => ~x);
+    }
 
     /// <summary>Reveals the numbers to all three parties.</summary>
-    public async ValueTask<Int192[]> OpenAsync(SharedNumbers numbers) =>
-        [.. (await _neighbours.PassOnAsync(numbers.Own, numbers.Count)).Select((x, i) => x + numbers.Own[i] + numbers.Next[i])];
+    public async ValueTask<Int192[]> OpenAsync(SharedNumbers numbers)
+    {
+        var missingShares = await _neighbours.PassOnAsync(numbers.Own, numbers.Count);
+        var revealed = new Int192[missingShares.Length];
+        for (int i = 0; i < revealed.Length; i++)
+        {
+            revealed[i] = missingShares[i] + numbers.Own[i] + numbers.Next[i];
+        }
+
+        return revealed;
+    }
 
     /// <summary>Reveals the bits to all three parties.</summary>
-    public async ValueTask<ulong[]> OpenAsync(SharedBits bits) =>
-        [.. (await _neighbours.PassOnAsync(bits.Own, bits.Own.Length)).Select((x, i) => x ^ bits.Own[i] ^ bits.Next[i])];
+    public async ValueTask<ulong[]> OpenAsync(SharedBits bits)
+    {
+        ulong[] missingShares = await _neighbours.PassOnAsync(bits.Own, bits.Own.Length);
+        ulong[] revealed = new ulong[missingShares.Length];
+        for (int i = 0; i < revealed.Length; i++)
+        {
+            revealed[i] = missingShares[i] ^ bits.Own[i] ^ bits.Next[i];
+        }
+
+        return revealed;
+    }
 
     /// <summary>Converts shared bits to arithmetic shares of 0 and 1, for counting and selection.</summary>
     /// <param name="bits">The bits, 64 per word.</param>
@@ -112,7 +139,9 @@ public sealed class ReplicatedParty : IDisposable
     public async ValueTask<SharedNumbers> NumbersAsync(SharedBits bits, int count)
     {
         // a ^ b = a + b - 2ab, where the dealer knows a and the other two know b.
-        var first = (await TellAsync(Unpacked([.. bits.Own.Zip(bits.Next, (own, next) => own ^ next)], count)))[0];
+        ulong[] dealersBits = [.. bits.Own.Zip(bits.Next, (own, next) => own ^ next)];
+        var dealt = await TellAsync(Unpacked(dealersBits, count));
+        var first = dealt[0];
         var second = RestOf(new SharedNumbers(Unpacked(bits.Own, count), Unpacked(bits.Next, count)));
         return first + second - (await MultiplyAsync(first, second) << 1);
     }
@@ -129,13 +158,9 @@ public sealed class ReplicatedParty : IDisposable
     {
         int count = rows[0].Length;
         byte[] speakers = [.. Enumerable.Range(0, count * rows.Length).Select(i => DealerOf(i % count / BitMatrix.Side))];
-        var (own, next) = await TellAsync([.. rows.SelectMany(r => r)], speakers, static (x, y) => x - y);
-        return
-        [
-            .. rows.Select(
-                (_, row) => new SharedNumbers(own[(row * count)..((row + 1) * count)], next[(row * count)..((row + 1) * count)])
-            ),
-        ];
+        Int192[] known = [.. rows.SelectMany(row => row)];
+        var (own, next) = await TellAsync(known, speakers, static (x, y) => x - y);
+        return new SharedNumbers(own, next).SplitInto(rows.Length);
     }
 
     /// <summary>Secret-shares words of bits that their dealers know.</summary>
@@ -148,11 +173,12 @@ public sealed class ReplicatedParty : IDisposable
     }
 
     /// <summary>A sharing of the one share of each number that its dealer lacks.</summary>
-    internal SharedNumbers RestOf(SharedNumbers numbers) =>
-        new(
-            [.. numbers.Own.Select((x, i) => DealerOf(i / BitMatrix.Side) == (Index + 1) % Parties ? x : Int192.Zero)],
-            [.. numbers.Next.Select((x, i) => DealerOf(i / BitMatrix.Side) == (Index + 2) % Parties ? x : Int192.Zero)]
-        );
+    internal SharedNumbers RestOf(SharedNumbers numbers)
+    {
+        var own = KeepBlocksOf((Index + 1) % Parties, numbers.Own);
+        var next = KeepBlocksOf((Index + 2) % Parties, numbers.Next);
+        return new SharedNumbers(own, next);
+    }
 
     /// <summary>Shuffles obliviously within each group, applying the same secret permutation to all rows.</summary>
     /// <param name="rows">Rows of equal length.</param>
@@ -164,7 +190,7 @@ public sealed class ReplicatedParty : IDisposable
     public void Dispose() => _neighbours.Dispose();
 
     /// <summary>Reshares after masking with a sharing of zero, formed from the two pairwise keystreams.</summary>
-    private async ValueTask<(T[] Own, T[] Next)> ShareAsync<T>(T[] summands, Func<T, T, T, T> mask)
+    private async ValueTask<SharePair<T>> ShareAsync<T>(T[] summands, Func<T, T, T, T> mask)
         where T : unmanaged
     {
         T[] own = _neighbours.DrawWithPrevious<T>(summands.Length),
@@ -174,14 +200,14 @@ public sealed class ReplicatedParty : IDisposable
             own[i] = mask(summands[i], own[i], theirs[i]);
         }
 
-        return (own, await _neighbours.PassBackAsync(own));
+        return new(own, await _neighbours.PassBackAsync(own));
     }
 
     /// <summary>
     /// Input sharing. One share is keystream common to the dealer and the previous party; the second is the secret minus that, sent to the
     /// next party; the third is 0.
     /// </summary>
-    private async ValueTask<(T[] Own, T[] Next)> TellAsync<T>(T[] known, byte[] speakers, Func<T, T, T> less)
+    private async ValueTask<SharePair<T>> TellAsync<T>(T[] known, byte[] speakers, Func<T, T, T> less)
         where T : unmanaged
     {
         int after = (Index + 1) % Parties,
@@ -216,7 +242,22 @@ public sealed class ReplicatedParty : IDisposable
             }
         }
 
-        return (own, next);
+        return new(own, next);
+    }
+
+    /// <summary>A copy of the shares that is 0 outside one dealer's blocks.</summary>
+    private static Int192[] KeepBlocksOf(int dealer, Int192[] shares)
+    {
+        var kept = new Int192[shares.Length];
+        for (int i = 0; i < kept.Length; i++)
+        {
+            if (DealerOf(i / BitMatrix.Side) == dealer)
+            {
+                kept[i] = shares[i];
+            }
+        }
+
+        return kept;
     }
 
     private static Int192[] Unpacked(ulong[] bits, int count)
@@ -229,4 +270,7 @@ public sealed class ReplicatedParty : IDisposable
 
         return numbers;
     }
+
+    /// <summary>The two shares of each value that this party holds.</summary>
+    private readonly record struct SharePair<T>(T[] Own, T[] Next);
 }

@@ -42,6 +42,21 @@ public sealed record SharedNumbers(Int192[] Own, Int192[] Next)
     public SharedNumbers Each(Func<Int192, Int192> linear) =>
         new(Array.ConvertAll(Own, x => linear(x)), Array.ConvertAll(Next, x => linear(x)));
 
+    /// <summary>Cuts a sharing of concatenated rows into its rows.</summary>
+    internal SharedNumbers[] SplitInto(int rows)
+    {
+        int length = Count / rows;
+        var split = new SharedNumbers[rows];
+        for (int row = 0; row < rows; row++)
+        {
+            int start = row * length;
+            var range = start..(start + length);
+            split[row] = new SharedNumbers(Own[range], Next[range]);
+        }
+
+        return split;
+    }
+
     /// <summary>Describes the size only, never the shares.</summary>
     public override string ToString() => $"{Count} shared numbers";
 

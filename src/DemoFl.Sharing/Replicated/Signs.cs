@@ -25,45 +25,26 @@ public static class Signs
         params IReadOnlyList<(SharedNumbers Numbers, int Width)> groups
     )
     {
-        var rows = groups.Select(g => (Words: BitMatrix.WordsFor(g.Numbers.Count), Bits: g.Width - 1)).ToArray();
-        var sums = groups
-            .Select(
-                (g, i) =>
-                    (
-                        Known: BitMatrix.Of([.. g.Numbers.Own.Zip(g.Numbers.Next, (own, next) => own + next)], g.Width, block =>
-                            IsSpeaker(party, block, 0)
-                        ),
-                        Third: new SharedBits(
-                            BitMatrix.Of(g.Numbers.Own, g.Width, block => IsSpeaker(party, block, 1)),
-                            BitMatrix.Of(g.Numbers.Next, g.Width, block => IsSpeaker(party, block, 2))
-                        )
-                    )
-            )
-            .ToArray();
-        byte[] speakers =
-        [
-            .. sums.SelectMany(
-                (s, i) => Enumerable.Range(0, s.Known.Length).Select(word => ReplicatedParty.DealerOf(word % rows[i].Words))
-            ),
-        ];
-        var told = Split(await party.TellAsync([.. sums.SelectMany(s => s.Known)], speakers), [.. sums.Select(s => s.Known.Length)]);
+        CarryTree[] trees = [.. groups.Select(group => new CarryTree(party, group.Numbers, group.Width))];
+        ulong[] dealersSums = [.. trees.SelectMany(tree => tree.DealersSum)];
+        byte[] dealers = [.. trees.SelectMany(tree => tree.Dealers)];
+        var dealt = await party.TellAsync(dealersSums, dealers);
+        var addends = Split(dealt, [.. trees.Select(tree => tree.DealersSum.Length)]);
 
-        // Below the top bit: generate = a AND b, propagate = a XOR b.
-        var both = told.Zip(sums, (first, s) => first ^ s.Third).ToArray();
-        var generate = Split(
-            await party.AndAsync(
-                SharedBits.Joined([.. told.Select((t, i) => t[..^rows[i].Words])]),
-                SharedBits.Joined([.. sums.Select((s, i) => s.Third[..^rows[i].Words])])
-            ),
-            [.. rows.Select(r => r.Bits * r.Words)]
-        );
-        var propagate = both.Select((b, i) => b[..^rows[i].Words]).ToArray();
-        while (rows.Any(r => r.Bits > 1))
+        SharedBits[] lowAddends = [.. trees.Zip(addends, (tree, addend) => tree.BelowTop(addend))];
+        SharedBits[] lowThirds = [.. trees.Select(tree => tree.BelowTop(tree.ThirdShare))];
+        var generate = await AndAsync(party, lowAddends, lowThirds);
+        for (int i = 0; i < trees.Length; i++)
         {
-            await HalveAsync(party, rows, generate, propagate);
+            trees[i].Start(addends[i], generate[i]);
         }
 
-        return [.. both.Select((b, i) => b[^rows[i].Words..] ^ generate[i])];
+        while (trees.Any(tree => tree.Rows > 1))
+        {
+            await HalveAsync(party, trees);
+        }
+
+        return [.. trees.Select(tree => tree.Sign)];
     }
 
     /// <summary>
@@ -77,7 +58,7 @@ public static class Signs
         // Offset the values into [2^63, 2^64).
         var middle = new Int192((ulong)Widest * 3, 0, 0);
         var above = party.Plus(numbers, middle).Each(x => new Int192(x.Low, 0, 0));
-        var known = above.Own.Zip(above.Next, (own, next) => new Int192(own.Low + next.Low, 0, 0)).ToArray();
+        var known = above.Own.Zip(above.Next, SumOfLowWords).ToArray();
         var rest = party.RestOf(above);
         var told = await party.TellAsync(known, Array.ConvertAll(known, TopBit));
         var over = await party.MultiplyAsync(told[1], rest.Each(TopBit));
@@ -86,53 +67,26 @@ public static class Signs
 
     private static Int192 TopBit(Int192 number) => (long)(number.Low >> 63);
 
-    private static bool IsSpeaker(ReplicatedParty party, int block, int next) =>
-        ReplicatedParty.DealerOf(block) == (party.Index + next) % 3;
+    private static Int192 SumOfLowWords(Int192 a, Int192 b) => new(a.Low + b.Low, 0, 0);
 
-    /// <summary>One level of the carry tree: G = G_high XOR (P_high AND G_low), P = P_high AND P_low.</summary>
-    private static async ValueTask HalveAsync(
-        ReplicatedParty party,
-        (int Words, int Bits)[] rows,
-        SharedBits[] generate,
-        SharedBits[] propagate
-    )
+    /// <summary>One level of the carry trees: G = G_high XOR (P_high AND G_low), P = P_high AND P_low.</summary>
+    private static async ValueTask HalveAsync(ReplicatedParty party, CarryTree[] trees)
     {
-        int[] pairs = [.. rows.Select(r => r.Bits / 2)];
-        var higher = rows.Select((r, i) => Every(propagate[i], r.Words, pairs[i], 1)).ToArray();
-        var lower = rows.Select(
-                (r, i) => (Generate: Every(generate[i], r.Words, pairs[i], 0), Propagate: Every(propagate[i], r.Words, pairs[i], 0))
-            )
-            .ToArray();
-        var ands = Split(
-            await party.AndAsync(
-                SharedBits.Joined([.. higher, .. higher]),
-                SharedBits.Joined([.. lower.Select(l => l.Generate), .. lower.Select(l => l.Propagate)])
-            ),
-            [.. higher.Select(h => h.Own.Length), .. higher.Select(h => h.Own.Length)]
-        );
-        for (int i = 0; i < rows.Length; i++)
+        SharedBits[] highPropagate = [.. trees.Select(tree => tree.HighPropagate())];
+        var lowGenerate = trees.Select(tree => tree.LowGenerate());
+        var lowPropagate = trees.Select(tree => tree.LowPropagate());
+        var ands = await AndAsync(party, [.. highPropagate, .. highPropagate], [.. lowGenerate, .. lowPropagate]);
+        for (int i = 0; i < trees.Length; i++)
         {
-            // An unpaired top row passes through.
-            var rest = (2 * pairs[i] * rows[i].Words)..;
-            generate[i] = SharedBits.Joined(Every(generate[i], rows[i].Words, pairs[i], 1) ^ ands[i], generate[i][rest]);
-            propagate[i] = SharedBits.Joined(ands[rows.Length + i], propagate[i][rest]);
-            rows[i].Bits -= pairs[i];
+            trees[i].Halve(carried: ands[i], propagate: ands[trees.Length + i]);
         }
     }
 
-    /// <summary>Selects the lower or higher row of each pair.</summary>
-    private static SharedBits Every(SharedBits bits, int words, int pairs, int which)
+    /// <summary>The bitwise AND of several pairs, in one communication round.</summary>
+    private static async ValueTask<SharedBits[]> AndAsync(ReplicatedParty party, SharedBits[] left, SharedBits[] right)
     {
-        ulong[] own = new ulong[pairs * words],
-            next = new ulong[pairs * words];
-        for (int pair = 0; pair < pairs; pair++)
-        {
-            int from = ((2 * pair) + which) * words;
-            bits.Own.AsSpan(from, words).CopyTo(own.AsSpan(pair * words));
-            bits.Next.AsSpan(from, words).CopyTo(next.AsSpan(pair * words));
-        }
-
-        return new SharedBits(own, next);
+        var all = await party.AndAsync(SharedBits.Joined(left), SharedBits.Joined(right));
+        return Split(all, [.. left.Select(bits => bits.Own.Length)]);
     }
 
     private static SharedBits[] Split(SharedBits all, int[] lengths)
