@@ -19,12 +19,16 @@ internal readonly record struct GaussianCurve(double Shift)
         // cancellation.
         double near = (epsilon / Shift) - (Shift / 2),
             far = near + Shift;
-        double second = far > 0 ? Density(near) * MillsRatio(far) : Math.Exp(epsilon) * (1 - (Density(far) * MillsRatio(-far)));
-        return Math.Max(0, near > 0 ? (Density(near) * MillsRatio(near)) - second : 1 - (Density(near) * MillsRatio(-near)) - second);
+        double scaledFarTail = far > 0 ? Density(near) * MillsRatio(far) : Math.Exp(epsilon) * TailOfNonPositive(far);
+        double nearTail = near > 0 ? Density(near) * MillsRatio(near) : TailOfNonPositive(near);
+        return Math.Max(0, nearTail - scaledFarTail);
     }
 
     /// <summary>P(Z > x) for a standard normal Z.</summary>
     public static double Tail(double x) => x < 0 ? 1 - Tail(-x) : Density(x) * MillsRatio(x);
+
+    /// <summary>P(Z > x) for x ≤ 0, by symmetry.</summary>
+    private static double TailOfNonPositive(double x) => 1 - (Density(x) * MillsRatio(-x));
 
     private static double Density(double x) => Math.Exp(-x * x / 2) / Math.Sqrt(2 * Math.PI);
 

@@ -22,7 +22,7 @@ internal sealed record LossGrid(double Step, long First, double[] Masses, double
         UpperTail = 1e-28;
 
     /// <summary>The losses with their probabilities.</summary>
-    public (double Loss, double Probability)[] Points => [.. Masses.Select((mass, i) => ((First + i) * Step, mass))];
+    public (double Loss, double Probability)[] Points => [.. Masses.Select((mass, i) => (LossAt(i), mass))];
 
     /// <summary>The composition of this many independent releases, 1 or more, by repeated squaring.</summary>
     public LossGrid Repeat(long times)
@@ -64,7 +64,9 @@ internal sealed record LossGrid(double Step, long First, double[] Masses, double
         int i = 0;
         for (; i + Vector<double>.Count <= values.Length; i += Vector<double>.Count)
         {
-            (new Vector<double>(sums[i..]) + (new Vector<double>(values[i..]) * factor)).CopyTo(sums[i..]);
+            var scaled = new Vector<double>(values[i..]) * factor;
+            var sum = new Vector<double>(sums[i..]) + scaled;
+            sum.CopyTo(sums[i..]);
         }
 
         for (; i < values.Length; i++)
@@ -72,6 +74,8 @@ internal sealed record LossGrid(double Step, long First, double[] Masses, double
             sums[i] += values[i] * factor;
         }
     }
+
+    private double LossAt(int index) => (First + index) * Step;
 
     private double DeviationInSteps()
     {

@@ -30,16 +30,22 @@ public sealed class PrivacyLoss
     public static PrivacyLoss Of(params IReadOnlyCollection<PrivacySpending> spent)
     {
         // Gaussian mechanisms compose to a single one whose shift is the root of the sum of squared shifts.
-        double squares = spent.Where(s => s is { IsGaussian: true, SampleRate: null }).Sum(s => s.Times / (s.Parameter * s.Parameter)),
-            infiniteMass = 0;
+        var gaussians = spent.Where(s => s is { IsGaussian: true, SampleRate: null });
+        double squares = gaussians.Sum(s => s.Times / (s.Parameter * s.Parameter));
+
+        double infiniteMass = 0;
         (double Loss, double Probability)[] others = [(0, 1)];
-        LossGrid[] sampled =
-        [
-            .. spent
-                .Where(s => s is { SampleRate: not null, Times: > 0 })
-                .Select(s => new SubsampledGaussian(s.SampleRate!.Value, 2 * s.Parameter).Losses().Repeat(s.Times)),
-        ];
-        if (sampled.Length > 0)
+        List<LossGrid> sampled = [];
+        foreach (var spending in spent)
+        {
+            if (spending is { SampleRate: { } rate, Times: > 0 })
+            {
+                var mechanism = new SubsampledGaussian(rate, 2 * spending.Parameter);
+                sampled.Add(mechanism.Losses().Repeat(spending.Times));
+            }
+        }
+
+        if (sampled.Count > 0)
         {
             var all = sampled.Aggregate((some, more) => some.Compose(more));
             others = all.Points;

@@ -30,16 +30,45 @@ public readonly record struct PrivacySpending(bool IsGaussian, double Parameter,
     /// The entries as a disclosure log stores them. A subsampled release has a negated parameter, and is followed by its negated rate with
     /// zero releases. Release 2 keeps both entries, and safely accounts for them as if every row were sampled.
     /// </summary>
-    internal static ImmutableArray<PrivacySpending> ToStored(ImmutableArray<PrivacySpending> spent) =>
-        [.. spent.SelectMany(s => s.SampleRate is { } rate ? [Gaussian(-s.Parameter, s.Times), Gaussian(-rate, 0)] : new[] { s })];
+    internal static ImmutableArray<PrivacySpending> ToStored(ImmutableArray<PrivacySpending> spent)
+    {
+        List<PrivacySpending> stored = [];
+        foreach (var spending in spent)
+        {
+            if (spending.SampleRate is { } rate)
+            {
+                stored.Add(Gaussian(-spending.Parameter, spending.Times));
+                stored.Add(Gaussian(-rate, 0));
+            }
+            else
+            {
+                stored.Add(spending);
+            }
+        }
+
+        return [.. stored];
+    }
 
     /// <summary>The inverse of <see cref="ToStored"/>.</summary>
-    internal static ImmutableArray<PrivacySpending> FromStored(ImmutableArray<PrivacySpending> stored) =>
-        [
-            .. stored
-                .Select((s, i) => s is { Parameter: < 0, Times: > 0 } ? Subsampled(-s.Parameter, -stored[i + 1].Parameter, s.Times) : s)
-                .Where(s => s.Times > 0),
-        ];
+    internal static ImmutableArray<PrivacySpending> FromStored(ImmutableArray<PrivacySpending> stored)
+    {
+        List<PrivacySpending> spent = [];
+        for (int i = 0; i < stored.Length; i++)
+        {
+            var entry = stored[i];
+            if (entry is { Parameter: < 0, Times: > 0 })
+            {
+                double rate = -stored[i + 1].Parameter;
+                spent.Add(Subsampled(-entry.Parameter, rate, entry.Times));
+            }
+            else if (entry.Times > 0)
+            {
+                spent.Add(entry);
+            }
+        }
+
+        return [.. spent];
+    }
 
     /// <summary>Adds this cost to earlier ones, keeping one entry per mechanism.</summary>
     internal ImmutableArray<PrivacySpending> AddedTo(ImmutableArray<PrivacySpending> earlier)

@@ -30,7 +30,11 @@ internal readonly record struct SubsampledGaussian(double Rate, double Sigma)
             double loss = (first + i) * step;
             var next = TailsAbove(loss + step);
             double p = Math.Max(0, above.P - next.P);
-            double upper = Math.Clamp((p - ((above.Q - next.Q) * Math.Exp(loss))) / -double.ExpM1(-step), 0, p);
+            double q = above.Q - next.Q;
+
+            // The split between the interval's two ends that keeps its probability under both P and Q.
+            double excess = p - (q * Math.Exp(loss));
+            double upper = Math.Clamp(excess / -double.ExpM1(-step), 0, p);
             masses[i] += p - upper;
             masses[i + 1] += upper;
             above = next;
@@ -50,6 +54,8 @@ internal readonly record struct SubsampledGaussian(double Rate, double Sigma)
         double odds = (1 - Rate) / Rate * Math.Exp(0.5 / (Sigma * Sigma));
         double x = Sigma * Sigma * ((loss / 2) + Math.Asinh(odds * Math.Sinh(loss / 2)));
         double unsampled = (1 - Rate) * GaussianCurve.Tail(x / Sigma);
-        return (unsampled + (Rate * GaussianCurve.Tail((x - 1) / Sigma)), unsampled + (Rate * GaussianCurve.Tail((x + 1) / Sigma)));
+        double sampledUnderP = Rate * GaussianCurve.Tail((x - 1) / Sigma);
+        double sampledUnderQ = Rate * GaussianCurve.Tail((x + 1) / Sigma);
+        return (unsampled + sampledUnderP, unsampled + sampledUnderQ);
     }
 }

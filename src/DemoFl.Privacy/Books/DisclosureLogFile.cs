@@ -63,11 +63,8 @@ internal sealed record DisclosureLogFile(
     {
         int length = file.Length - SHA256.HashSizeInBytes;
         bool hasSpending = file.AsSpan().StartsWith(HeadOfSpending);
-        if (
-            length < Head.Length
-            || !(hasSpending || file.AsSpan().StartsWith(Head))
-            || !SHA256.HashData(file.AsSpan(0, length)).AsSpan().SequenceEqual(file.AsSpan(length))
-        )
+        bool hasHead = hasSpending || file.AsSpan().StartsWith(Head);
+        if (length < Head.Length || !hasHead || !EndsWithHash(file, length))
         {
             throw new InvalidDataException(
                 $"{path} is damaged, or of a later release; restore it from a backup. This disclosure log is the only record of the dataset's earlier answers."
@@ -84,12 +81,15 @@ internal sealed record DisclosureLogFile(
         ImmutableArray<ExactAnswers> answers = [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => ReadAnswers(reader, salt))];
         var spent = hasSpending ? PrivacySpending.FromStored(ReadSpending(reader)) : [];
         var log = new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, spent);
-        return reader.BaseStream.Position < reader.BaseStream.Length
-            ? log.ReadTrailer(reader, salt)
-            : log with
-            {
-                Bins = [.. answers.SelectMany(a => a.Columns).Select(c => ExactBins.Of(c.Key, c.Value, edges: null)).Distinct()],
-            };
+        if (reader.BaseStream.Position < reader.BaseStream.Length)
+        {
+            return log.ReadTrailer(reader, salt);
+        }
+
+        // Release 2 wrote no trailer, so any column that it answered may have had a histogram.
+        var columns = answers.SelectMany(entry => entry.Columns);
+        var bins = columns.Select(column => ExactBins.Of(column.Key, column.Value, edges: null));
+        return log with { Bins = [.. bins.Distinct()] };
     }
 
     /// <summary>Whether both logs salt their sketches and noise alike.</summary>
@@ -164,6 +164,12 @@ internal sealed record DisclosureLogFile(
         {
             Inherited = [.. inherited],
         };
+    }
+
+    private static bool EndsWithHash(ReadOnlySpan<byte> file, int contentLength)
+    {
+        byte[] hash = SHA256.HashData(file[..contentLength]);
+        return file[contentLength..].SequenceEqual(hash);
     }
 
     private static void WriteSpending(BinaryWriter writer, ImmutableArray<PrivacySpending> spent)

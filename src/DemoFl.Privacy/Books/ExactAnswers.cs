@@ -48,12 +48,13 @@ public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictio
     }
 
     /// <summary>Whether the earlier entry already covers this one.</summary>
-    internal bool AreIn(ExactAnswers earlier) =>
-        Group == earlier.Group
-        && Least == earlier.Least
-        && Columns.All(c =>
-            earlier.Columns.TryGetValue(c.Key, out var known) ? known.ChangedRows(c.Value) == 0 : SketchKeys.IsByPerson(c.Key)
-        );
+    internal bool AreIn(ExactAnswers earlier)
+    {
+        return Group == earlier.Group && Least == earlier.Least && Columns.All(column => IsCovered(column.Key, column.Value));
+
+        bool IsCovered(string key, ColumnVersion sketch) =>
+            earlier.Columns.TryGetValue(key, out var known) ? known.ChangedRows(sketch) == 0 : SketchKeys.IsByPerson(key);
+    }
 
     /// <summary>A lower bound on the persons whose values have changed; 0 if neither entry is of a table that repeats persons.</summary>
     private long ChangedPersons(ExactAnswers earlier, string key)

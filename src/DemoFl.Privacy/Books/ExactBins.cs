@@ -5,9 +5,20 @@ namespace DemoFl.Privacy;
 /// <param name="Edges">A digest of the bin edges; 0 for those of release 2, which did not record them.</param>
 internal readonly record struct ExactBins(ulong Column, ulong Edges)
 {
-    public static ExactBins Of(string name, ColumnVersion values, IEnumerable<double>? edges) =>
-        new(
-            name.Aggregate(values.ValueDigest, (digest, letter) => Mixing.Of(digest ^ letter)),
-            edges?.Aggregate(1UL, (digest, edge) => Mixing.Of(digest ^ BitConverter.DoubleToUInt64Bits(edge))) ?? 0
-        );
+    public static ExactBins Of(string name, ColumnVersion values, IEnumerable<double>? edges)
+    {
+        ulong columnDigest = name.Aggregate(values.ValueDigest, (digest, letter) => Mixing.Of(digest ^ letter));
+        if (edges is null)
+        {
+            return new ExactBins(columnDigest, Edges: 0);
+        }
+
+        ulong edgeDigest = 1;
+        foreach (double edge in edges)
+        {
+            edgeDigest = Mixing.Of(edgeDigest ^ BitConverter.DoubleToUInt64Bits(edge));
+        }
+
+        return new ExactBins(columnDigest, edgeDigest);
+    }
 }

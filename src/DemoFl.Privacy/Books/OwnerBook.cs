@@ -236,8 +236,10 @@ public sealed partial class OwnerBook
             return false;
         }
 
-        bool hasInherited = before.Inherited.All(known => now.Inherited.Any(kept => kept.Id == known.Id && kept.Entries >= known.Entries));
+        bool hasInherited = before.Inherited.All(IsKept);
         return before.IsOutdated || (hasInherited && now.Marks.AsSpan().StartsWith(before.Marks.AsSpan()));
+
+        bool IsKept(LogAccount known) => now.Inherited.Any(kept => kept.Id == known.Id && kept.Entries >= known.Entries);
     }
 
     private static DisclosureLogFile? TryParse(byte[] content)

@@ -36,5 +36,16 @@ internal static class SketchKeys
     public static bool IsFeature(string key) => key is ['\u0002', ..] or ['\u0003', '\u0002', ..];
 
     /// <summary>The keys that a shared key makes redundant: different rows can have nearly the same values, but not positions.</summary>
-    public static string[] SupersededBy(string key) => key is ['\u0001', ..] and { Length: > 17 } ? [key[17..], Subset(key[17..])] : [];
+    public static string[] SupersededBy(string key)
+    {
+        // A key of Positions has its marker and 16 hexadecimal digits before the column.
+        const int PrefixLength = 17;
+        if (key is not ['\u0001', ..] || key.Length <= PrefixLength)
+        {
+            return [];
+        }
+
+        string column = key[PrefixLength..];
+        return [column, Subset(column)];
+    }
 }

@@ -16,15 +16,13 @@ internal sealed class CohortFiles(string folder) : IRequestFiles
     public string Folder => folder;
 
     public IEnumerable<OwnerRequest> All =>
-        from file in Directory.Exists(folder) ? new DirectoryInfo(folder).GetFiles() : []
+        from file in Files
         from state in Enum.GetValues<RequestState>()
         where file.Extension == ExtensionOf(state)
         orderby file.LastWriteTimeUtc
-        select Rated(OwnerRequest.OfCohort(File.ReadAllText(file.FullName))) with
-        {
-            State = state,
-            Time = file.LastWriteTimeUtc,
-        };
+        select ReadRequest(file, state);
+
+    private FileInfo[] Files => Directory.Exists(folder) ? new DirectoryInfo(folder).GetFiles() : [];
 
     public OwnerRequest? Find(string id) => All.FirstOrDefault(cohort => cohort.Id == id);
 
@@ -67,6 +65,12 @@ internal sealed class CohortFiles(string folder) : IRequestFiles
     {
         File.Delete(PathOf(request.Id, request.State));
         _rated.Remove(request);
+    }
+
+    private OwnerRequest ReadRequest(FileInfo file, RequestState state)
+    {
+        var cohort = OwnerRequest.OfCohort(File.ReadAllText(file.FullName));
+        return Rated(cohort) with { State = state, Time = file.LastWriteTimeUtc };
     }
 
     private OwnerRequest Rated(OwnerRequest cohort)

@@ -14,11 +14,15 @@ internal sealed class JobRequestFiles(string folder, int capacity) : IRequestFil
     public string Folder => folder;
 
     /// <summary>The requests by job number. The node rewrites a damaged one when it next sees the job.</summary>
-    public IEnumerable<OwnerRequest> All =>
-        (Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : [])
-            .Select(path => Find(Path.GetFileNameWithoutExtension(path)))
-            .OfType<OwnerRequest>()
-            .OrderBy(request => request.Job!.Job);
+    public IEnumerable<OwnerRequest> All
+    {
+        get
+        {
+            string[] paths = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : [];
+            var requests = paths.Select(path => Find(Path.GetFileNameWithoutExtension(path)));
+            return requests.OfType<OwnerRequest>().OrderBy(request => request.Job!.Job);
+        }
+    }
 
     public OwnerRequest? Find(string id)
     {

@@ -118,5 +118,9 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     public static string IdOf(string terms) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(terms)), 0, 16);
 
     /// <summary>Whether a decision on this request also holds for a later one with the same terms.</summary>
-    public bool Covers(OwnerRequest later) => Version == later.Version && !(later.Disclosures ?? []).Except(Disclosures ?? []).Any();
+    public bool Covers(OwnerRequest later)
+    {
+        var newDisclosures = (later.Disclosures ?? []).Except(Disclosures ?? []);
+        return Version == later.Version && !newDisclosures.Any();
+    }
 }

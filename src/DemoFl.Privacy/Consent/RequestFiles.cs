@@ -11,8 +11,14 @@ internal sealed class RequestFiles(string folder) : IRequestFiles
 
     public string Folder => folder;
 
-    public IEnumerable<OwnerRequest> All =>
-        (Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : []).Select(Read).OfType<OwnerRequest>().OrderBy(r => r.Time);
+    public IEnumerable<OwnerRequest> All
+    {
+        get
+        {
+            string[] paths = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : [];
+            return paths.Select(Read).OfType<OwnerRequest>().OrderBy(request => request.Time);
+        }
+    }
 
     public OwnerRequest? Find(string id) => Read(PathOf(id));
 

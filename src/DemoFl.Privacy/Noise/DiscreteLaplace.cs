@@ -48,7 +48,9 @@ public readonly record struct DiscreteLaplace(uint Numerator, uint Denominator)
         for (int step = 1; step < 100; step++)
         {
             double slope = Epsilon * step / 100;
-            double moment = Math.Pow(1 - decay, 2) / ((1 - (decay * Math.Exp(slope))) * (1 - (decay * Math.Exp(-slope))));
+            double upperFactor = 1 - (decay * Math.Exp(slope));
+            double lowerFactor = 1 - (decay * Math.Exp(-slope));
+            double moment = Math.Pow(1 - decay, 2) / (upperFactor * lowerFactor);
             least = Math.Min(least, ((draws * Math.Log(moment)) + Math.Log(rarity)) / slope);
         }
 

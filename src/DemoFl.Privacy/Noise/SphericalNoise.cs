@@ -29,7 +29,9 @@ public readonly record struct SphericalNoise(double Scale)
         for (int i = 0; i < direction.Length; i++)
         {
             // Gaussian coordinates give a uniform direction (Box, Muller 1958). The radius is Gamma(d), a sum of d exponentials.
-            direction[i] = Math.Sqrt(-2 * Math.Log(Uniform(random[3 * i]))) * Math.Cos(2 * Math.PI * Uniform(random[(3 * i) + 1]));
+            double amplitude = Math.Sqrt(-2 * Math.Log(Uniform(random[3 * i])));
+            double angle = 2 * Math.PI * Uniform(random[(3 * i) + 1]);
+            direction[i] = amplitude * Math.Cos(angle);
             length += direction[i] * direction[i];
             radius -= Math.Log(Uniform(random[(3 * i) + 2]));
         }
@@ -42,5 +44,9 @@ public readonly record struct SphericalNoise(double Scale)
     }
 
     /// <summary>Maps random bits to a uniform value in (0, 1].</summary>
-    private static double Uniform(ulong random) => ((random >> 11) + 1) * (1.0 / (1UL << 53));
+    private static double Uniform(ulong random)
+    {
+        const double Step = 1.0 / (1UL << 53);
+        return ((random >> 11) + 1) * Step;
+    }
 }

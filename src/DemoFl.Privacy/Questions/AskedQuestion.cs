@@ -30,10 +30,13 @@ internal sealed record AskedQuestion(string Run, string Author, string Text, str
     {
         using var fileLock = OwnerBook.AcquireLock(book);
         var entries = JsonLines.Read(PathOf(book), QuestionLogJson.Default.AskedQuestion, out int length);
-        if (!entries.Exists(other => (other.Run, other.Text, other.Schema, other.Refusal) == (Run, Text, Schema, Refusal)))
+        if (!entries.Exists(Repeats))
         {
             var entry = this with { Time = TimeProvider.System.GetUtcNow() };
             JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(entry, QuestionLogJson.Default.AskedQuestion));
         }
     }
+
+    private bool Repeats(AskedQuestion other) =>
+        other.Run == Run && other.Text == Text && other.Schema == Schema && other.Refusal == Refusal;
 }

@@ -40,9 +40,16 @@ internal sealed record LoggedQuestion(
         }
 
         int sites = Sites.Except(other.Sites).Count() + other.Sites.Except(Sites).Count();
-        int[] close = [.. Subsets.SelectMany(_ => other.Subsets, (a, b) => a.DistanceBelow(MinRows, b)).OfType<int>()];
+        var pairs = Subsets.SelectMany(_ => other.Subsets, (own, others) => (Own: own, Other: others));
+        var distances = pairs.Select(pair => pair.Own.DistanceBelow(MinRows, pair.Other));
+        int[] close = [.. distances.OfType<int>()];
         int rows = close.Where(distance => distance > 0).DefaultIfEmpty().Min();
-        int persons = rows > 0 ? 0 : Subsets.SelectMany(_ => other.Subsets, (a, b) => a.PersonsBelow(MinRows, b)).Min() ?? 0;
+        int persons = 0;
+        if (rows == 0)
+        {
+            persons = pairs.Min(pair => pair.Own.PersonsBelow(MinRows, pair.Other)) ?? 0;
+        }
+
         bool isFlagged = rows > 0 || persons > 0 || (sites == 1 && close.Length > 0);
         return isFlagged ? new DifferencingFlag(other.Number, rows, sites) { Persons = persons } : null;
     }

@@ -12,22 +12,26 @@ internal static class QuestionLog
 
     /// <summary>The questions, oldest first, each with all its flags.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static LoggedQuestion[] Read(string book) =>
-        [
-            .. Entries(PathOf(book), out _)
-                .GroupBy(entry => entry.Number)
-                .Select(parts => parts.First() with { Flags = [.. parts.SelectMany(p => p.Flags).DistinctBy(flag => flag.Question)] }),
-        ];
+    public static LoggedQuestion[] Read(string book)
+    {
+        List<LoggedQuestion> questions = [];
+        foreach (var parts in Entries(PathOf(book), out _).GroupBy(entry => entry.Number))
+        {
+            var flags = parts.SelectMany(part => part.Flags).DistinctBy(flag => flag.Question);
+            questions.Add(parts.First() with { Flags = [.. flags] });
+        }
+
+        return [.. questions];
+    }
 
     /// <summary>Numbers, flags and durably appends a question; false if it is already there. The caller holds the log's lock.</summary>
     public static bool Append(string book, LoggedQuestion question)
     {
         var entries = Entries(PathOf(book), out int length);
-        var parts = entries.FindAll(e =>
-            (e.Run, e.Text, e.Level) == (question.Run, question.Text, question.Level) && e.Sites.SequenceEqual(question.Sites)
-        );
+        var parts = entries.FindAll(entry => IsSameQuestion(entry, question));
         var known = parts.SelectMany(part => part.Subsets).ToList();
-        if (parts.Count > 0 && Array.TrueForAll(question.Subsets, set => set.Rows == 0 || known.Exists(k => set.DistanceBelow(1, k) == 0)))
+        bool IsKnown(RowSetSketch set) => set.Rows == 0 || known.Exists(logged => set.DistanceBelow(1, logged) == 0);
+        if (parts.Count > 0 && Array.TrueForAll(question.Subsets, IsKnown))
         {
             return false;
         }
@@ -47,7 +51,8 @@ internal static class QuestionLog
         int last = entries.Select(entry => entry.Number).DefaultIfEmpty().Max();
         foreach (var question in Entries(PathOf(earlier), out _))
         {
-            if (entries.Find(own => (own.Run, own.Text, own.Time) == (question.Run, question.Text, question.Time)) is { } known)
+            var known = entries.Find(own => IsSameEntry(own, question));
+            if (known is not null)
             {
                 numbers[question.Number] = known.Number;
                 continue;
@@ -64,6 +69,13 @@ internal static class QuestionLog
             length += line.Length + 1;
         }
     }
+
+    private static bool IsSameQuestion(LoggedQuestion a, LoggedQuestion b) =>
+        HaveSameRunAndText(a, b) && a.Level == b.Level && a.Sites.SequenceEqual(b.Sites);
+
+    private static bool IsSameEntry(LoggedQuestion a, LoggedQuestion b) => HaveSameRunAndText(a, b) && a.Time == b.Time;
+
+    private static bool HaveSameRunAndText(LoggedQuestion a, LoggedQuestion b) => a.Run == b.Run && a.Text == b.Text;
 
     private static List<LoggedQuestion> Entries(string path, out int length) =>
         JsonLines.Read(path, QuestionLogJson.Default.LoggedQuestion, out length);

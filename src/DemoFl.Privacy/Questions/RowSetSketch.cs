@@ -24,12 +24,27 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
             return null;
         }
 
+        List<(Column Own, Column Other)> shared = [];
+        foreach (var (name, column) in Columns)
+        {
+            if (other.Columns.TryGetValue(name, out var otherColumn))
+            {
+                shared.Add((column, otherColumn));
+            }
+        }
+
         // Indices identify rows only within one version of a table. Across versions, the values do.
-        var shared = Columns.Join(other.Columns, c => c.Key, c => c.Key, (a, b) => (Own: a.Value, Other: b.Value)).ToList();
-        distance =
-            TableRows == other.TableRows && shared.TrueForAll(c => c.Own.Digest == c.Other.Digest)
-                ? Distance(Indices, other.Indices)
-                : shared.Select(c => Distance(c.Own.Values, c.Other.Values)).Append(distance).Max();
+        bool isSameVersion = TableRows == other.TableRows && shared.TrueForAll(pair => pair.Own.Digest == pair.Other.Digest);
+        if (isSameVersion)
+        {
+            distance = Distance(Indices, other.Indices);
+        }
+        else
+        {
+            var valueDistances = shared.Select(pair => Distance(pair.Own.Values, pair.Other.Values));
+            distance = valueDistances.Append(distance).Max();
+        }
+
         return distance < Math.Min(limit, Math.Max(Rows, other.Rows)) ? distance : null;
     }
 
