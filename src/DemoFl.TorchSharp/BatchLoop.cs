@@ -109,7 +109,11 @@ internal sealed class BatchLoop
 
     private BatchTally NewTally() => new(_loss.Target as Loss<Tensor, Tensor, Tensor>);
 
-    private long[] Rows() => [.. Enumerable.Range(0, (int)_inputs.shape[0]).Select(row => (long)row)];
+    private long[] Rows()
+    {
+        int count = (int)_inputs.shape[0];
+        return [.. Enumerable.Range(0, count).Select(row => (long)row)];
+    }
 
     private Tensor Run(long[] batch, BatchTally tally, RoundPlan plan)
     {

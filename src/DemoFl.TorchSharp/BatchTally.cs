@@ -56,11 +56,13 @@ internal sealed class BatchTally(Loss<Tensor, Tensor, Tensor>? criterion)
         }
 
         int width = _scores.Count / _labels.Count;
-        bool isSoftmax = criterion is null && _scores.Chunk(width).All(row => row.Min() >= 0 && Math.Abs(row.Sum() - 1) < 0.01);
+        bool isSoftmax = criterion is null && _scores.Chunk(width).All(IsDistribution);
         return criterion is BCELoss || isSoftmax
             ? ClassScores.FromProbabilities(_labels, _scores)
             : ClassScores.FromLogits(_labels, _scores);
     }
+
+    private static bool IsDistribution(double[] scores) => scores.Min() >= 0 && Math.Abs(scores.Sum() - 1) < 0.01;
 
     /// <summary>Cross-entropy and NLL divide by the class weights of the targets that they do not ignore.</summary>
     private double DivisorOf(Tensor target)
@@ -80,7 +82,8 @@ internal sealed class BatchTally(Loss<Tensor, Tensor, Tensor>? criterion)
     {
         if (criterion is BCEWithLogitsLoss or BCELoss)
         {
-            bool isBinary = target.numel() == target.shape[0] && target.eq(0).logical_or(target.eq(1)).all().ToBoolean();
+            bool hasOneTargetPerRow = target.numel() == target.shape[0];
+            bool isBinary = hasOneTargetPerRow && target.eq(0).logical_or(target.eq(1)).all().ToBoolean();
             return isBinary ? output.gt(criterion is BCELoss ? 0.5 : 0).to_type(target.dtype) : null;
         }
 

@@ -51,17 +51,26 @@ internal static class FrozenFingerprint
         }
 
         var byName = ModuleTensor.ByName(module);
-        return content!["tensors"]!
-            .AsObject()
-            .Where(sketch => !byName.TryGetValue(sketch.Key, out var own) || (!own.IsLocal && Covers(own) && !Matches(sketch.Value!, own)))
-            .Select(sketch => sketch.Key);
+        var sketches = content!["tensors"]!.AsObject();
+        return sketches.Where(sketch => Differs(sketch.Key, sketch.Value!)).Select(sketch => sketch.Key);
+
+        bool Differs(string name, JsonNode sketch)
+        {
+            if (!byName.TryGetValue(name, out var own))
+            {
+                return true;
+            }
+
+            return !own.IsLocal && Covers(own) && !Matches(sketch, own);
+        }
     }
 
     /// <summary>The mean squared difference of the projections estimates the squared L2 distance between the tensors.</summary>
     private static bool Matches(JsonNode sketch, ModuleTensor own)
     {
         float[] sample = SampleOf(own.Value);
-        double distance = Math.Sqrt(Project(sample).Select((value, i) => Math.Pow(value - (double)sketch[2]![i]!, 2)).Average());
+        var differences = Project(sample).Select((value, i) => value - (double)sketch[2]![i]!);
+        double distance = Math.Sqrt(differences.Average(difference => Math.Pow(difference, 2)));
         double norm = Math.Sqrt(sample.Sum(value => (double)value * value));
         bool isRounded = (bool)sketch[1]! || IsRounded(sample);
         double allowed = isRounded ? (RoundedTolerance * norm) + (Float16Step * Math.Sqrt(sample.Length)) : Tolerance * norm;
@@ -82,14 +91,26 @@ internal static class FrozenFingerprint
     }
 
     /// <summary>Whether all values fit bfloat16, or all fit float16.</summary>
-    private static bool IsRounded(float[] sample) =>
-        sample.All(value => (BitConverter.SingleToInt32Bits(value) & 0xFFFF) == 0) || sample.All(value => (float)(Half)value == value);
+    private static bool IsRounded(float[] sample) => sample.All(FitsBfloat16) || sample.All(FitsFloat16);
+
+    private static bool FitsBfloat16(float value) => (BitConverter.SingleToInt32Bits(value) & 0xFFFF) == 0;
+
+    private static bool FitsFloat16(float value) => (float)(Half)value == value;
 
     /// <summary>The directions have uniform weights with mean 0 and variance 1.</summary>
-    private static IEnumerable<double> Project(float[] sample) =>
-        Enumerable
-            .Range(0, Projections)
-            .Select(row => sample.Select((value, i) => value * (Directions[(row * Sample) + i] - 127.5)).Sum() * Math.Sqrt(12) / 256);
+    private static IEnumerable<double> Project(float[] sample)
+    {
+        for (int row = 0; row < Projections; row++)
+        {
+            double sum = 0;
+            for (int i = 0; i < sample.Length; i++)
+            {
+                sum += sample[i] * (Directions[(row * Sample) + i] - 127.5);
+            }
+
+            yield return sum * Math.Sqrt(12) / 256;
+        }
+    }
 
     /// <summary>The platform has no SHAKE on macOS.</summary>
     private static byte[] Draw()

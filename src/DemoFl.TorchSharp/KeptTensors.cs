@@ -35,8 +35,10 @@ internal sealed class KeptTensors
             _byRound.Remove(outdated);
         }
 
-        _byRound[round] = tensors.ToDictionary(own => own.Name, own => own.Value.detach().cpu().clone().DetachFromDisposeScope());
+        _byRound[round] = tensors.ToDictionary(own => own.Name, own => LastingCopy(own.Value));
     }
+
+    private static Tensor LastingCopy(Tensor value) => value.detach().cpu().clone().DetachFromDisposeScope();
 
     private static void Free(IEnumerable<Tensor> tensors)
     {

@@ -31,7 +31,8 @@ internal sealed class ModuleModes(nn.Module model)
         // model.eval() between jobs says nothing about single layers.
         _inEval = IsTraining(model) ? InEval(model) : _inEval;
         model.train(training);
-        Apply([.. _inEval, .. Layers(model).Where(layer => !training || !layer.Module.training).Select(layer => layer.Path)]);
+        var nowInEval = Layers(model).Where(layer => !training || !layer.Module.training);
+        Apply([.. _inEval, .. nowInEval.Select(layer => layer.Path)]);
         try
         {
             return work();
@@ -43,17 +44,18 @@ internal sealed class ModuleModes(nn.Module model)
     }
 
     /// <summary>A container passes <c>eval()</c> to its layers, and may not record it itself.</summary>
-    private static bool IsTraining(nn.Module module) => module.training && (!module.children().Any() || module.children().Any(IsTraining));
+    private static bool IsTraining(nn.Module module) => module.training && (IsLeaf(module) || module.children().Any(IsTraining));
+
+    private static bool IsLeaf(nn.Module module) => !module.children().Any();
 
     private static IEnumerable<(string Path, nn.Module Module)> Children(nn.Module module, string path) =>
         module.named_children().Select(child => (path is "" ? child.name : $"{path}.{child.name}", child.module));
 
     private static HashSet<string> InEval(nn.Module model)
     {
-        var single = Layers(model)
-            .Where(parent => IsTraining(parent.Module))
-            .SelectMany(parent => Children(parent.Module, parent.Path))
-            .Where(child => !child.Module.children().Any());
+        var parents = Layers(model).Where(parent => IsTraining(parent.Module));
+        var children = parents.SelectMany(parent => Children(parent.Module, parent.Path));
+        var single = children.Where(child => IsLeaf(child.Module));
         return [.. Frozen(model).Concat(single).Where(layer => !IsTraining(layer.Module)).Select(layer => layer.Path)];
     }
 

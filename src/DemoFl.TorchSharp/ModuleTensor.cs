@@ -34,10 +34,14 @@ internal sealed record ModuleTensor(string[] Names, Tensor Value)
         var frozen = ModuleModes.Frozen(module).Select(layer => layer.Path).ToHashSet();
         var owners = ModuleModes.Layers(module).ToLookup(layer => layer.Path, layer => layer.Module);
         var entries = module.state_dict().Where(entry => entry.Value is { IsInvalid: false } && entry.Value.numel() > 0);
-        return
-        [
-            .. entries.GroupBy(entry => entry.Value.Handle).Select(tied => Of([.. tied.Select(entry => entry.Key)], tied.First().Value)),
-        ];
+        List<ModuleTensor> tensors = [];
+        foreach (var tied in entries.GroupBy(entry => entry.Value.Handle))
+        {
+            string[] tiedNames = [.. tied.Select(entry => entry.Key)];
+            tensors.Add(Of(tiedNames, tied.First().Value));
+        }
+
+        return [.. tensors];
 
         ModuleTensor Of(string[] names, Tensor value)
         {

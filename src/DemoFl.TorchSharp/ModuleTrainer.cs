@@ -241,9 +241,8 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
 
             // A frozen base can fill the machine, so it is copied only if the job overwrites it.
             var overwritten = weights.Names.ToHashSet();
-            var originals = tensors
-                .Where(own => !own.IsParameter || own.IsLocal || overwritten.Overlaps(own.Names))
-                .ToDictionary(own => own.Name, own => own.Value.detach().clone());
+            var mayChange = tensors.Where(own => !own.IsParameter || own.IsLocal || overwritten.Overlaps(own.Names));
+            var originals = mayChange.ToDictionary(own => own.Name, own => own.Value.detach().clone());
             try
             {
                 Write(tensors, weights, rounds);

@@ -53,7 +53,8 @@ internal static class PretrainedEmbeddings
         }
 
         // One row may be padding, and comparing all would copy a large table.
-        if (used[-1].allclose(registered[-1], 0, 0, equal_nan: true) && used[0].allclose(registered[0], 0, 0, equal_nan: true))
+        bool IsSameRow(long row) => used[row].allclose(registered[row], 0, 0, equal_nan: true);
+        if (IsSameRow(-1) && IsSameRow(0))
         {
             return null;
         }
