@@ -15,9 +15,13 @@ public sealed record ClassList(int Count = 0, IReadOnlyList<string>? Names = nul
     internal static ClassList? OfNames(string text)
     {
         string[] names = [.. text.Split(Separator).Select(Uri.UnescapeDataString)];
-        return names.Length >= 2 && names.All(name => name.Length > 0) && names.Distinct(StringComparer.Ordinal).Count() == names.Length
-            ? new ClassList(names.Length, names)
-            : null;
+        if (names.Length < 2 || names.Contains(""))
+        {
+            return null;
+        }
+
+        bool areDistinct = names.Distinct(StringComparer.Ordinal).Count() == names.Length;
+        return areDistinct ? new ClassList(names.Length, names) : null;
     }
 
     private static string Escaped(string name) =>

@@ -34,14 +34,14 @@ internal sealed class CsvSet
         _label = options.Text("label", TableExamples.LastColumn);
         _testShare = options.Number("test", 0.2, 0, 0.9);
         _seed = options.Seed("seed", 1);
-        _classes = ClassesOf(options);
+        _classes = ParseClasses(options);
         _scaling = options.Choice("scale", "", "standard", "none") switch
         {
             "standard" => Scaling.Standard,
             "none" => Scaling.None,
             _ => Scaling.Default,
         };
-        _options = FormatOf(options);
+        _options = ParseFormat(options);
         _mappingPath = HomePath.Locate(options.Text("mapping", ""));
         options.RequireNoOthers();
     }
@@ -64,22 +64,28 @@ internal sealed class CsvSet
     /// <summary>The file and its format options.</summary>
     public (string Path, TableOptions Options) Table => (_path, _options);
 
+    private bool HasMapping => _mappingPath.Length > 0;
+
     /// <summary>Loads the train/test split within the owner's limits. Scaling is fitted on permitted training data only.</summary>
-    public TrainTest Load(DatasetLimits limits) =>
-        SplitAndScale(TableExamples.Read(_path, _label, _classes, limits.Columns, OptionsWithoutSchema(limits)), limits);
+    public TrainTest Load(DatasetLimits limits)
+    {
+        var all = TableExamples.Read(_path, _label, _classes, limits.Columns, OptionsWithoutSchema(limits));
+        return SplitAndScale(all, limits);
+    }
 
     /// <summary>Reads the rows for copying, with the same split of their labels. Null if scaled values are asked for.</summary>
     public (TableCopy Rows, TrainTest Labels)? Copy(bool keepsOrder)
     {
         if (_scaling == Scaling.Standard)
             return null;
-        var mapping = _mappingPath.Length == 0 ? TableMapping.None : TableMapping.Read(_mappingPath);
+        var mapping = HasMapping ? TableMapping.Read(_mappingPath) : TableMapping.None;
         var options = mapping.Complete(_options);
         using var table = TableExamples.Open(_path, _label, options);
         var withHeader = table.HasNames ? options with { HasNames = true } : options;
         using var rows = new DataRows(table, withHeader, mapping.KeepsTotals, mapping.KeepsFirstRow);
         var person = PersonFile.Read(_path, book: null);
-        var copy = new TableCopy(table, rows, TableExamples.LabelColumn(table, _label), _classes, keepsOrder, person);
+        int labelColumn = TableExamples.LabelColumn(table, _label);
+        var copy = new TableCopy(table, rows, labelColumn, _classes, keepsOrder, person);
         foreach (var note in rows.RowNotes())
             TableRead.Warn(_path, note);
         if (mapping.Fields.Values.Any(entry => entry.ChangesValues))
@@ -97,7 +103,8 @@ internal sealed class CsvSet
         limits.Job?.CheckClasses(all);
         var (train, test) = Split(all.Count, all.Persons);
         limits.Job?.CheckDraws(all, test, task: null);
-        var parts = limits.Apply(new TrainTest(all.View(train), TestsAllRows ? all : all.View(test)));
+        var heldOut = TestsAllRows ? all : all.View(test);
+        var parts = limits.Apply(new TrainTest(all.View(train), heldOut));
         if (_scaling == Scaling.None)
             return parts;
         var scale = new ColumnScale(parts.Train);
@@ -114,36 +121,47 @@ internal sealed class CsvSet
         var inputsAndTarget = task.Schema.Inputs.Append(task.Schema.Target!.Value);
         if (BarredColumn(task.Schema, inputsAndTarget, mapping, limits) is { } barred)
             throw new InvalidDataException($"{_path}: the job uses the column '{barred}', which its owner does not allow.");
-        bool hasRareValues = task.Schema.Fields.Any(field => field.RareAs is not null);
-        var person = limits.Job?.Source.Person ?? (hasRareValues ? PersonFile.Read(_path, book: null) : PersonFor(task));
+        var person = limits.Job?.Source.Person ?? PersonForReading(task);
         var (all, filtered) = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy, person);
         var (train, test) = Split(all.Count, task.DrawsByPerson ? all.Persons : null);
         limits.Job?.CheckDraws(all, limits.ForPrivacy ? [] : test, task);
         var heldOut = TestsAllRows ? all : all.View(test);
-        var parts = limits.Apply(new TrainTest(all.View(train), heldOut) { Filtered = filtered, Persons = all.Persons });
-        if (task.IsAgreed || _scaling == Scaling.None || (task.Scales is null && _scaling == Scaling.Default))
+        var split = new TrainTest(all.View(train), heldOut) { Filtered = filtered, Persons = all.Persons };
+        var parts = limits.Apply(split);
+        bool nobodyAsksForScaling = task.Scales is null && _scaling == Scaling.Default;
+        if (task.IsAgreed || _scaling == Scaling.None || nobodyAsksForScaling)
             return parts;
         if (_scaling != Scaling.Standard)
             limits.Job?.CheckUnits(all, task);
-        var scale = _scaling == Scaling.Standard || task.Scales is null ? new ColumnScale(parts.Train) : new ColumnScale(task.Scales);
+        var jobScales = _scaling == Scaling.Standard ? null : task.Scales;
+        var scale = jobScales is null ? new ColumnScale(parts.Train) : new ColumnScale(jobScales);
         return new TrainTest(Scaled(parts.Train, scale), Scaled(parts.Test, scale));
     }
 
     /// <summary>The train/test split of this many labelled rows, as indices. A person's rows stay together.</summary>
-    public (int[] Train, int[] Test) Split(int rows, Persons? persons) =>
-        persons is null ? HoldOut.Deal(rows, _testShare, _seed) : HoldOut.Deal(persons, _testShare, _seed);
+    public (int[] Train, int[] Test) Split(int rows, Persons? persons)
+    {
+        if (persons is null)
+            return HoldOut.Deal(rows, _testShare, _seed);
+        return HoldOut.Deal(persons, _testShare, _seed);
+    }
 
     /// <summary>The column by which a task's split is drawn outside a node.</summary>
     public PersonChoice PersonFor(TableTask task) =>
         task.DrawsByPerson && !TestsAllRows ? PersonFile.Read(_path, book: null) : PersonChoice.EachRow;
 
     /// <summary>Validates the file's header before the task is known.</summary>
-    public void Check(DatasetLimits limits) => TableExamples.Check(_path, _label, limits.Columns, ReadMapping().Complete(_options));
+    public void Check(DatasetLimits limits)
+    {
+        var options = ReadMapping().Complete(_options);
+        TableExamples.Check(_path, _label, limits.Columns, options);
+    }
 
     /// <summary>Throws the reader's error if the table or its mapping does not exist. Otherwise it opens neither.</summary>
     public void CheckPaths()
     {
-        if (!Path.Exists(_path) || (_mappingPath.Length > 0 && !Path.Exists(_mappingPath)))
+        bool lacksMapping = HasMapping && !Path.Exists(_mappingPath);
+        if (!Path.Exists(_path) || lacksMapping)
             Check(DatasetLimits.None);
     }
 
@@ -170,17 +188,25 @@ internal sealed class CsvSet
         }
     }
 
+    /// <summary>Rare values are counted by person, however the split is drawn.</summary>
+    private PersonChoice PersonForReading(TableTask task)
+    {
+        bool hasRareValues = task.Schema.Fields.Any(field => field.RareAs is not null);
+        return hasRareValues ? PersonFile.Read(_path, book: null) : PersonFor(task);
+    }
+
     /// <summary>The first of these fields' columns that the owner does not allow, by its name in the file; null if there is none.</summary>
     private static string? BarredColumn(TableSchema schema, IEnumerable<int> fields, TableMapping mapping, DatasetLimits limits)
     {
         if (limits.Columns is not { } allowed)
             return null;
-        var columns = fields.Select(field => schema.Fields[field].Name).Select(name => mapping.Of(name).Column ?? name);
+        var names = fields.Select(field => schema.Fields[field].Name);
+        var columns = names.Select(name => mapping.Of(name).Column ?? name);
         return columns.FirstOrDefault(column => !allowed.Contains(column));
     }
 
     /// <summary>The format options, completed by those saved in the mapping.</summary>
-    private TableOptions MappedOptions() => _mappingPath.Length == 0 ? _options : TableMapping.Read(_mappingPath).Complete(_options);
+    private TableOptions MappedOptions() => HasMapping ? TableMapping.Read(_mappingPath).Complete(_options) : _options;
 
     /// <summary>The format options for reading cells as they are written. Warns of the mapping's changes, which are lost.</summary>
     private TableOptions OptionsWithoutSchema(DatasetLimits limits)
@@ -188,7 +214,8 @@ internal sealed class CsvSet
         var mapping = ReadMapping();
         foreach (var (name, entry) in mapping.Fields)
         {
-            if (entry.ChangesValues && limits.Columns?.Contains(entry.Column ?? name) != false)
+            bool isAllowed = limits.Columns?.Contains(entry.Column ?? name) ?? true;
+            if (entry.ChangesValues && isAllowed)
                 TableRead.Warn(
                     _path,
                     TrainingCodes.MappingNeedsSchema.Of(
@@ -203,7 +230,7 @@ internal sealed class CsvSet
 
     private TableMapping ReadMapping()
     {
-        if (_mappingPath.Length > 0)
+        if (HasMapping)
             return TableMapping.Read(_mappingPath);
         CheckedMapping.WarnIfOmitted(_path);
         return TableMapping.None;
@@ -227,8 +254,14 @@ internal sealed class CsvSet
     /// <summary>Loads all rows in file order for a model of this shape, scaled as by <see cref="Load(DatasetLimits)"/>.</summary>
     public TableRows LoadRows(int inputs, int outputs)
     {
-        var rows = TableRows.Read(_path, _label, _classes, OptionsWithoutSchema(DatasetLimits.None), inputs, outputs);
-        return _scaling == Scaling.None ? rows : rows with { Examples = Scaled(rows.Examples, ScaleOf(rows.Examples)) };
+        var options = OptionsWithoutSchema(DatasetLimits.None);
+        var rows = TableRows.Read(_path, _label, _classes, options, inputs, outputs);
+        if (_scaling == Scaling.None)
+            return rows;
+
+        var (train, _) = Split(rows.Examples.Count, persons: null);
+        var scale = new ColumnScale(rows.Examples.View(train));
+        return rows with { Examples = Scaled(rows.Examples, scale) };
     }
 
     /// <summary>Loads one numeric column, with NaN for missing values.</summary>
@@ -250,9 +283,7 @@ internal sealed class CsvSet
 
     private Dataset Scaled(Dataset rows, ColumnScale scale) => scale.Apply(rows, asked: _scaling == Scaling.Standard);
 
-    private ColumnScale ScaleOf(Dataset rows) => new(rows.View(HoldOut.Deal(rows.Count, _testShare, _seed).Train));
-
-    private static TableOptions FormatOf(SpecOptions options)
+    private static TableOptions ParseFormat(SpecOptions options)
     {
         bool? hasHeader = options.Choice("header", "", "yes", "no") switch
         {
@@ -266,12 +297,12 @@ internal sealed class CsvSet
             "comma" => DecimalMark.Comma,
             _ => DecimalMark.Unknown,
         };
-        var encoding = EncodingOf(options);
+        var encoding = ParseEncoding(options);
         string sheet = options.Text("sheet", "");
         return new TableOptions(hasHeader, decimalMark, encoding, sheet.Length > 0 ? sheet : null);
     }
 
-    private static ClassList ClassesOf(SpecOptions options)
+    private static ClassList ParseClasses(SpecOptions options)
     {
         var text = options.Text("classes", "");
         return !text.Contains('/')
@@ -279,7 +310,7 @@ internal sealed class CsvSet
             : ClassList.OfNames(text) ?? throw options.Malformed($"classes is '{text}'; give each class once, as in classes=no/yes");
     }
 
-    private static Encoding? EncodingOf(SpecOptions options)
+    private static Encoding? ParseEncoding(SpecOptions options)
     {
         var name = options.Text("encoding", "");
         if (name.Length == 0)

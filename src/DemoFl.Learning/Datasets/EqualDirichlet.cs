@@ -13,7 +13,8 @@ internal static class EqualDirichlet
     /// <param name="random">The generator, continued from the shuffle.</param>
     public static int[][] Split(Dataset data, int[] order, int[] sizes, double alpha, SeededRandom random)
     {
-        var classes = order.GroupBy(data.LabelOf).OrderBy(group => group.Key).Select(group => new Stack<int>(group)).ToArray();
+        var byLabel = order.GroupBy(data.LabelOf).OrderBy(group => group.Key);
+        var classes = byLabel.Select(group => new Stack<int>(group)).ToArray();
         var concentrations = Array.ConvertAll(classes, members => alpha * members.Count / order.Length);
         var proportions = Array.ConvertAll(sizes, _ => GammaSampler.Dirichlet(random, concentrations));
         var shares = Array.ConvertAll(sizes, size => new int[size]);

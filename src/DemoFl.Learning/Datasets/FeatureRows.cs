@@ -27,7 +27,7 @@ internal sealed class FeatureRows
         _blocks = [features];
     }
 
-    public ReadOnlySpan<float> this[int row] => _blocks[row >> _shift].AsSpan((row & ((1 << _shift) - 1)) * _length, _length);
+    public ReadOnlySpan<float> this[int row] => _blocks[row >> _shift].AsSpan(OffsetInBlock(row), _length);
 
     /// <summary>Appends a row and returns its storage. The index must equal the current row count.</summary>
     public Span<float> Add(int row)
@@ -37,6 +37,8 @@ internal sealed class FeatureRows
             _blocks.Add(new float[_length << _shift]);
         }
 
-        return _blocks[^1].AsSpan((row & ((1 << _shift) - 1)) * _length, _length);
+        return _blocks[^1].AsSpan(OffsetInBlock(row), _length);
     }
+
+    private int OffsetInBlock(int row) => (row & ((1 << _shift) - 1)) * _length;
 }

@@ -38,8 +38,10 @@ internal sealed partial record IdxFiles(string TrainImages, string TrainLabels, 
         if (complete.Length == 0)
             throw Missing(directory, sets);
 
-        var chosen = Array.Find(complete, found => NameOf(found).Equals(set?.Trim('/') ?? Here, StringComparison.OrdinalIgnoreCase))
-            ?? (set is null && complete.Length == 1 ? complete[0] : null);
+        string wanted = set?.Trim('/') ?? Here;
+        var chosen = Array.Find(complete, found => NameOf(found).Equals(wanted, StringComparison.OrdinalIgnoreCase));
+        if (set is null && complete.Length == 1)
+            chosen ??= complete[0];
         if (chosen is not null)
             return new IdxFiles(PathOf(chosen, 0)!, PathOf(chosen, 1)!, PathOf(chosen, 2)!, PathOf(chosen, 3)!);
 
@@ -62,17 +64,13 @@ internal sealed partial record IdxFiles(string TrainImages, string TrainLabels, 
             MaxRecursionDepth = depth,
             IgnoreInaccessible = true,
         };
-        return
-        [
-            .. Directory
-                .EnumerateFiles(directory, "*", options)
-                .Select(path => Parse(directory, path))
-                .OfType<Found>()
-                .OrderBy(file => file.Path, StringComparer.OrdinalIgnoreCase)
-                .ThenByDescending(file => file.Path, StringComparer.Ordinal)
-                .GroupBy(file => file.Set, StringComparer.OrdinalIgnoreCase)
-                .OrderBy(found => found.Key, StringComparer.OrdinalIgnoreCase),
-        ];
+        var paths = Directory.EnumerateFiles(directory, "*", options);
+        var files = paths.Select(path => Parse(directory, path)).OfType<Found>();
+        var plainestFirst = files
+            .OrderBy(file => file.Path, StringComparer.OrdinalIgnoreCase)
+            .ThenByDescending(file => file.Path, StringComparer.Ordinal);
+        var sets = plainestFirst.GroupBy(file => file.Set, StringComparer.OrdinalIgnoreCase);
+        return [.. sets.OrderBy(found => found.Key, StringComparer.OrdinalIgnoreCase)];
     }
 
     private static Found? Parse(string directory, string path)

@@ -80,8 +80,13 @@ internal static class NamedColumn
 
         using var table = TableReader.Open(path, mapping.Complete(options) with { HasNames = true });
         int column = SchemaRows.ColumnOf(table, name, mapped: null);
-        return column < 0
-            ? mapping.Fields.Keys.FirstOrDefault(key => NameKey.Of(key) == NameKey.Of(name))
-            : mapping.Fields.Keys.FirstOrDefault(key => SchemaRows.ColumnOf(table, mapping.Of(key).Column ?? key, mapped: null) == column);
+        if (column < 0)
+        {
+            return mapping.Fields.Keys.FirstOrDefault(key => NameKey.Of(key) == NameKey.Of(name));
+        }
+
+        return mapping.Fields.Keys.FirstOrDefault(key => ColumnReadBy(key) == column);
+
+        int ColumnReadBy(string key) => SchemaRows.ColumnOf(table, mapping.Of(key).Column ?? key, mapped: null);
     }
 }

@@ -96,9 +96,17 @@ internal static class SchemaExamples
             throw new InvalidDataException($"{path}: no row has a value of '{task.Target.Name}', the target column.");
         }
 
-        var examples = task.Objective.IsRegression
-            ? new Dataset(features, [.. targets], names) { Persons = persons }
-            : new Dataset(features, [.. targets.Select(t => (int)t)], task.Objective.Outputs, names) { Persons = persons };
+        Dataset examples;
+        if (task.Objective.IsRegression)
+        {
+            examples = new Dataset(features, [.. targets], names) { Persons = persons };
+        }
+        else
+        {
+            int[] labels = [.. targets.Select(label => (int)label)];
+            examples = new Dataset(features, labels, task.Objective.Outputs, names) { Persons = persons };
+        }
+
         if (forPrivacy)
         {
             PublicBounds.WarnOfLooseBounds(path, task, examples);

@@ -71,10 +71,17 @@ internal sealed class TableCopy
     }
 
     /// <summary>A scikit-learn file names its classes in its first line, which a copy replaces with a header.</summary>
-    private static string LabelCell(TableReader table, int column) =>
-        table.Classes.Count > 0 && table.PeekNumber(column) is >= 0 and var label && label < table.Classes.Count
-            ? FormulaGuard.Guarded(table.Classes[(int)label])
-            : table.CopyOf(column);
+    private static string LabelCell(TableReader table, int column)
+    {
+        if (table.Classes.Count == 0)
+        {
+            return table.CopyOf(column);
+        }
+
+        var label = table.PeekNumber(column);
+        bool isClassIndex = label >= 0 && label < table.Classes.Count;
+        return isClassIndex ? FormulaGuard.Guarded(table.Classes[(int)label]) : table.CopyOf(column);
+    }
 
     private byte[] Line(IEnumerable<string> cells) =>
         Encoding.UTF8.GetBytes(string.Join(_separator, cells.Select(cell => FormulaGuard.Quoted(cell, _separator))) + '\n');

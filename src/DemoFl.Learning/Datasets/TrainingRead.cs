@@ -79,7 +79,8 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
             return;
         }
 
-        var far = task.Schema.Inputs.Where((_, column) => Enumerable.Range(0, all.Count).All(row => IsFar(row, column)));
+        var rows = Enumerable.Range(0, all.Count);
+        var far = task.Schema.Inputs.Where((_, column) => rows.All(row => IsFar(row, column)));
         string[] names = [.. far.Take(NamesShown).Select(index => $"'{task.Schema.Fields[index].Name}'")];
         if (names is not [])
         {

@@ -7,15 +7,21 @@ internal sealed class PoissonLoss : NumericLoss
     private const double MostRateTimesMaximum = 5;
 
     /// <summary>A warning if the schema allows counts that are too large for the learning rate; otherwise null.</summary>
-    public static Diagnostic? Warning(TableTask task, double learningRate) =>
-        task.Objective.Loss == LossKind.Poisson && task.Target.Maximum * learningRate > MostRateTimesMaximum
-            ? TrainingCodes.PoissonRateHigh.Of(
-                task.Target.Name,
-                FormattableString.Invariant($"'{task.Target.Name}' has counts up to {task.Target.Maximum}, so loss poisson can diverge ")
-                    + FormattableString.Invariant($"at lr {learningRate}; set lr to about 0.1 divided by the mean count, ")
-                    + "or use model trees"
-            )
-            : null;
+    public static Diagnostic? Warning(TableTask task, double learningRate)
+    {
+        bool canDiverge = task.Objective.Loss == LossKind.Poisson && task.Target.Maximum * learningRate > MostRateTimesMaximum;
+        if (!canDiverge)
+        {
+            return null;
+        }
+
+        return TrainingCodes.PoissonRateHigh.Of(
+            task.Target.Name,
+            FormattableString.Invariant($"'{task.Target.Name}' has counts up to {task.Target.Maximum}, so loss poisson can diverge ")
+                + FormattableString.Invariant($"at lr {learningRate}; set lr to about 0.1 divided by the mean count, ")
+                + "or use model trees"
+        );
+    }
 
     public override bool Takes(float target) => target >= 0;
 

@@ -34,7 +34,9 @@ internal sealed class ClassMetrics(float[] probabilities, int[] labels, int clas
             foreach (int row in Rows)
             {
                 double confidence = ProbabilityOf(row, Predicted[row]);
-                gaps[Math.Min((int)(confidence * gaps.Length), gaps.Length - 1)] += confidence - (Predicted[row] == labels[row] ? 1 : 0);
+                int bin = Math.Min((int)(confidence * gaps.Length), gaps.Length - 1);
+                int correct = Predicted[row] == labels[row] ? 1 : 0;
+                gaps[bin] += confidence - correct;
             }
 
             return gaps.Sum(Math.Abs) / labels.Length;

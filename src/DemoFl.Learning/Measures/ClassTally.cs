@@ -49,8 +49,14 @@ public sealed class ClassTally : MeasureTally
     /// that have none or all of the examples. Scores in the same one of the <see cref="ScoreBins"/> are ties, so the error is at most half
     /// the fraction of such pairs: 0.0005 for uniform scores.
     /// </summary>
-    public double Auc =>
-        Enumerable.Range(0, ScoredClasses(Classes)).Select(AucOf).Where(area => !double.IsNaN(area)).DefaultIfEmpty(double.NaN).Average();
+    public double Auc
+    {
+        get
+        {
+            var areas = Enumerable.Range(0, ScoredClasses(Classes)).Select(AucOf);
+            return areas.Where(area => !double.IsNaN(area)).DefaultIfEmpty(double.NaN).Average();
+        }
+    }
 
     /// <summary>The reliability diagram: examples binned by the probability of the predicted class, in steps of 0.1.</summary>
     public ImmutableArray<CalibrationBin> Calibration => [.. Enumerable.Range(0, CalibrationBins).Select(BinOf)];
@@ -69,13 +75,17 @@ public sealed class ClassTally : MeasureTally
         return Integers[ConfusionAt + (label * Classes) + predicted];
     }
 
-    internal static int LengthOf(int classes) =>
-        classes is >= 2 and <= MaxClasses
-            ? ConfusionAt + (classes * classes) + (CalibrationBins * BinValues) + (ScoredClasses(classes) * 2 * ScoreBins)
-            : throw new ArgumentException(
-                $"There are {classes} classes; measures are for 2 to {MaxClasses}.",
-                nameof(classes)
-            ).DueToInput();
+    internal static int LengthOf(int classes)
+    {
+        if (classes is < 2 or > MaxClasses)
+        {
+            throw new ArgumentException($"There are {classes} classes; measures are for 2 to {MaxClasses}.", nameof(classes)).DueToInput();
+        }
+
+        int confusion = classes * classes;
+        int scores = ScoredClasses(classes) * 2 * ScoreBins;
+        return ConfusionAt + confusion + (CalibrationBins * BinValues) + scores;
+    }
 
     internal override void Take(ReadOnlySpan<float> prediction, float target)
     {
@@ -108,13 +118,20 @@ public sealed class ClassTally : MeasureTally
     private protected override MeasureTally With(long[] integers) => new ClassTally(Classes, integers);
 
     // Each histogram must count every example exactly once.
-    private protected override bool IsPossible() =>
-        Array.TrueForAll(Integers, value => value >= 0)
-        && Sum(Integers.AsSpan(ConfusionAt, Classes * Classes)) == Count
-        && Sum([.. Calibration.Select(bin => bin.Count)]) == Count
-        && Enumerable
-            .Range(0, ScoredClasses(Classes))
-            .All(scored => Sum(ScoresOf(scored, own: false)) + Sum(ScoresOf(scored, own: true)) == Count);
+    private protected override bool IsPossible()
+    {
+        if (Array.Exists(Integers, value => value < 0))
+        {
+            return false;
+        }
+
+        var inConfusion = Sum(Integers.AsSpan(ConfusionAt, Classes * Classes));
+        var inCalibration = Sum([.. Calibration.Select(bin => bin.Count)]);
+        var inScores = Enumerable.Range(0, ScoredClasses(Classes)).Select(CountScores);
+        return inConfusion == Count && inCalibration == Count && inScores.All(examples => examples == Count);
+
+        Int128 CountScores(int scored) => Sum(ScoresOf(scored, own: false)) + Sum(ScoresOf(scored, own: true));
+    }
 
     // In binary classification, one class's scores suffice.
     private static int ScoredClasses(int classes) => classes == 2 ? 1 : classes;

@@ -39,12 +39,12 @@ internal sealed class ErrorSums(double unit)
     public RegressionMetrics Read(ReadOnlySpan<long> sum)
     {
         var (count, _, deviation) = ColumnMoments.Read(sum);
-        return RegressionMetrics.Of(
-            count,
-            Mean(sum[ColumnMoments.Words..], count) * _unit * _unit,
-            Mean(sum[(ColumnMoments.Words + ExactSum.Words)..], count) * _unit,
-            Math.Pow(deviation * _unit, 2)
-        );
+        var squaredErrors = sum[ColumnMoments.Words..];
+        var absoluteErrors = squaredErrors[ExactSum.Words..];
+        double meanSquared = Mean(squaredErrors, count) * _unit * _unit;
+        double meanAbsolute = Mean(absoluteErrors, count) * _unit;
+        double variance = Math.Pow(deviation * _unit, 2);
+        return RegressionMetrics.Of(count, meanSquared, meanAbsolute, variance);
     }
 
     private static double Mean(ReadOnlySpan<long> words, long count) =>

@@ -26,16 +26,18 @@ internal sealed partial class ModelBuffers
     {
         var listed = Listed(layout, metadata, BuffersKey);
         var variances = Listed(layout, metadata, VariancesKey) ?? [];
-        var buffers = layout
-            .Tensors.Zip(layout.Ranges(), (tensor, range) => (tensor.Name, Range: range))
-            .Where(t => variances.Contains(t.Name) || (listed?.Contains(t.Name) ?? UsualBuffer().IsMatch(t.Name)))
-            .ToArray();
+        var tensors = layout.Tensors.Zip(layout.Ranges(), (tensor, range) => (tensor.Name, Range: range));
+        var buffers = tensors.Where(t => IsBuffer(t.Name)).ToArray();
         Names = [.. buffers.Select(t => t.Name)];
-        Doubtful = listed is null ? [.. layout.Tensors.Select(t => t.Name).Except(Names).Where(name => Statistic().IsMatch(name))] : [];
+        var others = layout.Tensors.Select(t => t.Name).Except(Names);
+        Doubtful = listed is null ? [.. others.Where(name => Statistic().IsMatch(name))] : [];
         Ranges = [.. buffers.Select(t => t.Range)];
-        Variances = [.. buffers.Where(t => variances.Contains(t.Name) || IsVariance(t.Name, t.Range)).Select(t => t.Range)];
+        var varianceBuffers = buffers.Where(t => variances.Contains(t.Name) || IsVariance(t.Name, t.Range));
+        Variances = [.. varianceBuffers.Select(t => t.Range)];
         Metadata = metadata.Where(entry => entry.Key is BuffersKey or VariancesKey or FingerprintKey || IsJobKey(entry.Key)).ToDictionary();
         IsOfTrainedModel = metadata.GetValueOrDefault("round", "0") is not "0" || metadata.GetValueOrDefault("trained") is "true";
+
+        bool IsBuffer(string name) => variances.Contains(name) || (listed?.Contains(name) ?? UsualBuffer().IsMatch(name));
 
         bool IsVariance(string name, Range range) =>
             UsualVariance().IsMatch(name)

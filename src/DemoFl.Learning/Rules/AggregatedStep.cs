@@ -8,23 +8,31 @@ namespace DemoFl.Learning;
 /// <param name="most">The cap on the example count, C_max.</param>
 internal sealed class AggregatedStep(RuleOutcome outcome, IReadOnlyList<Lanes> counted, uint most) : IOpenAnswer
 {
-    private readonly RingVector _lanes = new Lanes(
-        Math.Min(most, Sum(counted, l => l.SampleCount)),
-        0,
-        counted.Sum(l => l.LossSum),
-        Sum(counted, l => l.Correct),
-        Sum(counted, l => l.Evaluated)
-    ).ToVector();
+    private readonly RingVector _lanes = Totals(counted, most).ToVector();
 
     public ReadOnlySpan<byte> Lanes => _lanes.Bytes;
 
-    public void Read(Action<int, ReadOnlySpan<byte>> take) => ReadChunks((offset, bytes) => take(checked((int)offset), bytes));
+    public void Read(Action<int, ReadOnlySpan<byte>> take)
+    {
+        ReadChunks(TakeChunk);
+
+        void TakeChunk(long offset, ReadOnlySpan<byte> bytes) => take(checked((int)offset), bytes);
+    }
 
     public void ReadChunks(Action<long, ReadOnlySpan<byte>> take)
     {
         double step = OpenUpdate.Unit / outcome.Count;
         float[] values = Array.ConvertAll(outcome.Sum, sum => (float)(sum * step));
         new RingVector(RingWidth.Bits32, values.Length, values).Read(take);
+    }
+
+    private static Lanes Totals(IReadOnlyList<Lanes> counted, uint most)
+    {
+        ulong examples = Math.Min(most, Sum(counted, lanes => lanes.SampleCount));
+        var loss = counted.Sum(lanes => lanes.LossSum);
+        ulong correct = Sum(counted, lanes => lanes.Correct);
+        ulong evaluated = Sum(counted, lanes => lanes.Evaluated);
+        return new Lanes(examples, 0, loss, correct, evaluated);
     }
 
     // Saturate, because a Byzantine party may report any value that a counter can hold.

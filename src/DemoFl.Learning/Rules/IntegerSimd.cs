@@ -39,14 +39,18 @@ internal static class IntegerSimd
     /// <summary>Loads eight 32- or 64-bit integers with prefetch and converts them to doubles.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector512<double> ToDoubles<T>(in InlineArray8<T> numbers)
-        where T : unmanaged =>
-        ToDoubles(
-            typeof(T) == typeof(int)
-                ? Vector512.WidenLower(
-                    WithPrefetch(in Unsafe.As<InlineArray8<T>, Vector256<int>>(ref Unsafe.AsRef(in numbers))).ToVector512Unsafe()
-                )
-                : WithPrefetch(in Unsafe.As<InlineArray8<T>, Vector512<long>>(ref Unsafe.AsRef(in numbers)))
-        );
+        where T : unmanaged
+    {
+        ref var eight = ref Unsafe.AsRef(in numbers);
+        if (typeof(T) == typeof(int))
+        {
+            var narrow = WithPrefetch(in Unsafe.As<InlineArray8<T>, Vector256<int>>(ref eight));
+            return ToDoubles(Vector512.WidenLower(narrow.ToVector512Unsafe()));
+        }
+
+        var wide = WithPrefetch(in Unsafe.As<InlineArray8<T>, Vector512<long>>(ref eight));
+        return ToDoubles(wide);
+    }
 
     /// <summary>Loads a register from an offset, zero-padded past the end.</summary>
     public static Vector<long> At(ReadOnlySpan<long> numbers, int coordinate)
@@ -94,11 +98,12 @@ internal static class IntegerSimd
                 h = SliceOf(chosen[next + 7]);
             for (int i = 0; i < sums.Length; i++)
             {
-                sums[i] +=
-                    WithPrefetch(a[i])
-                    + WithPrefetch(b[i])
-                    + (WithPrefetch(c[i]) + WithPrefetch(d[i]))
-                    + (WithPrefetch(e[i]) + WithPrefetch(f[i]) + (WithPrefetch(g[i]) + WithPrefetch(h[i])));
+                // Adding in pairs keeps the chain of dependent additions short.
+                var ab = WithPrefetch(a[i]) + WithPrefetch(b[i]);
+                var cd = WithPrefetch(c[i]) + WithPrefetch(d[i]);
+                var ef = WithPrefetch(e[i]) + WithPrefetch(f[i]);
+                var gh = WithPrefetch(g[i]) + WithPrefetch(h[i]);
+                sums[i] += ab + cd + (ef + gh);
             }
         }
 

@@ -14,10 +14,12 @@ internal static class KrumSelection
         var distances = SquaredDistances.Between(vectors);
         int neighbours = Math.Max(1, vectors.Length - mayBeFalse - 2);
         int[] all = [.. Enumerable.Range(0, vectors.Length)];
-        double[] scores =
-        [
-            .. all.Select(own => all.Where(other => other != own).Select(other => distances[own, other]).Order().Take(neighbours).Sum()),
-        ];
-        return [.. all.OrderBy(v => scores[v]).ThenBy(v => v).Take(count).Order()];
+        return [.. all.OrderBy(Score).ThenBy(v => v).Take(count).Order()];
+
+        double Score(int own)
+        {
+            var toOthers = all.Where(other => other != own).Select(other => distances[own, other]);
+            return toOthers.Order().Take(neighbours).Sum();
+        }
     }
 }

@@ -54,11 +54,13 @@ internal static class NearestDirections
         {
             for (int v = 0; v < similarity.Length; v++)
             {
-                Interlocked.Add(ref similarity[v], ProductOf(vectors[v].AsSpan()[from..to], factors[v], all.AsSpan(from..to)));
+                long product = ProductOf(vectors[v].AsSpan()[from..to], factors[v], all.AsSpan(from..to));
+                Interlocked.Add(ref similarity[v], product);
             }
         });
         ArrayPool<long>.Shared.Return(all);
-        return [.. Enumerable.Range(0, vectors.Length).OrderByDescending(v => similarity[v]).ThenBy(v => v).Take(count).Order()];
+        var ranked = Enumerable.Range(0, vectors.Length).OrderByDescending(v => similarity[v]).ThenBy(v => v);
+        return [.. ranked.Take(count).Order()];
 
         long[] Zeros()
         {

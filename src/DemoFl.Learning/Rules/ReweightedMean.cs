@@ -96,7 +96,12 @@ internal static class ReweightedMean
                 ofD = Vector512.Create(weights[v + 3]);
             for (int i = 0; i < lanes.Length; i++)
             {
-                lanes[i] = lanes[i] + Weighted(ofA, a[i]) + Weighted(ofB, b[i]) + Weighted(ofC, c[i]) + Weighted(ofD, d[i]);
+                var sum = lanes[i];
+                sum += Weighted(ofA, a[i]);
+                sum += Weighted(ofB, b[i]);
+                sum += Weighted(ofC, c[i]);
+                sum += Weighted(ofD, d[i]);
+                lanes[i] = sum;
             }
         }
 

@@ -53,7 +53,9 @@ internal sealed class SquaredDistances
         Parallel.For(0, segments.Length, segment =>
         {
             segments[segment] = new SquaredDistances(vectors.Length);
-            segments[segment].Add(vectors, (int)(length * segment / segments.Length), (int)(length * (segment + 1) / segments.Length));
+            int from = (int)(length * segment / segments.Length);
+            int to = (int)(length * (segment + 1) / segments.Length);
+            segments[segment].Add(vectors, from, to);
         });
         foreach (var segment in segments[1..])
         {
@@ -113,10 +115,17 @@ internal sealed class SquaredDistances
             h = Of(7);
         for (int i = 0; i < length; i++)
         {
-            IntegerSimd.ToDoubles(Vector512.Create(a[i], b[i], c[i], d[i], e[i], f[i], g[i], h[i])).CopyTo(rows[(i * Width)..]);
+            var lower = Vector256.Create(a[i], b[i], c[i], d[i]);
+            var upper = Vector256.Create(e[i], f[i], g[i], h[i]);
+            var coordinate = Vector512.Create(lower, upper);
+            IntegerSimd.ToDoubles(coordinate).CopyTo(rows[(i * Width)..]);
         }
 
-        ReadOnlySpan<long> Of(int next) => vectors[Math.Min(first + next, vectors.Length - 1)].AsSpan().Slice(from, length);
+        ReadOnlySpan<long> Of(int next)
+        {
+            int vector = Math.Min(first + next, vectors.Length - 1);
+            return vectors[vector].AsSpan().Slice(from, length);
+        }
     }
 
     /// <summary>Accumulates the squared differences between a group's vectors and four others.</summary>

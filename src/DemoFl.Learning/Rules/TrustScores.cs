@@ -20,7 +20,11 @@ public static class TrustScores
         Parallel.For(0, vectors.Length, v =>
         {
             norms[v] = Math.Sqrt(Dot(vectors[v], vectors[v]));
-            scores[v] = norms[v] > 0 && trustedNorm > 0 ? Math.Max(0, Dot(vectors[v], trusted) / (norms[v] * trustedNorm)) : 0;
+            if (norms[v] > 0 && trustedNorm > 0)
+            {
+                double cosine = Dot(vectors[v], trusted) / (norms[v] * trustedNorm);
+                scores[v] = Math.Max(0, cosine);
+            }
         });
 
         double all = scores.Sum();
@@ -35,11 +39,9 @@ public static class TrustScores
             }
         }
 
-        return new RuleOutcome(
-            Array.ConvertAll(sum, value => (long)Math.Round(value)),
-            1,
-            [.. Enumerable.Range(0, vectors.Length).Where(v => scores[v] == 0)]
-        );
+        long[] rounded = Array.ConvertAll(sum, value => (long)Math.Round(value));
+        var untrusted = Enumerable.Range(0, vectors.Length).Where(v => scores[v] == 0);
+        return new RuleOutcome(rounded, 1, [.. untrusted]);
     }
 
     // Summed sequentially, for bit-identical results.

@@ -20,14 +20,15 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
 
         int count = BinaryPrimitives.ReadInt32LittleEndian(bytes.Span);
         var entries = bytes.Slice(sizeof(int), checked(count * EntryLength));
-        var weights = Enumerable
-            .Range(0, count)
-            .Select(i => entries.Slice(i * EntryLength, EntryLength))
-            .ToImmutableDictionary(
-                entry => new NodeId(new Hash256(entry.Span[..Hash256.Size])),
-                entry => BinaryPrimitives.ReadDoubleLittleEndian(entry.Span[Hash256.Size..])
-            );
-        return new StrategyMemory(weights, bytes[(sizeof(int) + entries.Length)..]);
+        var weights = ImmutableDictionary.CreateBuilder<NodeId, double>();
+        for (int i = 0; i < count; i++)
+        {
+            var entry = entries.Span.Slice(i * EntryLength, EntryLength);
+            var node = new NodeId(new Hash256(entry[..Hash256.Size]));
+            weights.Add(node, BinaryPrimitives.ReadDoubleLittleEndian(entry[Hash256.Size..]));
+        }
+
+        return new StrategyMemory(weights.ToImmutable(), bytes[(sizeof(int) + entries.Length)..]);
     }
 
     /// <exception cref="UnusableSumException">The state is too large, or a weight is negative or not finite.</exception>
@@ -40,9 +41,15 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
             );
         }
 
-        return round.Weights.FirstOrDefault(w => !double.IsFinite(w.Value) || w.Value < 0) is { Key: var node, Value: not 0 and var weight }
-            ? throw new UnusableSumException($"the strategy gives {node} the weight {weight}; it must be 0 or more")
-            : new StrategyMemory(round.Weights.Where(w => w.Value != 1).ToImmutableDictionary(), round.Memory);
+        foreach (var (node, weight) in round.Weights)
+        {
+            if (!double.IsFinite(weight) || weight < 0)
+            {
+                throw new UnusableSumException($"the strategy gives {node} the weight {weight}; it must be 0 or more");
+            }
+        }
+
+        return new StrategyMemory(round.Weights.Where(w => w.Value != 1).ToImmutableDictionary(), round.Memory);
     }
 
     public byte[] ToBytes()

@@ -76,7 +76,8 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
         var columns = preparation.Columns;
         long counted = TakeMark(ref sum[0]);
         long[] lacking = Array.ConvertAll(columns, column => TakeMark(ref sum[column.Screening.Start]));
-        long mostValues = columns.Where((_, index) => lacking[index] == 0).Select(column => sum[column.Moments.Start]).Append(0).Max();
+        var lackedByNone = columns.Where((_, index) => lacking[index] == 0);
+        long mostValues = lackedByNone.Select(column => sum[column.Moments.Start]).Append(0).Max();
         bool addsNoise = counted == parties && !hasEarlierNodes;
         bool needsRepeat = false;
         List<string> sparse = [];

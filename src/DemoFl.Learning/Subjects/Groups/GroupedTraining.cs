@@ -105,15 +105,21 @@ public sealed class GroupedTraining(IRoundSubject training, CoordinatorRules rul
             groups.Steps > rules.StatisticsRounds,
             $"fewer than {TrainingGroups.Fewest} groups have all of their parties; training stopped after {groups.Steps - rules.StatisticsRounds} rounds"
         );
+        if (groups.Whole.Count() < TrainingGroups.Fewest)
+        {
+            return end;
+        }
+
+        // Built from the end, because each step names the one that follows if its group is absent.
         int[] summed = current.Means.Count >= TrainingGroups.Fewest ? [.. current.Means.Keys.Order()] : [];
-        return groups.Whole.Count() < TrainingGroups.Fewest
-            ? end
-            : current
-                .Awaited.Concat(summed)
-                .Reverse()
-                .Aggregate((NextStep)end, (then, group) =>
-                    new NextStep.Ask(question with { Exactly = groups.PartiesOf(group), Without = new Abandonment(patience, then) })
-                );
+        NextStep step = end;
+        foreach (int group in current.Awaited.Concat(summed).Reverse())
+        {
+            var ifAbsent = new Abandonment(patience, step);
+            step = new NextStep.Ask(question with { Exactly = groups.PartiesOf(group), Without = ifAbsent });
+        }
+
+        return step;
     }
 
     private SubjectStep Take(GroupedState current, TrainingGroups groups, RoundSpec round, RoundSum sum)

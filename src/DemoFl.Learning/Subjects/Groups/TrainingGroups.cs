@@ -20,19 +20,14 @@ internal sealed record TrainingGroups(ImmutableArray<ImmutableArray<string>> Mem
     {
         int[] order = [.. Enumerable.Range(0, parties.Length)];
         new SeededRandom(seed).Shuffle(order);
-        return
-        [
-            .. Enumerable
-                .Range(0, groups)
-                .Select(g =>
-                    order
-                        .Where((_, i) => i % groups == g)
-                        .Select(i => parties[i].Value)
-                        .Order()
-                        .Select(id => id.ToString())
-                        .ToImmutableArray()
-                ),
-        ];
+        return [.. Enumerable.Range(0, groups).Select(MembersOf)];
+
+        ImmutableArray<string> MembersOf(int group)
+        {
+            var dealt = order.Where((_, position) => position % groups == group);
+            var ids = dealt.Select(party => parties[party].Value).Order();
+            return [.. ids.Select(id => id.ToString())];
+        }
     }
 
     /// <summary>The indices of the intact groups.</summary>

@@ -58,5 +58,14 @@ public static class PrivateRehearsal
         }
     }
 
-    private static long[] Sum(long[] one, long[] other) => [.. one.Zip(other, (a, b) => a + b)];
+    private static long[] Sum(long[] one, long[] other)
+    {
+        long[] sum = new long[one.Length];
+        for (int i = 0; i < sum.Length; i++)
+        {
+            sum[i] = one[i] + other[i];
+        }
+
+        return sum;
+    }
 }

@@ -20,16 +20,9 @@ public static class PublicBounds
             return $"the schema has the day of '{date.Name}' as a number, which has no bounds; leave \"day\" out of its parts";
         }
 
-        string[] unbounded =
-        [
-            .. InputsOf(task)
-                .Where(i => i.Item.IsScaled)
-                .Select(i => fields[i.Item.Field])
-                .Append(task.Target)
-                .Where(f => !f.HasLevels && !IsBounded(f))
-                .Select(f => $"'{f.Name}'")
-                .Distinct(),
-        ];
+        var scaled = ScaledInputs(task).Select(input => fields[input.Item.Field]).Append(task.Target);
+        var withoutBounds = scaled.Where(field => !field.HasLevels && !IsBounded(field));
+        string[] unbounded = [.. withoutBounds.Select(field => $"'{field.Name}'").Distinct()];
         if (unbounded.Length > 0)
         {
             return $"the schema gives no bounds for {string.Join(", ", unbounded)}, and differential privacy does not cover exact means; "
@@ -111,12 +104,12 @@ public static class PublicBounds
     internal static bool IsImputed(float prepared) => prepared == 0 && float.IsNegative(prepared);
 
     /// <summary>The indices of the features that are scaled by their bounds.</summary>
-    internal static IEnumerable<int> ScaledFeatures(TableTask task) => InputsOf(task).Where(i => i.Item.IsScaled).Select(i => i.Index);
+    internal static IEnumerable<int> ScaledFeatures(TableTask task) => ScaledInputs(task).Select(i => i.Index);
 
     /// <summary>Tells the table's owner, and nobody else, of columns that their public constants leave nearly constant or huge.</summary>
     internal static void WarnOfLooseBounds(string path, TableTask task, Dataset rows, bool checksSpan = true)
     {
-        foreach (var (feature, input) in InputsOf(task).Where(i => i.Item.IsScaled))
+        foreach (var (feature, input) in ScaledInputs(task))
         {
             var field = task.Schema.Fields[input.Field];
             Check(field, row => rows.FeaturesOf(row)[feature]);
@@ -133,7 +126,7 @@ public static class PublicBounds
             }
         }
 
-        foreach (var (feature, input) in task.Inputs.All.Index().Where(i => task.Schema.Fields[i.Item.Field].FixedScale is not null))
+        foreach (var (feature, input) in task.Inputs.All.Index().Where(i => HasFixedScale(task, i.Item)))
         {
             if (Array.Exists(Values(row => rows.FeaturesOf(row)[feature]), value => Math.Abs(value) > MaxScaled))
             {
@@ -183,7 +176,11 @@ public static class PublicBounds
 
     /// <summary>The inputs that need constants from their bounds. A fixed scale is public too, and closer.</summary>
     private static IEnumerable<(int Index, ModelInput Item)> InputsOf(TableTask task) =>
-        task.Inputs.All.Index().Where(i => i.Item.IsMeasured && task.Schema.Fields[i.Item.Field].FixedScale is null);
+        task.Inputs.All.Index().Where(i => i.Item.IsMeasured && !HasFixedScale(task, i.Item));
+
+    private static IEnumerable<(int Index, ModelInput Item)> ScaledInputs(TableTask task) => InputsOf(task).Where(i => i.Item.IsScaled);
+
+    private static bool HasFixedScale(TableTask task, ModelInput input) => task.Schema.Fields[input.Field].FixedScale is not null;
 
     private static bool IsBounded(SchemaField field) => field.Minimum < field.Maximum;
 

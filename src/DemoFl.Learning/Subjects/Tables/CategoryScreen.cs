@@ -125,7 +125,19 @@ internal sealed class CategoryScreen
     }
 
     /// <summary>The bitwise OR of every m above the default, which is at least the highest and less than twice that; 0 for none.</summary>
-    private static int RaisedMinRows(ReadOnlySpan<long> bits) => bits.ToArray().Select((word, bit) => word == 0 ? 0 : 1 << bit).Sum();
+    private static int RaisedMinRows(ReadOnlySpan<long> bits)
+    {
+        int minRows = 0;
+        for (int bit = 0; bit < bits.Length; bit++)
+        {
+            if (bits[bit] != 0)
+            {
+                minRows |= 1 << bit;
+            }
+        }
+
+        return minRows;
+    }
 
     private static Diagnostic? Merge(Factor factor, PooledCounts counts, Span<float> scales)
     {

@@ -35,11 +35,14 @@ internal partial class FederatedMetrics(Objective objective)
     {
         float[] outputs =
             heldOut.Count == 0 ? [] : Evaluator.PredictOutputs(model, parameters, heldOut, cancellation, Environment.ProcessorCount);
-        return objective.IsRegression
-            ? new ErrorSums(model.TargetScaleIn(parameters).Scale).Measure([
-                .. outputs.Select((value, row) => (value, heldOut.TargetOf(row))),
-            ])
-            : Measure(new ClassMetrics(outputs, heldOut.Labels.ToArray(), objective.Outputs), new long[Length]);
+        if (objective.IsRegression)
+        {
+            var predictions = outputs.Select((value, row) => (value, heldOut.TargetOf(row)));
+            return new ErrorSums(model.TargetScaleIn(parameters).Scale).Measure([.. predictions]);
+        }
+
+        var metrics = new ClassMetrics(outputs, heldOut.Labels.ToArray(), objective.Outputs);
+        return Measure(metrics, new long[Length]);
     }
 
     /// <summary>Marks a party's answer if its held-out rows are of one class.</summary>
@@ -89,7 +92,9 @@ internal partial class FederatedMetrics(Objective objective)
             );
         }
 
-        List<PlotBar> bars = [new("accuracy", (double)sum[2] / sum[0]), new("log loss", sum[1] / One / sum[0])];
+        double accuracy = (double)sum[2] / sum[0];
+        double logLoss = sum[1] / One / sum[0];
+        List<PlotBar> bars = [new("accuracy", accuracy), new("log loss", logLoss)];
         if (sum[4] > 0)
         {
             bars.Add(new PlotBar("AUC, mean over owners", sum[3] / One / sum[4]));

@@ -2,10 +2,13 @@ using System.Collections.Immutable;
 using System.Text;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
-/// <summary>Answers the preparation of training under an owner's disclosure log. Level strict adds noise where a query is refused.</summary>
+/// <summary>
+/// Answers the preparation of training under an owner's disclosure log. Level strict adds noise where a query is refused.
+/// </summary>
 /// <param name="Book">Locates the log.</param>
 /// <param name="MinRows">The owner's minimum row count m.</param>
 /// <param name="Author">The job's author; empty if unknown.</param>
@@ -65,8 +68,13 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         long[] answer =
             isExact && isAudited && serverScreens
                 ? contributors.Measure(rows, book, cancellation)
-                : Screened(preparation, contributors, rows, book, isExact, cancellation);
-        return isExact ? new ExactAnswer(answer) { Book = book } : new ExactAnswer(answer) { Exemption = LogExemption.Noised };
+                : MeasureScreened(preparation, contributors, rows, book, isExact, cancellation);
+        if (isExact)
+        {
+            return new ExactAnswer(answer) { Book = book };
+        }
+
+        return new ExactAnswer(answer) { Exemption = LogExemption.Noised };
     }
 
     /// <summary>Reads a task's rows, if the owner accepts its readings and filter. Logs the job or its refusal.</summary>
@@ -75,9 +83,13 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     {
         var source = ForJob(dataset);
         string text = task.Filter is null ? "training" : $"training where {task.FilterText}";
-        new TableAdmission(source, run, text).AdmitModel(task.Schema, task.Filter, CancellationToken.None);
+        var admission = new TableAdmission(source, run, text);
+        admission.AdmitModel(task.Schema, task.Filter, CancellationToken.None);
         TrainTest? rows = null;
-        void Read() => rows = TableAdmission.LoggingRefusal(() => source, run, text, task.Schema.ToJson(), read);
+        void Read()
+        {
+            rows = TableAdmission.LoggingRefusal(() => source, run, text, task.Schema.ToJson(), read);
+        }
         TableAdmission.Concealing(() => source, task.Filter, Read);
         return rows!;
     }
@@ -91,32 +103,42 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     public void EnterFilter(RunId run, TableTask task, TrainTest rows, ProtectionLevel level)
     {
         var book = OwnerBook.Open(Book());
-        int count = rows.Train.Count + rows.Test.Count;
-        var columns = new Dictionary<string, RowSetSketch.Column>
-        {
-            ["target " + task.Target.Name] = Sketch((part, row) => part.TargetOf(row)),
-        };
-        foreach (var (index, input) in task.Inputs.All.Index())
-        {
-            columns["input " + input.Name] = Sketch((part, row) => part.FeaturesOf(row)[index]);
-        }
-
-        var kept = new RowSetSketch(count, count, [], columns)
-        {
-            Persons = rows.Persons is { } persons ? PersonSketch.OfSet(persons, [.. Enumerable.Range(0, persons.Rows)], book.Salt) : null,
-        };
+        var kept = SketchKeptRows(task, rows, book);
         string text = $"training where {task.Filter!.Text}";
         var question = new LoggedQuestion($"{run}", Author, text, level.Name(), MinRows, Sites: [], [kept]);
-        ExactGroup.Enter(() => book.EnterFilter(question, refusesClose: level != ProtectionLevel.Audited));
+        bool refusesClose = level != ProtectionLevel.Audited;
+        ExactGroup.Enter(() => book.EnterFilter(question, refusesClose));
+    }
+
+    private static RowSetSketch SketchKeptRows(TableTask task, TrainTest rows, OwnerBook book)
+    {
+        Dictionary<string, RowSetSketch.Column> columns = [];
+        columns["target " + task.Target.Name] = Sketch((part, row) => part.TargetOf(row));
+        foreach (var (index, input) in task.Inputs.All.Index())
+        {
+            double Feature(Dataset part, int row) => part.FeaturesOf(row)[index];
+            columns["input " + input.Name] = Sketch(Feature);
+        }
+
+        int count = rows.Train.Count + rows.Test.Count;
+        var kept = new RowSetSketch(count, count, [], columns);
+        if (rows.Persons is not { } persons)
+        {
+            return kept;
+        }
+
+        int[] allRows = [.. Enumerable.Range(0, persons.Rows)];
+        return kept with { Persons = PersonSketch.OfSet(persons, allRows, book.Salt) };
 
         RowSetSketch.Column Sketch(Func<Dataset, int, double> valueOf)
         {
-            var sketch = SketchOf([.. new[] { rows.Train, rows.Test }.SelectMany(part => Enumerable.Range(0, part.Count), valueOf)], book);
-            return new(sketch.Digest, RowSetSketch.Pack(sketch));
+            Dataset[] parts = [rows.Train, rows.Test];
+            var values = parts.SelectMany(part => Enumerable.Range(0, part.Count), valueOf);
+            return Packed(SketchOf([.. values], book));
         }
     }
 
-    private long[] Screened(
+    private long[] MeasureScreened(
         TablePreparation preparation,
         ColumnContributors contributors,
         Dataset rows,
@@ -127,9 +149,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     {
         long[] answer = new long[preparation.Length];
         answer[0] = isExact ? 0 : 1;
-        int mostRowsPerPerson = rows.Persons is { Rows: > 0 } all
-            ? Enumerable.Range(0, all.Rows).CountBy(row => all[row]).Max(own => own.Value)
-            : 1;
+        int mostRowsPerPerson = MostRowsPerPerson(rows.Persons);
         foreach (var (index, column) in preparation.Columns.Index())
         {
             cancellation.ThrowIfCancellationRequested();
@@ -154,37 +174,63 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         preparation.CountCategories(rows, MinRows, new CountNoise(book.Key), answer, cancellation);
         return contributors.Marked(answer);
 
-        RandomDraws Draws(string context) => new(new KeyedBytes(book.Key, Encoding.UTF8.GetBytes(context)).Fill);
+        RandomDraws Draws(string context)
+        {
+            var stream = new KeyedBytes(book.Key, Encoding.UTF8.GetBytes(context));
+            return new RandomDraws(stream.Fill);
+        }
+    }
+
+    private static int MostRowsPerPerson(Persons? persons)
+    {
+        if (persons is not { Rows: > 0 })
+        {
+            return 1;
+        }
+
+        var rowsByPerson = Enumerable.Range(0, persons.Rows).CountBy(row => persons[row]);
+        return rowsByPerson.Max(person => person.Value);
     }
 
     private void Record(RoundOrder order, TablePreparation preparation, Dataset rows, OwnerBook book)
     {
         var level = QueryLevels.Of(order);
-        var sketches = preparation.Columns.ToDictionary(column => column.Field.Name, column => SketchOf(column.ValuesIn(rows), book));
+        ColumnVersion Sketch(TablePreparation.Column column) => SketchOf(column.ValuesIn(rows), book);
+        var sketches = preparation.Columns.ToDictionary(column => column.Field.Name, Sketch);
         if (level == Protection.Strict && sketches.Count > 0)
         {
-            var features = ImmutableSortedDictionary
-                .Create<string, ColumnVersion>(StringComparer.Ordinal)
-                .SetItems(sketches.Select(sketch => KeyValuePair.Create(SketchKeys.Feature(sketch.Key), sketch.Value)));
-            foreach (var column in preparation.Columns.Where(_ => rows.Persons is not null))
+            var features = ImmutableSortedDictionary.CreateBuilder<string, ColumnVersion>(StringComparer.Ordinal);
+            foreach (var column in preparation.Columns)
             {
-                double[] values = column.ValuesIn(rows);
-                int[] all = [.. Enumerable.Range(0, rows.Count)];
-                var byPerson = PersonSketch.Of(rows.Persons!, all, row => OwnerTable.HashOf(values[row], levels: null), book.Salt);
-                features = features.SetItem(SketchKeys.ByPerson(SketchKeys.Feature(column.Field.Name)), byPerson);
+                string key = SketchKeys.Feature(column.Field.Name);
+                features[key] = sketches[column.Field.Name];
+                if (rows.Persons is { } persons)
+                {
+                    features[SketchKeys.ByPerson(key)] = SketchByPerson(column.ValuesIn(rows), persons, book);
+                }
             }
 
             bool isSample = (long)HeldOut * order.Participants.Length >= MinRows;
-            book.EnterPreparation(new ExactAnswers(ExactGroup.Of(order), MinRows, features), isSample);
+            var entry = new ExactAnswers(ExactGroup.Of(order), MinRows, features.ToImmutable());
+            book.EnterPreparation(entry, isSample);
         }
 
-        var columns = sketches.ToDictionary(
-            s => $"feature {s.Key}",
-            s => new RowSetSketch.Column(s.Value.Digest, RowSetSketch.Pack(s.Value))
-        );
+        var columns = sketches.ToDictionary(s => $"feature {s.Key}", s => Packed(s.Value));
         var covered = new RowSetSketch(rows.Count, rows.Count, [], columns);
         string text = PreparationEntries.TextOf(sketches.Keys);
-        book.EnterQuestion(new($"{order.Run}", Author, text, QueryLevels.NameOf(level), MinRows, QueryLevels.PartiesOf(order), [covered]));
+        string levelName = QueryLevels.NameOf(level);
+        var sites = QueryLevels.PartiesOf(order);
+        book.EnterQuestion(new($"{order.Run}", Author, text, levelName, MinRows, sites, [covered]));
+    }
+
+    private static RowSetSketch.Column Packed(ColumnVersion sketch) => new(sketch.Digest, RowSetSketch.Pack(sketch));
+
+    private static ColumnVersion SketchByPerson(double[] values, Persons persons, OwnerBook book)
+    {
+        int[] allRows = [.. Enumerable.Range(0, values.Length)];
+        return PersonSketch.Of(persons, allRows, Hash, book.Salt);
+
+        ulong Hash(int row) => OwnerTable.HashOf(values[row], levels: null);
     }
 
     private static ColumnVersion SketchOf(double[] values, OwnerBook book)

@@ -39,14 +39,7 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
         {
             Sites?.AdmitPreparation(order);
             var preparation = TablePreparation.For(task, order);
-            return await HeavyWork.OnThreadOfItsOwn(() =>
-                preparation.IsScreened && Log is not null
-                    ? Log.Answer(order, preparation, rows, cancellation)
-                    : new ExactAnswer(new ColumnContributors(preparation, order).Measure(rows, book: null, cancellation))
-                    {
-                        Exemption = Log is null ? LogExemption.NoLog : LogExemption.None,
-                    }
-            );
+            return await HeavyWork.OnThreadOfItsOwn(() => AnswerMoments(order, preparation, cancellation));
         }
 
         Sites?.AdmitTraining(order, hasAllSites: true);
@@ -60,6 +53,17 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
 
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
+
+    private ExactAnswer AnswerMoments(RoundOrder order, TablePreparation preparation, CancellationToken cancellation)
+    {
+        if (preparation.IsScreened && Log is not null)
+        {
+            return Log.Answer(order, preparation, rows, cancellation);
+        }
+
+        long[] sums = new ColumnContributors(preparation, order).Measure(rows, book: null, cancellation);
+        return new ExactAnswer(sums) { Exemption = Log is null ? LogExemption.NoLog : LogExemption.None };
+    }
 
     private static bool IsFilling(RoundOrder order) => ((SubjectOrder)order).Terms.Subject == TableRun.Filling;
 }

@@ -45,7 +45,8 @@ internal static class StrictMoments
     public static (double[] Summed, double[] Withheld) Split(double[] column, int least, Persons persons)
     {
         double[] values = Array.FindAll(column, value => !double.IsNaN(value));
-        var byPerson = column.Index().Where(cell => !double.IsNaN(cell.Item)).ToLookup(cell => persons[cell.Index], cell => cell.Item);
+        var cells = column.Index().Where(cell => !double.IsNaN(cell.Item));
+        var byPerson = cells.ToLookup(cell => persons[cell.Index], cell => cell.Item);
         var constants = byPerson.Where(own => own.Min() == own.Max()).CountBy(own => own.First());
         var (mode, withOnlyMode) = constants.DefaultIfEmpty().MaxBy(value => (value.Value, value.Key));
         if (byPerson.Count - withOnlyMode >= least)
@@ -55,7 +56,8 @@ internal static class StrictMoments
 
         if (withOnlyMode >= least)
         {
-            return (Array.ConvertAll(values, _ => mode), [.. byPerson.SelectMany(own => own.Where(value => value != mode).Take(1))]);
+            var withheld = byPerson.SelectMany(own => own.Where(value => value != mode).Take(1));
+            return (Array.ConvertAll(values, _ => mode), [.. withheld]);
         }
 
         return ([], [.. byPerson.Select(own => own.First())]);
@@ -119,16 +121,16 @@ internal static class StrictMoments
             return (modes.Count > 0 ? modes.Mean : middle, half);
         }
 
-        var bins = NumberGrid
-            .Denoised(words[2..], least)
-            .Select((rows, bin) => (Rows: rows, Middle: (PowerOfTwoBins.From(bin) + PowerOfTwoBins.To(bin)) / 2))
-            .ToList();
+        var counts = NumberGrid.Denoised(words[2..], least);
+        var bins = counts.Select((rows, bin) => (Rows: rows, Middle: MiddleOf(bin))).ToList();
 
         // The median bin, because noise in one distant bin would dominate a mean.
         long total = bins.Sum(bin => bin.Rows);
         double median = Quartile(2, bins);
         double size = Quartile(3, bins.OrderBy(bin => Math.Abs(bin.Middle)));
         return total == 0 || size == 0 ? null : (modes.Count > 0 ? modes.Mean : median, Math.Abs(size));
+
+        static double MiddleOf(int bin) => (PowerOfTwoBins.From(bin) + PowerOfTwoBins.To(bin)) / 2;
 
         double Quartile(int quarters, IEnumerable<(long Rows, double Middle)> ordered)
         {

@@ -26,14 +26,12 @@ internal sealed class TableImputation
     {
         var fields = task.Schema.Fields;
         var inputs = task.Inputs.All.Index().ToLookup(i => i.Item.Field, i => i.Index);
-        _medians = [.. task.Schema.Inputs.Where(f => fields[f].Fill == FillIn.Median).Select(f => inputs[f].First())];
+        var byMedian = task.Schema.Inputs.Where(f => fields[f].Fill == FillIn.Median);
+        _medians = [.. byMedian.Select(f => inputs[f].First())];
         _medianFields = [.. _medians.Select(feature => fields[task.Inputs.All[feature].Field])];
-        _categories =
-        [
-            .. task
-                .Schema.Inputs.Where(f => fields[f] is { Fill: FillIn.MostFrequent, Type: FieldType.Category })
-                .Select(f => (inputs[f].First(), fields[f].Levels.Length)),
-        ];
+
+        var byMode = task.Schema.Inputs.Where(f => fields[f] is { Fill: FillIn.MostFrequent, Type: FieldType.Category });
+        _categories = [.. byMode.Select(f => (inputs[f].First(), fields[f].Levels.Length))];
     }
 
     /// <summary>The answer length in 64-bit words; 0 if no column needs this round.</summary>
@@ -55,7 +53,8 @@ internal sealed class TableImputation
                 {
                     // The z-score; the grid covers -1 to 1.
                     float zScore = Math.Clamp((features[feature] - centers[feature]) * scales[feature], -2, 2);
-                    answer[(i * (Cells + 2)) + Math.Clamp((int)Math.Floor((zScore + 1) * Cells / 2) + 1, 0, Cells + 1)]++;
+                    int cell = (int)Math.Floor((zScore + 1) * Cells / 2) + 1;
+                    answer[(i * (Cells + 2)) + Math.Clamp(cell, 0, Cells + 1)]++;
                 }
             }
 
@@ -82,8 +81,8 @@ internal sealed class TableImputation
         {
             int feature = _medians[i],
                 cell = MedianCell(sum.Slice(i * (Cells + 2), Cells + 2), out bool isCrowded);
-            fills[feature] =
-                scales[feature] == 0 ? centers[feature] : centers[feature] + ((((cell - 0.5f) * 2 / Cells) - 1) / scales[feature]);
+            float zScore = ((cell - 0.5f) * 2 / Cells) - 1;
+            fills[feature] = scales[feature] == 0 ? centers[feature] : centers[feature] + (zScore / scales[feature]);
 
             // A bin narrower than 1 holds one integer. An indicator lets the model correct the imputed value.
             var field = _medianFields[i];

@@ -129,7 +129,13 @@ public sealed class TableModel : ITableModel
 
     private void RequireValues(SchemaRows rows)
     {
-        if (!Task.IsAgreed && Task.Schema.Inputs.FirstOrDefault(i => double.IsNaN(rows[i]), -1) is >= 0 and var missing)
+        if (Task.IsAgreed)
+        {
+            return;
+        }
+
+        int missing = Task.Schema.Inputs.FirstOrDefault(input => double.IsNaN(rows[input]), -1);
+        if (missing >= 0)
         {
             throw new InvalidDataException(
                 $"Line {rows.Line} has no value of '{Task.Schema.Fields[missing].Name}' that the model can use, and a model trained without a schema cannot impute it; fill it in, or remove the line."

@@ -26,10 +26,8 @@ internal partial class TablePreparation
 
     public TablePreparation(TableTask task, bool screensCategories = false)
     {
-        var columns = task
-            .Inputs.All.Index()
-            .Where(i => i.Item.IsMeasured)
-            .Select(i => new Column(task.Schema.Fields[i.Item.Field], i.Index, i.Item.IsScaled));
+        var measured = task.Inputs.All.Index().Where(i => i.Item.IsMeasured);
+        var columns = measured.Select(i => new Column(task.Schema.Fields[i.Item.Field], i.Index, i.Item.IsScaled));
 
         // Residual-based losses use a standardised target; the log link for counts needs no scaling.
         bool scalesTarget = task.Objective.Loss is LossKind.Squared or LossKind.Absolute or LossKind.Huber;
@@ -115,9 +113,13 @@ internal partial class TablePreparation
     {
         var (_, mean, stdDev) = ColumnMoments.Read(sum.AsSpan(column.Moments));
         bool isKnown = sum[column.Screening.Start] >= FullSupport;
-        return !(isKnown && HasSpread(mean, stdDev)) && StrictMoments.Estimate(column, sum, least) is var (center, scale)
-            ? (center, scale, true, true)
-            : (mean, stdDev, isKnown, false);
+        bool isUsable = isKnown && HasSpread(mean, stdDev);
+        if (!isUsable && StrictMoments.Estimate(column, sum, least) is { } rough)
+        {
+            return (rough.Center, rough.Scale, IsKnown: true, IsRough: true);
+        }
+
+        return (mean, stdDev, isKnown, IsRough: false);
     }
 
     /// <summary>A warning about all columns, or null.</summary>

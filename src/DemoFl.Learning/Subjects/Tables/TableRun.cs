@@ -54,11 +54,12 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         var current = (TrainingState)state;
         if (current.CommittedRounds < rules.PreparationRounds)
         {
-            return current.CommittedRounds == 0 ? AskPreparation(state) : new NextStep.Ask(QuestionOf(Filling, state, _imputation.Length));
+            return current.CommittedRounds == 0 ? AskPreparation(state) : AskImputation(state);
         }
 
         var history = current.HistoryUnder(rules);
-        var next = TrainingSchedule.After(rules, current.CommittedRounds, current.Hash, current.Clip.Clip, current.Judged, history);
+        var clip = current.Clip.Clip;
+        var next = TrainingSchedule.After(rules, current.CommittedRounds, current.Hash, clip, current.Judged, history);
         if (next is NextStep.Ask { Question: TrainingQuestion { IfSkipped: { } skipped } question })
         {
             next = new NextStep.Ask(question with { IfSkipped = BeforeEnd(skipped) });
@@ -107,7 +108,8 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         if (current is EvaluatedState { Measures: var sum })
         {
             var metrics = FederatedMetrics.For(task.Objective, sum.Length);
-            return new SubjectReport { Plot = metrics.Show(sum, model.TargetScaleIn(current.Parameters), task.Target.Levels) };
+            var scale = model.TargetScaleIn(current.Parameters);
+            return new SubjectReport { Plot = metrics.Show(sum, scale, task.Target.Levels) };
         }
 
         return current.CommittedRounds > rules.PreparationRounds ? Averaging.Show(current) : new SubjectReport();
@@ -121,7 +123,8 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
             return step;
         }
 
-        bool endsUnevaluated = Next(step.State) is NextStep.End or NextStep.Ask { Question: TrainingQuestion { IfSkipped: NextStep.End } };
+        var next = Next(step.State);
+        bool endsUnevaluated = next is NextStep.End or NextStep.Ask { Question: TrainingQuestion { IfSkipped: NextStep.End } };
         return endsUnevaluated ? step with { Diagnostics = [.. step.Diagnostics, FewHoldOut] } : step;
     }
 
@@ -147,7 +150,8 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         }
         else
         {
-            withheld = new ColumnContributors(preparation, order).Take(words, sum.Parties, rules.KMin, sum.HasEarlierNodes);
+            var contributors = new ColumnContributors(preparation, order);
+            withheld = contributors.Take(words, sum.Parties, rules.KMin, sum.HasEarlierNodes);
             next = Prepared(current, order.Round, WriteInputLayer);
         }
 
@@ -167,7 +171,8 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
             unresolved.Add(warning);
         }
 
-        return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0)) { Diagnostics = [.. limits, .. unresolved] };
+        var noTotals = new RoundTotals(0, 0, 0, 0, 0);
+        return new SubjectStep(next, noTotals) { Diagnostics = [.. limits, .. unresolved] };
 
         void WriteInputLayer(Span<float> layer)
         {
@@ -225,25 +230,33 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     {
         string subject = QueryLevels.SubjectOf(Preparation, Level ?? ProtectionLevel.Strict);
         int length = new TablePreparation(task, ScreensCategories).Length;
-        var question = CountedQuestionOf(subject, state, length) with { TakesAllUntil = new Round(2) };
+        var question = CountingQuestion(subject, state, length) with { TakesAllUntil = new Round(2) };
         question = TablePreparation.WithUncountedCategories(question, task);
         return new(Level is null ? TablePreparation.WithFallback(question, task) : question);
+    }
+
+    private NextStep.Ask AskImputation(SubjectState state)
+    {
+        var terms = new SubjectTerms(Filling, state.Hash, _imputation.Length);
+        return new(new SubjectQuestion(terms));
     }
 
     /// <summary>The first attempts need every party, so that the set which nodes compare with earlier jobs is that of the sum.</summary>
     private NextStep.Ask AskEvaluation(SubjectState state, TrainingHistory history)
     {
         var metrics = new FederatedMetrics(task.Objective);
-        var question = CountedQuestionOf(Evaluation, state, metrics.Length);
+        var question = CountingQuestion(Evaluation, state, metrics.Length);
         bool hidesSites = rules.OnPartyLost is not null && history.Validators > 0;
-        return new(metrics.WithFallback(question with { TakesAllUntil = hidesSites ? history.ModelRound.Next.Next : null }));
+        question = question with { TakesAllUntil = hidesSites ? history.ModelRound.Next.Next : null };
+        return new(metrics.WithFallback(question));
     }
 
-    private SubjectQuestion CountedQuestionOf(string subject, SubjectState state, int length) =>
-        new(new SubjectTerms(subject, state.Hash, length) { Contributors = rules.Delivery.HasLeaders ? new() : null });
-
-    private static SubjectQuestion QuestionOf(string subject, SubjectState state, int length) =>
-        new(new SubjectTerms(subject, state.Hash, length));
+    /// <summary>A question whose round also counts its contributors, if it has leaders.</summary>
+    private SubjectQuestion CountingQuestion(string subject, SubjectState state, int length)
+    {
+        var terms = new SubjectTerms(subject, state.Hash, length);
+        return new(terms with { Contributors = rules.Delivery.HasLeaders ? new() : null });
+    }
 
     /// <summary>The final model with its aggregated evaluation metrics.</summary>
     private sealed class EvaluatedState(TrainingState trained, long[] measures)

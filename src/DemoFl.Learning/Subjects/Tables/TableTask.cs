@@ -175,21 +175,24 @@ public sealed partial class TableTask
     {
         try
         {
-            return
-                JsonNode.Parse(text) is JsonObject task
-                && task[SchemaPart] is { } schema
-                && Enum.TryParse(task[LossPart]?.GetValue<string>(), out LossKind loss)
-                && Enum.IsDefined(loss)
-                ? new TableTask(
-                    AsTrained(TableSchema.Parse(Encoding.UTF8.GetBytes(schema.ToJsonString())), task),
-                    loss,
-                    WeightsIn(task[WeightsPart]),
-                    task[AgreedPart]!.GetValue<bool>(),
-                    ScalesIn(task[ScalesPart]),
-                    task[FilterPart]?.GetValue<string>(),
-                    task.ContainsKey(DrawsPart)
-                )
-                : throw new InvalidDataException(NoTask);
+            if (JsonNode.Parse(text) is not JsonObject task || task[SchemaPart] is not { } schemaJson)
+            {
+                throw new InvalidDataException(NoTask);
+            }
+
+            string? lossName = task[LossPart]?.GetValue<string>();
+            if (!Enum.TryParse(lossName, out LossKind loss) || !Enum.IsDefined(loss))
+            {
+                throw new InvalidDataException(NoTask);
+            }
+
+            var stored = TableSchema.Parse(Encoding.UTF8.GetBytes(schemaJson.ToJsonString()));
+            var schema = AsTrained(stored, task);
+            var weights = WeightsIn(task[WeightsPart]);
+            bool isAgreed = task[AgreedPart]!.GetValue<bool>();
+            var scales = ScalesIn(task[ScalesPart]);
+            string? filter = task[FilterPart]?.GetValue<string>();
+            return new TableTask(schema, loss, weights, isAgreed, scales, filter, drawsByPerson: task.ContainsKey(DrawsPart));
         }
         catch (Exception e)
             when (e is JsonException or InvalidOperationException or ArgumentException or NullReferenceException or FormatException)
@@ -214,10 +217,7 @@ public sealed partial class TableTask
         weights is null ? [] : [.. weights.AsArray().Select(w => w!.GetValue<float>())];
 
     private static TableScales? ScalesIn(JsonNode? scales) =>
-        scales is null
-            ? null
-            : new TableScales(
-                [.. scales["means"]!.AsArray().Select(n => n!.GetValue<double>())],
-                [.. scales["factors"]!.AsArray().Select(n => n!.GetValue<double>())]
-            );
+        scales is null ? null : new TableScales(NumbersIn(scales["means"]!), NumbersIn(scales["factors"]!));
+
+    private static double[] NumbersIn(JsonNode array) => [.. array.AsArray().Select(number => number!.GetValue<double>())];
 }

@@ -38,11 +38,8 @@ internal static class ClippingReport
             counts = spec.Details is not null ? lanes.ClippedByTensor.ToArray() : Saturated(spec, sum, layout);
         }
 
-        var tensors = counts
-            .Index()
-            .Where(c => c.Item > 0)
-            .OrderByDescending(c => c.Item)
-            .Select(c => (layout!.Tensors[c.Index].Name, (ulong)c.Item));
+        var mostClippedFirst = counts.Index().Where(c => c.Item > 0).OrderByDescending(c => c.Item);
+        var tensors = mostClippedFirst.Select(c => (layout!.Tensors[c.Index].Name, (ulong)c.Item));
         return new Clipping(totals.Clipped, spec.Encoding.Clip, new(tensors), spec.Encoding.MaxSampleCount, excess);
     }
 
@@ -73,15 +70,14 @@ internal static class ClippingReport
         }
 
         long extreme = sum.Parties * WeightedMean.ClippedEncoding(spec).MaxUnits;
-        return
-        [
-            .. layout.Tensors.Select(
-                (tensor, t) =>
-                    sum.Parties
-                    * Enumerable
-                        .Range(layout.OffsetOf(t), tensor.Length)
-                        .LongCount(i => vector.SignedAt(i) == extreme || vector.SignedAt(i) == -extreme)
-            ),
-        ];
+        long[] clipped = new long[layout.Tensors.Count];
+        for (int t = 0; t < clipped.Length; t++)
+        {
+            var indices = Enumerable.Range(layout.OffsetOf(t), layout.Tensors[t].Length);
+            long saturated = indices.LongCount(i => vector.SignedAt(i) == extreme || vector.SignedAt(i) == -extreme);
+            clipped[t] = sum.Parties * saturated;
+        }
+
+        return clipped;
     }
 }

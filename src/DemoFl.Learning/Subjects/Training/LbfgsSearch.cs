@@ -64,7 +64,7 @@ internal sealed record LbfgsSearch(
             q = Add(q, -alphas[i], pairs[i].Y);
         }
 
-        double scale = pairs is [.., var last] ? Dot(last.S, last.Y) / Dot(last.Y, last.Y) : 1 / Math.Max(1, Math.Sqrt(Dot(q, q)));
+        double scale = InitialScale(q, pairs);
         q = Array.ConvertAll(q, value => scale * value);
         foreach (var ((s, y), alpha) in pairs.Zip(alphas))
         {
@@ -74,9 +74,30 @@ internal sealed record LbfgsSearch(
         return new LbfgsSearch(point, pairs, Add(point.Weights, -1, q), 0);
     }
 
+    /// <summary>The initial inverse Hessian, as a multiple of the identity. Without pairs, it limits the step's length to 1.</summary>
+    private static double InitialScale(double[] direction, ImmutableArray<(double[] S, double[] Y)> pairs)
+    {
+        if (pairs is [.., var last])
+        {
+            return Dot(last.S, last.Y) / Dot(last.Y, last.Y);
+        }
+
+        double length = Math.Sqrt(Dot(direction, direction));
+        return 1 / Math.Max(1, length);
+    }
+
     private static double Dot(double[] a, double[] b) => a.Zip(b, (x, y) => x * y).Sum();
 
-    private static double[] Add(double[] a, double factor, double[] b) => [.. a.Zip(b, (x, y) => x + (factor * y))];
+    private static double[] Add(double[] a, double factor, double[] b)
+    {
+        double[] sum = new double[Math.Min(a.Length, b.Length)];
+        for (int i = 0; i < sum.Length; i++)
+        {
+            sum[i] = a[i] + (factor * b[i]);
+        }
+
+        return sum;
+    }
 
     /// <summary>The objective's value and gradient at some weights, as means over a number of rows.</summary>
     internal sealed record Point(double[] Weights, double Value, double[] Gradient, ulong Rows);

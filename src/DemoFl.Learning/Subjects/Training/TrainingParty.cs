@@ -30,7 +30,11 @@ public sealed class TrainingParty(
     internal bool HasFixedParties { get; init; }
 
     /// <inheritdoc/>
-    public string? Objection(RoundOrder order) => DetailsObjection((RoundSpec)order) ?? watch.Objection((RoundSpec)order);
+    public string? Objection(RoundOrder order)
+    {
+        var spec = (RoundSpec)order;
+        return DetailsObjection(spec) ?? watch.Objection(spec);
+    }
 
     /// <inheritdoc/>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
@@ -65,7 +69,8 @@ public sealed class TrainingParty(
         if (spec.Purpose == RoundPurpose.Calibration)
         {
             // A calibration trains for the next round.
-            spec = spec with { Round = spec.Round.Next, Details = spec.Details! with { Purpose = RoundPurpose.Update } };
+            var details = spec.Details! with { Purpose = RoundPurpose.Update };
+            spec = spec with { Round = spec.Round.Next, Details = details };
         }
 
         var (model, isSpare) = await content.ValuesAsync(cancellation);
@@ -94,13 +99,14 @@ public sealed class TrainingParty(
             return null;
         }
 
-        int? tensors = spec.IsInRing && spec.Purpose != RoundPurpose.Evaluation ? Tensors?.Tensors.Count : 0;
+        bool hasTensorCounters = spec.IsInRing && spec.Purpose != RoundPurpose.Evaluation;
+        int? tensors = hasTensorCounters ? Tensors?.Tensors.Count : 0;
         if (details.Tensors != tensors)
         {
             return $"the round has counters for {details.Tensors} tensors, which does not match the job's model";
         }
 
-        if (!Matches(details.Wide))
+        if (!FitsModel(details.Wide))
         {
             return "the round's 64-bit tensors do not match the job's model";
         }
@@ -114,9 +120,17 @@ public sealed class TrainingParty(
 
     private RoundSpec ForTrainer(RoundSpec spec) => spec with { Training = spec.Training with { IsRepeatable = IsRepeatable } };
 
-    private bool Matches(WideTensors wide) =>
-        wide.Indices.Distinct().Count(t => t < Tensors?.Tensors.Count) == wide.Indices.Count
-        && wide.Indices.Sum(t => (long)Tensors!.Tensors[t].Length) == wide.Values;
+    private bool FitsModel(WideTensors wide)
+    {
+        int known = wide.Indices.Distinct().Count(t => t < Tensors?.Tensors.Count);
+        if (known != wide.Indices.Count)
+        {
+            return false;
+        }
+
+        long values = wide.Indices.Sum(t => (long)Tensors!.Tensors[t].Length);
+        return values == wide.Values;
+    }
 
     private async Task<LocalUpdate> TrainAsync(RoundSpec spec, ReadOnlyMemory<float> model, bool isSpare, CancellationToken cancellation)
     {
@@ -156,25 +170,27 @@ public sealed class TrainingParty(
             spares.Return(array.Array!);
         }
 
-        if (result.Evaluated == 0 && result.Metrics.All(m => m.Count == 0))
+        bool hasNoMetrics = result.Metrics.All(metric => metric.Count == 0);
+        if (result.Evaluated == 0 && hasNoMetrics)
         {
             return WithoutValidationData(spec);
         }
 
-        if (spec.Details!.Metrics.Except(result.Metrics.Select(m => m.Name)).FirstOrDefault() is { } missing)
+        var reported = result.Metrics.Select(metric => metric.Name);
+        if (spec.Details!.Metrics.Except(reported).FirstOrDefault() is { } missing)
         {
             throw new NoAnswerException($"its trainer does not report the job's metric '{missing}'");
         }
 
-        return AnswerOf(spec, result with { SampleCount = 0 }, hasValidationData: true);
+        return EvaluationAnswer(spec, result with { SampleCount = 0 }, hasValidationData: true);
     }
 
     private LanesAnswer WithoutValidationData(RoundSpec spec) =>
         HasFixedParties
-            ? AnswerOf(spec, new TrainingResult(0, 0, 0, 0), hasValidationData: false)
+            ? EvaluationAnswer(spec, new TrainingResult(0, 0, 0, 0), hasValidationData: false)
             : throw new NoAnswerException(DropReasons.NoValidationData);
 
-    private static LanesAnswer AnswerOf(RoundSpec spec, TrainingResult evaluation, bool hasValidationData)
+    private static LanesAnswer EvaluationAnswer(RoundSpec spec, TrainingResult evaluation, bool hasValidationData)
     {
         var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
         new TrainingLanes(spec, lanes).Write(evaluation, clipped: 0, hasValidationData);
