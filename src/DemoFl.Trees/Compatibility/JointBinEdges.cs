@@ -29,35 +29,47 @@ internal static class JointBinEdges
         int[] found = new int[columns * ranks.Length];
         var all = await leader.ShareAsync([.. below.Select(sums => sums[Cells])]);
         int[] columnOf = [.. Enumerable.Range(0, found.Length).Select(i => i / ranks.Length)];
+
+        // Each quantile probes every digit but 0.
+        const int Probes = Digits - 1;
+        int[] edgeOf = [.. Enumerable.Range(0, found.Length * Probes).Select(probe => probe / Probes)];
+        int[] probedColumns = Array.ConvertAll(edgeOf, edge => columnOf[edge]);
         for (int shift = CellBits - DigitBits; shift >= 0; shift -= DigitBits)
         {
-            int[] edgeOf = [.. Enumerable.Range(0, found.Length * (Digits - 1)).Select(i => i / (Digits - 1))];
-            long[] there = [.. edgeOf.Select((edge, i) => below[columnOf[edge]][found[edge] + (((i % (Digits - 1)) + 1) << shift)])];
-            var counts = await leader.ShareAsync(there);
-            var rest = leader.Plus(all.At([.. edgeOf.Select(edge => columnOf[edge])]), 0);
+            long[] rowsBelow = new long[edgeOf.Length];
             for (int i = 0; i < edgeOf.Length; i++)
             {
-                int rank = ranks[edgeOf[i] % ranks.Length];
-                (rest.Own[i], rest.Next[i]) =
-                    rank == 0
-                        ? (rest.Own[i] - counts.Own[i], rest.Next[i] - counts.Next[i])
-                        : ((rest.Own[i] * rank) - (counts.Own[i] * bins), (rest.Next[i] * rank) - (counts.Next[i] * bins));
+                int digit = (i % Probes) + 1;
+                int cell = found[edgeOf[i]] + (digit << shift);
+                rowsBelow[i] = below[probedColumns[i]][cell];
             }
 
             // A cell is at or below the quantile while rest >= 0; for the extra rank, while enough rows lie above it.
-            int[] last = [.. Enumerable.Range(0, edgeOf.Length).Where(i => ranks[edgeOf[i] % ranks.Length] == 0)];
+            var counts = await leader.ShareAsync(rowsBelow);
+            var rest = leader.Plus(all.At(probedColumns), 0);
             var needed = new Int192[edgeOf.Length];
-            Array.ForEach(last, i => needed[i] = Math.Min(leastRows, 1L << bits));
-            ulong[] beyond = await leader.OpenAsync(
-                (await Signs.OfAsync(leader, (rest - leader.Known(needed), Signs.WidthFor((long)bins << bits))))[0]
-            );
             for (int i = 0; i < edgeOf.Length; i++)
             {
-                found[edgeOf[i]] += (beyond[i / 64] >> (i % 64) & 1) == 0 ? 1 << shift : 0;
+                int rank = ranks[edgeOf[i] % ranks.Length];
+                rest.Own[i] = Rest(rest.Own[i], counts.Own[i], rank);
+                rest.Next[i] = Rest(rest.Next[i], counts.Next[i], rank);
+                if (rank == 0)
+                {
+                    needed[i] = Math.Min(leastRows, 1L << bits);
+                }
+            }
+
+            int width = Signs.WidthFor((long)bins << bits);
+            var isBeyond = await RevealedBits.OfSignsAsync(leader, rest - leader.Known(needed), width);
+            for (int i = 0; i < edgeOf.Length; i++)
+            {
+                found[edgeOf[i]] += isBeyond[i] ? 0 : 1 << shift;
             }
         }
 
         return [bits, .. found.Chunk(ranks.Length).SelectMany(cells => cells.Order()).Select(cell => (long)cell)];
+
+        Int192 Rest(Int192 total, Int192 count, int rank) => rank == 0 ? total - count : (total * rank) - (count * bins);
     }
 
     /// <summary>Decodes the leaders' result into bin edges per feature.</summary>
@@ -69,7 +81,8 @@ internal static class JointBinEdges
         {
             int count = features[i].HasLevels ? 0 : bins;
             var cells = concluded[start..(start + count)].Distinct();
-            edges[i] = [.. cells.Select(cell => FloatOrder.At((uint)cell << (32 - CellBits))).Where(float.IsFinite)];
+            var cellStarts = cells.Select(cell => FloatOrder.At((uint)cell << (32 - CellBits)));
+            edges[i] = [.. cellStarts.Where(float.IsFinite)];
             start += count;
         }
 

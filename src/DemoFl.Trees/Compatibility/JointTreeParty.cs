@@ -39,10 +39,14 @@ public sealed class JointTreeParty : IJointSubject
     {
         var lines = await content.BytesAsync(cancellation);
         return await HeavyWork.OnThreadOfItsOwn(() =>
-            AsVerified(order) is { } verified
-                ? _verified.Answer(verified, lines, ((INodeContent)content).Node, cancellation)
-                : Answer(order, Read(lines), cancellation)
-        );
+        {
+            if (AsVerified(order) is { } verified)
+            {
+                return _verified.Answer(verified, lines, ((INodeContent)content).Node, cancellation);
+            }
+
+            return Answer(order, Read(lines), cancellation);
+        });
     }
 
     /// <inheritdoc/>

@@ -45,24 +45,18 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
     public NextStep Next(SubjectState state)
     {
         var progress = JointState.Of(state).Progress;
-        return progress.Trees is { Round: var grown } && grown >= rounds
-            ? new NextStep.End(true, $"{grown} boosting rounds")
-            : new NextStep.Ask(
-                new SubjectQuestion(new SubjectTerms(Name, state.Hash, progress.Length))
-                {
-                    Exactly = progress.Parties,
-                    TakesAll = true,
-                    Without = patience is { } time
-                        ? new Abandonment(
-                            time,
-                            new NextStep.End(
-                                progress.Trees?.Round > 0,
-                                $"a party was offline for too long, so the model has only the first {progress.Trees?.Round ?? 0} boosting rounds"
-                            )
-                        )
-                        : null,
-                }
-            );
+        if (progress.Trees is { Round: var grown } && grown >= rounds)
+        {
+            return new NextStep.End(true, $"{grown} boosting rounds");
+        }
+
+        var question = new SubjectQuestion(new SubjectTerms(Name, state.Hash, progress.Length))
+        {
+            Exactly = progress.Parties,
+            TakesAll = true,
+            Without = patience is { } time ? new Abandonment(time, EndWithoutParty(progress)) : null,
+        };
+        return new NextStep.Ask(question);
     }
 
     /// <inheritdoc/>
@@ -77,4 +71,10 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
 
     /// <inheritdoc/>
     public SubjectReport Show(SubjectState state) => VerifiedTreeRun.Report(JointState.Of(state).Progress);
+
+    private static NextStep.End EndWithoutParty(JointProgress progress)
+    {
+        int grown = progress.Trees?.Round ?? 0;
+        return new NextStep.End(grown > 0, $"a party was offline for too long, so the model has only the first {grown} boosting rounds");
+    }
 }

@@ -44,8 +44,11 @@ internal static class TreeMethods
         length == PrivateProgress.AdaptiveBlank ? TableMethod.Adaptive : TableMethod.Release3;
 
     /// <summary>The bin edges of release 3, which never refined its grid.</summary>
-    public static float[] FixedGridEdges(List<CountedCell> cells, int bins) =>
-        [.. QuantileGrid.BinStarts([.. cells.Select(cell => cell.Count)], bins).Select(cell => FineOrder.FloatAt(cells[cell].Start))];
+    public static float[] FixedGridEdges(List<CountedCell> cells, int bins)
+    {
+        var firstCells = QuantileGrid.BinStarts([.. cells.Select(cell => cell.Count)], bins);
+        return [.. firstCells.Select(cell => FineOrder.FloatAt(cells[cell].Start))];
+    }
 
     public static SubjectQuestion WithFallback(this SubjectQuestion question, TreeProgress progress) =>
         progress.Stage == TreeStage.Spread ? question.WithFallback(new BinningLayout(progress).Length) : question;

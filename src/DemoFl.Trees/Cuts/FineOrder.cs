@@ -19,16 +19,34 @@ internal static class FineOrder
     public static float ResidualOf(double value) =>
         IsExtended((float)value) && !Rounding.AreEqual(value, (float)value) ? (float)(value - (float)value) : 0;
 
-    public static ulong KeyOf(float value, float residual) =>
-        ((ulong)FloatOrder.PlaceOf(value) << ExtraBits)
-        + (IsExtended(value) ? (ulong)Math.Clamp((long)(((residual / SpacingAt(value)) + 0.5) * Steps), 0, Steps - 1) : 0);
+    public static ulong KeyOf(float value, float residual)
+    {
+        ulong key = (ulong)FloatOrder.PlaceOf(value) << ExtraBits;
+        if (!IsExtended(value))
+        {
+            return key;
+        }
+
+        // The residual lies within half a spacing on either side of the float.
+        long step = (long)(((residual / SpacingAt(value)) + 0.5) * Steps);
+        return key + (ulong)Math.Clamp(step, 0, Steps - 1);
+    }
 
     /// <summary>The float to which the values with this key round.</summary>
     public static float FloatAt(ulong key) => FloatOrder.At((uint)(key >> ExtraBits));
 
     /// <summary>The lowest value with this key.</summary>
-    public static double At(ulong key) =>
-        FloatAt(key) is var value && IsExtended(value) ? value + ((((double)(key % Steps) / Steps) - 0.5) * SpacingAt(value)) : value;
+    public static double At(ulong key)
+    {
+        float value = FloatAt(key);
+        if (!IsExtended(value))
+        {
+            return value;
+        }
+
+        double spacings = ((double)(key % Steps) / Steps) - 0.5;
+        return value + (spacings * SpacingAt(value));
+    }
 
     /// <summary>Log2 of the narrowest useful cell at a key. A narrower one could not separate two values of the column.</summary>
     public static int FinestBits(ulong key, bool isInteger)

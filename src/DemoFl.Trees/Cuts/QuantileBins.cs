@@ -25,22 +25,22 @@ internal sealed class QuantileBins(int bins, int minRows, bool isInteger)
     {
         long cap = CapOf(cells);
         long all = cells.Sum(cell => cell.Count);
-        var crowded = cells
-            .Where(cell =>
-                cell.Count >= Math.Max(2, minRows)
-                && 2 * cell.Count > cap
-                && cell.WidthBits > FineOrder.FinestBits(cell.Start, isInteger)
-                && (!cell.IsUndivided || cell.Count >= UndividedShare * all)
-            )
-            .ToHashSet();
+        var crowded = cells.Where(IsCrowded).ToHashSet();
         return crowded.Count > 0 ? new FeatureBins([]) { Grid = Refine(cells, crowded) } : Finish(cells);
+
+        bool IsCrowded(CountedCell cell)
+        {
+            bool isLarge = cell.Count >= Math.Max(2, minRows) && 2 * cell.Count > cap;
+            bool isWorthRefining = !cell.IsUndivided || cell.Count >= UndividedShare * all;
+            return isLarge && cell.WidthBits > FineOrder.FinestBits(cell.Start, isInteger) && isWorthRefining;
+        }
     }
 
     private RefinedGrid Refine(List<CountedCell> cells, HashSet<CountedCell> crowded)
     {
         int most = Math.Min(MostBits, BitOperations.Log2((uint)(((QuantileGrid.Most - TreeSettings.MaxBins) / crowded.Count) - 1)));
-        var following = cells.Skip(1).Where((_, before) => crowded.Contains(cells[before])).Select(cell => cell.Start);
-        var starts = EdgesOf(cells).Append(cells[0].Start).Concat(following);
+        var following = cells.Skip(1).Where((_, before) => crowded.Contains(cells[before]));
+        var starts = EdgesOf(cells).Append(cells[0].Start).Concat(following.Select(cell => cell.Start));
         var segments = starts.Distinct().ToDictionary(start => start, start => new GridSegment(start, 0, 0));
         foreach (var (start, width, _) in crowded)
         {
@@ -53,10 +53,8 @@ internal sealed class QuantileBins(int bins, int minRows, bool isInteger)
 
     private FeatureBins Finish(List<CountedCell> cells)
     {
-        List<CountedCell> floats =
-        [
-            .. cells.GroupBy(cell => cell.Start >> FineOrder.ExtraBits, (_, same) => same.First() with { Count = same.Sum(c => c.Count) }),
-        ];
+        var byFloat = cells.GroupBy(cell => cell.Start >> FineOrder.ExtraBits);
+        var floats = byFloat.Select(same => same.First() with { Count = same.Sum(cell => cell.Count) }).ToList();
         var coarse = EdgesOf(floats);
         var fine = EdgesOf(cells);
         if (coarse.Count + 1 >= KeptShare * (fine.Count + 1))
@@ -65,7 +63,8 @@ internal sealed class QuantileBins(int bins, int minRows, bool isInteger)
         }
 
         // The origin lies amid the values that float32 merges. Edges are one step low, because parties round twice and prediction once.
-        float[] merged = [.. cells.GroupBy(cell => FineOrder.FloatAt(cell.Start)).SelectMany(same => same.Skip(1).Select(_ => same.Key))];
+        var sameFloats = cells.GroupBy(cell => FineOrder.FloatAt(cell.Start));
+        float[] merged = [.. sameFloats.SelectMany(same => Enumerable.Repeat(same.Key, same.Count() - 1))];
         double origin = merged[merged.Length / 2];
         var edges = fine.Select(key => MathF.BitDecrement((float)(FineOrder.At(key) - origin)));
         return new FeatureBins([.. edges.Where(float.IsFinite).Distinct().Order()], origin);

@@ -52,10 +52,14 @@ internal sealed class QuantileGrid : ICellGrid
         byte[] bits = new byte[powers.Length];
         for (int power = 0; power < powers.Length; power++)
         {
-            bits[power] =
-                powers[power] == 0
-                    ? (byte)0
-                    : (byte)Math.Clamp(BitOperations.Log2((ulong)((Int128)powers[power] * Cells / all) | 1) + 1, FewestBits, MostBits);
+            if (powers[power] == 0)
+            {
+                continue;
+            }
+
+            ulong fairCells = (ulong)((Int128)powers[power] * Cells / all);
+            int bitLength = BitOperations.Log2(fairCells | 1) + 1;
+            bits[power] = (byte)Math.Clamp(bitLength, FewestBits, MostBits);
         }
 
         return bits;

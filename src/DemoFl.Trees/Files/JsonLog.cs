@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using DemoFl.Protocol;
 
 namespace DemoFl.Trees;
 
@@ -16,11 +18,30 @@ internal static class JsonLog
     /// <exception cref="InvalidDataException">A line is malformed.</exception>
     public static T Apply<T>(T state, ReadOnlyMemory<byte> lines, Func<T, JsonNode, T> next) =>
         Guard(() =>
-            Encoding
-                .UTF8.GetString(lines.Span)
-                .Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                .Aggregate(state, (before, line) => next(before, JsonNode.Parse(line)!))
-        );
+        {
+            string text = Encoding.UTF8.GetString(lines.Span);
+            var applied = state;
+            foreach (string line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            {
+                applied = next(applied, JsonNode.Parse(line)!);
+            }
+
+            return applied;
+        });
+
+    /// <summary>Writes integers as an array.</summary>
+    public static JsonArray ToArray(IEnumerable<long> values) => new([.. values.Select(value => (JsonNode)value)]);
+
+    /// <summary>Writes the ids of parties as an array of hexadecimal strings.</summary>
+    public static JsonArray ToArray(IEnumerable<NodeId> parties) => new([.. parties.Select(party => (JsonNode)party.Value.ToString())]);
+
+    public static long[] Integers(JsonNode array) => [.. array.AsArray().Select(value => (long)value!)];
+
+    public static ImmutableArray<NodeId> Parties(JsonNode array)
+    {
+        var hashes = array.AsArray().Select(id => Convert.FromHexString((string)id!));
+        return [.. hashes.Select(hash => new NodeId(new Hash256(hash)))];
+    }
 
     /// <summary>Turns parse failures into <see cref="InvalidDataException"/>.</summary>
     public static T Guard<T>(Func<T> read)

@@ -37,13 +37,15 @@ internal static class ModelDocument
         }
     }
 
+    private static bool HasOnlyNumbers(JsonElement array) =>
+        array.GetArrayLength() > 0 && array.EnumerateArray().All(item => item.ValueKind == JsonValueKind.Number);
+
     private static object Value(JsonElement element) =>
         element.ValueKind switch
         {
             JsonValueKind.Object => element.EnumerateObject().ToDictionary(p => p.Name, p => Value(p.Value)),
-            JsonValueKind.Array => element.GetArrayLength() > 0 && element.EnumerateArray().All(e => e.ValueKind == JsonValueKind.Number)
-                ? (double[])[.. element.EnumerateArray().Select(e => e.GetDouble())]
-                : (object[])[.. element.EnumerateArray().Select(Value)],
+            JsonValueKind.Array when HasOnlyNumbers(element) => element.EnumerateArray().Select(item => item.GetDouble()).ToArray(),
+            JsonValueKind.Array => element.EnumerateArray().Select(Value).ToArray(),
             JsonValueKind.Number => element.GetDouble(),
             JsonValueKind.String => element.GetString()!,
             _ => element.ValueKind == JsonValueKind.True,

@@ -35,7 +35,12 @@ public static class TreesFile
     }
 
     /// <summary>Whether a file's content, or its beginning, looks like a tree model.</summary>
-    internal static bool IsOne(byte[] file) => IsRun(file) || (file.Length > 8 && file[0] == '{' && file[8] != '{');
+    internal static bool IsOne(byte[] file)
+    {
+        // A safetensors file starts with the length of its header, whose first byte may be a brace. The header follows at byte 8.
+        bool isXgboost = file.Length > 8 && file[0] == '{' && file[8] != '{';
+        return IsRun(file) || isXgboost;
+    }
 
     /// <summary>Reads a model from a file's content.</summary>
     internal static BoostedTrees Read(byte[] file) =>

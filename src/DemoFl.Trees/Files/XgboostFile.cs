@@ -129,6 +129,8 @@ public static class XgboostFile
         to.EndObject();
     }
 
+    private static bool IsCategorical(TreeNode node) => node.Split is { Right.IsEmpty: false };
+
     private static void Write(IModelWriter to, int id, ImmutableArray<TreeNode> tree, ImmutableArray<TreeFeature> features)
     {
         int[] parents = [.. Enumerable.Repeat(NoParent, tree.Length)];
@@ -139,7 +141,7 @@ public static class XgboostFile
         }
 
         // Categorical splits. Their category lists are concatenated.
-        int[] categorical = [.. Enumerable.Range(0, tree.Length).Where(index => tree[index].Split is { Right.IsEmpty: false })];
+        int[] categorical = [.. Enumerable.Range(0, tree.Length).Where(index => IsCategorical(tree[index]))];
         long[] sizes = [.. categorical.Select(index => (long)tree[index].Split!.Right.Length)];
         to.BeginObject();
         Values(to, "base_weights", to.Floats, tree, node => node.Value);
@@ -161,7 +163,7 @@ public static class XgboostFile
         Values(to, "right_children", to.Integers, tree, node => node.Split is null ? -1 : node.Left + 1);
         Values(to, "split_conditions", to.Floats, tree, node => node.Split?.Threshold ?? node.Value);
         Values(to, "split_indices", to.Integers, tree, node => node.Split?.Feature ?? 0);
-        Values(to, "split_type", to.Bytes, tree, node => (byte)(node.Split is { Right.IsEmpty: false } ? 1 : 0));
+        Values(to, "split_type", to.Bytes, tree, node => (byte)(IsCategorical(node) ? 1 : 0));
         Values(to, "sum_hessian", to.Floats, tree, node => node.Cover);
         to.Name("tree_param");
         to.BeginObject();

@@ -24,13 +24,16 @@ internal static class XgboostReader
             string text = (string)task;
             var model = Member(Member(learner, "gradient_booster"), "model");
             string[] scores = ((string)Member(learner, "learner_model_param")["base_score"]).Trim('[', ']').Split(',');
-            var trees = ModelOf(
-                TableTask.Parse(
-                    text.StartsWith(XgboostFile.OriginsGuard, StringComparison.Ordinal) ? text[XgboostFile.OriginsGuard.Length..] : text
-                ),
-                [.. scores.Select(score => float.Parse(score, NumberStyles.Float, CultureInfo.InvariantCulture))],
-                [.. ((object[])model["trees"]).Select(t => TreeOf((Dictionary<string, object>)t))]
-            );
+            if (text.StartsWith(XgboostFile.OriginsGuard, StringComparison.Ordinal))
+            {
+                text = text[XgboostFile.OriginsGuard.Length..];
+            }
+
+            var tableTask = TableTask.Parse(text);
+            float[] baseScores = Array.ConvertAll(scores, score => float.Parse(score, NumberStyles.Float, CultureInfo.InvariantCulture));
+            var treeObjects = (object[])model["trees"];
+            var nodes = Array.ConvertAll(treeObjects, tree => TreeOf((Dictionary<string, object>)tree));
+            var trees = ModelOf(tableTask, baseScores, nodes);
             return Member(learner, "attributes").TryGetValue(XgboostFile.OriginsAttribute, out object? origins)
                 ? trees.WithOrigins(OriginsIn((string)origins, trees.Inputs.Features.Length))
                 : trees;
@@ -82,16 +85,14 @@ internal static class XgboostReader
             segments = Numbers("categories_segments"),
             sizes = Numbers("categories_sizes");
         int[] categorical = [.. Numbers("categories_nodes").Select(n => (int)n)];
-        return
-        [
-            .. Enumerable
-                .Range(0, left.Length)
-                .Select(node => new TreeNode((float)(left[node] < 0 ? conditions[node] : weights[node]), (float)covers[node])
-                {
-                    Left = LeftOf(node),
-                    Split = left[node] < 0 ? null : SplitOf(node),
-                }),
-        ];
+        return [.. Enumerable.Range(0, left.Length).Select(NodeAt)];
+
+        TreeNode NodeAt(int node)
+        {
+            bool isLeaf = left[node] < 0;
+            double value = isLeaf ? conditions[node] : weights[node];
+            return new TreeNode((float)value, (float)covers[node]) { Left = LeftOf(node), Split = isLeaf ? null : SplitOf(node) };
+        }
 
         int LeftOf(int node)
         {
@@ -113,16 +114,14 @@ internal static class XgboostReader
         TreeSplit SplitOf(int node)
         {
             var split = new TreeSplit((int)features[node], missingLeft[node] != 0, (float)gains[node]);
+            if (types[node] != 1)
+            {
+                return split with { Threshold = (float)conditions[node] };
+            }
+
             int at = Array.IndexOf(categorical, node);
-            return types[node] == 1
-                ? split with
-                {
-                    Right = [.. categories.Skip((int)segments[at]).Take((int)sizes[at]).Select(level => (int)level)],
-                }
-                : split with
-                {
-                    Threshold = (float)conditions[node],
-                };
+            var goRight = categories.Skip((int)segments[at]).Take((int)sizes[at]);
+            return split with { Right = [.. goRight.Select(level => (int)level)] };
         }
     }
 }

@@ -13,10 +13,16 @@ internal abstract class BinnedRows
     /// <param name="values">Row-major feature values; NaN means missing.</param>
     /// <param name="first">The first row to take.</param>
     /// <param name="rows">The number of rows.</param>
-    public static BinnedRows Of(TreeProgress progress, FloatRows values, int first, int rows) =>
-        Enumerable.Range(0, progress.Features.Length).All(f => progress.BinsOf(f) <= byte.MaxValue + 1)
-            ? new BinnedRows<byte>(progress, values, first, rows)
-            : new BinnedRows<ushort>(progress, values, first, rows);
+    public static BinnedRows Of(TreeProgress progress, FloatRows values, int first, int rows)
+    {
+        var bins = Enumerable.Range(0, progress.Features.Length).Select(progress.BinsOf);
+        if (bins.All(count => count <= byte.MaxValue + 1))
+        {
+            return new BinnedRows<byte>(progress, values, first, rows);
+        }
+
+        return new BinnedRows<ushort>(progress, values, first, rows);
+    }
 
     /// <summary>Accumulates the rows' gradient pairs into a histogram.</summary>
     /// <param name="rows">Indices of the rows to add.</param>

@@ -33,7 +33,8 @@ internal static class RowIdentities
         {
             if (copies[row] > 1 || site != 0)
             {
-                hashes[row] = Mixing.Of(Mixing.Of(hashes[row] ^ site) + ((ulong)copies[row] << 32) + (ulong)ranks[row]);
+                ulong rankAmongCopies = ((ulong)copies[row] << 32) + (ulong)ranks[row];
+                hashes[row] = Mixing.Of(Mixing.Of(hashes[row] ^ site) + rankAmongCopies);
             }
         }
 
@@ -63,12 +64,26 @@ internal static class RowIdentities
     private static bool MustHaveEqualRows(TreeProgress progress)
     {
         var objective = progress.Task.Objective;
-        var features = Enumerable.Range(0, progress.Features.Length);
+        if (objective.IsRegression)
+        {
+            return false;
+        }
 
-        // A numeric feature with bins to spare has about one value per bin.
-        return !objective.IsRegression
-            && features.All(f => progress.Features[f].HasLevels || progress.BinsOf(f) < progress.Settings.Bins / 2)
-            && features.Aggregate((double)objective.Outputs, (rows, f) => rows * (progress.BinsOf(f) - 1)) < progress.Units!.LeastRows;
+        double possibleRows = objective.Outputs;
+        for (int feature = 0; feature < progress.Features.Length; feature++)
+        {
+            // A numeric feature with bins to spare has about one value per bin.
+            int bins = progress.BinsOf(feature);
+            bool isDiscrete = progress.Features[feature].HasLevels || bins < progress.Settings.Bins / 2;
+            if (!isDiscrete)
+            {
+                return false;
+            }
+
+            possibleRows *= bins - 1;
+        }
+
+        return possibleRows < progress.Units!.LeastRows;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

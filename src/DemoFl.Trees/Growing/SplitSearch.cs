@@ -143,20 +143,21 @@ internal sealed class SplitSearch
     /// </summary>
     private void TryCategories(int column, ReadOnlySpan<long> cells, Sums all, Sums missing, double before, ref Candidate best)
     {
-        var categories = new List<(double Value, int Level, Sums Sums)>();
+        var categories = new List<Category>();
         for (int category = 0; category < cells.Length / 2; category++)
         {
             var sums = new Sums(cells[2 * category], cells[(2 * category) + 1]);
             if (sums.Packed != 0)
             {
-                categories.Add((_rules.ValueOf(_units.GradientOf(sums.Gradient), _units.HessianOf(sums.Packed)), category, sums));
+                double value = _rules.ValueOf(_units.GradientOf(sums.Gradient), _units.HessianOf(sums.Packed));
+                categories.Add(new Category(value, category, sums));
             }
         }
 
         bool isOneHot = categories.Count <= _progress.Method.Rules().MaxOneHotCategories;
         if (!isOneHot)
         {
-            categories.Sort((one, other) => one.Value == other.Value ? one.Level.CompareTo(other.Level) : one.Value.CompareTo(other.Value));
+            categories.Sort(ByValueThenLevel);
         }
 
         var right = new Sums(0, 0);
@@ -172,20 +173,20 @@ internal sealed class SplitSearch
 
             if (best.Gain > gain)
             {
-                best = best with { Right = [.. categories.Take((isOneHot ? i : 0)..(i + 1)).Select(category => category.Level).Order()] };
+                int first = isOneHot ? i : 0;
+                var levels = categories.Take(first..(i + 1)).Select(category => category.Level);
+                best = best with { Right = [.. levels.Order()] };
             }
         }
     }
 
+    private static int ByValueThenLevel(Category one, Category other) =>
+        one.Value == other.Value ? one.Level.CompareTo(other.Level) : one.Value.CompareTo(other.Value);
+
     private void Try(int column, int bin, Sums left, Sums all, double before, bool? isMissingLeft, ref Candidate best)
     {
         var right = all.Minus(left);
-        if (
-            _units.RowsOf(left.Packed) < _settings.MinRows
-            || _units.RowsOf(right.Packed) < _settings.MinRows
-            || _units.HessianOf(left.Packed) < _settings.MinChildWeight
-            || _units.HessianOf(right.Packed) < _settings.MinChildWeight
-        )
+        if (IsTooSmall(left) || IsTooSmall(right))
         {
             return;
         }
@@ -196,6 +197,10 @@ internal sealed class SplitSearch
             best = new Candidate(column, bin, left, isMissingLeft, gain, []);
         }
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool IsTooSmall(Sums child) =>
+        _units.RowsOf(child.Packed) < _settings.MinRows || _units.HessianOf(child.Packed) < _settings.MinChildWeight;
 
     /// <summary>Builds the decision. If no value was missing in training, the default direction is the larger child.</summary>
     private SplitDecision Decide(Candidate best, Sums all, double cover)
@@ -222,6 +227,9 @@ internal sealed class SplitSearch
     }
 
     private double GainOf(Sums sums) => _rules.GainOf(_units.GradientOf(sums.Gradient), _units.HessianOf(sums.Packed));
+
+    /// <summary>A category that has rows in the node, with the weight that it would have as a leaf.</summary>
+    private readonly record struct Category(double Value, int Level, Sums Sums);
 
     private readonly record struct Candidate(int Feature, int Bin, Sums Left, bool? IsMissingLeft, double Gain, ImmutableArray<int> Right);
 }

@@ -49,5 +49,9 @@ internal static class Subsampling
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static double ShareOf(ulong row, ulong key) => (long)(Mixing.Of(row ^ key) >> 11) * (1.0 / (1L << 53));
+    private static double ShareOf(ulong row, ulong key)
+    {
+        const double Step = 1.0 / (1L << 53);
+        return (long)(Mixing.Of(row ^ key) >> 11) * Step;
+    }
 }

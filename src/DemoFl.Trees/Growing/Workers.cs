@@ -42,7 +42,9 @@ internal sealed class Workers(int threads)
     public T[] DoRows<T>(int rows, Func<int, int, T> work)
     {
         var results = new T[PiecesOf(rows)];
-        Do(results.Length, i => results[i] = work((int)((long)rows * i / results.Length), (int)((long)rows * (i + 1) / results.Length)));
+        Do(results.Length, piece => results[piece] = work(Start(piece), Start(piece + 1)));
         return results;
+
+        int Start(int piece) => (int)((long)rows * piece / results.Length);
     }
 }

@@ -69,11 +69,27 @@ internal static class GridBinEdges
                 sizes[half] = size;
             }
 
-            var large = halves
-                .Where(half => sizes[half] >= (half.Width > Binade ? Size.Small : Size.Full))
-                .ToLookup(half => grids[half.Column].Halves(half.From, half.Width));
-            crowded.AddRange(large[false].Where(cell => grids[cell.Column].IsDivisible(cell.From, cell.Width)));
-            open = [.. large[true]];
+            List<Interval> next = [];
+            foreach (var half in halves)
+            {
+                var sizeToDivide = half.Width > Binade ? Size.Small : Size.Full;
+                if (sizes[half] < sizeToDivide)
+                {
+                    continue;
+                }
+
+                var grid = grids[half.Column];
+                if (grid.Halves(half.From, half.Width))
+                {
+                    next.Add(half);
+                }
+                else if (grid.IsDivisible(half.From, half.Width))
+                {
+                    crowded.Add(half);
+                }
+            }
+
+            open = [.. next];
         }
 
         return [bits, .. roots.SelectMany(ResultOf)];
@@ -87,14 +103,19 @@ internal static class GridBinEdges
         IEnumerable<long> ResultOf(Interval root)
         {
             var found = BinsOf(root, sizes);
-            var cells = crowded
-                .Where(cell => cell.Column == root.Column)
-                .Where(cell => grids[root.Column].Crowded.Length == 0 || (found.Count < EnoughBins && IsCoarse(cell)))
-                .Select(cell => cell.From / JointGrid.CellWidth)
-                .ToArray();
-            return method.Rules().RefinesGrids
-                ? Merge(found, bins).Concat(cells.Concat(Enumerable.Repeat(JointBinning.NoCell, bins)).Take(bins))
-                : Merge(found, bins).Select(key => key / JointGrid.CellWidth);
+            bool hasFewBins = found.Count < EnoughBins;
+            var edges = Merge(found, bins);
+            if (!method.Rules().RefinesGrids)
+            {
+                return edges.Select(key => key / JointGrid.CellWidth);
+            }
+
+            bool isFirstRound = grids[root.Column].Crowded.Length == 0;
+            var own = crowded.Where(cell => cell.Column == root.Column);
+            var reported = own.Where(cell => isFirstRound || (hasFewBins && IsCoarse(cell)));
+            var cells = reported.Select(cell => cell.From / JointGrid.CellWidth);
+            var padding = Enumerable.Repeat(JointBinning.NoCell, bins);
+            return edges.Concat(cells.Concat(padding).Take(bins));
         }
 
         static bool IsCoarse(Interval cell) => Math.Abs(FloatOrder.At((uint)cell.From)) >= LeastCoarse;
@@ -105,8 +126,8 @@ internal static class GridBinEdges
     {
         var all = await leader.ShareAsync([.. Enumerable.Repeat(rows, MostRowBits)]);
         var powers = leader.Known([.. Enumerable.Range(0, MostRowBits).Select(bit => (Int192)(1L << bit))]);
-        ulong below = (await leader.OpenAsync((await Signs.OfAsync(leader, (all - powers, Signs.WidthFor(long.MaxValue))))[0]))[0];
-        return MostRowBits - System.Numerics.BitOperations.PopCount(below & ((1UL << MostRowBits) - 1));
+        var isBelow = await RevealedBits.OfSignsAsync(leader, all - powers, Signs.WidthFor(long.MaxValue));
+        return Enumerable.Range(0, MostRowBits).Count(bit => !isBelow[bit]);
     }
 
     /// <summary>Per grid, the counts below each cell and the total. They are linear, so a leader computes them on its shares.</summary>
@@ -136,28 +157,34 @@ internal static class GridBinEdges
         var rows = await leader.ShareAsync(Array.ConvertAll(intervals, count.Invoke));
         var all = await leader.ShareAsync(Array.ConvertAll(intervals, interval => count(new Interval(interval.Column, 0, AllKeys))));
         int width = Signs.WidthFor(long.MaxValue);
-        var lacks = await Signs.OfAsync(
-            leader,
-            (leader.Plus(rows, -leastRows), width),
-            (leader.Plus(rows, -2 * leastRows), width),
-            ((rows * (2L * bins)) - all, width),
-            ((rows * (long)bins) - all, width)
-        );
+        var overLeast = leader.Plus(rows, -leastRows);
+        var overTwiceLeast = leader.Plus(rows, -2 * leastRows);
+        var overHalfBin = (rows * (2L * bins)) - all;
+        var overBin = (rows * (long)bins) - all;
+        var lacks = await Signs.OfAsync(leader, (overLeast, width), (overTwiceLeast, width), (overHalfBin, width), (overBin, width));
         var has = Array.ConvertAll(lacks, leader.Not);
         var larger = await leader.AndAsync(SharedBits.Joined(has[0], has[1]), SharedBits.Joined(has[2], has[3]));
 
         // Each of the three conditions implies the one before, so their number is the size.
-        var conditions = (await leader.OpenAsync(SharedBits.Joined(has[0], larger))).Chunk(has[0].Own.Length).ToArray();
-        return [.. intervals.Select((_, i) => (Size)conditions.Count(words => (words[i / 64] >> (i % 64) & 1) == 1))];
+        ulong[] revealed = await leader.OpenAsync(SharedBits.Joined(has[0], larger));
+        var conditions = revealed.Chunk(has[0].Own.Length).Select(words => new RevealedBits(words)).ToArray();
+        return [.. intervals.Select((_, i) => (Size)conditions.Count(holds => holds[i]))];
     }
 
     /// <summary>The finest bins in ascending order: the first key and the estimated rows of each.</summary>
     private static List<(long Key, int Weight)> BinsOf(Interval interval, Dictionary<Interval, Size> sizes)
     {
-        var bins = sizes.ContainsKey(interval.Lower) ? BinsOf(interval.Lower, sizes).Concat(BinsOf(interval.Upper, sizes)).ToList() : [];
+        List<(long Key, int Weight)> bins = [];
+        if (sizes.ContainsKey(interval.Lower))
+        {
+            bins.AddRange(BinsOf(interval.Lower, sizes));
+            bins.AddRange(BinsOf(interval.Upper, sizes));
+        }
+
         if (bins.Count == 0)
         {
-            return sizes.GetValueOrDefault(interval) is not Size.Suppressed and var size ? [(interval.From, Weights[(int)size])] : [];
+            var size = sizes.GetValueOrDefault(interval);
+            return size == Size.Suppressed ? [] : [(interval.From, Weights[(int)size])];
         }
 
         // The first bin starts with its interval, but not before its binade: 0 and 1 are separated at 1, and not at 2^-63.

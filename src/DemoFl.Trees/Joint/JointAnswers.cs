@@ -35,7 +35,8 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     public ExactAnswer Answer(RoundOrder order, JointProgress progress, CancellationToken cancellation)
     {
         var (table, book) = Read(order, progress, cancellation);
-        TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(() => book?.Enter(EntryOf(order, progress, table))));
+        void EnterInLog() => book?.Enter(EntryOf(order, progress, table));
+        TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(EnterInLog));
         long[] answer = Sums(order.Run, progress, table, cancellation);
         Array.Resize(ref answer, order.Length);
         return new ExactAnswer(answer) { Book = book, Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog };

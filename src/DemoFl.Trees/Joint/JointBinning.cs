@@ -29,17 +29,20 @@ internal sealed record JointBinning(ImmutableArray<JointGrid> Grids, ImmutableAr
     {
         var inputs = new TreeInputs(task.Schema);
         var features = Enumerable.Range(0, inputs.Features.Length);
-        return new(
-            [.. features.Where(f => !inputs.Features[f].HasLevels).Select(f => new JointGrid(f, inputs.IsInteger(f), []))],
-            [.. features.Select(_ => Array.Empty<float>())],
-            [
-                .. features.Select(f =>
-                    !inputs.Features[f].HasLevels && inputs.FieldOf(f) is { Minimum: { } low, Maximum: { } high }
-                        ? FineOrder.OriginOf(low, high)
-                        : 0
-                ),
-            ]
-        );
+        var numeric = features.Where(feature => !inputs.Features[feature].HasLevels);
+        var grids = numeric.Select(feature => new JointGrid(feature, inputs.IsInteger(feature), []));
+        var noEdges = features.Select(_ => Array.Empty<float>());
+        return new JointBinning([.. grids], [.. noEdges], [.. features.Select(OriginOf)]);
+
+        double OriginOf(int feature)
+        {
+            if (inputs.Features[feature].HasLevels)
+            {
+                return 0;
+            }
+
+            return inputs.FieldOf(feature) is { Minimum: { } low, Maximum: { } high } ? FineOrder.OriginOf(low, high) : 0;
+        }
     }
 
     /// <summary>Upper bound on the refinement round's length.</summary>
@@ -80,7 +83,8 @@ internal sealed record JointBinning(ImmutableArray<JointGrid> Grids, ImmutableAr
             // No value is below the lowest float, so that edge separates missing values from all others.
             var found = result[..bins].Select(key => FloatOrder.At((uint)key)).Where(float.IsFinite);
             edges[grid.Feature] = [.. found.Prepend(float.MinValue).Distinct()];
-            int[] crowded = [.. result[bins..].Where(cell => cell != NoCell).Select(cell => (int)(ushort)cell).Distinct().Order()];
+            var cells = result[bins..].Where(cell => cell != NoCell);
+            int[] crowded = [.. cells.Select(cell => (int)(ushort)cell).Distinct().Order()];
             if (crowded.Length > 0 && grid.Crowded.Length == 0 && next.Count < MostRefined)
             {
                 next.Add(grid with { Crowded = crowded });

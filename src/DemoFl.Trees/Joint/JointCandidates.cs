@@ -23,16 +23,19 @@ internal sealed class JointCandidates
         _columns = [.. columns];
         _width = columns.Sum(c => c.Parts);
         _splitsByPresence = splitsByPresence;
-        int unusedCategories = splitsByPresence ? 0 : 1;
-        All =
-        [
-            .. _columns.SelectMany(
-                (column, index) =>
-                    Enumerable
-                        .Range(column.HasLevels ? 0 : 1, Math.Max(0, column.Parts - (column.HasLevels ? unusedCategories : 2)))
-                        .SelectMany(bin => new[] { new JointSplit(index, bin, false), new JointSplit(index, bin, true) })
-            ),
-        ];
+        List<JointSplit> splits = [];
+        foreach (var (index, column) in _columns.Index())
+        {
+            int first = column.HasLevels ? 0 : 1;
+            int end = column.HasLevels && splitsByPresence ? column.Parts : column.Parts - 1;
+            for (int bin = first; bin < end; bin++)
+            {
+                splits.Add(new JointSplit(index, bin, IsMissingLeft: false));
+                splits.Add(new JointSplit(index, bin, IsMissingLeft: true));
+            }
+        }
+
+        All = splits;
         _numbers = All.Index().ToDictionary(split => split.Item, split => split.Index);
     }
 
@@ -94,8 +97,18 @@ internal sealed class JointCandidates
     }
 
     /// <summary>Right-child counts without the missing values of categorical features, which leaves the category's own rows.</summary>
-    public SharedNumbers WithoutMissingCategories(SharedNumbers rights) =>
-        rights.At([.. Enumerable.Range(0, rights.Count).Select(i => _columns[All[i % All.Count].Column].HasLevels ? i | 1 : i)]);
+    public SharedNumbers WithoutMissingCategories(SharedNumbers rights)
+    {
+        int[] sources = new int[rights.Count];
+        for (int i = 0; i < sources.Length; i++)
+        {
+            // The odd candidate of each pair sends missing values left.
+            var split = All[i % All.Count];
+            sources[i] = _columns[split.Column].HasLevels ? i | 1 : i;
+        }
+
+        return rights.At(sources);
+    }
 
     /// <summary>Repeats each node total once per candidate.</summary>
     public Int192[] Repeat(Int192[] totals) => [.. totals.SelectMany(t => Enumerable.Repeat(t, All.Count))];

@@ -34,10 +34,16 @@ internal sealed record JointGrid(int Feature, bool IsInteger, int[] Crowded)
     }
 
     /// <summary>The cells of an aligned range of keys that the grid resolves.</summary>
-    public (int From, int To) CellsOf(long key, long width) =>
-        width >= CellWidth
-            ? ((int)(key >> CellShift), (int)((key + width) >> CellShift))
-            : (FineCellOf(key), FineCellOf(key) + (int)(width >> FineShift));
+    public (int From, int To) CellsOf(long key, long width)
+    {
+        if (width >= CellWidth)
+        {
+            return (CellOf(key), CellOf(key + width));
+        }
+
+        int first = FineCellOf(key);
+        return (first, first + (int)(width >> FineShift));
+    }
 
     /// <summary>Whether the grid resolves the halves of an aligned range of keys.</summary>
     public bool Halves(long key, long width) => width > CellWidth || (IsCrowded(key) && width > 1L << FineShift);
@@ -46,8 +52,15 @@ internal sealed record JointGrid(int Feature, bool IsInteger, int[] Crowded)
     public bool IsDivisible(long key, long width) =>
         BitOperations.Log2((ulong)width) + FineOrder.ExtraBits > FineOrder.FinestBits((ulong)key << FineOrder.ExtraBits, IsInteger);
 
-    private bool IsCrowded(long key) => Array.BinarySearch(Crowded, (int)(key >> CellShift)) >= 0;
+    private static int CellOf(long key) => (int)(key >> CellShift);
 
-    private int FineCellOf(long key) =>
-        Cells + (int)((((long)Array.BinarySearch(Crowded, (int)(key >> CellShift)) << CellShift) + (key % CellWidth)) >> FineShift);
+    private bool IsCrowded(long key) => Array.BinarySearch(Crowded, CellOf(key)) >= 0;
+
+    private int FineCellOf(long key)
+    {
+        // The key's position if the crowded cells lay side by side.
+        long crowdedBefore = Array.BinarySearch(Crowded, CellOf(key));
+        long position = (crowdedBefore << CellShift) + (key % CellWidth);
+        return Cells + (int)(position >> FineShift);
+    }
 }

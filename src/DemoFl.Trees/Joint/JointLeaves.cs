@@ -12,6 +12,7 @@ namespace DemoFl.Trees;
 internal sealed class JointLeaves(ReplicatedParty party, JointUnits units, TreeSettings settings)
 {
     private const int Base = 512;
+    private const int Multiples = Base - 1;
     private const int Fraction = 14;
     private const long Middle = Base * Base / 2;
 
@@ -29,20 +30,20 @@ internal sealed class JointLeaves(ReplicatedParty party, JointUnits units, TreeS
         foreach (long digit in new long[] { Base, 1 })
         {
             var multiples = step * digit;
-            int[] leafOf = [.. Enumerable.Range(0, gradients.Count * (Base - 1)).Select(i => i / (Base - 1))];
+            int[] leafOf = [.. Enumerable.Range(0, gradients.Count * Multiples).Select(i => i / Multiples)];
             var taken = multiples.At(leafOf);
             for (int i = 0; i < leafOf.Length; i++)
             {
-                long times = (i % (Base - 1)) + 1;
+                long times = (i % Multiples) + 1;
                 taken.Own[i] *= times;
                 taken.Next[i] *= times;
             }
 
-            ulong[] below = await party.OpenAsync((await Signs.OfAsync(party, (left.At(leafOf) - taken, width)))[0]);
+            var isBelow = await RevealedBits.OfSignsAsync(party, left.At(leafOf) - taken, width);
             long[] found = new long[gradients.Count];
             for (int i = 0; i < leafOf.Length; i++)
             {
-                found[leafOf[i]] += (long)(~below[i / 64] >> (i % 64) & 1);
+                found[leafOf[i]] += isBelow[i] ? 0 : 1;
             }
 
             for (int i = 0; i < found.Length; i++)

@@ -51,7 +51,10 @@ internal static class JointLevel
         var narrow = await leader.ShareAsync(shares);
         int[] all = [.. Enumerable.Range(0, shares.Length)];
         var wide = await Signs.WidenAsync(leader, narrow.At(all.AsSpan(0, 2 * cells)));
-        var sums = new JointSums(wide.At(all.AsSpan(0, cells)), wide.At(all.AsSpan(cells, cells)), narrow.At(all.AsSpan(2 * cells)));
+        var gradients = wide.At(all.AsSpan(0, cells));
+        var hessians = wide.At(all.AsSpan(cells, cells));
+        var rows = narrow.At(all.AsSpan(2 * cells));
+        var sums = new JointSums(gradients, hessians, rows);
         var splits = await new JointSearch(leader, candidates, units, settings) { HidesRareCategories = hidesRare }.BestAsync(sums);
 
         // Compute weights for the nodes that become leaves.
@@ -63,12 +66,12 @@ internal static class JointLevel
         {
             if (splits[node] is null)
             {
-                leaves.Add((node, 1, At(totals, node)));
+                leaves.Add((node, 1, totals.At(node)));
             }
             else if (isLast)
             {
-                var left = At(lefts, (node * candidates.All.Count) + candidates.NumberOf(splits[node]!));
-                leaves.AddRange([(node, 1, left), (node, 2, At(totals, node) - left)]);
+                var left = lefts.At((node * candidates.All.Count) + candidates.NumberOf(splits[node]!));
+                leaves.AddRange([(node, 1, left), (node, 2, totals.At(node) - left)]);
             }
         }
 
@@ -82,8 +85,8 @@ internal static class JointLevel
         {
             // A leaf with too few rows keeps the weight 0. No split has checked a root, and rows may have changed since the last level.
             var spare = leader.Plus(Joined(leaves.Select(l => l.Sums.Rows)), -(long)settings.MinRows);
-            ulong[] small = await leader.OpenAsync((await Signs.OfAsync(leader, (spare, Signs.WidthFor(long.MaxValue))))[0]);
-            leaves = [.. leaves.Where((_, i) => (small[i / 64] >> (i % 64) & 1) == 0)];
+            var isSmall = await RevealedBits.OfSignsAsync(leader, spare, Signs.WidthFor(long.MaxValue));
+            leaves = [.. leaves.Where((_, i) => !isSmall[i])];
         }
 
         if (leaves.Count > 0)
@@ -151,7 +154,8 @@ internal static class JointLevel
             }
 
             int left = nodes.Count;
-            nodes[tree.Open[i]] = nodes[tree.Open[i]] with { Split = SplitOf(candidates.All[checked((int)(code - 1))]), Left = left };
+            var chosen = candidates.All[checked((int)(code - 1))];
+            nodes[tree.Open[i]] = nodes[tree.Open[i]] with { Split = SplitOf(chosen), Left = left };
             nodes.AddRange(isLast ? Leaf(first) : new TreeNode(0, 0), isLast ? Leaf(second) : new TreeNode(0, 0));
             if (!isLast)
             {
@@ -180,8 +184,6 @@ internal static class JointLevel
                 };
         }
     }
-
-    private static JointSums At(JointSums sums, int node) => new(sums.Gradients.At([node]), sums.Hessians.At([node]), sums.Rows.At([node]));
 
     private static SharedNumbers Joined(IEnumerable<SharedNumbers> parts)
     {

@@ -111,24 +111,26 @@ internal sealed record JointProgress
         JsonLog.Line(
             new JsonObject
             {
-                ["parties"] = new JsonArray([.. parties.Select(p => (JsonNode)p.Value.ToString())]),
+                ["parties"] = JsonLog.ToArray(parties),
                 ["rowBits"] = rowBits,
-                ["cuts"] = new JsonArray([.. edges.Select(c => new JsonArray([.. c.Select(x => (JsonNode)x)]))]),
+                ["cuts"] = new JsonArray([.. edges.Select(EdgesToJson)]),
             }
         );
 
     /// <summary>Encodes the line with one level's decisions, in the format of <see cref="JointLevel"/>.</summary>
-    public static byte[] Grow(IEnumerable<long> decisions) =>
-        JsonLog.Line(new JsonObject { ["level"] = new JsonArray([.. decisions.Select(d => (JsonNode)d)]) });
+    public static byte[] Grow(IEnumerable<long> decisions) => JsonLog.Line(new JsonObject { ["level"] = JsonLog.ToArray(decisions) });
 
     /// <summary>Histogram layout, split candidates and fixed-point units of the current level.</summary>
     public (LevelLayout Layout, JointCandidates Candidates, JointUnits Units) Level()
     {
         var layout = new LevelLayout(Trees!, LevelKind.WithoutParents);
-        var candidates = new JointCandidates(
-            [.. layout.Columns.Select((column, i) => (layout.Offsets[i], Trees!.BinsOf(column), Trees.Features[column].HasLevels))],
-            splitsByPresence: Method.Rules().SplitsByPresence
-        );
+        List<(int Offset, int Parts, bool HasLevels)> columns = [];
+        foreach (var (feature, offset) in layout.Columns.Zip(layout.Offsets))
+        {
+            columns.Add((offset, Trees!.BinsOf(feature), Trees.Features[feature].HasLevels));
+        }
+
+        var candidates = new JointCandidates(columns, splitsByPresence: Method.Rules().SplitsByPresence);
         return (layout, candidates, new JointUnits(RowBits, candidates.All.Count));
     }
 
@@ -147,38 +149,25 @@ internal sealed record JointProgress
                 $"Coopetitive trees need the range of '{task.Target.Name}': give it a minimum and a maximum in the schema, or set layout to masked.",
         };
 
+    private static JsonArray EdgesToJson(float[] edges) => new([.. edges.Select(edge => (JsonNode)edge)]);
+
+    private static float[] EdgesFromJson(JsonNode? edges) => [.. edges!.AsArray().Select(edge => (float)edge!)];
+
     private JointProgress And(JsonNode line)
     {
         if (line["cuts"] is JsonArray edges)
         {
             int bits = (int)line["rowBits"]!;
-            ImmutableArray<NodeId> parties =
-            [
-                .. line["parties"]!.AsArray().Select(p => new NodeId(new Hash256(Convert.FromHexString((string)p!)))),
-            ];
-            return this with
-            {
-                Parties = parties,
-                RowBits = bits,
-                Trees = TreeProgress.Cut(
-                    Task,
-                    Settings,
-                    parties,
-                    new GradientUnits(Task.Objective, bits, JointScale.TargetUnitOf(Task), Method),
-                    [.. edges.Select(c => c!.AsArray().Select(x => (float)x!).ToArray())],
-                    BaseOf(Task)
-                ) with
-                {
-                    Method = Method,
-                    Origins = Binning.Origins,
-                },
-            };
+            var parties = JsonLog.Parties(line["parties"]!);
+            var units = new GradientUnits(Task.Objective, bits, JointScale.TargetUnitOf(Task), Method);
+            float[][] cuts = [.. edges.Select(EdgesFromJson)];
+            var trees = TreeProgress.Cut(Task, Settings, parties, units, cuts, BaseOf(Task));
+            return this with { Parties = parties, RowBits = bits, Trees = trees with { Method = Method, Origins = Binning.Origins } };
         }
 
         var (layout, candidates, _) = Level();
-        return this with
-        {
-            Trees = Trees!.With(JointLevel.Grown(Trees, layout, candidates, [.. line["level"]!.AsArray().Select(d => (long)d!)])),
-        };
+        long[] decisions = JsonLog.Integers(line["level"]!);
+        var grown = JointLevel.Grown(Trees!, layout, candidates, decisions);
+        return this with { Trees = Trees!.With(grown) };
     }
 }

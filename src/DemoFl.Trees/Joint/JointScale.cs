@@ -11,10 +11,17 @@ internal sealed record JointScale(double Gradient, double Hessian)
     public double Leaf => Gradient / Hessian;
 
     /// <summary>Target scale from the schema rather than the data: a power of two derived from half the declared range.</summary>
-    public static double TargetUnitOf(TableTask task) =>
-        task.Objective.IsRegression
-            ? Math.ScaleB(1, (int)Math.Ceiling(Math.Log2((task.Target.Maximum!.Value - task.Target.Minimum!.Value) / 2)) - 1)
-            : 1;
+    public static double TargetUnitOf(TableTask task)
+    {
+        if (!task.Objective.IsRegression)
+        {
+            return 1;
+        }
+
+        double halfRange = (task.Target.Maximum!.Value - task.Target.Minimum!.Value) / 2;
+        int exponent = (int)Math.Ceiling(Math.Log2(halfRange));
+        return Math.ScaleB(1, exponent - 1);
+    }
 
     /// <summary>Derives the scale from public state.</summary>
     public static JointScale Of(TreeProgress trees)

@@ -31,6 +31,8 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
     /// <summary>Whether a category needs MinRows rows of its own. Otherwise a split can name a rare one with missing values.</summary>
     public bool HidesRareCategories { get; init; }
 
+    private int ValidityBit => units.TagBits - 1;
+
     /// <summary>The best split of each node; null if none is valid and has enough gain.</summary>
     public async Task<JointSplit?[]> BestAsync(JointSums sums)
     {
@@ -40,19 +42,21 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
         var (worth, weight, counts) = await ValueAsync(totals, lefts, all);
 
         // A tag is the candidate index below a validity bit. Invalid candidates score zero, so only the first of them can win.
-        int nodes = totals.Rows.Count,
-            size = candidates.All.Count;
-        var tags = party.Known([.. Enumerable.Range(0, nodes * size).Select(i => (Int192)(i % size))]) + (counts << (units.TagBits - 1));
-        long[] winners = await WinnersAsync(
-            await party.ShuffleAsync([await party.MultiplyAsync(worth, counts), weight, tags], size),
-            nodes
-        );
-        return
-        [
-            .. winners.Select(tag =>
-                tag >> (units.TagBits - 1) == 0 ? null : candidates.All[(int)(tag & ((1L << (units.TagBits - 1)) - 1))]
-            ),
-        ];
+        int nodes = totals.Rows.Count;
+        int size = candidates.All.Count;
+        var indices = Enumerable.Range(0, nodes * size).Select(i => (Int192)(i % size));
+        var tags = party.Known([.. indices]) + (counts << ValidityBit);
+        var validWorth = await party.MultiplyAsync(worth, counts);
+        var shuffled = await party.ShuffleAsync([validWorth, weight, tags], size);
+        long[] winners = await WinnersAsync(shuffled, nodes);
+        return Array.ConvertAll(winners, TaggedCandidate);
+    }
+
+    private JointSplit? TaggedCandidate(long tag)
+    {
+        bool isValid = tag >> ValidityBit != 0;
+        long index = tag & ((1L << ValidityBit) - 1);
+        return isValid ? candidates.All[(int)index] : null;
     }
 
     /// <summary>Per candidate: D^2, hL hR, and 1 if it meets the constraints and has enough gain.</summary>
@@ -94,13 +98,18 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
         int weights = Signs.WidthFor(units.MostHessians);
         int numbers = Signs.WidthFor(units.MostRows);
         var rest = all - lefts;
+        var spareLeftWeight = party.Plus(lefts.Hessians, -weight);
+        var spareRightWeight = party.Plus(rest.Hessians, -weight);
+        var spareLeftRows = party.Plus(lefts.Rows, -count);
+        var rightRows = HidesRareCategories ? candidates.WithoutMissingCategories(rest.Rows) : rest.Rows;
+        var spareRightRows = party.Plus(rightRows, -count);
         var below = await Signs.OfAsync(
             party,
             (gain, Signs.Wide),
-            (party.Plus(lefts.Hessians, -weight), weights),
-            (party.Plus(rest.Hessians, -weight), weights),
-            (party.Plus(lefts.Rows, -count), numbers),
-            (party.Plus(HidesRareCategories ? candidates.WithoutMissingCategories(rest.Rows) : rest.Rows, -count), numbers)
+            (spareLeftWeight, weights),
+            (spareRightWeight, weights),
+            (spareLeftRows, numbers),
+            (spareRightRows, numbers)
         );
         var holds = below.Select(party.Not).ToArray();
         int words = holds[0].Own.Length;
@@ -121,20 +130,21 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
             var worth = rows[0];
             var weight = rows[1];
             var tags = rows[2];
-            var difference = await party.ShareAsync(
-                Less(ReplicatedParty.Product(worth.At(one), weight.At(other)), ReplicatedParty.Product(worth.At(other), weight.At(one)))
-            );
+            var oneCrossed = ReplicatedParty.Product(worth.At(one), weight.At(other));
+            var otherCrossed = ReplicatedParty.Product(worth.At(other), weight.At(one));
+            var difference = await party.ShareAsync(Less(oneCrossed, otherCrossed));
 
             // Break ties by the lower index, because revealed ties would leak how many scores are equal.
-            var sign = await Signs.OfAsync(party, ((difference << (units.TagBits + 1)) + tags.At(other) - tags.At(one), Signs.Wide));
-            ulong[] lost = await party.OpenAsync(sign[0]);
+            var lead = (difference << (units.TagBits + 1)) + tags.At(other) - tags.At(one);
+            var hasLost = await RevealedBits.OfSignsAsync(party, lead, Signs.Wide);
             int[] wins = new int[rows[0].Count];
             for (int i = 0; i < pairs.Length; i++)
             {
-                wins[(lost[i / 64] >> (i % 64) & 1) == 1 ? other[i] : one[i]]++;
+                wins[hasLost[i] ? other[i] : one[i]]++;
             }
 
-            int[] left = [.. groups.Select(group => Enumerable.Range(group.From, group.Count).MaxBy(i => wins[i]))];
+            var members = groups.Select(group => Enumerable.Range(group.From, group.Count));
+            int[] left = [.. members.Select(group => group.MaxBy(i => wins[i]))];
             rows = [.. rows.Select(r => r.At(left))];
             size = left.Length / nodes;
         }
@@ -142,17 +152,28 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
         return [.. (await party.OpenAsync(rows[2])).Select(tag => (long)tag.Low)];
     }
 
-    private static IEnumerable<(int From, int Count)> GroupsOf(int nodes, int size, int most) =>
-        Enumerable
-            .Range(0, nodes)
-            .SelectMany(node =>
-                Enumerable.Range(0, (size + most - 1) / most).Select(g => ((node * size) + (g * most), Math.Min(most, size - (g * most))))
-            );
+    private static IEnumerable<(int From, int Count)> GroupsOf(int nodes, int size, int most)
+    {
+        for (int node = 0; node < nodes; node++)
+        {
+            for (int first = 0; first < size; first += most)
+            {
+                yield return ((node * size) + first, Math.Min(most, size - first));
+            }
+        }
+    }
 
-    private static IEnumerable<(int One, int Other)> PairsOf((int From, int Count) group) =>
-        Enumerable
-            .Range(0, group.Count)
-            .SelectMany(i => Enumerable.Range(i + 1, group.Count - i - 1).Select(j => (group.From + i, group.From + j)));
+    private static IEnumerable<(int One, int Other)> PairsOf((int From, int Count) group)
+    {
+        int end = group.From + group.Count;
+        for (int one = group.From; one < end; one++)
+        {
+            for (int other = one + 1; other < end; other++)
+            {
+                yield return (one, other);
+            }
+        }
+    }
 
     private static Int192[] Less(Int192[] shares, Int192[] others)
     {
@@ -172,7 +193,8 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
         int at = 0;
         for (int i = 0; i < lengths.Length; i++)
         {
-            parts[i] = new SharedNumbers(all.Own[at..(at + lengths[i])], all.Next[at..(at + lengths[i])]);
+            var range = at..(at + lengths[i]);
+            parts[i] = new SharedNumbers(all.Own[range], all.Next[range]);
             at += lengths[i];
         }
 

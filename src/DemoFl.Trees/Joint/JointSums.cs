@@ -11,6 +11,9 @@ internal sealed record JointSums(SharedNumbers Gradients, SharedNumbers Hessians
     public static JointSums operator -(JointSums a, JointSums b) =>
         new(a.Gradients - b.Gradients, a.Hessians - b.Hessians, a.Rows - b.Rows);
 
+    /// <summary>The sums at one index.</summary>
+    public JointSums At(int index) => new(Gradients.At([index]), Hessians.At([index]), Rows.At([index]));
+
     /// <summary>Applies a linear map to all three, locally on the shares.</summary>
     public JointSums Each(Func<Int192[], Int192[]> linear)
     {

@@ -51,5 +51,9 @@ internal sealed class JointUnits
     public long OfHessian(double value) => (long)Math.Round(value * (1L << HessianBits));
 
     /// <summary>Converts gamma to gain units (squared gradient over Hessian).</summary>
-    public long OfGain(double value) => Math.Max(1, (long)Math.Round(value * Math.Pow(2, (2 * GradientBits) - HessianBits)));
+    public long OfGain(double value)
+    {
+        double unitsPerGain = Math.Pow(2, (2 * GradientBits) - HessianBits);
+        return Math.Max(1, (long)Math.Round(value * unitsPerGain));
+    }
 }

@@ -10,19 +10,18 @@ namespace DemoFl.Trees;
 public sealed record FeatureImportance(string Name, double Gain, int Splits)
 {
     /// <summary>All features used in splits, by descending gain.</summary>
-    public static ImmutableArray<FeatureImportance> Of(BoostedTrees model) =>
-        [
-            .. model
-                .Trees.SelectMany(tree => tree)
-                .Select(node => node.Split)
-                .OfType<TreeSplit>()
-                .GroupBy(split => split.Feature)
-                .Select(splits => new FeatureImportance(
-                    model.Inputs.Features[splits.Key].Name,
-                    splits.Sum(s => (double)s.Gain),
-                    splits.Count()
-                ))
-                .OrderByDescending(feature => feature.Gain)
-                .ThenBy(feature => feature.Name, StringComparer.Ordinal),
-        ];
+    public static ImmutableArray<FeatureImportance> Of(BoostedTrees model)
+    {
+        var nodes = model.Trees.SelectMany(tree => tree);
+        var splits = nodes.Select(node => node.Split).OfType<TreeSplit>();
+        List<FeatureImportance> features = [];
+        foreach (var ofFeature in splits.GroupBy(split => split.Feature))
+        {
+            string name = model.Inputs.Features[ofFeature.Key].Name;
+            double gain = ofFeature.Sum(split => (double)split.Gain);
+            features.Add(new FeatureImportance(name, gain, ofFeature.Count()));
+        }
+
+        return [.. features.OrderByDescending(feature => feature.Gain).ThenBy(feature => feature.Name, StringComparer.Ordinal)];
+    }
 }

@@ -14,14 +14,7 @@ public sealed class TreeInputs
     public TreeInputs(TableSchema schema)
     {
         _sources = [.. schema.Inputs.SelectMany(field => SourcesOf(field, schema.Fields[field]))];
-        Features =
-        [
-            .. _sources.Select(source =>
-                source.Part is { } part
-                    ? new TreeFeature($"{source.Of.Name} {part}", DateLevels.Of(part).Length)
-                    : new TreeFeature(source.Of.Name, source.Of.Type == FieldType.Category ? source.Of.Levels.Length : 0)
-            ),
-        ];
+        Features = [.. _sources.Select(source => FeatureOf(source.Of, source.Part))];
     }
 
     /// <summary>The features, in model order.</summary>
@@ -77,9 +70,31 @@ public sealed class TreeInputs
     private double ValueOf(ReadOnlySpan<double> row, int feature)
     {
         double value = row[_sources[feature].Field];
-        return _sources[feature].Part is { } part && part != DatePart.Day && !double.IsNaN(value) ? DateLevels.PlaceOf(part, value) : value;
+        if (_sources[feature].Part is not { } part || part == DatePart.Day || double.IsNaN(value))
+        {
+            return value;
+        }
+
+        return DateLevels.PlaceOf(part, value);
     }
 
-    private static IEnumerable<(int, SchemaField, DatePart?)> SourcesOf(int index, SchemaField field) =>
-        field.Type == FieldType.Date ? field.Parts.Select(part => (index, field, (DatePart?)part)) : [(index, field, null)];
+    private static IEnumerable<(int, SchemaField, DatePart?)> SourcesOf(int index, SchemaField field)
+    {
+        if (field.Type != FieldType.Date)
+        {
+            return [(index, field, null)];
+        }
+
+        return field.Parts.Select(part => (index, field, (DatePart?)part));
+    }
+
+    private static TreeFeature FeatureOf(SchemaField field, DatePart? datePart)
+    {
+        if (datePart is { } part)
+        {
+            return new TreeFeature($"{field.Name} {part}", DateLevels.Of(part).Length);
+        }
+
+        return new TreeFeature(field.Name, field.Type == FieldType.Category ? field.Levels.Length : 0);
+    }
 }

@@ -34,7 +34,9 @@ internal static class TreeLoss
         if (objective.Outputs == 2)
         {
             // One minus a probability near 1 would lose the digits of a rare first class.
-            return [(float)(1 / (1 + Exponential.Of(margins[0]))), (float)(1 / (1 + Exponential.Of(-margins[0])))];
+            double first = 1 / (1 + Exponential.Of(margins[0]));
+            double second = 1 / (1 + Exponential.Of(-margins[0]));
+            return [(float)first, (float)second];
         }
 
         if (objective.IsRegression)

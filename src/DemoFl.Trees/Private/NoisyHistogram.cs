@@ -54,10 +54,21 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
         && (Depth < DepthOfEqual || Math.Abs(last.Minimum) >= OrdinaryMagnitude);
 
     /// <summary>The value to subtract so that float32 resolves the column; usually 0.</summary>
-    public double Origin =>
-        Innermost is var last && (last.Crowded.Count == 0 || !last.IsInner || (IsInteger && last.Minimum > 1 << 24))
-            ? FineOrder.OriginOf(last.Minimum, last.Minimum + (Cells * last.Width))
-            : 0;
+    public double Origin
+    {
+        get
+        {
+            var last = Innermost;
+            bool looksConstant = last.IsInner && last.Crowded.Count > 0;
+            bool hasLargeIntegers = IsInteger && last.Minimum > 1 << 24;
+            if (looksConstant && !hasLargeIntegers)
+            {
+                return 0;
+            }
+
+            return FineOrder.OriginOf(last.Minimum, last.Minimum + (Cells * last.Width));
+        }
+    }
 
     /// <summary>The column's mean and standard deviation, with values spread evenly within each cell.</summary>
     public (double Mean, double Deviation) Moments
@@ -67,21 +78,17 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
             // An inner histogram that is crowded itself shows equal values, whose spread would understate that of the column.
             if (Inner is { Innermost.Crowded.Count: 0, Moments: var (mean, deviation) })
             {
-                (double Share, double Mean, double Variance)[] parts =
-                [
-                    .. Shares.Select(
-                        (share, cell) =>
-                            IsCrowded(cell)
-                                ? (share, mean, deviation * deviation)
-                                : (share, Minimum + ((cell + 0.5) * Width), Width * Width / 12)
-                    ),
-                ];
-                double all = parts.Sum(part => part.Share * part.Mean);
-                return (all, Math.Sqrt(parts.Sum(part => part.Share * (part.Variance + Math.Pow(part.Mean - all, 2)))));
+                return MomentsWithInner(mean, deviation);
             }
 
             double centre = Shares.Select((share, cell) => share * (cell + 0.5)).Sum();
-            double variance = Shares.Select((share, cell) => share * (cell + 0.5 - centre) * (cell + 0.5 - centre)).Sum();
+            double variance = 0;
+            for (int cell = 0; cell < Shares.Length; cell++)
+            {
+                double distance = cell + 0.5 - centre;
+                variance += Shares[cell] * distance * distance;
+            }
+
             return (Minimum + (centre * Width), Math.Sqrt(variance + (1.0 / 12)) * Width);
         }
     }
@@ -117,9 +124,7 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
         double[] kept = Array.ConvertAll(sums, count => Math.Max(0, count - (Significance * noise)));
         kept = method.Rules().KeepsThinRows ? WithThinRows(kept, sums, noise) : kept;
         double all = kept.Sum();
-        var crowded = Spans
-            .Select(span => (First: Enumerable.Range(0, Cells - span + 1).MaxBy(first => kept[first..(first + span)].Sum()), Count: span))
-            .FirstOrDefault(cells => kept[cells.First..(cells.First + cells.Count)].Sum() > CrowdedShare * all);
+        var crowded = FindCrowded(kept, all);
         bool isClear = sums.Skip(crowded.First).Take(crowded.Count).Sum() >= CrowdedDeviations * noise;
         return this with
         {
@@ -143,9 +148,32 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
             rest -= Shares[cell];
         }
 
-        return Inner is not null && IsCrowded(cell)
-            ? Inner.Quantile((share - Shares[..Crowded.First].Sum()) / Shares.Skip(Crowded.First).Take(Crowded.Count).Sum())
-            : Minimum + ((cell < Cells ? cell + (rest / Shares[cell]) : Cells) * Width);
+        if (Inner is not null && IsCrowded(cell))
+        {
+            double shareBefore = Shares[..Crowded.First].Sum();
+            double shareWithin = Shares.Skip(Crowded.First).Take(Crowded.Count).Sum();
+            return Inner.Quantile((share - shareBefore) / shareWithin);
+        }
+
+        double position = cell < Cells ? cell + (rest / Shares[cell]) : Cells;
+        return Minimum + (position * Width);
+    }
+
+    /// <summary>The fewest adjacent cells that hold <see cref="CrowdedShare"/> of all counts; a count of 0 if there are none.</summary>
+    private static (int First, int Count) FindCrowded(double[] counts, double all)
+    {
+        foreach (int span in Spans)
+        {
+            int fullest = Enumerable.Range(0, Cells - span + 1).MaxBy(first => SumOf(first, span));
+            if (SumOf(fullest, span) > CrowdedShare * all)
+            {
+                return (fullest, span);
+            }
+        }
+
+        return (0, 0);
+
+        double SumOf(int first, int span) => counts[first..(first + span)].Sum();
     }
 
     /// <summary>
@@ -155,9 +183,29 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
     private static double[] WithThinRows(double[] kept, double[] sums, double noise)
     {
         double[] thin = [.. sums.Where((_, cell) => kept[cell] == 0)];
-        double rows = Math.Max(thin.Sum() - (Significance * noise * Math.Sqrt(thin.Length)), (2 * Significance * noise) - kept.Sum());
+        double shownTogether = thin.Sum() - (Significance * noise * Math.Sqrt(thin.Length));
+        double againstChance = (2 * Significance * noise) - kept.Sum();
+        double rows = Math.Max(0, Math.Max(shownTogether, againstChance));
         double[] weights = Array.ConvertAll(sums, count => Math.Clamp(1 + (count / noise), 0.1, 1 + Significance));
-        return [.. kept.Zip(weights, (count, weight) => count + (Math.Max(0, rows) * weight / weights.Sum()))];
+        double totalWeight = weights.Sum();
+        return [.. kept.Zip(weights, (count, weight) => count + (rows * weight / totalWeight))];
+    }
+
+    /// <summary>The moments of a mixture of the cells, in which the crowded ones have the inner histogram's.</summary>
+    private (double Mean, double Deviation) MomentsWithInner(double innerMean, double innerDeviation)
+    {
+        double mean = Shares.Select((share, cell) => share * MeanOf(cell)).Sum();
+        double variance = 0;
+        for (int cell = 0; cell < Shares.Length; cell++)
+        {
+            double within = IsCrowded(cell) ? innerDeviation * innerDeviation : Width * Width / 12;
+            double between = Math.Pow(MeanOf(cell) - mean, 2);
+            variance += Shares[cell] * (within + between);
+        }
+
+        return (mean, Math.Sqrt(variance));
+
+        double MeanOf(int cell) => IsCrowded(cell) ? innerMean : Minimum + ((cell + 0.5) * Width);
     }
 
     private bool IsCrowded(int cell) => cell >= Crowded.First && cell < Crowded.First + Crowded.Count;

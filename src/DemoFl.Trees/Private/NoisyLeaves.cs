@@ -53,9 +53,19 @@ internal sealed class NoisyLeaves
         {
             int label = _objective.Outputs == 2 ? 1 : output;
             double p = predicted[label];
-            var (gradient, hessian) = _objective.IsRegression
-                ? (Math.Clamp(p - target, -_clip, _clip), 1)
-                : (p - (label == target ? 1 : 0), (margins.Length == 1 ? 1 : 2) * p * (1 - p));
+            double gradient;
+            double hessian;
+            if (_objective.IsRegression)
+            {
+                gradient = Math.Clamp(p - target, -_clip, _clip);
+                hessian = 1;
+            }
+            else
+            {
+                gradient = p - (label == target ? 1 : 0);
+                hessian = (margins.Length == 1 ? 1 : 2) * p * (1 - p);
+            }
+
             gradient = weight * gradient * _gradientUnit;
             hessian = weight * hessian * _hessianUnit;
             row[2 * output] = gradient;
@@ -87,11 +97,20 @@ internal sealed class NoisyLeaves
         {
             // Covers are positive integers, because SHAP divides by them and needs children to add up to their parent.
             int left = (2 * node) + 1;
-            int at = ((node - inner) * (sums.Length >> splits.Length)) + (2 * output);
-            var (gradient, hessian) =
-                node < inner
-                    ? (totals[left].Gradient + totals[left + 1].Gradient, totals[left].Hessian + totals[left + 1].Hessian)
-                    : (sums[at] / _gradientUnit, Math.Max(1, Math.Round(sums[at + 1] / _hessianUnit)));
+            double gradient;
+            double hessian;
+            if (node < inner)
+            {
+                gradient = totals[left].Gradient + totals[left + 1].Gradient;
+                hessian = totals[left].Hessian + totals[left + 1].Hessian;
+            }
+            else
+            {
+                int at = ((node - inner) * (sums.Length >> splits.Length)) + (2 * output);
+                gradient = sums[at] / _gradientUnit;
+                hessian = Math.Max(1, Math.Round(sums[at + 1] / _hessianUnit));
+            }
+
             totals[node] = (gradient, hessian);
             nodes[node] = new TreeNode((float)(settings.LearningRate * rules.ValueOf(gradient, hessian)), (float)hessian);
             if (node < inner)

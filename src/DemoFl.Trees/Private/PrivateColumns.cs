@@ -19,21 +19,17 @@ internal sealed class PrivateColumns
     public PrivateColumns(TableTask task)
     {
         Inputs = new TreeInputs(task.Schema);
-        _numeric =
-        [
-            .. Enumerable
-                .Range(0, Inputs.Features.Length)
-                .Where(feature => !Inputs.Features[feature].HasLevels)
-                .Select(feature => (Feature: feature, Field: Inputs.FieldOf(feature)))
-                .Append((Feature: Target, Field: task.Target))
-                .Where(column => !column.Field.HasLevels),
-        ];
+        var features = Enumerable.Range(0, Inputs.Features.Length).Where(feature => !Inputs.Features[feature].HasLevels);
+        var columns = features.Select(feature => (Feature: feature, Field: Inputs.FieldOf(feature)));
+        _numeric = [.. columns.Append((Feature: Target, Field: task.Target)).Where(column => !column.Field.HasLevels)];
         if (task.Objective is { IsRegression: true, Loss: not LossKind.Squared })
         {
             throw new InvalidDataException("Trees with an epsilon support regression only with the loss squared. Leave loss out.");
         }
 
-        if (string.Join(", ", _numeric.Where(c => !IsBounded(c.Field)).Select(c => $"'{c.Field.Name}'")) is not "" and var names)
+        var unbounded = _numeric.Where(column => !IsBounded(column.Field));
+        string names = string.Join(", ", unbounded.Select(column => $"'{column.Field.Name}'"));
+        if (names.Length > 0)
         {
             throw new InvalidDataException(
                 $"Trees with an epsilon need public bounds for {names}. Give a number a minimum and a maximum within 1e15 in the schema, "
@@ -46,18 +42,7 @@ internal sealed class PrivateColumns
 
     /// <summary>The histograms before any count, by feature index, in the order of a round's counts.</summary>
     public ImmutableArray<KeyValuePair<int, NoisyHistogram>> Histograms =>
-        [
-            .. _numeric.Select(column =>
-                KeyValuePair.Create(
-                    column.Feature,
-                    new NoisyHistogram(
-                        column.Field.Minimum!.Value,
-                        (column.Field.Maximum!.Value - column.Field.Minimum.Value) / NoisyHistogram.Cells,
-                        column.Field.Type == FieldType.Integer
-                    )
-                )
-            ),
-        ];
+        [.. _numeric.Select(column => KeyValuePair.Create(column.Feature, EmptyHistogram(column.Field)))];
 
     /// <summary>Counts per column in a histogram round. An adaptive run adds one for missing values.</summary>
     public static int CellsOf(TableMethod method) => NoisyHistogram.Cells + (method.Rules().CountsMissingValues ? 1 : 0);
@@ -85,6 +70,13 @@ internal sealed class PrivateColumns
         }
 
         return answer;
+    }
+
+    private static NoisyHistogram EmptyHistogram(SchemaField field)
+    {
+        double minimum = field.Minimum!.Value;
+        double width = (field.Maximum!.Value - minimum) / NoisyHistogram.Cells;
+        return new NoisyHistogram(minimum, width, field.Type == FieldType.Integer);
     }
 
     private static bool IsBounded(SchemaField field) =>

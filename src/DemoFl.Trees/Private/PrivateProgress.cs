@@ -60,8 +60,7 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
         ImmutableSortedDictionary<int, NoisyHistogram>.Empty;
 
     /// <summary>Per feature, the value that is subtracted before rounding to float32.</summary>
-    public ImmutableArray<double> Origins =>
-        [.. Columns.Inputs.Features.Select((_, i) => Method.Rules().KeepsPrecision ? Histograms.GetValueOrDefault(i)?.Origin ?? 0 : 0)];
+    public ImmutableArray<double> Origins => [.. Columns.Inputs.Features.Select((_, feature) => OriginOf(feature))];
 
     private int Entries { get; init; }
 
@@ -81,7 +80,7 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
             );
         });
 
-    public static byte[] LineOf(long[] sum) => JsonLog.Line(new JsonObject { ["sum"] = new JsonArray([.. sum.Select(x => (JsonNode)x)]) });
+    public static byte[] LineOf(long[] sum) => JsonLog.Line(new JsonObject { ["sum"] = JsonLog.ToArray(sum) });
 
     public byte[] Header() =>
         JsonLog.Line(
@@ -107,7 +106,10 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
     /// <summary>Applies newly appended lines.</summary>
     /// <exception cref="InvalidDataException">The lines do not continue this log.</exception>
     public PrivateProgress And(ReadOnlyMemory<byte> lines) =>
-        JsonLog.Apply(this, lines, (before, line) => before.With([.. line["sum"]!.AsArray().Select(x => (long)x!)]));
+        JsonLog.Apply(this, lines, (before, line) => before.With(JsonLog.Integers(line["sum"]!)));
+
+    private double OriginOf(int feature) =>
+        Method.Rules().KeepsPrecision && Histograms.TryGetValue(feature, out var histogram) ? histogram.Origin : 0;
 
     private PrivateProgress With(long[] sum)
     {

@@ -56,16 +56,19 @@ internal sealed class PrivateTreeRun : IRoundSubject
             $"{grown} boosting rounds at level dp (epsilon {_budget.Epsilon}, delta {_budget.Delta}); "
                 + $"the noise on each leaf has a standard deviation of {NumberText.Trimmed(NoiseInRows, 3)} rows"
         );
+        if (lacking <= 0)
+        {
+            return new NextStep.End(true, result);
+        }
+
         var expired = new NextStep.End(grown > 0, $"{result}; aborted rounds used up the budget of {lacking} more");
-        return lacking <= 0
-            ? new NextStep.End(true, result)
-            : new NextStep.Ask(
-                new SubjectQuestion(new SubjectTerms(Name, state.Hash, progress.Length) { Noise = Noise })
-                {
-                    TakesAll = progress.IsBlank,
-                    Until = new Expiry(new Round((ulong)Noise.Rounds), expired),
-                }.WithFallback(progress)
-            );
+        var terms = new SubjectTerms(Name, state.Hash, progress.Length) { Noise = Noise };
+        var question = new SubjectQuestion(terms)
+        {
+            TakesAll = progress.IsBlank,
+            Until = new Expiry(new Round((ulong)Noise.Rounds), expired),
+        };
+        return new NextStep.Ask(question.WithFallback(progress));
     }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)

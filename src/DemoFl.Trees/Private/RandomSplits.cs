@@ -22,8 +22,10 @@ internal static class RandomSplits
         var histograms = progress.Histograms;
         var settings = progress.Settings;
         int round = progress.Grown.Count;
-        int[] turns = [.. inputs.Features.SelectMany((_, i) => Enumerable.Repeat(i, histograms.ContainsKey(i) ? NumericTurns : 1))];
+        int[] turns = [.. inputs.Features.SelectMany((_, feature) => Enumerable.Repeat(feature, TurnsOf(feature)))];
         return [.. Enumerable.Range(round * settings.Depth, settings.Depth).Select(Split)];
+
+        int TurnsOf(int feature) => histograms.ContainsKey(feature) ? NumericTurns : 1;
 
         TreeSplit Split(int number)
         {
@@ -32,7 +34,9 @@ internal static class RandomSplits
             var split = new TreeSplit(order.Draw(turns, turns.Length)[number % turns.Length], random.Below(2) == 0, 0);
             if (inputs.Features[split.Feature] is { HasLevels: true, Levels: var levels })
             {
-                return split with { Right = [.. random.Draw([.. Enumerable.Range(0, levels)], Math.Max(1, levels / 2)).Order()] };
+                int[] categories = [.. Enumerable.Range(0, levels)];
+                var drawn = random.Draw(categories, Math.Max(1, levels / 2));
+                return split with { Right = [.. drawn.Order()] };
             }
 
             // A feature without a histogram is yes or no.

@@ -42,16 +42,12 @@ internal static class BinningRounds
             );
         }
 
-        return new SpreadRecord(
-            parties,
-            BitOperations.Log2((ulong)sum[0]) + 1,
-            progress.Task.Objective.IsRegression ? FloatOrder.Bound(sum.AsSpan(layout.Target, FloatOrder.Powers)) : 1,
-            [
-                .. progress.Features.Select(
-                    (feature, i) => feature.HasLevels ? null : QuantileGrid.BitsOf(sum.AsSpan(layout[i], FloatOrder.Powers))
-                ),
-            ]
-        );
+        int countBits = BitOperations.Log2((ulong)sum[0]) + 1;
+        double targetUnit = progress.Task.Objective.IsRegression ? FloatOrder.Bound(sum.AsSpan(layout.Target, FloatOrder.Powers)) : 1;
+        return new SpreadRecord(parties, countBits, targetUnit, [.. progress.Features.Select(GridBits)]);
+
+        byte[]? GridBits(TreeFeature feature, int index) =>
+            feature.HasLevels ? null : QuantileGrid.BitsOf(sum.AsSpan(layout[index], FloatOrder.Powers));
     }
 
     /// <summary>Computes the base score, and each counted feature's bin edges or next grid.</summary>

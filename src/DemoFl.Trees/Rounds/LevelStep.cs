@@ -42,7 +42,8 @@ internal sealed class LevelStep(
             var all = AllOf(output, tree, sums, search);
             var root = tree.Depth == 0 ? search.Root(search.Total(all[0])) : null;
             var decisions = new SplitDecision?[all.Length];
-            workers.Do(all.Length, i => decisions[i] = search.Best(all[i], root?.Cover ?? tree.Nodes[tree.Open[i]].Cover));
+            double CoverOf(int node) => root?.Cover ?? tree.Nodes[tree.Open[node]].Cover;
+            workers.Do(all.Length, i => decisions[i] = search.Best(all[i], CoverOf(i)));
             trees.Add((root, decisions));
             for (int i = 0; i < all.Length; i++)
             {

@@ -14,8 +14,11 @@ internal sealed record LevelSums(ArraySegment<long> Quality, ArraySegment<long>[
         new(new long[layout.QualityLength], [.. layout.Measured.Select(_ => arrays.Take(2 * layout.Width))]);
 
     /// <summary>Slices a round's vector by its layout, without copying.</summary>
-    public static LevelSums Of(LevelLayout layout, ArraySegment<long> sum) =>
-        new(sum[..layout.QualityLength], [.. layout.Measured.Select((_, i) => sum[layout.PlaceOf(i)])]);
+    public static LevelSums Of(LevelLayout layout, ArraySegment<long> sum)
+    {
+        var histograms = layout.Measured.Select((_, node) => sum[layout.PlaceOf(node)]);
+        return new LevelSums(sum[..layout.QualityLength], [.. histograms]);
+    }
 
     /// <summary>Adds a shard's counts or histogram to a sum.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -130,13 +130,16 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
     private static ColumnSketch[] SketchesOf(SchemaRows rows, ImmutableArray<int> fields, string book, ulong salt)
     {
         var pins = ReadingPins.Read(ReadingPins.PinnedOf(book));
-        return
-        [
-            .. from index in fields
-            let field = rows.Schema.Fields[index]
-            let keys = pins.KeysOf(rows.ColumnOf(index), field)
-            select new ColumnSketch(index, keys.Field, keys.Resolve(field.Levels, new ulong?[field.Levels.Length]), new(salt)),
-        ];
+        List<ColumnSketch> sketches = [];
+        foreach (int index in fields)
+        {
+            var field = rows.Schema.Fields[index];
+            var keys = pins.KeysOf(rows.ColumnOf(index), field);
+            int[] labels = keys.Resolve(field.Levels, new ulong?[field.Levels.Length]);
+            sketches.Add(new ColumnSketch(index, keys.Field, labels, new ColumnVersion(salt)));
+        }
+
+        return [.. sketches];
     }
 
     /// <summary>Reads the party's own rows again, because only the end of the first pass shows whether persons repeat.</summary>

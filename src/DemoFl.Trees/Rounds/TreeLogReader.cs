@@ -43,19 +43,20 @@ internal sealed class TreeLogReader(ReadOnlyMemory<byte> content) : IDisposable
 
     public SpreadRecord Spread(ImmutableArray<TreeFeature> features)
     {
-        int parties = Bounded(_log.ReadInt32(), RoundSpec.MaxParticipants);
-        var spread = new SpreadRecord(
-            [.. Enumerable.Range(0, parties).Select(_ => new NodeId(new Hash256(_log.ReadBytes(Hash256.Size))))],
-            _log.ReadByte(),
-            _log.ReadDouble(),
-            [.. features.Select(f => f.HasLevels ? null : _log.ReadBytes(FloatOrder.Powers))]
-        );
-        return
-            spread.TargetUnit > 0
-            && double.IsFinite(spread.TargetUnit)
-            && spread.Bits.All(bits => bits is null || Array.TrueForAll(bits, b => b <= QuantileGrid.MostBits))
-            ? spread
-            : throw new ArgumentException("The target scale or histogram grid is invalid.");
+        int count = Bounded(_log.ReadInt32(), RoundSpec.MaxParticipants);
+        ImmutableArray<NodeId> parties = [.. Enumerable.Range(0, count).Select(_ => Party())];
+        int countBits = _log.ReadByte();
+        double targetUnit = _log.ReadDouble();
+        byte[]?[] grids = [.. features.Select(feature => feature.HasLevels ? null : _log.ReadBytes(FloatOrder.Powers))];
+
+        bool isScaleValid = targetUnit > 0 && double.IsFinite(targetUnit);
+        bool areGridsValid = grids.All(grid => grid is null || grid.All(bits => bits <= QuantileGrid.MostBits));
+        if (!isScaleValid || !areGridsValid)
+        {
+            throw new ArgumentException("The target scale or histogram grid is invalid.");
+        }
+
+        return new SpreadRecord(parties, countBits, targetUnit, grids);
     }
 
     public (float Base, FeatureBins?[] Features) Cuts(int features) =>
@@ -81,40 +82,50 @@ internal sealed class TreeLogReader(ReadOnlyMemory<byte> content) : IDisposable
     private FeatureBins Feature()
     {
         int count = Bounded(_log.Read7BitEncodedInt(), QuantileGrid.Most);
-        var segments = Enumerable.Repeat(_log, count).Select(log => new GridSegment(log.ReadUInt64(), log.ReadByte(), log.ReadByte()));
-        var feature = count == 0 ? new FeatureBins(Edges(), _log.ReadDouble()) : new FeatureBins([]) { Grid = new([.. segments]) };
+        if (count > 0)
+        {
+            var segments = Enumerable.Range(0, count).Select(_ => Segment());
+            return new FeatureBins([]) { Grid = new RefinedGrid([.. segments]) };
+        }
+
+        var feature = new FeatureBins(Edges(), _log.ReadDouble());
         return double.IsFinite(feature.Origin) ? feature : throw new ArgumentException("A feature's origin is invalid.");
     }
 
-    private float[] Edges() => [.. Enumerable.Range(0, Bounded(_log.ReadInt32(), TreeSettings.MaxBins)).Select(_ => _log.ReadSingle())];
+    private NodeId Party() => new(new Hash256(_log.ReadBytes(Hash256.Size)));
+
+    private GridSegment Segment() => new(_log.ReadUInt64(), _log.ReadByte(), _log.ReadByte());
+
+    private float[] Edges()
+    {
+        int count = Bounded(_log.ReadInt32(), TreeSettings.MaxBins);
+        return [.. Enumerable.Range(0, count).Select(_ => _log.ReadSingle())];
+    }
 
     private SplitDecision? Decision(TreeProgress progress)
     {
-        byte flags = _log.ReadByte();
-        if (flags == 0)
+        var flags = (DecisionFlags)_log.ReadByte();
+        if (flags == DecisionFlags.Leaf)
         {
             return null;
         }
 
-        var split = new TreeSplit(Bounded(_log.Read7BitEncodedInt(), progress.Features.Length - 1), (flags & 2) != 0, _log.ReadSingle());
-        int levels = progress.Features[split.Feature].Levels;
-        split =
-            (flags & 8) != 0
-                ? split with
-                {
-                    Right =
-                    [
-                        .. Enumerable
-                            .Range(0, Bounded(_log.Read7BitEncodedInt(), levels))
-                            .Select(_ => Bounded(_log.Read7BitEncodedInt(), levels - 1)),
-                    ],
-                }
-                : split with
-                {
-                    Bin = Bounded(_log.Read7BitEncodedInt(), progress.Cuts[split.Feature].Length),
-                    Threshold = _log.ReadSingle(),
-                };
-        return new SplitDecision(split, Node(), Node(), (flags & 4) != 0);
+        int feature = Bounded(_log.Read7BitEncodedInt(), progress.Features.Length - 1);
+        var split = new TreeSplit(feature, flags.HasFlag(DecisionFlags.MissingLeft), _log.ReadSingle());
+        if (flags.HasFlag(DecisionFlags.Categorical))
+        {
+            int levels = progress.Features[feature].Levels;
+            int count = Bounded(_log.Read7BitEncodedInt(), levels);
+            var right = Enumerable.Range(0, count).Select(_ => Bounded(_log.Read7BitEncodedInt(), levels - 1));
+            split = split with { Right = [.. right] };
+        }
+        else
+        {
+            int bin = Bounded(_log.Read7BitEncodedInt(), progress.Cuts[feature].Length);
+            split = split with { Bin = bin, Threshold = _log.ReadSingle() };
+        }
+
+        return new SplitDecision(split, Node(), Node(), flags.HasFlag(DecisionFlags.MeasuresLeft));
     }
 
     private static int Bounded(int value, int most) =>

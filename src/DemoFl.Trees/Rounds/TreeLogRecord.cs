@@ -17,3 +17,14 @@ internal enum TreeLogRecord : byte
     /// <summary>The whole <see cref="ScoreRanking"/> after one of its rounds.</summary>
     Ranking = 16,
 }
+
+/// <summary>The first byte of each open node's decision in a <see cref="TreeLogRecord.Level"/> record.</summary>
+[Flags]
+internal enum DecisionFlags : byte
+{
+    Leaf = 0,
+    Split = 1,
+    MissingLeft = 2,
+    MeasuresLeft = 4,
+    Categorical = 8,
+}

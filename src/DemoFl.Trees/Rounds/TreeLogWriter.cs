@@ -85,16 +85,7 @@ internal sealed class TreeLogWriter : IDisposable
 
             foreach (var decision in decisions)
             {
-                _log.Write(
-                    (byte)(
-                        decision is null
-                            ? 0
-                            : 1
-                                | (decision.Split.IsMissingLeft ? 2 : 0)
-                                | (decision.MeasuresLeft ? 4 : 0)
-                                | (decision.Split.Right.IsEmpty ? 0 : 8)
-                    )
-                );
+                _log.Write((byte)FlagsOf(decision));
                 if (decision is not null)
                 {
                     Write(decision.Split);
@@ -118,6 +109,20 @@ internal sealed class TreeLogWriter : IDisposable
     {
         _log.Write((byte)TreeLogRecord.Ranking);
         ranking.Write(_log);
+    }
+
+    private static DecisionFlags FlagsOf(SplitDecision? decision)
+    {
+        if (decision is null)
+        {
+            return DecisionFlags.Leaf;
+        }
+
+        var flags = DecisionFlags.Split;
+        flags |= decision.Split.IsMissingLeft ? DecisionFlags.MissingLeft : 0;
+        flags |= decision.MeasuresLeft ? DecisionFlags.MeasuresLeft : 0;
+        flags |= decision.Split.Right.IsEmpty ? 0 : DecisionFlags.Categorical;
+        return flags;
     }
 
     private void Write(float[] edges)

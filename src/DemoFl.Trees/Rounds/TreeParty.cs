@@ -55,15 +55,16 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
 
     private ExactAnswer Answer(RoundOrder order, ReadOnlyMemory<byte> log, CancellationToken cancellation)
     {
-        var progress = Read(log);
-        Require(order, progress);
+        var progress = ParseLog(log);
+        CheckPartiesAndLength(order, progress);
         bool hasRows = _grower is not null || _read?.Table.Values.Count > 0;
         if (_read is null || !hasRows || progress.Stage == TreeStage.Spread)
         {
             var from = source();
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
             RunId? beginning = progress.Stage == TreeStage.Spread ? order.Run : null;
-            _read = (PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning), book);
+            var fresh = PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning);
+            _read = (fresh, book);
             _grower = null;
         }
 
@@ -72,7 +73,8 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         {
             var entry = new ExactAnswers(ExactGroup.Of(order), progress.Settings.MinRows, table.Versions);
             SiteHistory.AdmitTrees(source, disclosureLog, order, entry);
-            TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(() => disclosureLog.Enter(entry)));
+            void EnterInLog() => disclosureLog.Enter(entry);
+            TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(EnterInLog));
         }
 
         long[] answer = new long[order.Length];
@@ -84,7 +86,8 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         {
             if (_grower is null)
             {
-                _grower = new TreeGrower(progress, table, Workers.All, new PartyDraws(source(), order.Run));
+                var draws = new PartyDraws(source(), order.Run);
+                _grower = new TreeGrower(progress, table, Workers.All, draws);
                 _read = (table with { Values = new FloatRows(1) }, disclosureLog);
             }
 
@@ -94,7 +97,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
             }
             else
             {
-                var layout = LayoutOf(order, progress);
+                var layout = RequestedLayout(order, progress);
                 _grower.Answer(progress, layout, LevelSums.Of(layout, answer), cancellation);
                 HeldOutContributors.Mark(order, answer.AsSpan(0, layout.QualityLength));
             }
@@ -104,7 +107,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
     }
 
     /// <summary>Parses new log records, or starts over if the log is of another run or an earlier backup.</summary>
-    private TreeProgress Read(ReadOnlyMemory<byte> log)
+    private TreeProgress ParseLog(ReadOnlyMemory<byte> log)
     {
         if (_known is var (known, before) && log.Span.StartsWith(known.Span))
         {
@@ -119,10 +122,11 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         return _known.Value.Progress;
     }
 
-    private void Require(RoundOrder order, TreeProgress progress)
+    private void CheckPartiesAndLength(RoundOrder order, TreeProgress progress)
     {
         var parties = progress.Stage == TreeStage.Spread ? order.Participants : progress.Parties;
-        ExactGroup.Require(order, parties.Select(party => party.Value.ToString()), progress.Settings.MinRows, least);
+        var ids = parties.Select(party => party.Value.ToString());
+        ExactGroup.Require(order, ids, progress.Settings.MinRows, least);
         if (progress.Stage is not (TreeStage.Spread or TreeStage.Cuts))
         {
             return;
@@ -137,12 +141,17 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
     }
 
     /// <summary>Infers the kind of request from its vector length.</summary>
-    private static LevelLayout LayoutOf(RoundOrder order, TreeProgress progress)
+    private static LevelLayout RequestedLayout(RoundOrder order, TreeProgress progress)
     {
-        var layouts = Enum.GetValues<LevelKind>().Select(kind => new LevelLayout(progress, kind)).ToArray();
-        return Array.Find(layouts, layout => layout.Length == order.Length && order.Length > 0)
-            ?? throw new NoAnswerException(
+        var layouts = Array.ConvertAll(Enum.GetValues<LevelKind>(), kind => new LevelLayout(progress, kind));
+        var requested = Array.Find(layouts, layout => layout.Length == order.Length);
+        if (requested is null || order.Length <= 0)
+        {
+            throw new NoAnswerException(
                 $"vector length mismatch: expected {layouts[0].Length} values, but the round requests {order.Length}"
             );
+        }
+
+        return requested;
     }
 }

@@ -30,11 +30,8 @@ internal static class TreePlots
     {
         var features = FeatureImportance.Of(model);
         double all = Math.Max(double.Epsilon, features.Sum(f => f.Gain));
-        return new SubjectReport
-        {
-            Plot = new Plot(title, [.. features.Take(MostBars).Select(f => new PlotBar(f.Name, 100 * f.Gain / all))]),
-            Drawing = TreePicture.Draw(model, model.Trees.Length - 1),
-        };
+        var bars = features.Take(MostBars).Select(feature => new PlotBar(feature.Name, 100 * feature.Gain / all));
+        return new SubjectReport { Plot = new Plot(title, [.. bars]), Drawing = TreePicture.Draw(model, model.Trees.Length - 1) };
     }
 
     private static string ScoreOf(TreeProgress progress, TreeQuality quality)

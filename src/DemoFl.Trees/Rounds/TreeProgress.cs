@@ -67,16 +67,20 @@ internal sealed record TreeProgress
     public int Outputs => TreeLoss.OutputsOf(Task.Objective);
 
     /// <summary>The round with the lowest validation loss; the latest without held-out rows.</summary>
-    public int BestRound => Qualities.Count == 0 || double.IsNaN(Qualities[0].Loss) ? Round : Qualities.MinBy(q => q.Loss)!.Rounds;
+    public int BestRound => HasLosses ? Qualities.MinBy(quality => quality.Loss)!.Rounds : Round;
 
     /// <summary>The boosting rounds of the model if the run ends now.</summary>
     public int ModelRounds => Settings.Patience > 0 ? BestRound : Round;
 
     /// <summary>Whether a new tree is due and the current model has not been evaluated.</summary>
-    public bool LacksQuality => Settings.HeldOut > 0 && Round > 0 && Growing[0].Depth == 0 && Qualities.LastOrDefault()?.Rounds != Round;
+    public bool LacksQuality => Settings.HeldOut > 0 && Round > 0 && Growing[0].Depth == 0 && !IsEvaluated;
 
     /// <summary>Early stopping: whether validation loss has not improved for Patience rounds.</summary>
     public bool IsStuck => Settings.Patience > 0 && Qualities.LastOrDefault() is { } last && last.Rounds - BestRound >= Settings.Patience;
+
+    private bool HasLosses => Qualities.Count > 0 && !double.IsNaN(Qualities[0].Loss);
+
+    private bool IsEvaluated => Qualities.LastOrDefault()?.Rounds == Round;
 
     /// <summary>Number of bins of a feature, including the final bin for missing values.</summary>
     public int BinsOf(int feature) => (Features[feature].HasLevels ? Features[feature].Levels : Cuts[feature].Length + 1) + 1;

@@ -24,6 +24,9 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     /// <summary>The parties that must hold out rows for the metrics to be revealed; 0 not to count them.</summary>
     internal int MinValidators { get; init; }
 
+    /// <summary>Tree rounds report no counts of examples and no training metrics.</summary>
+    private static RoundTotals NoTotals => new(0, 0, 0, 0, 0);
+
     /// <summary>Creates the initial state.</summary>
     /// <exception cref="InvalidDataException">Trees do not support the objective.</exception>
     public static SubjectState Begin(TableTask task, TreeSettings settings) =>
@@ -44,7 +47,8 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     {
         var features = new TreeInputs(task.Schema).Features;
         long numericFeatures = features.Count(f => !f.HasLevels);
-        long bins = (numericFeatures * settings.Bins) + features.Where(f => f.HasLevels).Sum(f => f.Levels + 1L);
+        long categoryBins = features.Where(f => f.HasLevels).Sum(f => f.Levels + 1L);
+        long bins = (numericFeatures * settings.Bins) + categoryBins;
         long treesPerRound = TreeLoss.OutputsOf(task.Objective);
         bool validates = settings.HeldOut > 0;
 
@@ -54,31 +58,41 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
 
         // The deepest level has a gradient and a Hessian for each bin of each of its nodes.
         long histograms = (2 * bins * treesPerRound) << (settings.Depth - 1);
-        long metrics = validates ? Math.Max(ErrorSums.Words, MeasureTally.LengthFor(task.Objective.Outputs)) : 0;
-        return Math.Max(Math.Max(binningRound, rankingRound), metrics + histograms);
+        long levelRound = histograms;
+        if (validates)
+        {
+            levelRound += Math.Max(ErrorSums.Words, MeasureTally.LengthFor(task.Objective.Outputs));
+        }
+
+        return Math.Max(Math.Max(binningRound, rankingRound), levelRound);
     }
 
     /// <summary>Number of protocol rounds if every tree reaches full depth, without the few that refine crowded bins.</summary>
-    public static int RoundsOf(TreeSettings settings) =>
-        checked(2 + (settings.Rounds * settings.Depth) + (settings.HeldOut > 0 ? 1 + ScoreRanking.MostRounds : 0));
+    public static int RoundsOf(TreeSettings settings)
+    {
+        const int Binning = 2;
+        int validation = settings.HeldOut > 0 ? 1 + ScoreRanking.MostRounds : 0;
+        return checked(Binning + (settings.Rounds * settings.Depth) + validation);
+    }
 
     /// <inheritdoc/>
     public NextStep Next(SubjectState state)
     {
         var current = TreeState.Of(state);
         var progress = current.Progress;
-        if (LengthOf(current, rounds) is not { } length)
+        if (NextLength(current, rounds) is not { } length)
         {
-            return new NextStep.End(true, EndOf(progress));
+            return new NextStep.End(true, DescribeEnd(progress));
         }
 
         bool countsValidators = MinValidators > 0 && progress.Stage == TreeStage.Level;
-        var terms = new SubjectTerms(Name, state.Hash, length) { Contributors = countsValidators ? current.Contributors ?? new() : null };
+        var contributors = countsValidators ? current.Contributors ?? new() : null;
+        var terms = new SubjectTerms(Name, state.Hash, length) { Contributors = contributors };
         var question = new SubjectQuestion(terms)
         {
             Exactly = progress.Parties,
             TakesAll = true,
-            Without = patience is { } time ? new Abandonment(time, EndWithout(progress)) : null,
+            Without = patience is { } time ? new Abandonment(time, EndWithoutParty(progress)) : null,
         };
         return new NextStep.Ask(question.WithFallback(progress));
     }
@@ -88,7 +102,8 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     {
         var current = TreeState.Of(state);
         RequireAll(order, sum);
-        if (current.Progress.Stage == TreeStage.Level && order.Length != LengthOf(current, rounds))
+        bool isLevel = current.Progress.Stage == TreeStage.Level;
+        if (isLevel && order.Length != NextLength(current, rounds))
         {
             throw new UnusableSumException("the parent nodes' histograms were lost, so the round is repeated");
         }
@@ -99,11 +114,18 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     }
 
     /// <inheritdoc/>
-    public TaskProgress? ProgressOf(SubjectState state) => new(TreeState.Of(state).Progress.Round, rounds, "boosting round");
+    public TaskProgress? ProgressOf(SubjectState state)
+    {
+        int grown = TreeState.Of(state).Progress.Round;
+        return new(grown, rounds, "boosting round");
+    }
 
     /// <inheritdoc/>
-    public SubjectReport Show(SubjectState state) =>
-        TreeState.Of(state).Progress is { Stage: TreeStage.Level } progress ? TreePlots.Report(progress) : new SubjectReport();
+    public SubjectReport Show(SubjectState state)
+    {
+        var progress = TreeState.Of(state).Progress;
+        return progress.Stage == TreeStage.Level ? TreePlots.Report(progress) : new SubjectReport();
+    }
 
     /// <summary>Runs a step and returns the state with its records appended.</summary>
     /// <param name="state">The state.</param>
@@ -114,7 +136,8 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         using var log = new TreeLogWriter();
         var parents = step(log);
         byte[] more = log.ToArray();
-        return new TreeState([.. state.Content.Span, .. more], state.Progress.And(more), parents) { Contributors = contributors };
+        byte[] content = [.. state.Content.Span, .. more];
+        return new TreeState(content, state.Progress.And(more), parents) { Contributors = contributors };
     }
 
     internal static void RequireAll(RoundOrder order, RoundSum sum)
@@ -131,7 +154,8 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     internal static LevelKind? KindOf(TreeState state, int rounds)
     {
         var progress = state.Progress;
-        bool isLast = progress.Growing[0].Depth == 0 && (progress.Round >= rounds || progress.IsStuck);
+        bool isBetweenTrees = progress.Growing[0].Depth == 0;
+        bool isLast = isBetweenTrees && (progress.Round >= rounds || progress.IsStuck);
         if (!isLast)
         {
             return state.Parents is null ? LevelKind.WithoutParents : LevelKind.Usual;
@@ -143,15 +167,16 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     private static SubjectStep TakeBinning(TreeState state, RoundOrder order, RoundSum sum)
     {
         long[] integers = sum.Integers();
-        var next = Take(state, log => BinningRounds.Take(state.Progress, order.Participants, integers, log));
-        var step = new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0));
-        bool isBinned = state.Progress.Stage == TreeStage.Cuts && next.Progress.Stage == TreeStage.Level;
+        var before = state.Progress;
+        var next = Take(state, log => BinningRounds.Take(before, order.Participants, integers, log));
+        var step = new SubjectStep(next, NoTotals);
+        bool isBinned = before.Stage == TreeStage.Cuts && next.Progress.Stage == TreeStage.Level;
         if (!isBinned || !next.Progress.Method.Rules().WarnsOfData)
         {
             return step;
         }
 
-        var targetSums = integers.AsSpan(new BinningLayout(state.Progress).Target);
+        var targetSums = integers.AsSpan(new BinningLayout(before).Target);
         return step with { Diagnostics = TreeWarnings.AfterBinning(next.Progress, integers[0], targetSums) };
     }
 
@@ -161,29 +186,32 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         long[] integers = sum.Integers();
         List<Diagnostic> warnings = [];
         var next = Take(state, WriteRecords, order.Contributors());
-        return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0)) { Diagnostics = warnings };
+        return new SubjectStep(next, NoTotals) { Diagnostics = warnings };
 
         ParentSums[] WriteRecords(TreeLogWriter log)
         {
             if (KindOf(state, rounds) is not { } kind)
             {
-                log.Add(ScoreRanking.Pending(state.Progress)!.After(integers, state.Progress.Settings.MinRows));
+                var ranking = ScoreRanking.Pending(state.Progress)!;
+                log.Add(ranking.After(integers, state.Progress.Settings.MinRows));
                 return [];
             }
 
             var layout = new LevelLayout(state.Progress, kind);
-            long validators = HeldOutContributors.Take(order, integers.AsSpan(0, layout.QualityLength), sum.Parties, MinValidators);
+            var metrics = integers.AsSpan(0, layout.QualityLength);
+            long validators = HeldOutContributors.Take(order, metrics, sum.Parties, MinValidators);
             if (validators > 0 && validators < MinValidators)
             {
                 warnings.Add(HeldOutContributors.Warning("Without it there is no early stopping. Raise held-out, or set it to 0"));
             }
 
-            return new LevelStep(state.Progress, layout, state.Parents, Workers.All).Take(LevelSums.Of(layout, integers), log);
+            var step = new LevelStep(state.Progress, layout, state.Parents, Workers.All);
+            return step.Take(LevelSums.Of(layout, integers), log);
         }
     }
 
     /// <summary>The vector length of the next round; null if the run is finished.</summary>
-    private static int? LengthOf(TreeState state, int rounds)
+    private static int? NextLength(TreeState state, int rounds)
     {
         if (state.Progress.Stage == TreeStage.Spread)
         {
@@ -201,17 +229,22 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         }
 
         // Without a loss, too few parties hold out rows.
-        return state.Progress.Qualities is [.., { Loss: double.NaN }] ? null : ScoreRanking.Pending(state.Progress)?.Length;
+        if (state.Progress.Qualities is [.., { Loss: double.NaN }])
+        {
+            return null;
+        }
+
+        return ScoreRanking.Pending(state.Progress)?.Length;
     }
 
     /// <summary>Ends the run when a party is lost: a sum without it would expose its data to a differencing attack.</summary>
-    private static NextStep.End EndWithout(TreeProgress progress) =>
+    private static NextStep.End EndWithoutParty(TreeProgress progress) =>
         new(
             progress.Grown.Count > 0,
             $"a party was offline for too long, so the model has only the first {progress.Round} boosting rounds"
         );
 
-    private static string EndOf(TreeProgress progress) =>
+    private static string DescribeEnd(TreeProgress progress) =>
         progress.Settings.Patience > 0 && progress.BestRound < progress.Round
             ? $"{progress.Round} boosting rounds, of which the model has the best {progress.BestRound}"
             : $"{progress.Round} boosting rounds";

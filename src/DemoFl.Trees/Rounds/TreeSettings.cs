@@ -55,18 +55,12 @@ public sealed record TreeSettings
     public ulong Seed { get; init; } = 1;
 
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
-    internal TreeSettings Validated() =>
-        this
-            is {
-                Depth: > 0 and <= MaxDepth,
-                Bins: > 2 and <= MaxBins,
-                MinRows: > 0,
-                HeldOut: >= 0 and < 1,
-                RowShare: > 0,
-                ColumnShare: > 0
-            }
-            ? this
-            : throw new ArgumentException("A tree setting is out of range.");
+    internal TreeSettings Validated()
+    {
+        bool hasValidSize = Depth is > 0 and <= MaxDepth && Bins is > 2 and <= MaxBins && MinRows > 0;
+        bool hasValidShares = HeldOut is >= 0 and < 1 && RowShare > 0 && ColumnShare > 0;
+        return hasValidSize && hasValidShares ? this : throw new ArgumentException("A tree setting is out of range.");
+    }
 }
 
 /// <summary>JSON serialisation of the settings.</summary>

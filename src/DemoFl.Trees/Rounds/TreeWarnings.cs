@@ -72,7 +72,13 @@ internal static class TreeWarnings
 
         // Before shrinkage, a leaf's weight is about the mean residual of its rows.
         double rate = trees.Settings.LearningRate;
-        var residuals = trees.Grown.ConvertAll(tree => tree.Where(node => node.Split is null).Select(leaf => leaf.Value / rate).ToArray());
+        List<double[]> residuals = [];
+        foreach (var tree in trees.Grown)
+        {
+            var leafNodes = tree.Where(node => node.Split is null);
+            residuals.Add([.. leafNodes.Select(leaf => leaf.Value / rate)]);
+        }
+
         double span = residuals.Max(leaves => leaves.Max() - leaves.Min());
         if (span < LeastLeafSteps * JointLevel.Unit * JointScale.Of(trees).Leaf)
         {
@@ -129,14 +135,22 @@ internal static class TreeWarnings
         {
             var edges = progress.Cuts[feature];
             double step = Math.ScaleB(Math.Abs(progress.Origins[feature]), -FineOrder.ExtraBits - FloatOrder.FractionBits);
-            return 2 * edges.Length < progress.Settings.Bins && edges.Zip(edges.Skip(1)).Any(pair => pair.Second - pair.First < 1.5 * step);
+            bool hasSpareBins = 2 * edges.Length < progress.Settings.Bins;
+            var gaps = edges.Zip(edges.Skip(1), (lower, upper) => upper - lower);
+            return hasSpareBins && gaps.Any(gap => gap < 1.5 * step);
         }
     }
 
     private static Diagnostic? NarrowTarget(TreeProgress progress, long rows, ReadOnlySpan<long> target)
     {
         double scale = (double)(1L << progress.Units!.Bits) * rows;
-        return progress.Task.Objective.IsRegression && target[1] > 0 && (target[1] / scale) - Math.Pow(target[0] / scale, 2) < LeastVariance
+        if (!progress.Task.Objective.IsRegression || target[1] <= 0)
+        {
+            return null;
+        }
+
+        double variance = (target[1] / scale) - Math.Pow(target[0] / scale, 2);
+        return variance < LeastVariance
             ? TrainingCodes.TargetRounded.Of(
                 progress.Task.Target.Name,
                 $"the target '{TextTable.Printable(progress.Task.Target.Name)}' varies too little around "

@@ -28,7 +28,9 @@ internal sealed class ScoreBins(ImmutableArray<int> starts, ImmutableArray<long>
                 open = default;
             }
 
-            var next = new Bin(bins.Count == 0 ? 0 : cells.Starts[cell], rows, cells.WidthOf(cell) == 1 ? PairsOf(rows) : 0);
+            int start = bins.Count == 0 ? 0 : cells.Starts[cell];
+            double trueTies = cells.WidthOf(cell) == 1 ? PairsOf(rows) : 0;
+            var next = new Bin(start, rows, trueTies);
             open = open.Rows > 0 ? open.And(next) : next;
             if (open.Rows >= least)
             {
@@ -38,13 +40,15 @@ internal sealed class ScoreBins(ImmutableArray<int> starts, ImmutableArray<long>
         }
 
         bins[^1] = bins[^1].And(open);
-        long end = 0;
-        return new ScoreBins(
-            [.. bins.Select(bin => bin.Start)],
-            [.. bins.Select(bin => end += bin.Rows)],
-            bins.Sum(bin => bin.FalseTies),
-            bins.Max(bin => bin.FalseTies > 0 ? bin.Rows : 0)
-        );
+        List<long> ends = [];
+        foreach (var bin in bins)
+        {
+            ends.Add(ends.LastOrDefault() + bin.Rows);
+        }
+
+        double falseTies = bins.Sum(bin => bin.FalseTies);
+        long largest = bins.Max(bin => bin.FalseTies > 0 ? bin.Rows : 0);
+        return new ScoreBins([.. bins.Select(bin => bin.Start)], [.. ends], falseTies, largest);
     }
 
     /// <exception cref="ArgumentException">A bin has fewer than <paramref name="minRows"/> rows, or the bins are not in order.</exception>
@@ -52,13 +56,15 @@ internal sealed class ScoreBins(ImmutableArray<int> starts, ImmutableArray<long>
     {
         var starts = ScoreRanking.ReadList(log, Shares, _ => log.ReadInt32());
         var ends = ScoreRanking.ReadList(log, Shares, _ => log.ReadInt64());
-        return
-            starts is [0, ..]
-            && starts.Length == ends.Length
-            && starts.Zip(starts.Skip(1)).All(pair => pair.First < pair.Second)
-            && ends.Prepend(0).Zip(ends).All(pair => pair.Second - pair.First >= minRows)
-            ? new ScoreBins(starts, ends, log.ReadDouble(), log.ReadInt64())
-            : throw new ArgumentException("The bins of the ranking are invalid.");
+        bool isComplete = starts is [0, ..] && starts.Length == ends.Length;
+        bool isAscending = starts.Zip(starts.Skip(1)).All(pair => pair.First < pair.Second);
+        var sizes = ends.Prepend(0).Zip(ends, (previous, end) => end - previous);
+        if (!isComplete || !isAscending || sizes.Any(rows => rows < minRows))
+        {
+            throw new ArgumentException("The bins of the ranking are invalid.");
+        }
+
+        return new ScoreBins(starts, ends, log.ReadDouble(), log.ReadInt64());
     }
 
     public void Write(BinaryWriter log)

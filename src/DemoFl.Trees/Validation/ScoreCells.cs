@@ -59,7 +59,8 @@ internal sealed class ScoreCells
     public ScoreCells Refined(long[] counts, int minRows)
     {
         long most = Math.Max(minRows, counts.Sum() / Shares);
-        int[] crowded = [.. Enumerable.Range(0, counts.Length).Where(cell => counts[cell] > most && WidthOf(cell) > 1)];
-        return crowded.Length == 0 ? this : new ScoreCells([.. _split, .. crowded.Select(cell => Starts[cell] + (WidthOf(cell) / 2))]);
+        var crowded = Enumerable.Range(0, counts.Length).Where(cell => counts[cell] > most && WidthOf(cell) > 1);
+        int[] midpoints = [.. crowded.Select(cell => Starts[cell] + (WidthOf(cell) / 2))];
+        return midpoints.Length == 0 ? this : new ScoreCells([.. _split, .. midpoints]);
     }
 }

@@ -120,7 +120,8 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
 
         if (Cells.IsEmpty)
         {
-            var areas = Bins.Select((bins, i) => bins.AucOf(sum[2 * i], sum[(2 * i) + 1])).Where(area => !double.IsNaN(area.Auc)).ToArray();
+            var byClass = Bins.Select((bins, i) => bins.AucOf(sum[2 * i], sum[(2 * i) + 1]));
+            var areas = byClass.Where(area => !double.IsNaN(area.Auc)).ToArray();
             return areas.Length == 0
                 ? new(Rounds, [])
                 : new(Rounds, []) { Auc = areas.Average(area => area.Auc), Error = areas.Average(area => area.Error) };
@@ -147,8 +148,12 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
         }
 
         ImmutableArray<ScoreCells> refined = [.. Cells.Select((cells, i) => cells.Refined(counts[i], minRows))];
-        return refined.SequenceEqual(Cells)
-            ? new(Rounds, []) { Bins = [.. Cells.Select((cells, i) => ScoreBins.Of(cells, counts[i], minRows))] }
-            : new(Rounds, refined);
+        if (!refined.SequenceEqual(Cells))
+        {
+            return new(Rounds, refined);
+        }
+
+        var merged = Cells.Select((cells, i) => ScoreBins.Of(cells, counts[i], minRows));
+        return new(Rounds, []) { Bins = [.. merged] };
     }
 }

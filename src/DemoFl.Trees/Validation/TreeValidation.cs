@@ -25,7 +25,8 @@ internal class TreeValidation(TreeProgress progress)
         var objective = progress.Task.Objective;
         if (objective.IsRegression)
         {
-            return new ErrorSums(progress.TargetUnit).Measure([.. rows.Select(r => (TreeLoss.Predict(objective, r.Margins)[0], r.Target))]);
+            var predictions = rows.Select(row => (TreeLoss.Predict(objective, row.Margins)[0], row.Target));
+            return new ErrorSums(progress.TargetUnit).Measure([.. predictions]);
         }
 
         long[] words = new long[Length];
@@ -58,13 +59,14 @@ internal class TreeValidation(TreeProgress progress)
 
         var weights = ExactSum.Read(sum[WeightsAt..]);
         var loss = ExactSum.Read(sum[LossAt..]);
-        return sum[1] < 0 || sum[1] > sum[0] || weights.Sign < 0 || loss.Sign < 0
-            ? throw new UnusableSumException(ScoreRanking.Inconsistent)
-            : new TreeQuality(
-                progress.Round,
-                weights.IsZero ? double.NaN : ExactSum.Ratio(loss, weights),
-                (double)sum[1] / sum[0],
-                double.NaN
-            );
+        long rows = sum[0];
+        long correct = sum[1];
+        if (correct < 0 || correct > rows || weights.Sign < 0 || loss.Sign < 0)
+        {
+            throw new UnusableSumException(ScoreRanking.Inconsistent);
+        }
+
+        double meanLoss = weights.IsZero ? double.NaN : ExactSum.Ratio(loss, weights);
+        return new TreeQuality(progress.Round, meanLoss, (double)correct / rows, double.NaN);
     }
 }

@@ -49,7 +49,7 @@ internal sealed class ModelKey(IPartyNode node, Hash256 context, long[] wrapped)
     {
         long[] result = [.. nonce, .. new long[Overhead - NonceWords + values.Length]];
         using var cipher = Cipher();
-        cipher.Encrypt(Bytes(nonce, ..)[..NonceBytes], Bytes(values, ..), Bytes(result, Overhead..), Bytes(result, NonceWords..Overhead));
+        cipher.Encrypt(NonceIn(nonce), Bytes(values, ..), CiphertextIn(result), TagIn(result));
         return result;
     }
 
@@ -58,9 +58,15 @@ internal sealed class ModelKey(IPartyNode node, Hash256 context, long[] wrapped)
     {
         long[] values = new long[result.Length - Overhead];
         using var cipher = Cipher();
-        cipher.Decrypt(Bytes(result, ..)[..NonceBytes], Bytes(result, Overhead..), Bytes(result, NonceWords..Overhead), Bytes(values, ..));
+        cipher.Decrypt(NonceIn(result), CiphertextIn(result), TagIn(result), Bytes(values, ..));
         return values;
     }
+
+    private static Span<byte> NonceIn(long[] words) => Bytes(words, ..)[..NonceBytes];
+
+    private static Span<byte> TagIn(long[] result) => Bytes(result, NonceWords..Overhead);
+
+    private static Span<byte> CiphertextIn(long[] result) => Bytes(result, Overhead..);
 
     private static Span<byte> Bytes(long[] words, Range range) => MemoryMarshal.AsBytes(words.AsSpan(range));
 

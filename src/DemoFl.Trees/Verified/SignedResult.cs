@@ -26,28 +26,34 @@ internal sealed record SignedResult(int Trees, int Next, long[] Values)
     /// <summary>The leaders' signatures of <see cref="HashAfter"/>, by slot.</summary>
     public byte[] Signatures { get; init; } = [];
 
-    public static SignedResult FromVector(long[] vector) =>
-        new(checked((int)vector[0]), checked((int)vector[1]), vector.AsSpan(Fields + SignatureWords, checked((int)vector[2])).ToArray())
-        {
-            Signatures = MemoryMarshal.AsBytes(vector.AsSpan(Fields))[..SignatureBytes].ToArray(),
-        };
+    public static SignedResult FromVector(long[] vector)
+    {
+        int trees = checked((int)vector[0]);
+        int next = checked((int)vector[1]);
+        int length = checked((int)vector[2]);
+        long[] values = vector.AsSpan(Fields + SignatureWords, length).ToArray();
+        var signatures = MemoryMarshal.AsBytes(vector.AsSpan(Fields))[..SignatureBytes];
+        return new SignedResult(trees, next, values) { Signatures = signatures.ToArray() };
+    }
 
-    public static SignedResult FromJson(JsonNode line) =>
-        new((int)line["trees"]!, (int)line["next"]!, [.. line["values"]!.AsArray().Select(value => (long)value!)])
+    public static SignedResult FromJson(JsonNode line)
+    {
+        int trees = (int)line["trees"]!;
+        int next = (int)line["next"]!;
+        return new SignedResult(trees, next, JsonLog.Integers(line["values"]!))
         {
-            Parties = [.. (line["parties"]?.AsArray() ?? []).Select(p => new NodeId(new Hash256(Convert.FromHexString((string)p!))))],
+            Parties = line["parties"] is { } parties ? JsonLog.Parties(parties) : [],
             Signatures = Convert.FromBase64String((string)line["signatures"]!),
         };
+    }
 
     /// <summary>The next link of the hash chain, which covers the run, its settings and all earlier results.</summary>
-    public Hash256 HashAfter(Hash256 previous) =>
-        new CanonicalWriter("tree-result")
-            .Hash(previous)
-            .Bytes([.. Parties.SelectMany(party => party.Value.ToArray())])
-            .Int32(Trees)
-            .Int32(Next)
-            .Bytes(MemoryMarshal.AsBytes(Values.AsSpan()))
-            .ToHash();
+    public Hash256 HashAfter(Hash256 previous)
+    {
+        byte[] parties = [.. Parties.SelectMany(party => party.Value.ToArray())];
+        var values = MemoryMarshal.AsBytes(Values.AsSpan());
+        return new CanonicalWriter("tree-result").Hash(previous).Bytes(parties).Int32(Trees).Int32(Next).Bytes(values).ToHash();
+    }
 
     public long[] ToVector()
     {
@@ -58,12 +64,16 @@ internal sealed record SignedResult(int Trees, int Next, long[] Values)
 
     public byte[] ToLine()
     {
-        JsonObject line = Parties.IsEmpty
-            ? []
-            : new() { ["version"] = 2, ["parties"] = new JsonArray([.. Parties.Select(p => (JsonNode)p.Value.ToString())]) };
+        JsonObject line = [];
+        if (!Parties.IsEmpty)
+        {
+            line["version"] = 2;
+            line["parties"] = JsonLog.ToArray(Parties);
+        }
+
         line["trees"] = Trees;
         line["next"] = Next;
-        line["values"] = new JsonArray([.. Values.Select(value => (JsonNode)value)]);
+        line["values"] = JsonLog.ToArray(Values);
         line["signatures"] = Convert.ToBase64String(Signatures);
         return JsonLog.Line(line);
     }

@@ -29,7 +29,8 @@ internal sealed record VerifiedLog(JointProgress Progress)
     {
         var header = JsonLog.HeaderOf(log);
         var begin = new VerifiedLog(JointProgress.Read(header));
-        return JsonLog.Apply(begin, log[header.Length..], (before, line) => before.With(SignedResult.FromJson(line), key: null));
+        var entries = log[header.Length..];
+        return JsonLog.Apply(begin, entries, (before, line) => before.With(SignedResult.FromJson(line), key: null));
     }
 
     /// <summary>Appends an entry. That of a sealed run advances the trees only with its key.</summary>

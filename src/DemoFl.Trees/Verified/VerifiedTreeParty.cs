@@ -66,7 +66,11 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
         var view = Verify(order, content, node);
         var result = await ResultAsync(order, view, leader, shares[..^SignedResult.Overhead]);
         ulong[] own = new ulong[SignedResult.SignatureWords];
-        node.Sign(result.HashAfter(view.Head)).CopyTo(MemoryMarshal.AsBytes(own.AsSpan())[(leader.Index * IPartyNode.SignatureBytes)..]);
+
+        // Each leader fills its own slot, so the XOR of the three has all signatures.
+        var signature = node.Sign(result.HashAfter(view.Head));
+        int slot = leader.Index * IPartyNode.SignatureBytes;
+        signature.CopyTo(MemoryMarshal.AsBytes(own.AsSpan())[slot..]);
         ulong[] all = await leader.OpenAsync(await leader.ShareAsync(own));
         return (result with { Signatures = MemoryMarshal.AsBytes(all.AsSpan())[..SignedResult.SignatureBytes].ToArray() }).ToVector();
     }

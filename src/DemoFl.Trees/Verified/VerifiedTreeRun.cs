@@ -91,9 +91,12 @@ internal sealed partial class VerifiedTreeRun(int rounds, bool isSealed, TimeSpa
         var step = Step(order, sum, () =>
         {
             var entry = SignedResult.FromVector(sum.Integers()) with { Parties = log.NeedsRollCall ? order.Participants : [] };
-            return entry is { Trees: >= 0, Next: > 0 and <= TreeRun.MostValues }
-                ? new State([.. state.Content.Span, .. entry.ToLine()], log.With(entry, key: null))
-                : throw new InvalidDataException("the next round's length is out of range");
+            if (entry is not { Trees: >= 0, Next: > 0 and <= TreeRun.MostValues })
+            {
+                throw new InvalidDataException("the next round's length is out of range");
+            }
+
+            return new State([.. state.Content.Span, .. entry.ToLine()], log.With(entry, key: null));
         });
         var after = LogOf(step.State);
         return step with { Diagnostics = TreeWarnings.OfJoint(log.Progress, after.Progress, isLast: after.Last.Trees >= rounds) };

@@ -25,7 +25,8 @@ internal sealed record VerifiedView(RunId Run, ReadOnlyMemory<byte> Content, Ver
             known = new VerifiedView(run, header, VerifiedLog.Read(header), first);
         }
 
-        var view = JsonLog.Apply(known, content[known.Content.Length..], (before, line) => before.With(SignedResult.FromJson(line), node));
+        var newEntries = content[known.Content.Length..];
+        var view = JsonLog.Apply(known, newEntries, (before, line) => before.With(SignedResult.FromJson(line), node));
         return view with { Content = content };
     }
 
