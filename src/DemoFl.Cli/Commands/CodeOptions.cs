@@ -22,7 +22,7 @@ internal sealed class CodeOptions
         HelpName = "COMMAND",
         Description = "Starts a job's train.py inside the sandbox, such as 'torchrun --standalone --nproc-per-node 2'.",
     };
-    private readonly Option<string[]> _variables = new("--code-env")
+    private readonly Option<string[]> _variables = new MapOption("--code-env")
     {
         HelpName = "NAME[=VALUE]",
         Description = "An environment variable for a job's code; a name alone passes on this process's value (repeatable).",

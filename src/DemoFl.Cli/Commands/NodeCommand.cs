@@ -75,7 +75,7 @@ internal sealed class NodeCommand
     private readonly CodeOptions _code = new();
     private readonly PageOptions _page = new();
 
-    private readonly Option<string[]> _dataset = new PathOption<string[]>("--dataset", ValuePaths.NamedData)
+    private readonly Option<string[]> _dataset = new MapOption("--dataset", ValuePaths.NamedData)
     {
         HelpName = "NAME=DATA",
         Description = "Offer a dataset to jobs that set `dataset: NAME` (repeatable). DATA is as for --data, or trainer:ADDRESS. "

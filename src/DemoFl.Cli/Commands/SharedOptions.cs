@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using DemoFl.Cli.Configuration;
 using DemoFl.Node.Connections;
 using DemoFl.Relay;
 using Microsoft.Extensions.Logging;
@@ -30,7 +31,7 @@ internal static class SharedOptions
         return argument;
     }
 
-    public static Option<string[]> Set() => new(Flags.Set)
+    public static Option<string[]> Set() => new MapOption(Flags.Set)
     {
         HelpName = "KEY=VALUE",
         Description = "Set a job key, e.g. --set rounds=20 (repeatable). `demofl run --list-settings` lists them.",

@@ -22,32 +22,39 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     private readonly StatusCommand _status = new();
     private ParseResult _parsed = null!;
 
+    private enum FileKind
+    {
+        Node,
+        Server,
+        Institution,
+    }
+
     /// <summary>Checks the file of a server, node or institution. Its keys tell which.</summary>
     public async Task<IReadOnlyList<Finding>> CheckFileAsync(string path)
     {
-        string? kind = null;
-        Check("config", "correct the file; `demofl config schema KIND` lists the keys.", () =>
+        FileKind kind = default;
+        bool isRead = Check("config", "correct the file; `demofl config schema KIND` lists the keys.", () =>
         {
-            string best = KindOf(path);
-            Parse(best, $"--config={path}");
-            kind = best;
-            return $"{path}, for `demofl {kind}`";
+            (kind, string command) = KindOf(path);
+            Parse(command, $"--config={path}");
+            return $"{path}, for `demofl {command}`";
         });
-        if (kind == "server")
+        if (!isRead)
+        {
+            return _findings;
+        }
+
+        if (kind == FileKind.Server)
         {
             await CheckServerAsync(Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
-        else if (kind is not null)
+        else
         {
-            await CheckPartyAsync(isNode: kind == "node");
+            await CheckPartyAsync(isNode: kind == FileKind.Node);
         }
 
-        if (kind is not null)
-        {
-            CheckNodeAuthority(Flags.FederationKey);
-            CheckNodeAuthority(ServerOptions.TlsClientCa);
-        }
-
+        CheckNodeAuthority(Flags.FederationKey);
+        CheckNodeAuthority(ServerOptions.TlsClientCa);
         return _findings;
     }
 
@@ -58,7 +65,13 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             Parse("status", $"--profile={name}");
             return Profiles.PathOf(name);
         });
-        if (isRead && await CheckRoutesAsync(Value<Uri[]>(Flags.Server)!, PathOf(Flags.TlsCa), PathOf(Flags.TlsCert), PathOf(Flags.TlsKey)))
+        if (!isRead)
+        {
+            return _findings;
+        }
+
+        var servers = Value<Uri[]>(Flags.Server)!;
+        if (await CheckRoutesAsync(servers, PathOf(Flags.TlsCa), PathOf(Flags.TlsCert), PathOf(Flags.TlsKey)))
         {
             await CheckAsync("token", "ask the organiser whether the federation file lists you, with your newest request.", async () =>
             {
@@ -71,12 +84,25 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     }
 
     /// <summary>The command that knows most of the file's keys.</summary>
-    private static string KindOf(string path) =>
-        new[] { NodeCommand.Create(), ServerCommand.Create(), InstitutionCommand.Create() }
-            .MaxBy(c =>
-                new SettingsFile("configuration file", "doctor", ConfigOption.KeysOf(c).Select(key => key.Name)).Read(path, []).Count
-            )!
-            .Name;
+    private static (FileKind Kind, string Command) KindOf(string path)
+    {
+        (FileKind Kind, Command Command)[] candidates =
+        [
+            (FileKind.Node, NodeCommand.Create()),
+            (FileKind.Server, ServerCommand.Create()),
+            (FileKind.Institution, InstitutionCommand.Create()),
+        ];
+        var best = candidates.MaxBy(candidate => CountKnownKeys(candidate.Command, path));
+        return (best.Kind, best.Command.Name);
+    }
+
+    private static int CountKnownKeys(Command command, string path)
+    {
+        var keys = ConfigOption.KeysOf(command).Select(key => key.Name);
+        return new SettingsFile("configuration file", "doctor", keys).Read(path, []).Count;
+    }
+
+    private static IEnumerable<Uri> ServersIn(SignedRoster? roster) => roster?.Content.Servers.Select(server => server.Url) ?? [];
 
     private void Parse(params string[] args)
     {
@@ -157,7 +183,8 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         if (isNode)
         {
             CheckPolicyServers(owner, roster);
-            Uri[] servers = [.. (Value<Uri[]>(Flags.Server) ?? []).Union(roster?.Content.Servers.Select(s => s.Url) ?? [])];
+            var configured = Value<Uri[]>(Flags.Server) ?? [];
+            Uri[] servers = [.. configured.Union(ServersIn(roster))];
             if (servers is [])
             {
                 _findings.Add(Finding.Fail("server", "none is named.", "set the key server, or use a signed roster with addresses."));
@@ -202,7 +229,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             });
         }
 
-        await CheckRoutesAsync([.. roster?.Content.Servers.Select(s => s.Url) ?? []], authority, null, null, roster, needsOne: false);
+        await CheckRoutesAsync([.. ServersIn(roster)], authority, null, null, roster, needsOne: false);
     }
 
     private void CheckNodeAuthority(string option)
@@ -305,7 +332,12 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         }
     }
 
-    private bool Check(string name, string fix, Func<string> check) => Check(name, fix, () => Finding.Ok(name, check()));
+    private bool Check(string name, string fix, Func<string> check)
+    {
+        return Check(name, fix, Passed);
+
+        Finding Passed() => Finding.Ok(name, check());
+    }
 
     private bool Check(string name, string fix, Func<Finding> check)
     {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Help;
 using DemoFl.Jobs;
@@ -17,10 +18,13 @@ internal sealed class ConfigKey(Symbol symbol)
 
     private Type ItemType => Nullable.GetUnderlyingType(Declared) ?? Declared.GetElementType() ?? Declared;
 
-    /// <summary>Whether the values are NAME=VALUE pairs, which a file may write as a map.</summary>
-    private bool IsMap => symbol is Option { HelpName: { } form } && form.Contains('=', StringComparison.Ordinal);
+    private bool IsMap => symbol is MapOption;
 
-    public static ConfigKey[] Of(IEnumerable<Symbol> symbols) => [.. symbols.Where(s => !s.Hidden).Select(s => new ConfigKey(s))];
+    public static ConfigKey[] Of(IEnumerable<Symbol> symbols)
+    {
+        var visible = symbols.Where(s => !s.Hidden);
+        return [.. visible.Select(s => new ConfigKey(s))];
+    }
 
     /// <summary>The entry's values, with paths resolved; none if it has the wrong form.</summary>
     public string[] Read(SettingEntry entry, string folder, List<SettingError> errors)
@@ -39,7 +43,7 @@ internal sealed class ConfigKey(Symbol symbol)
             texts = [null];
         }
 
-        if (texts.Any(text => string.IsNullOrEmpty(text) || (ItemType == typeof(bool) && !bool.TryParse(text, out _))))
+        if (!texts.All(IsWellFormed))
         {
             errors.Add(new SettingError(entry.Place, $"{Name} needs {Form()}."));
             return [];
@@ -51,7 +55,8 @@ internal sealed class ConfigKey(Symbol symbol)
     /// <summary>The file's values that no flag overrides. A flag replaces the whole key, or one name of a map.</summary>
     public IEnumerable<string> NotOverridden(string[] values, ParseResult flags)
     {
-        string[] given = [.. flags.GetResult(symbol)?.Tokens.Select(token => token.Value.Split('=')[0]) ?? []];
+        var tokens = flags.GetResult(symbol)?.Tokens ?? [];
+        string[] given = [.. tokens.Select(token => token.Value.Split('=')[0])];
         bool isGiven = symbol is Option option ? flags.GetResult(option) is { Implicit: false } : given.Length > 0;
         return values.Where(value => IsMap ? !given.Contains(value.Split('=')[0]) : !isGiven);
     }
@@ -83,6 +88,8 @@ internal sealed class ConfigKey(Symbol symbol)
     private static string? PairOf(KeyValuePair<YamlNode, YamlNode> pair) =>
         pair is { Key: YamlScalarNode name, Value: YamlScalarNode value } ? $"{name.Value}={value.Value}" : null;
 
+    private bool IsWellFormed(string? text) => ItemType == typeof(bool) ? bool.TryParse(text, out _) : !string.IsNullOrEmpty(text);
+
     private JsonNode JsonType() =>
         ItemType switch
         {
@@ -91,9 +98,7 @@ internal sealed class ConfigKey(Symbol symbol)
             { IsPrimitive: true } => "integer",
 
             // Such as N|all and [ADDRESS:]PORT.
-            _ when symbol is Option { HelpName: { } form }
-                    && (form.StartsWith("N|", StringComparison.Ordinal) || form.EndsWith("PORT", StringComparison.Ordinal)) =>
-                JsonOutput.ArrayOf(["string", "integer"]),
+            var type when type == typeof(KeptCheckpoints) || type == typeof(IPEndPoint) => JsonOutput.ArrayOf(["string", "integer"]),
             _ => "string",
         };
 

@@ -25,6 +25,13 @@ internal sealed class PathArgument<T>(string name, Func<string, string, string>?
     public string Resolve(string value, string folder) => (resolve ?? ValuePaths.File)(value, folder);
 }
 
+/// <summary>A repeatable option of NAME=VALUE pairs, which a configuration file may write as a map.</summary>
+/// <remarks>Without a function, the values have no paths.</remarks>
+internal sealed class MapOption(string name, Func<string, string, string>? resolve = null) : Option<string[]>(name), IPathOption
+{
+    public string Resolve(string value, string folder) => resolve?.Invoke(value, folder) ?? value;
+}
+
 /// <summary>A folder whose default is relative to the configuration file, or else to the working folder.</summary>
 internal sealed class FolderOption : Option<DirectoryInfo>
 {

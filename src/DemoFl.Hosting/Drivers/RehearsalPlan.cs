@@ -38,16 +38,10 @@ internal sealed record RehearsalPlan(DriverOptions Options, JobValues Job, Local
     {
         var given = options.GivenKeys();
         RequireFolder(options.Number, rehearsal.Folder);
-        RequireSites([.. rehearsal.Sites.Select(site => site.Name)], given);
-        string[] local =
-        [
-            $"{CommonKeys.Parties.Key}={rehearsal.Sites.Count}",
-            $"{QueueKeys.Sites}={string.Join(',', rehearsal.Sites.Select(site => site.Name).Order(StringComparer.Ordinal))}",
-            $"{QueueKeys.Dataset}={QueryKey.None}",
-            $"{QueueKeys.Readers}={Coordinator.Definitions.JobReaders.Auto}",
-        ];
-        options = options with { Set = [.. options.Set, .. local] };
-        var job = options.Read([]).With(CommonKeys.Processes, $"{rehearsal.Sites.Count}")!;
+        string[] names = [.. rehearsal.Sites.Select(site => site.Name)];
+        RequireSites(names, given);
+        options = WithLocalSites(options, names);
+        var job = options.Read([]).With(CommonKeys.Processes, $"{names.Length}")!;
         LocalParty[] parties = [.. rehearsal.Sites.Select(site => new LocalParty(site.Name, DataOf(site, job)))];
         var run = new RunOptions(rehearsal.Folder ?? "", Resume: false, AllowPlain: false, 0, 0, HttpPort: null, LogLevel.None);
         var leaders = new LocalLeaders(job, run with { Parties = parties });
@@ -58,7 +52,7 @@ internal sealed record RehearsalPlan(DriverOptions Options, JobValues Job, Local
 
         if (leaders.ElectionWindow is { } window)
         {
-            options = options with { Set = [.. options.Set, $"{DeadlineKeys.Election.Key}={window}"] };
+            options = Override(options, DeadlineKeys.Election.Key, window);
         }
 
         if (CodeKey.IsSetIn(given))
@@ -68,6 +62,22 @@ internal sealed record RehearsalPlan(DriverOptions Options, JobValues Job, Local
 
         return new RehearsalPlan(options, job, parties);
     }
+
+    private static DriverOptions WithLocalSites(DriverOptions options, string[] names)
+    {
+        options = Override(options, CommonKeys.Parties.Key, $"{names.Length}");
+        options = Override(options, QueueKeys.Sites, string.Join(',', names.Order(StringComparer.Ordinal)));
+        options = Override(options, QueueKeys.Dataset, QueryKey.None);
+        return Override(options, QueueKeys.Readers, Coordinator.Definitions.JobReaders.Auto);
+    }
+
+    /// <summary>Sets a key as <c>--set</c> does, so that defaults and rules follow it, and a resumed job is compared with it.</summary>
+    private static DriverOptions Override(DriverOptions options, string key, string text) =>
+        options with { Set = [.. options.Set, $"{key}={text}"] };
+
+    /// <summary>The analyst's value of a key; null if she has set none, or an invalid one.</summary>
+    private static T? GivenValue<T>(JobSetting<T> setting, Dictionary<string, string> given)
+        where T : struct => given.TryGetValue(setting.Key, out string? text) ? setting.Parse(text)?.Value : null;
 
     private static void RequireFolder(uint? number, string? folder)
     {
@@ -94,7 +104,7 @@ internal sealed record RehearsalPlan(DriverOptions Options, JobValues Job, Local
             throw new CliException($"Two parties are named {twice}. Give each its own name.");
         }
 
-        bool allowsTwo = bool.TryParse(given.GetValueOrDefault(TwoSites.Key), out bool isSet) && isSet;
+        bool allowsTwo = GivenValue(AggregationKeys.AllowsTwo, given) ?? false;
         if (names.Length < TwoSites.Count || (names.Length == TwoSites.Count && !allowsTwo))
         {
             throw new CliException(
@@ -104,7 +114,7 @@ internal sealed record RehearsalPlan(DriverOptions Options, JobValues Job, Local
             );
         }
 
-        if (given.TryGetValue(CommonKeys.Parties.Key, out string? parties) && parties != $"{names.Length}")
+        if (given.TryGetValue(CommonKeys.Parties.Key, out string? parties) && GivenValue(CommonKeys.Parties, given) != names.Length)
         {
             throw new CliException($"parties is {parties}, but {names.Length} are given. Leave the key parties out.");
         }

@@ -4,13 +4,6 @@ using DemoFl.Identity;
 
 namespace DemoFl.Hosting.Kits;
 
-/// <summary>A participant's difference from the last signed roster.</summary>
-/// <param name="Kind">The participant's kind.</param>
-/// <param name="Name">The participant's name.</param>
-/// <param name="Change">added, removed, new key, changed (address, role or candidacy), or empty.</param>
-/// <param name="Fingerprint">That of the request; empty for a removed participant.</param>
-internal sealed record MemberChange(ParticipantKind Kind, string Name, string Change, string Fingerprint);
-
 /// <summary>
 /// Turns a federation file and the requests beside it into a signed roster and kits. Keys and the latest roster are in the folder
 /// <c>organiser</c> beside the file.
@@ -91,7 +84,12 @@ internal sealed class Organiser
 
         // Signing first also rejects another key or federation name when the members are the same.
         var roster = SignedRoster.SignAfter(_content, key, _known);
-        roster = Previous is not null && _known.All(Previous.Includes) && Changes.All(member => member.Change == "") ? Previous : roster;
+        bool isUnchanged = Changes.All(member => member.Change == RosterChange.None);
+        if (isUnchanged && Previous is not null && _known.All(Previous.Includes))
+        {
+            roster = Previous;
+        }
+
         roster.Save(RosterPath);
         foreach (var request in _requests)
         {
@@ -148,21 +146,25 @@ internal sealed class Organiser
     {
         var before = MembersOf(previous);
         var after = MembersOf(_content);
-        return
-        [
-            .. _requests.Select(request => new MemberChange(request.Kind, request.Name, Of(request), request.Fingerprint())),
-            .. before.Keys.Except(after.Keys).Select(member => new MemberChange(member.Kind, member.Name, "removed", "")),
-        ];
+        var listed = _requests.Select(request => new MemberChange(request.Kind, request.Name, ChangeOf(request), request.Fingerprint()));
+        var gone = before.Keys.Except(after.Keys);
+        var removed = gone.Select(member => new MemberChange(member.Kind, member.Name, RosterChange.Removed, ""));
+        return [.. listed, .. removed];
 
-        string Of(KitRequest request)
+        RosterChange ChangeOf(KitRequest request)
         {
             var member = (request.Kind, request.Name);
-            return before.TryGetValue(member, out var old) switch
+            if (!before.TryGetValue(member, out var old))
             {
-                false => "added",
-                _ when old.Key != after[member].Key || HasNewTlsKey(request) => "new key",
-                _ => old == after[member] ? "" : "changed",
-            };
+                return RosterChange.Added;
+            }
+
+            if (old.Key != after[member].Key || HasNewTlsKey(request))
+            {
+                return RosterChange.NewKey;
+            }
+
+            return old == after[member] ? RosterChange.None : RosterChange.NewTerms;
         }
     }
 

@@ -56,7 +56,7 @@ internal sealed class JobSubmit
         string? path = parsed.GetValue(_jobPath)?.FullName;
         var given = JobFile.Peek(path, set);
         var settings = _code.Read(parsed, runsCode: true, _sampleData.Name);
-        if (given.GetValueOrDefault(TaskRegistry.Key) == Functions.FunctionsRun.Task)
+        if (TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key)) is { IsDriven: true })
         {
             throw new CliException("--sample-data writes a start model, and task is functions. Give a sample to each call instead.");
         }

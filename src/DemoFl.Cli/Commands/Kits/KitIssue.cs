@@ -151,7 +151,7 @@ internal sealed class KitIssue
     private string? ObjectionTo(ParseResult parsed, Organiser organiser)
     {
         var unasked = organiser.Reversals.Where(member => !parsed.GetRequiredValue(_allowUndo).Contains(member.Name));
-        string changes = string.Join(", ", unasked.Select(member => $"{member.Name} ({member.Change})"));
+        string changes = string.Join(", ", unasked.Select(member => $"{member.Name} ({member.Words})"));
         return changes.Length == 0
             ? null
             : $"These files are older than {organiser.Previous}, and would undo its changes: {changes}. "
@@ -201,13 +201,34 @@ internal sealed class KitIssue
         }
     }
 
+    private static void WriteSecurityAdvice(Organiser organiser, TextWriter output)
+    {
+        var changes = organiser.Changes;
+        string[] unconfirmed = [.. changes.Where(m => m.AdmitsKey).Select(m => m.Name)];
+        if (unconfirmed is not [])
+        {
+            output.WriteLine($"Confirm the fingerprints of {Prose.List(unconfirmed)} by phone, if you have not yet.");
+        }
+
+        if (changes.Any(m => m.RevokesKey && m.Kind != ParticipantKind.Person))
+        {
+            output.WriteLine(RosterSign.WithheldRevocation);
+        }
+
+        var sites = changes.Where(m => m.Kind == ParticipantKind.Site);
+        if (organiser.Previous is not null && sites.Any(m => m.AdmitsKey || m.RevokesKey))
+        {
+            output.WriteLine(ChangedSites);
+        }
+    }
+
     private void Print(ParseResult parsed, Organiser organiser, SignedRoster? roster)
     {
         var members = organiser.Changes.Select(member => new JsonObject
         {
             ["kind"] = member.Kind.Word(),
             ["name"] = member.Name,
-            ["change"] = member.Change,
+            ["change"] = member.Words,
             ["fingerprint"] = member.Fingerprint,
         });
         string? fingerprint = roster is null ? null : KitFormat.Fingerprint(roster.Organiser.Span);
@@ -222,29 +243,11 @@ internal sealed class KitIssue
             var table = new TextTable("kind", "name", "change", "fingerprint of the request");
             foreach (var member in organiser.Changes)
             {
-                table.Add(member.Kind.Word(), member.Name, member.Change, member.Fingerprint);
+                table.Add(member.Kind.Word(), member.Name, member.Words, member.Fingerprint);
             }
 
             table.Write(output);
-            string[] unconfirmed = [.. organiser.Changes.Where(m => m.Change is "added" or "new key").Select(m => m.Name)];
-            if (unconfirmed is not [])
-            {
-                output.WriteLine($"Confirm the fingerprints of {Prose.List(unconfirmed)} by phone, if you have not yet.");
-            }
-
-            if (organiser.Changes.Any(m => m is { Kind: not ParticipantKind.Person, Change: "removed" or "new key" }))
-            {
-                output.WriteLine(RosterSign.WithheldRevocation);
-            }
-
-            if (
-                organiser.Previous is not null
-                && organiser.Changes.Any(m => m is { Kind: ParticipantKind.Site, Change: not ("" or "changed") })
-            )
-            {
-                output.WriteLine(ChangedSites);
-            }
-
+            WriteSecurityAdvice(organiser, output);
             if (roster is null)
             {
                 output.WriteLine("Nothing was signed or written.");
@@ -258,7 +261,10 @@ internal sealed class KitIssue
                 output.WriteLine($"Back up {organiser.PrivatePath}, and keep it off the servers. Without it, the members cannot change.");
             }
 
-            if (organiser.Previous is not null && organiser.Changes.Any(m => m is { Kind: ParticipantKind.Server, Change: not "" }))
+            if (
+                organiser.Previous is not null
+                && organiser.Changes.Any(m => m is { Kind: ParticipantKind.Server, Change: not RosterChange.None })
+            )
             {
                 output.WriteLine("The servers have changed. Send people their new kits, which update their profiles.");
             }
