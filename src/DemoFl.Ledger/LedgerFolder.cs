@@ -116,15 +116,8 @@ public sealed class LedgerFolder(string path)
 
         var state = LedgerState.Begin(Named(TermsFile, () => LedgerTerms.Read(File.ReadAllBytes(TermsFile))));
         yield return (state, null);
-        long last = Directory
-            .EnumerateFiles(path, $"*{Ending}")
-            .Select(f =>
-                long.TryParse(Path.GetFileNameWithoutExtension(f), NumberStyles.None, CultureInfo.InvariantCulture, out long height)
-                    ? height
-                    : 0
-            )
-            .DefaultIfEmpty(0)
-            .Max();
+        var heights = Directory.EnumerateFiles(path, $"*{Ending}").Select(HeightOf);
+        long last = heights.DefaultIfEmpty(0).Max();
         while (state.Height < last)
         {
             string file = FileOf(state.Height + 1);
@@ -135,6 +128,13 @@ public sealed class LedgerFolder(string path)
             });
             yield return (state, block);
         }
+    }
+
+    /// <summary>The height in a block file's name; 0 for any other name.</summary>
+    private static long HeightOf(string file)
+    {
+        string name = Path.GetFileNameWithoutExtension(file);
+        return long.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out long height) ? height : 0;
     }
 
     private void RequireBlocksBefore(long height)

@@ -74,17 +74,24 @@ public sealed partial record LedgerTerms
     private bool NamesItsStep => RateSchedule != LearningRateSchedule.Sqrt || L2Penalty != 0;
 
     private bool HasValidExtensions =>
+        HasValidModel && Batch >= 0 && HasValidSchedule && HasValidRoles && Reward is >= 0 and <= 1e9 && HasValidStep;
+
+    private bool HasValidModel =>
         Hidden.Length <= Models.MaxHiddenLayers
         && Hidden.All(units => units is > 0 and <= Models.MaxUnits)
-        && Batch >= 0
-        && (Schedule is null || (Schedule is { Total: > 0 and < double.PositiveInfinity, Blocks: > 0 } && Epsilon == 0))
-        && ComputingNodes.SequenceEqual(Enumerable.Range(0, Holders.Length).Intersect(ComputingNodes))
+        && BoundedColumns.All(column => column >= 0 && column < Columns);
+
+    private bool HasValidSchedule =>
+        Schedule is null || (Schedule is { Total: > 0 and < double.PositiveInfinity, Blocks: > 0 } && Epsilon == 0);
+
+    private bool HasValidRoles =>
+        ComputingNodes.SequenceEqual(Enumerable.Range(0, Holders.Length).Intersect(ComputingNodes))
         && DataHolders > 0
         && MinGradients >= 0
-        && MinGradients <= DataHolders
-        && Reward is >= 0 and <= 1e9
-        && (RateSchedule != LearningRateSchedule.EpsilonSquared || Schedule is { Decays: true })
-        && BoundedColumns.All(column => column >= 0 && column < Columns)
+        && MinGradients <= DataHolders;
+
+    private bool HasValidStep =>
+        (RateSchedule != LearningRateSchedule.EpsilonSquared || Schedule is { Decays: true })
         && L2Penalty is >= 0 and < double.PositiveInfinity
         && (IsAdaptive || L2Penalty * LearningRate <= 1);
 
@@ -165,6 +172,17 @@ public sealed partial record LedgerTerms
                         $"its lr-schedule is '{json["learningRateSchedule"]}', which this program does not know; a later release may"
                     ),
                 L2Penalty = (double)json["l2Penalty"]!,
-                BoundedColumns = (int)json["version"]! < AdaptiveVersion ? [] : [.. json["boundedColumns"]!.AsArray().Select(c => (int)c!)],
+                BoundedColumns = ReadBoundedColumns(json),
             };
+
+    private static ImmutableArray<int> ReadBoundedColumns(JsonNode json)
+    {
+        if ((int)json["version"]! < AdaptiveVersion)
+        {
+            return [];
+        }
+
+        var columns = json["boundedColumns"]!.AsArray();
+        return [.. columns.Select(column => (int)column!)];
+    }
 }

@@ -142,23 +142,28 @@ public sealed partial record LedgerTerms
     }
 
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
-    internal LedgerTerms Validated() =>
-        Holders is { Length: > 0 and <= MaxHolders }
-        && Columns is > 0 and < MaxLength
-        && Classes > 1
-        && HasValidExtensions
-        && Parameters <= MaxLength
-        && Rule.LeastHolders <= DataHolders
-        && double.IsFinite(Clip)
-        && Clip > 0
-        && double.IsFinite(LearningRate)
-        && LearningRate > 0
-        && double.IsFinite(Epsilon)
-        && Epsilon >= 0
-        && Holders.All(h => IdentityPublicKey.IsValid(h.Key.AsSpan()))
-        && Holders.Select(h => Convert.ToHexString(h.Key.AsSpan())).Distinct().Count() == Holders.Length
-            ? this
-            : throw new ArgumentException("The ledger's terms are invalid.").DueToInput();
+    internal LedgerTerms Validated()
+    {
+        bool hasValidShape = Holders is { Length: > 0 and <= MaxHolders } && Columns is > 0 and < MaxLength && Classes > 1;
+        bool isFeasible = hasValidShape && HasValidExtensions && Parameters <= MaxLength && Rule.LeastHolders <= DataHolders;
+        if (!isFeasible || !HasValidRates() || !HasDistinctValidKeys())
+        {
+            throw new ArgumentException("The ledger's terms are invalid.").DueToInput();
+        }
+
+        return this;
+    }
+
+    private bool HasValidRates() =>
+        Clip is > 0 and < double.PositiveInfinity
+        && LearningRate is > 0 and < double.PositiveInfinity
+        && Epsilon is >= 0 and < double.PositiveInfinity;
+
+    private bool HasDistinctValidKeys()
+    {
+        var keys = Holders.Select(h => Convert.ToHexString(h.Key.AsSpan()));
+        return Holders.All(h => IdentityPublicKey.IsValid(h.Key.AsSpan())) && keys.Distinct().Count() == Holders.Length;
+    }
 }
 
 /// <summary>A party of a ledger.</summary>

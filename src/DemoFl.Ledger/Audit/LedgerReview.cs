@@ -100,15 +100,32 @@ internal sealed class LedgerReview
     {
         var own = Changes(_gradients[0].Model.GradientOn(rows), _gradients[1].Model.GradientOn(rows));
         var average = Changes(_gradients[0].Mean, _gradients[1].Mean);
-        double[] ratios = [.. own.Zip(average, (a, b) => a / b).Where(ratio => ratio > 0 && double.IsFinite(ratio)).Order()];
+        var usable = own.Zip(average, (a, b) => a / b).Where(IsUsable);
+        double[] ratios = [.. usable.Order()];
         return ratios is [] ? 1 : Math.Min(ratios[ratios.Length / 2], Last.Terms.DataHolders);
+
+        static bool IsUsable(double ratio) => ratio > 0 && double.IsFinite(ratio);
     }
 
-    private static IEnumerable<double> Changes(double[] before, double[] after) => before.Zip(after, (a, b) => Math.Abs(b - a));
+    private static IEnumerable<double> Changes(double[] before, double[] after) => before.Zip(after, Distance);
 
-    private static double EntropyOf(Dataset rows) =>
-        -rows.Labels.ToArray().CountBy(label => label).Select(count => (double)count.Value / rows.Count).Sum(p => p * Math.Log(p));
+    private static double Distance(double before, double after) => Math.Abs(after - before);
 
-    private double[] MeanOf(Block block) =>
-        [.. Enumerable.Range(0, Last.Terms.Length).Select(i => block.Contributions.Average(c => c.Vector[i] / VectorUnits.OfGradient))];
+    private static double EntropyOf(Dataset rows)
+    {
+        var counts = rows.Labels.ToArray().CountBy(label => label);
+        var shares = counts.Select(count => (double)count.Value / rows.Count);
+        return -shares.Sum(p => p * Math.Log(p));
+    }
+
+    private double[] MeanOf(Block block)
+    {
+        double[] mean = new double[Last.Terms.Length];
+        for (int i = 0; i < mean.Length; i++)
+        {
+            mean[i] = block.Contributions.Average(c => c.Vector[i] / VectorUnits.OfGradient);
+        }
+
+        return mean;
+    }
 }

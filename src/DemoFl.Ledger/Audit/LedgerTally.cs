@@ -13,15 +13,7 @@ internal sealed class LedgerTally(LedgerTerms terms)
     /// <summary>Vectors that the aggregation rule excluded, by name or pseudonym.</summary>
     public Dictionary<string, int> Excluded { get; } = new(StringComparer.Ordinal);
 
-    public IEnumerable<Account> Accounts =>
-        terms.Holders.Select(
-            (party, i) =>
-                new Account(party.Name, terms.HasData(i), _written[i], _written[i] * terms.Reward, _shares[i] * terms.Reward)
-                {
-                    Excluded = terms.HasData(i) && !terms.HasPseudonyms ? Excluded.GetValueOrDefault(party.Name) : null,
-                    Omitted = terms.HasData(i) && !terms.HasPseudonyms ? _omitted[i] : null,
-                }
-        );
+    public IEnumerable<Account> Accounts => Enumerable.Range(0, terms.Holders.Length).Select(AccountOf);
 
     /// <summary>Counts the last block of a state.</summary>
     public void Add(LedgerState state)
@@ -39,6 +31,19 @@ internal sealed class LedgerTally(LedgerTerms terms)
 
         int[] payers = [.. Enumerable.Range(0, _shares.Length).Where(terms.HasData).Except(state.Omitted)];
         Array.ForEach(payers, party => _shares[party] += 1.0 / payers.Length);
+    }
+
+    private Account AccountOf(int party)
+    {
+        string name = terms.Holders[party].Name;
+        double earned = _written[party] * terms.Reward;
+        double owes = _shares[party] * terms.Reward;
+        bool hasNamedVectors = terms.HasData(party) && !terms.HasPseudonyms;
+        return new Account(name, terms.HasData(party), _written[party], earned, owes)
+        {
+            Excluded = hasNamedVectors ? Excluded.GetValueOrDefault(name) : null,
+            Omitted = hasNamedVectors ? _omitted[party] : null,
+        };
     }
 
     /// <summary>One party's totals. Amounts are in the unit of the block reward.</summary>

@@ -36,11 +36,14 @@ internal sealed record LedgerTip(int Signer, long Height, Hash256 Block, Hash256
             var block = new Hash256(Hex("block"));
             var preprocessing = new Hash256(Hex("preprocessing"));
             var tip = new LedgerTip((int)json["signer"]!, (long)json["height"]!, block, preprocessing, (long?)json["exported"]);
-            return
-                terms.Holders.ElementAtOrDefault(tip.Signer) is { } signer
-                && Signature.Verify(signer.Key.AsSpan(), Domain, tip.Statement(terms), Hex("signature"))
-                ? tip
-                : throw new InvalidDataException($"{path} has an invalid signature: it or terms.json was changed. Restore both.");
+            var signer = terms.Holders.ElementAtOrDefault(tip.Signer);
+            bool isSigned = signer is not null && Signature.Verify(signer.Key.AsSpan(), Domain, tip.Statement(terms), Hex("signature"));
+            if (!isSigned)
+            {
+                throw new InvalidDataException($"{path} has an invalid signature: it or terms.json was changed. Restore both.");
+            }
+
+            return tip;
         }
         catch (Exception e)
             when (e is JsonException or NullReferenceException or InvalidOperationException or FormatException or ArgumentException)
@@ -57,7 +60,11 @@ internal sealed record LedgerTip(int Signer, long Height, Hash256 Block, Hash256
         DurableFile.Write(Path.Combine(folder, FileName), stream => stream.Write(Encoding.UTF8.GetBytes(json.ToJsonString() + "\n")));
     }
 
-    private byte[] Statement(LedgerTerms terms) => [.. terms.Hash.ToArray(), .. Encoding.UTF8.GetBytes(ToJson().ToJsonString())];
+    private byte[] Statement(LedgerTerms terms)
+    {
+        byte[] json = Encoding.UTF8.GetBytes(ToJson().ToJsonString());
+        return [.. terms.Hash.ToArray(), .. json];
+    }
 
     private JsonObject ToJson() =>
         new()

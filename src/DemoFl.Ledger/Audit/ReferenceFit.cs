@@ -38,7 +38,13 @@ internal sealed class ReferenceFit
             }
         }
 
-        _scales = [.. squares.Select((sum, i) => isNumber[i] && sum > 0 ? Math.Max(1e-7, Math.Sqrt(sum / rows.Count)) : 1)];
+        _scales = new double[terms.Columns];
+        for (int i = 0; i < _scales.Length; i++)
+        {
+            double deviation = Math.Sqrt(squares[i] / rows.Count);
+            bool isScaled = isNumber[i] && squares[i] > 0;
+            _scales[i] = isScaled ? Math.Max(1e-7, deviation) : 1;
+        }
     }
 
     /// <summary>The minimum over the weights w of (summed log loss + penalty + tilt · w) / rows.</summary>
@@ -73,7 +79,8 @@ internal sealed class ReferenceFit
 
         foreach (var (i, column, bias) in Weights())
         {
-            gradient[i] = ((gradient[i] - (_centres[column] * gradient[bias])) / _scales[column]) + (penalty * standardised[i]);
+            double centred = gradient[i] - (_centres[column] * gradient[bias]);
+            gradient[i] = (centred / _scales[column]) + (penalty * standardised[i]);
             value += penalty * standardised[i] * standardised[i] / 2;
         }
 

@@ -35,9 +35,15 @@ internal sealed class RejectionLog(string folder) : IDisposable
         try
         {
             var json = JsonNode.Parse(line.Span);
-            return ((long?)json?["block"], (string?)json?["writer"], (string?)json?["reason"]) is ({ } block, { } writer, { } reason)
-                ? new LedgerEvent.Refused(block, writer, reason)
-                : null;
+            long? block = (long?)json?["block"];
+            string? writer = (string?)json?["writer"];
+            string? reason = (string?)json?["reason"];
+            if (block is null || writer is null || reason is null)
+            {
+                return null;
+            }
+
+            return new LedgerEvent.Refused(block.Value, writer, reason);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or ArgumentException)
         {

@@ -66,9 +66,13 @@ internal static class BlockFile
             var signatures = Each(Count(reader, terms.Holders.Length), () =>
                 new BlockSignature(Holder(reader, terms), Exactly(reader, Signature.Size))
             );
-            return stream.Position == stream.Length
-                ? new Block(head, [.. contributions.Select(c => c.GetAwaiter().GetResult())], attempt, [.. signatures])
-                : throw new InvalidDataException("it has trailing data");
+            if (stream.Position != stream.Length)
+            {
+                throw new InvalidDataException("it has trailing data");
+            }
+
+            var hashed = contributions.Select(hashing => hashing.GetAwaiter().GetResult());
+            return new Block(head, [.. hashed], attempt, [.. signatures]);
         }
         catch (Exception e) when (e is EndOfStreamException or FormatException)
         {

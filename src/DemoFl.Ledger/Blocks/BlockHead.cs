@@ -32,19 +32,20 @@ public sealed record BlockHead(long Height, Hash256 Previous, int Writer, Hash25
     public BlockMessage.Found Title => new(Previous, Height, Hash, Difficulty, Time);
 
     /// <summary>Parses a header.</summary>
-    public static BlockHead Read(ReadOnlySpan<byte> bytes) =>
-        new(
-            BinaryPrimitives.ReadInt64LittleEndian(bytes),
-            new Hash256(bytes.Slice(12, Hash256.Size)),
-            BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]),
-            new Hash256(bytes.Slice(44, Hash256.Size)),
-            new Hash256(bytes.Slice(76, Hash256.Size))
-        )
+    public static BlockHead Read(ReadOnlySpan<byte> bytes)
+    {
+        long height = BinaryPrimitives.ReadInt64LittleEndian(bytes);
+        var previous = new Hash256(bytes.Slice(12, Hash256.Size));
+        int writer = BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
+        var contributions = new Hash256(bytes.Slice(44, Hash256.Size));
+        var model = new Hash256(bytes.Slice(76, Hash256.Size));
+        return new BlockHead(height, previous, writer, contributions, model)
         {
             Time = BinaryPrimitives.ReadInt64LittleEndian(bytes[108..]),
             Difficulty = BinaryPrimitives.ReadUInt64LittleEndian(bytes[116..]),
             Nonce = BinaryPrimitives.ReadUInt64LittleEndian(bytes[124..]),
         };
+    }
 
     /// <summary>Hashes contributions, which must be in party order.</summary>
     public static Hash256 HashOf(IEnumerable<Contribution> contributions)

@@ -126,12 +126,15 @@ public sealed class LedgerState
         double rate = Terms.RateSchedule.At(Height + 1, Terms.LearningRate),
             step = rate / aggregate.Count * (VectorUnits.OfParameter / VectorUnits.OfGradient),
             decay = rate * Terms.L2Penalty;
-        return new(
-            aggregate.LeftOut,
-            [.. _parameters.Select((weight, i) => weight - (long)Math.Round(step * aggregate.Sum[i]) - (long)Math.Round(decay * weight))],
-            Averages,
-            Scales
-        );
+        long[] next = new long[_parameters.Length];
+        for (int i = 0; i < next.Length; i++)
+        {
+            long descent = (long)Math.Round(step * aggregate.Sum[i]);
+            long shrinkage = (long)Math.Round(decay * _parameters[i]);
+            next[i] = _parameters[i] - descent - shrinkage;
+        }
+
+        return new(aggregate.LeftOut, next, Averages, Scales);
     }
 
     private BlockHead HeadOf(IReadOnlyList<Contribution> contributions, int writer, long[] parameters) =>

@@ -92,9 +92,8 @@ internal static class ZigZagVarints
         var (count, length) = Gather(bytes, numbers[..Math.Max(0, numbers.Length - Vector<ulong>.Count)]);
 
         // SIMD lanes past the last value hold garbage, which later values overwrite.
-        foreach (
-            ref var words in MemoryMarshal.Cast<long, Vector<ulong>>(numbers)[..((count + Vector<ulong>.Count - 1) / Vector<ulong>.Count)]
-        )
+        int vectors = (count + Vector<ulong>.Count - 1) / Vector<ulong>.Count;
+        foreach (ref var words in MemoryMarshal.Cast<long, Vector<ulong>>(numbers)[..vectors])
         {
             words = NumbersIn(words);
         }

@@ -27,7 +27,8 @@ internal sealed record ColumnScales(ImmutableArray<(int Column, double Centre, d
         foreach (int column in terms.BoundedColumns)
         {
             var all = Enumerable.Range(0, examples.Count).Select(row => examples.FeaturesOf(row)[column]);
-            double[] values = [.. all.Where(value => !PublicBounds.IsImputed(value)).Select(value => Math.Clamp(value, -1.0, 1.0))];
+            var observed = all.Where(value => !PublicBounds.IsImputed(value));
+            double[] values = [.. observed.Select(value => Math.Clamp(value, -1.0, 1.0))];
             if (values.Length == 0)
             {
                 continue;
@@ -47,9 +48,12 @@ internal sealed record ColumnScales(ImmutableArray<(int Column, double Centre, d
     /// <summary>The scales from the first block, and the indices of its vectors that do not have the form of statistics.</summary>
     public static (ColumnScales Scales, int[] LeftOut) Of(LedgerTerms terms, ImmutableArray<long>[] vectors)
     {
-        int[] leftOut = [.. Enumerable.Range(0, vectors.Length).Where(i => vectors[i].AsSpan()[terms.Columns..].ContainsAnyExcept(0))];
+        int[] leftOut = [.. Enumerable.Range(0, vectors.Length).Where(IsMalformed)];
         var valid = vectors.Where((_, i) => !leftOut.Contains(i)).ToArray();
-        return (new([.. terms.BoundedColumns.Select(column => ScaleOf(column, valid))]), leftOut);
+        var columns = terms.BoundedColumns.Select(column => ScaleOf(column, valid));
+        return (new ColumnScales([.. columns]), leftOut);
+
+        bool IsMalformed(int i) => vectors[i].AsSpan()[terms.Columns..].ContainsAnyExcept(0);
     }
 
     /// <summary>The scales of one party's rows alone, for its own evaluation.</summary>
@@ -79,12 +83,23 @@ internal sealed record ColumnScales(ImmutableArray<(int Column, double Centre, d
         }
 
         double centre = Median(parties.Select(p => p.Mean));
-        double spread = Median(parties.Select(p => Math.Sqrt((p.Deviation * p.Deviation) + ((p.Mean - centre) * (p.Mean - centre)))));
+        double spread = Median(parties.Select(p => SpreadAround(centre, p.Mean, p.Deviation)));
         return (column, centre, spread < MinSpread ? 1 / AdaptiveStep.BoundWidth : spread);
     }
 
-    private static (double Mean, double Deviation) Decode(long value) =>
-        (Math.Clamp(Math.ScaleB(value >> CodeBits, -MeanBits), -1, 1), Math.ScaleB(1, 1 - (int)(value & MaxCode)));
+    /// <summary>The root mean square distance of a party's values from the centre.</summary>
+    private static double SpreadAround(double centre, double mean, double deviation)
+    {
+        double offset = mean - centre;
+        return Math.Sqrt((deviation * deviation) + (offset * offset));
+    }
+
+    private static (double Mean, double Deviation) Decode(long value)
+    {
+        double mean = Math.ScaleB(value >> CodeBits, -MeanBits);
+        int code = (int)(value & MaxCode);
+        return (Math.Clamp(mean, -1, 1), Math.ScaleB(1, 1 - code));
+    }
 
     private static double Median(IEnumerable<double> values)
     {

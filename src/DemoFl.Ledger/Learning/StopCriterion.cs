@@ -32,7 +32,15 @@ internal sealed class StopCriterion(Dataset validation, double accuracy, double 
         for (int i = 0; i < validation.Count; i++)
         {
             // Peers hash an imputed midpoint as 0, without the sign that marks it.
-            float[] features = [.. validation.FeaturesOf(i).ToArray().Select(x => HasImputed && PublicBounds.IsImputed(x) ? 0 : x)];
+            float[] features = validation.FeaturesOf(i).ToArray();
+            foreach (ref float feature in features.AsSpan())
+            {
+                if (HasImputed && PublicBounds.IsImputed(feature))
+                {
+                    feature = 0;
+                }
+            }
+
             hash.AppendData(MemoryMarshal.AsBytes(features.AsSpan()));
         }
 

@@ -16,13 +16,13 @@ internal sealed class BlockFetcher(LedgerNodeSettings settings, LedgerChain chai
         if (settings.Judge.Find(block) is not { } validated)
         {
             var found = settings.Memory.FindLocked(block) ?? await settings.Ways.FetchAsync(from, block, stop);
-            if (
-                found is null
-                || found.Head.Hash != block
-                || BlockHead.HashOf(found.Contributions) != found.Head.Contributions
-                || chain.StateBehind(found.Head.Previous) is not { } before
-                || settings.Terms.Writers.ObjectionToWritten(before, found) is not null
-            )
+            if (found is null || !IsIntact(found, block))
+            {
+                return BlockVerdict.Missing;
+            }
+
+            var before = chain.StateBehind(found.Head.Previous);
+            if (before is null || settings.Terms.Writers.ObjectionToWritten(before, found) is not null)
             {
                 return BlockVerdict.Missing;
             }
@@ -36,15 +36,7 @@ internal sealed class BlockFetcher(LedgerNodeSettings settings, LedgerChain chai
             return BlockVerdict.Wrong;
         }
 
-        var head = validated.Block.Head;
-        var contributions = validated.Block.Contributions;
-        var own = vectors
-            .OwnFor(head.Previous)
-            .Where(o => o.By is null || o.By.Round.PublicKey.Span.SequenceEqual(contributions[0].By!.Round.PublicKey.Span))
-            .ToArray();
-        return own.Length > 0 && !contributions.Any(c => own.Any(o => o.Holder == c.Holder && o.Hash == c.Hash))
-            ? BlockVerdict.Incomplete
-            : BlockVerdict.Right;
+        return OmitsOwnVector(validated.Block) ? BlockVerdict.Incomplete : BlockVerdict.Right;
     }
 
     /// <summary>Fetches a peer's valid successors of the local tip; null if there are none.</summary>
@@ -109,6 +101,21 @@ internal sealed class BlockFetcher(LedgerNodeSettings settings, LedgerChain chai
         return null;
     }
 
+    private static bool IsIntact(Block block, Hash256 hash) =>
+        block.Head.Hash == hash && BlockHead.HashOf(block.Contributions) == block.Head.Contributions;
+
+    /// <summary>Whether this party has a vector that the block could hold, and the block has none of them.</summary>
+    private bool OmitsOwnVector(Block block)
+    {
+        var own = vectors.OwnFor(block.Head.Previous).Where(IsEligible).ToArray();
+        return own.Length > 0 && !block.Contributions.Any(IsOwn);
+
+        // All pseudonyms in a block were admitted by one key.
+        bool IsEligible(Contribution vector) => vector.By is null || KeyOf(vector).SequenceEqual(KeyOf(block.Contributions[0]));
+        bool IsOwn(Contribution vector) => own.Any(o => o.Holder == vector.Holder && o.Hash == vector.Hash);
+        static ReadOnlySpan<byte> KeyOf(Contribution vector) => vector.By!.Round.PublicKey.Span;
+    }
+
     /// <summary>Reports a rejected block, once per block.</summary>
     private void Refuse(ValidatedBlock validated)
     {
@@ -121,12 +128,9 @@ internal sealed class BlockFetcher(LedgerNodeSettings settings, LedgerChain chai
         }
 
         var head = validated.Block.Head;
-        settings.Observer?.On(
-            new LedgerEvent.Refused(
-                head.Height,
-                head.Writer >= 0 && head.Writer < settings.Terms.Holders.Length ? settings.Terms.Holders[head.Writer].Name : "nobody",
-                validated.Objection!
-            )
-        );
+        var holders = settings.Terms.Holders;
+        bool isWriterKnown = head.Writer >= 0 && head.Writer < holders.Length;
+        string writer = isWriterKnown ? holders[head.Writer].Name : "nobody";
+        settings.Observer?.On(new LedgerEvent.Refused(head.Height, writer, validated.Objection!));
     }
 }

@@ -213,11 +213,7 @@ public sealed class LedgerNode
         switch (effect)
         {
             case BlockEffect.Save m:
-                _votedHeight = m.Promise.Height;
-                _settings.Memory.Save(
-                    new SavedPromise(m.Promise, [.. m.Promise.Proof.Select(p => _messages.Find(p.From, p.Vote)).OfType<SignedWord>()]),
-                    m.Promise.Locked is { } locked ? Find(locked.Block) : null
-                );
+                Save(m.Promise);
                 break;
             case BlockEffect.Say m:
                 Say(m.Message);
@@ -243,11 +239,7 @@ public sealed class LedgerNode
                 RunInBackground(async stop => await _inquiry.FetchBehindAsync(m.From, stop) is { } news ? () => CatchUp(news) : null);
                 break;
             case BlockEffect.Seek m:
-                RunInBackground(async stop =>
-                    await _settings.Ways.FetchAsync(m.From, m.Block, stop) is { } found && found.Head.Hash == m.Block
-                        ? () => Step(new BlockInput.Heard(m.From, found.Head.Title))
-                        : null
-                );
+                RunInBackground(stop => SeekAsync(m.Block, m.From, stop));
                 break;
             case BlockEffect.Doubt m:
                 BlockMessage.Found[] titles = [.. _chain.Titles];
@@ -256,12 +248,7 @@ public sealed class LedgerNode
                 );
                 break;
             case BlockEffect.Caught m:
-                _settings.Observer?.On(
-                    new LedgerEvent.Caught(
-                        Terms.Holders[m.Who].Name,
-                        [.. new[] { _messages.Find(m.Who, m.First), _messages.Find(m.Who, m.Second) }.OfType<SignedWord>()]
-                    )
-                );
+                _settings.Observer?.On(new LedgerEvent.Caught(Terms.Holders[m.Who].Name, [.. ProofOf(m)]));
                 break;
             case BlockEffect.Overturned m:
                 _settings.Observer?.On(new LedgerEvent.Overturned(m.Blocks));
@@ -271,6 +258,32 @@ public sealed class LedgerNode
                     $"More than two thirds of the parties have voted for an invalid block {_chain.State.Height + 1}: {_settings.Judge.Find(m.Block)?.Objection}. This party has stopped; contact their operators."
                 );
         }
+    }
+
+    private void Save(BlockPromise promise)
+    {
+        _votedHeight = promise.Height;
+        var votes = promise.Proof.Select(p => _messages.Find(p.From, p.Vote)).OfType<SignedWord>();
+        var saved = new SavedPromise(promise, [.. votes]);
+        _settings.Memory.Save(saved, promise.Locked is { } locked ? Find(locked.Block) : null);
+    }
+
+    private async Task<Action?> SeekAsync(Hash256 block, int from, CancellationToken stop)
+    {
+        var found = await _settings.Ways.FetchAsync(from, block, stop);
+        if (found is null || found.Head.Hash != block)
+        {
+            return null;
+        }
+
+        return () => Step(new BlockInput.Heard(from, found.Head.Title));
+    }
+
+    /// <summary>The signed copies of an equivocating party's two messages, unless they were evicted.</summary>
+    private IEnumerable<SignedWord> ProofOf(BlockEffect.Caught caught)
+    {
+        SignedWord?[] copies = [_messages.Find(caught.Who, caught.First), _messages.Find(caught.Who, caught.Second)];
+        return copies.OfType<SignedWord>();
     }
 
     private void Say(BlockMessage message)

@@ -109,10 +109,12 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
 
         using var key = IdentityKey.Create();
         var request = new BlindRequest(round.PublicKey, key.PublicKey.ToArray());
-        return
-            await settings.Ways.AskPassAsync(issuer, last, request.Blinded, stop) is { } answer
-            && request.Open(answer.Signature.Span) is { } token
-            ? Contribution.Under(new Pseudonym(round, key.PublicKey, token), vector, last, key)
-            : null;
+        var answer = await settings.Ways.AskPassAsync(issuer, last, request.Blinded, stop);
+        if (answer is null || request.Open(answer.Signature.Span) is not { } token)
+        {
+            return null;
+        }
+
+        return Contribution.Under(new Pseudonym(round, key.PublicKey, token), vector, last, key);
     }
 }

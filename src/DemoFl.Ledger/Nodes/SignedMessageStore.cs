@@ -33,7 +33,7 @@ internal sealed class SignedMessageStore
 
     /// <summary>All signed copies of a message, in party order.</summary>
     public IEnumerable<SignedWord> AllOf(BlockMessage message) =>
-        _messages.OrderBy(w => w.Key).Select(w => w.Value.Find(own => own.Message == message)).OfType<SignedWord>();
+        _messages.Keys.Order().Select(party => Find(party, message)).OfType<SignedWord>();
 
     /// <summary>Drops messages at or below a height.</summary>
     public void ForgetUpTo(long height)

@@ -33,15 +33,21 @@ public sealed class SignedWord(int from, BlockMessage message, ReadOnlyMemory<by
     {
         if (_verdict == 0)
         {
-            _verdict =
-                from >= 0
-                && from < terms.Holders.Length
-                && Identity.Signature.Verify(terms.Holders[from].Key.AsSpan(), Domain, Statement(message), signature.Span)
-                    ? 1
-                    : -1;
+            _verdict = HasValidSignature(terms) ? 1 : -1;
         }
 
         return _verdict > 0;
+    }
+
+    private bool HasValidSignature(LedgerTerms terms)
+    {
+        if (from < 0 || from >= terms.Holders.Length)
+        {
+            return false;
+        }
+
+        var key = terms.Holders[from].Key;
+        return Identity.Signature.Verify(key.AsSpan(), Domain, Statement(message), signature.Span);
     }
 
     private static byte[] Statement(BlockMessage message)

@@ -82,7 +82,13 @@ internal sealed class VectorPool
     {
         lock (_gate)
         {
-            return !_past.Contains(last) && !WithHash(vector).Any(v => v.Last == last && (holder is null || v.Vector.Holder == holder));
+            if (_past.Contains(last))
+            {
+                return false;
+            }
+
+            var known = WithHash(vector).Where(v => v.Last == last);
+            return !known.Any(v => holder is null || v.Vector.Holder == holder);
         }
     }
 
@@ -92,15 +98,14 @@ internal sealed class VectorPool
     public ImmutableArray<Contribution> For(Hash256 last)
     {
         var all = AllFor(last);
-        return all.Any(c => c.By is not null)
-            ?
-            [
-                .. all.GroupBy(c => Convert.ToHexString(c.By!.Round.PublicKey.Span))
-                    .OrderByDescending(g => g.Count())
-                    .ThenBy(g => g.Key, StringComparer.Ordinal)
-                    .First(),
-            ]
-            : [.. all];
+        if (all.All(c => c.By is null))
+        {
+            return [.. all];
+        }
+
+        var byIssuerKey = all.GroupBy(c => Convert.ToHexString(c.By!.Round.PublicKey.Span));
+        var largestFirst = byIssuerKey.OrderByDescending(g => g.Count()).ThenBy(g => g.Key, StringComparer.Ordinal);
+        return [.. largestFirst.First()];
     }
 
     /// <summary>
@@ -131,13 +136,9 @@ internal sealed class VectorPool
     {
         lock (_gate)
         {
-            return
-            [
-                .. _vectors
-                    .OrderBy(v => v.Key, StringComparer.Ordinal)
-                    .Select(v => v.Value.Find(own => own.Last == last).Vector)
-                    .Where(v => v is not null),
-            ];
+            var byAuthor = _vectors.OrderBy(author => author.Key, StringComparer.Ordinal);
+            var found = byAuthor.Select(author => author.Value.Find(own => own.Last == last).Vector);
+            return [.. found.OfType<Contribution>()];
         }
     }
 }

@@ -17,16 +17,14 @@ public sealed class BlindSigner
     private BlindSigner(RSAParameters key)
     {
         PublicKey = key.Modulus!;
-        _key = new RsaPrivateCrtKeyParameters(
-            Number(key.Modulus),
-            Number(key.Exponent),
-            Number(key.D),
-            Number(key.P),
-            Number(key.Q),
-            Number(key.DP),
-            Number(key.DQ),
-            Number(key.InverseQ)
-        );
+        var modulus = Number(key.Modulus);
+        var publicExponent = Number(key.Exponent);
+        var privateExponent = Number(key.D);
+        var p = Number(key.P);
+        var q = Number(key.Q);
+        var dP = Number(key.DP);
+        var dQ = Number(key.DQ);
+        _key = new RsaPrivateCrtKeyParameters(modulus, publicExponent, privateExponent, p, q, dP, dQ, Number(key.InverseQ));
     }
 
     /// <summary>The modulus, 256 bytes.</summary>

@@ -29,8 +29,13 @@ public sealed record RoundKey(int Issuer, ReadOnlyMemory<byte> PublicKey, ReadOn
     public byte[] ToBytes() => [.. BitConverter.GetBytes(Issuer), .. PublicKey.Span, .. Signature.Span];
 
     /// <summary>Parses <see cref="Size"/> bytes.</summary>
-    public static RoundKey Read(ReadOnlySpan<byte> bytes) =>
-        new(BitConverter.ToInt32(bytes), bytes.Slice(sizeof(int), BlindSigner.Size).ToArray(), bytes[^Identity.Signature.Size..].ToArray());
+    public static RoundKey Read(ReadOnlySpan<byte> bytes)
+    {
+        int issuer = BitConverter.ToInt32(bytes);
+        var publicKey = bytes.Slice(sizeof(int), BlindSigner.Size);
+        var signature = bytes[^Identity.Signature.Size..];
+        return new RoundKey(issuer, publicKey.ToArray(), signature.ToArray());
+    }
 
     private static byte[] Statement(Hash256 last, ReadOnlyMemory<byte> publicKey) => [.. last.ToArray(), .. publicKey.Span];
 }

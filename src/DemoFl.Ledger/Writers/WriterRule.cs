@@ -26,10 +26,7 @@ public abstract record WriterRule
         {
             [TurnsName] => InTurn,
             [WorkName] => new ProofOfWorkRule(TimeSpan.FromSeconds(1)),
-            [WorkName, [>= '1' and <= '9', ..] and { Length: <= 4 } digits]
-                when int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds) => new ProofOfWorkRule(
-                TimeSpan.FromSeconds(seconds)
-            ),
+            [WorkName, var digits] when SecondsIn(digits) is { } seconds => new ProofOfWorkRule(TimeSpan.FromSeconds(seconds)),
             _ => null,
         };
 
@@ -47,6 +44,17 @@ public abstract record WriterRule
         }
 
         return string.Create(CultureInfo.InvariantCulture, $"{WorkName}:{interval.TotalSeconds}");
+    }
+
+    /// <summary>An integer from 1 to 9999 without leading zeros; null for any other text.</summary>
+    private static int? SecondsIn(string digits)
+    {
+        if (digits.Length > 4 || digits.StartsWith('0'))
+        {
+            return null;
+        }
+
+        return int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds) ? seconds : null;
     }
 
     /// <summary>Creates the consensus state machine.</summary>
