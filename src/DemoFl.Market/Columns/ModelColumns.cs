@@ -42,7 +42,7 @@ public sealed class ModelColumns
             );
         }
 
-        if (usual.Values.Any(u => !(double.IsFinite(u.Centre) && u.Spread > 0 && double.IsFinite(u.Spread))))
+        if (!usual.Values.All(u => u.IsValid()))
         {
             throw new InvalidDataException("A column's centre and scale must be finite, and its scale above 0.");
         }
@@ -89,13 +89,8 @@ public sealed class ModelColumns
     )
     {
         ArgumentNullException.ThrowIfNull(schema);
-        int[] fields =
-        [
-            .. schema
-                .Fields.Index()
-                .Where(f => f.Item is { IsNumeric: true, IsScaled: true } || f.Item.Parts.Contains(DatePart.Day))
-                .Select(f => f.Index),
-        ];
+        var standardised = schema.Fields.Index().Where(field => HasScale(field.Item));
+        int[] fields = [.. standardised.Select(field => field.Index)];
         double[] sums = new double[fields.Length],
             squares = new double[fields.Length];
         long[] counts = new long[fields.Length];
@@ -115,11 +110,14 @@ public sealed class ModelColumns
             }
         }
 
-        return fields
-            .Select(
-                (field, i) => (schema.Fields[field].Name, Usual: Market.Usual.Of(sums[i], Math.Sqrt(squares[i] / Math.Max(1, counts[i]))))
-            )
-            .ToDictionary(f => f.Name, f => f.Usual);
+        Dictionary<string, Usual> usual = [];
+        for (int i = 0; i < fields.Length; i++)
+        {
+            double deviation = Math.Sqrt(squares[i] / Math.Max(1, counts[i]));
+            usual.Add(schema.Fields[fields[i]].Name, Market.Usual.Of(sums[i], deviation));
+        }
+
+        return usual;
     }
 
     /// <summary>Reads and standardises an owner's dataset, dropping rows with missing or out-of-range values.</summary>
@@ -141,7 +139,8 @@ public sealed class ModelColumns
             {
                 leftOut++;
                 gaps[_target] += double.IsNaN(label) ? 1 : 0;
-                foreach (int field in _inputs.All.Where((_, i) => float.IsNaN(inputs[i])).Select(input => input.Field).Distinct())
+                var blank = _inputs.All.Where((_, i) => float.IsNaN(inputs[i]));
+                foreach (int field in blank.Select(input => input.Field).Distinct())
                 {
                     gaps[field]++;
                 }
@@ -149,7 +148,7 @@ public sealed class ModelColumns
                 continue;
             }
 
-            prepared.Add([1, .. inputs.Select((x, i) => _usual[i].Scaled(ExceedsFloat(i) ? rows[_inputs.All[i].Field] : x))]);
+            prepared.Add(Standardised(rows, inputs));
             labels.Add(label);
         }
 
@@ -175,7 +174,9 @@ public sealed class ModelColumns
     public IReadOnlyList<double> InOwnUnits(IReadOnlyList<double> weights)
     {
         double[] own = [.. weights.Skip(1).Select((w, i) => w * Target.Spread / _usual[i].Spread)];
-        return [Target.Centre + (weights[0] * Target.Spread) - own.Select((w, i) => w * _usual[i].Centre).Sum(), .. own];
+        double centring = own.Select((w, i) => w * _usual[i].Centre).Sum();
+        double intercept = Target.Centre + (weights[0] * Target.Spread) - centring;
+        return [intercept, .. own];
     }
 
     /// <summary>Whether a feature is a number that must be standardised before it is rounded to float32.</summary>
@@ -183,6 +184,22 @@ public sealed class ModelColumns
         !RoundsBeforeScaling
         && Schema.Fields[_inputs.All[feature].Field].IsNumeric
         && Rounding.ExceedsFloat(_usual[feature].Centre, _usual[feature].Spread);
+
+    /// <summary>A row's standardised features, after a 1 for the intercept.</summary>
+    private double[] Standardised(SchemaRows rows, float[] inputs)
+    {
+        double[] row = new double[1 + inputs.Length];
+        row[0] = 1;
+        for (int i = 0; i < inputs.Length; i++)
+        {
+            double value = ExceedsFloat(i) ? rows[_inputs.All[i].Field] : inputs[i];
+            row[1 + i] = _usual[i].Scaled(value);
+        }
+
+        return row;
+    }
+
+    private static bool HasScale(SchemaField field) => field is { IsNumeric: true, IsScaled: true } || field.Parts.Contains(DatePart.Day);
 
     private static SchemaRows Open(string path, TableSchema schema, TableMapping? mapping, TableOptions? options)
     {

@@ -15,9 +15,11 @@ public sealed record PreparedRows(IReadOnlyList<double[]> Rows, IReadOnlyList<do
             return this;
         }
 
-        int[] chosen = [.. Enumerable.Range(0, Rows.Count)];
-        new Random(seed).Shuffle(chosen);
-        return new PreparedRows([.. chosen.Take(count).Select(i => Rows[i])], [.. chosen.Take(count).Select(i => Labels[i])], LeftOut);
+        int[] order = [.. Enumerable.Range(0, Rows.Count)];
+        new Random(seed).Shuffle(order);
+        var rows = order.Take(count).Select(i => Rows[i]);
+        var labels = order.Take(count).Select(i => Labels[i]);
+        return new PreparedRows([.. rows], [.. labels], LeftOut);
     }
 
     /// <summary>Shows only the row count.</summary>

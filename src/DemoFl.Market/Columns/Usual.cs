@@ -33,4 +33,6 @@ public readonly record struct Usual(double Centre, double Spread)
 
     /// <summary>Standardises a value.</summary>
     public double Scaled(double value) => (value - Centre) / Spread;
+
+    internal bool IsValid() => double.IsFinite(Centre) && double.IsFinite(Spread) && Spread > 0;
 }

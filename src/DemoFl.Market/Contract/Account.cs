@@ -21,9 +21,13 @@ public readonly record struct Account
     public static bool Is(string? text) =>
         text?.Length == Length
         && text.StartsWith("0x", StringComparison.OrdinalIgnoreCase)
-        && UInt128.TryParse(text.AsSpan(2, 20), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out _)
-        && UInt128.TryParse(text.AsSpan(22), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out _);
+        && IsHex(text.AsSpan(2, 20))
+        && IsHex(text.AsSpan(22));
 
     /// <summary>The address.</summary>
     public override string ToString() => Address;
+
+    /// <summary>Takes at most 32 digits, so an address is checked in halves.</summary>
+    private static bool IsHex(ReadOnlySpan<char> digits) =>
+        UInt128.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out _);
 }

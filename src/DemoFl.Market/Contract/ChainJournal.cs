@@ -64,10 +64,9 @@ internal sealed record ChainEvent(long Time, ReadOnlyMemory<byte> Call, Account 
             return null;
         }
 
-        bool isCall = words.Length == 3 && words[1] == "call" && words[2].Length % 2 == 0 && words[2].All(char.IsAsciiHexDigit);
-        if (isCall)
+        if (words is [_, "call", var hex] && hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit))
         {
-            return new ChainEvent(time, Convert.FromHexString(words[2]), default, 0);
+            return new ChainEvent(time, Convert.FromHexString(hex), default, 0);
         }
 
         bool isGrant = words.Length == 4 && words[1] == "grant" && Account.Is(words[2]);

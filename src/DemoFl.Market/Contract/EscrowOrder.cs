@@ -26,43 +26,43 @@ internal sealed record EscrowOrder(
         var terms = sale.Terms;
         BigInteger validatorFee = request.PartOf(request.ValidatorsPart) / terms.Validators.Count;
         BigInteger FloorOf(Account owner) => BigInteger.Max(request.MinimumReward, sale.Consents[owner].LeastPay);
+        Account[] owners = [.. terms.Trainers, .. terms.Validators];
+        var ofValidators = terms.Validators.Select(v => BigInteger.Max(FloorOf(v), validatorFee));
+        BigInteger[] guaranteed = [.. terms.Trainers.Select(FloorOf), .. ofValidators];
+        int trainers = terms.Trainers.Count;
+        BigInteger fee = request.PartOf(request.AggregatorPart);
+        long largestError = (long)BigInteger.Min(sale.Offer().LargestError, long.MaxValue);
         return new EscrowOrder(
             request.Buyer,
             request.Money,
             sale.Hash,
             terms.Aggregator,
-            [.. terms.Trainers, .. terms.Validators],
-            [.. terms.Trainers.Select(FloorOf), .. terms.Validators.Select(v => BigInteger.Max(FloorOf(v), validatorFee))],
-            terms.Trainers.Count,
+            owners,
+            guaranteed,
+            trainers,
             request.MinimumReward,
-            request.PartOf(request.AggregatorPart),
+            fee,
             request.Deadline,
-            (long)BigInteger.Min(sale.Offer().LargestError, long.MaxValue)
+            largestError
         );
     }
 
     /// <summary>The ID that the contract gives this order.</summary>
-    public BigInteger Id() =>
-        ContractCall.NumberIn(
-            new ABIEncode().GetSha3ABIEncoded(
-                new ABIValue("address", Buyer.Address),
-                new ABIValue("uint256", Money),
-                new ABIValue("bytes32", Sha3Keccack.Current.CalculateHash(Call().ToBytes()))
-            ),
-            word: 0
-        );
+    public BigInteger Id()
+    {
+        byte[] callHash = Sha3Keccack.Current.CalculateHash(Call().ToBytes());
+        ABIValue[] values = [new("address", Buyer.Address), new("uint256", Money), new("bytes32", callHash)];
+        return ContractCall.NumberIn(new ABIEncode().GetSha3ABIEncoded(values), word: 0);
+    }
 
-    public ContractCall Call() =>
-        new ContractCall("order(bytes32,address,address[],uint256[],uint8,uint256,uint256,uint64,uint64)")
-            .With(Terms.Span)
-            .With(Aggregator)
-            .With(Owners)
-            .With(Guaranteed)
-            .With(Trainers)
-            .With(Minimum)
-            .With(Fee)
-            .With(Deadline.ToUnixTimeSeconds())
-            .With(LargestError);
+    public ContractCall Call()
+    {
+        var call = new ContractCall("order(bytes32,address,address[],uint256[],uint8,uint256,uint256,uint64,uint64)");
+        call = call.With(Terms.Span).With(Aggregator);
+        call = call.With(Owners).With(Guaranteed).With(Trainers);
+        call = call.With(Minimum).With(Fee);
+        return call.With(Deadline.ToUnixTimeSeconds()).With(LargestError);
+    }
 
     /// <summary>The buyer's cost if the order were settled at these errors, up to rounding of one wei per trainer.</summary>
     public BigInteger CostAt(long baseline, long best)

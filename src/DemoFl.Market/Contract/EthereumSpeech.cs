@@ -100,12 +100,14 @@ public sealed class EthereumSpeech(IChain chain)
     private static ChainCall CallIn(JsonArray parameters)
     {
         var call = (JsonObject)parameters[0]!;
-        return new ChainCall(
-            (string?)call["from"] is { } from ? new Account(from) : default,
-            (string?)call["to"] is { } to ? new Account(to) : null,
-            Bytes((string?)call["data"] ?? (string?)call["input"]),
-            BigInteger.Parse($"0{((string?)call["value"] ?? "0x0")[2..]}", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
-        );
+        var from = (string?)call["from"] is { } sender ? new Account(sender) : default;
+        Account? to = (string?)call["to"] is { } receiver ? new Account(receiver) : null;
+        byte[] data = Bytes((string?)call["data"] ?? (string?)call["input"]);
+        string value = (string?)call["value"] ?? "0x0";
+
+        // A leading zero keeps the number positive.
+        var money = BigInteger.Parse($"0{value[2..]}", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+        return new ChainCall(from, to, data, money);
     }
 
     private static Account AccountIn(JsonArray parameters, int index) => new((string?)parameters[index] ?? "");

@@ -200,39 +200,33 @@ public sealed class LocalChain : IOwnChain, IDisposable
             );
         }
 
-        return new ChainCall(
-            from,
-            Account.Is(call.ReceiverAddress) ? new Account(call.ReceiverAddress) : null,
-            Convert.FromHexString((call.Data ?? "").Replace("0x", "", StringComparison.Ordinal)),
-            call.Amount ?? 0
-        );
+        Account? to = Account.Is(call.ReceiverAddress) ? new Account(call.ReceiverAddress) : null;
+        string data = (call.Data ?? "").Replace("0x", "", StringComparison.Ordinal);
+        return new ChainCall(from, to, Convert.FromHexString(data), call.Amount ?? 0);
     }
 
     private TransactionExecutionResult Run(ChainCall call, long time, ExecutionMode mode, bool isKept)
     {
         var state = _state.Show();
-        var result = new TransactionExecutor(HardforkConfig.Cancun)
-            .ExecuteAsync(
-                new TransactionExecutionContext
-                {
-                    Mode = mode,
-                    Sender = call.From.Address,
-                    To = call.To?.Address,
-                    IsContractCreation = call.To is null,
-                    Data = call.Data.ToArray(),
-                    Value = call.Money,
-                    GasLimit = MostGas,
-                    BlockGasLimit = MostGas,
-                    Nonce = _state.Of(call.From.Address).Calls,
-                    BlockNumber = 1,
-                    Timestamp = time,
-                    Coinbase = "0x0000000000000000000000000000000000000000",
-                    ChainId = Id,
-                    ExecutionState = state,
-                }
-            )
-            .GetAwaiter()
-            .GetResult();
+        var executor = new TransactionExecutor(HardforkConfig.Cancun);
+        var context = new TransactionExecutionContext
+        {
+            Mode = mode,
+            Sender = call.From.Address,
+            To = call.To?.Address,
+            IsContractCreation = call.To is null,
+            Data = call.Data.ToArray(),
+            Value = call.Money,
+            GasLimit = MostGas,
+            BlockGasLimit = MostGas,
+            Nonce = _state.Of(call.From.Address).Calls,
+            BlockNumber = 1,
+            Timestamp = time,
+            Coinbase = "0x0000000000000000000000000000000000000000",
+            ChainId = Id,
+            ExecutionState = state,
+        };
+        var result = executor.ExecuteAsync(context).GetAwaiter().GetResult();
         if (!result.Success)
         {
             throw new ContractRefusalException(

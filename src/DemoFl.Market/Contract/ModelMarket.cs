@@ -56,21 +56,13 @@ public sealed class ModelMarket(IChain chain, Account contract)
             return earlier;
         }
 
-        await SendAsync(
-            buyer,
-            new ContractCall("order(bytes32,address,address[],address[],uint16,uint16,uint64,uint256,bool)")
-                .With(offer.Terms.Span)
-                .With(offer.Aggregator)
-                .With(offer.Trainers)
-                .With(offer.Validators)
-                .With((BigInteger)offer.ValidatorsPart)
-                .With((BigInteger)offer.AggregatorPart)
-                .With((BigInteger)offer.Deadline.ToUnixTimeSeconds())
-                .With(offer.LargestError)
-                .With(offer.IsLegacy),
-            stop,
-            money
-        );
+        var call = new ContractCall("order(bytes32,address,address[],address[],uint16,uint16,uint64,uint256,bool)");
+        call = call.With(offer.Terms.Span).With(offer.Aggregator);
+        call = call.With(offer.Trainers).With(offer.Validators);
+        call = call.With((BigInteger)offer.ValidatorsPart).With((BigInteger)offer.AggregatorPart);
+        call = call.With((BigInteger)offer.Deadline.ToUnixTimeSeconds());
+        call = call.With(offer.LargestError).With(offer.IsLegacy);
+        await SendAsync(buyer, call, stop, money);
         return await NumberOfAsync(offer.Terms, stop);
     }
 
@@ -128,13 +120,12 @@ public sealed class ModelMarket(IChain chain, Account contract)
     public async Task<PaidOffer> OfferOfAsync(BigInteger model, CancellationToken stop)
     {
         byte[] words = await AnswerAsync(new ContractCall("offerOf(uint256)").With(model), stop);
-        return new PaidOffer(
-            ContractCall.AccountIn(words, 0),
-            ContractCall.AccountIn(words, 1),
-            ContractCall.NumberIn(words, 2),
-            DateTimeOffset.FromUnixTimeSeconds((long)ContractCall.NumberIn(words, 3)),
-            words.AsMemory(4 * ContractCall.WordBytes, ContractCall.WordBytes)
-        );
+        var buyer = ContractCall.AccountIn(words, 0);
+        var aggregator = ContractCall.AccountIn(words, 1);
+        var money = ContractCall.NumberIn(words, 2);
+        var deadline = DateTimeOffset.FromUnixTimeSeconds((long)ContractCall.NumberIn(words, 3));
+        var terms = words.AsMemory(4 * ContractCall.WordBytes, ContractCall.WordBytes);
+        return new PaidOffer(buyer, aggregator, money, deadline, terms);
     }
 
     /// <summary>State of an order in the newest block that has enough confirmations.</summary>

@@ -35,9 +35,13 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
             try
             {
                 var response = await PostAsync(JsonConvert.SerializeObject(request, Settings));
-                return response["error"] is { } error
-                    ? throw EthereumErrors.ExceptionOf(Redacted(address), request.Method, error)
-                    : new RpcResponseMessage(request.Id, JToken.Parse(response["result"]?.ToJsonString() ?? "null"));
+                if (response["error"] is { } error)
+                {
+                    throw EthereumErrors.ExceptionOf(Redacted(address), request.Method, error);
+                }
+
+                string result = response["result"]?.ToJsonString() ?? "null";
+                return new RpcResponseMessage(request.Id, JToken.Parse(result));
             }
             catch (HttpRequestException e) when (attempt < Attempts && IsPassing(e))
             {

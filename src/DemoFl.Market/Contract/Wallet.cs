@@ -73,8 +73,9 @@ public sealed class Wallet(IChain chain, AccountKey key) : IDisposable
         }
 
         // Add 25 % to the gas estimate, since the state may change before execution.
+        BigInteger gasLimit = gas + (gas / 4);
         string data = $"0x{Convert.ToHexStringLower(call.Data.Span)}";
-        var transaction = new Transaction1559(id, nonce, price.Tip, price.Most, gas + (gas / 4), call.To?.Address, call.Money, data, []);
+        var transaction = new Transaction1559(id, nonce, price.Tip, price.Most, gasLimit, call.To?.Address, call.Money, data, []);
         try
         {
             return await chain.SendAsync(key.Sign(transaction), stop);

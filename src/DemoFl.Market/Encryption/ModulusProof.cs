@@ -22,7 +22,12 @@ internal static class ModulusProof
 
     public static bool Holds(BigInteger n, IReadOnlyList<BigInteger>? roots)
     {
-        if (roots?.Count != Roots || n.GetBitLength() > MaxBits || roots.Any(root => root.Sign <= 0 || root >= n) || HasSmallFactor(n))
+        if (roots?.Count != Roots || n.GetBitLength() > MaxBits)
+        {
+            return false;
+        }
+
+        if (roots.Any(root => root.Sign <= 0 || root >= n) || HasSmallFactor(n))
         {
             return false;
         }
@@ -31,5 +36,9 @@ internal static class ModulusProof
         return roots.Select(root => modulus.Power(root, n)).SequenceEqual(ChallengesOf(n));
     }
 
-    private static bool HasSmallFactor(BigInteger n) => n.IsEven || Enumerable.Sequence(3, 1 << FactorBits, 2).Any(d => (n % d).IsZero);
+    private static bool HasSmallFactor(BigInteger n)
+    {
+        var oddDivisors = Enumerable.Sequence(3, 1 << FactorBits, 2);
+        return n.IsEven || oddDivisors.Any(d => (n % d).IsZero);
+    }
 }

@@ -43,11 +43,14 @@ public sealed record Opening(IReadOnlyList<BigInteger> Numbers, BigInteger Proof
         }
 
         byte[] seed = hash.GetHashAndReset();
-        return
-        [
-            .. Enumerable
-                .Range(round * numbers.Count, numbers.Count)
-                .Select(i => new BigInteger(HMACSHA256.HashData(seed, BitConverter.GetBytes(i)).AsSpan(0, FactorBytes), isUnsigned: true)),
-        ];
+        var factors = new BigInteger[numbers.Count];
+        for (int i = 0; i < factors.Length; i++)
+        {
+            int counter = (round * factors.Length) + i;
+            byte[] block = HMACSHA256.HashData(seed, BitConverter.GetBytes(counter));
+            factors[i] = new BigInteger(block.AsSpan(0, FactorBytes), isUnsigned: true);
+        }
+
+        return factors;
     }
 }

@@ -63,14 +63,16 @@ public sealed class PaillierKey
     public static PaillierKey Load(string path)
     {
         string[] primes = SecretFile.Read(path, MostBytes).Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        return primes.Length == 2 && primes.All(p => p.All(char.IsAsciiHexDigit))
-            ? new PaillierKey(
-                BigInteger.Parse($"0{primes[0]}", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture),
-                BigInteger.Parse($"0{primes[1]}", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
-            )
-            : throw new InvalidDataException(
+        if (primes.Length != 2 || !primes.All(p => p.All(char.IsAsciiHexDigit)))
+        {
+            throw new InvalidDataException(
                 $"{path} does not hold a Paillier key. Restore the file from a backup: its models cannot be decrypted without it."
             );
+        }
+
+        return new PaillierKey(Unsigned(primes[0]), Unsigned(primes[1]));
+
+        static BigInteger Unsigned(string hex) => BigInteger.Parse($"0{hex}", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
     }
 
     /// <summary>Writes the key into a file that only its owner can read.</summary>

@@ -46,10 +46,18 @@ public sealed class PaillierPublicKey
     {
         ArgumentNullException.ThrowIfNull(sealedNumbers);
         ArgumentNullException.ThrowIfNull(opening);
-        return opening.Numbers.Count == sealedNumbers.Count
-            && sealedNumbers.All(IsSealed)
-            && opening.Numbers.All(number => BigInteger.Abs(number) * 2 < N)
-            && (opening.MoreProofs ?? []).Prepend(opening.Proof).Index().All(proof => IsRandomness(proof.Item, proof.Index));
+        if (opening.Numbers.Count != sealedNumbers.Count || !sealedNumbers.All(IsSealed))
+        {
+            return false;
+        }
+
+        if (opening.Numbers.Any(number => BigInteger.Abs(number) * 2 >= N))
+        {
+            return false;
+        }
+
+        var proofs = (opening.MoreProofs ?? []).Prepend(opening.Proof);
+        return proofs.Index().All(proof => IsRandomness(proof.Item, proof.Index));
 
         bool IsRandomness(BigInteger proof, int round)
         {
@@ -66,10 +74,12 @@ public sealed class PaillierPublicKey
     public bool IsSealed(BigInteger number) => number.Sign > 0 && number < Square.Value;
 
     /// <summary>Verifies a proof for plaintexts below 2^bits. Sound for any key with a <see cref="ModulusProof"/>.</summary>
-    internal bool Holds(IReadOnlyList<BigInteger> sealedNumbers, Opening opening, int bits) =>
-        opening.Numbers.All(number => number.GetBitLength() <= bits)
-        && 1 + (opening.MoreProofs?.Count ?? 0) == Opening.RoundsFor(this, bits)
-        && Holds(sealedNumbers, opening);
+    internal bool Holds(IReadOnlyList<BigInteger> sealedNumbers, Opening opening, int bits)
+    {
+        bool isInRange = opening.Numbers.All(number => number.GetBitLength() <= bits);
+        int rounds = 1 + (opening.MoreProofs?.Count ?? 0);
+        return isInRange && rounds == Opening.RoundsFor(this, bits) && Holds(sealedNumbers, opening);
+    }
 
     /// <summary>Adds a known integer to a ciphertext's plaintext, modulo n.</summary>
     internal BigInteger AddPlain(BigInteger sealedNumber, BigInteger number) => Add([sealedNumber, (((number % N) + N) * N) + 1]);
@@ -84,14 +94,17 @@ public sealed class PaillierPublicKey
         [.. sealedNumbers.AsParallel().AsOrdered().Select(Rerandomise)];
 
     /// <summary>Homomorphic linear combination of ciphertexts.</summary>
-    internal BigInteger Together(IReadOnlyList<BigInteger> sealedNumbers, BigInteger[] factors) =>
-        Square.Leave(
-            sealedNumbers
-                .Zip(factors)
-                .Aggregate(Square.Enter(BigInteger.One), (product, pair) =>
-                    Square.Multiply(product, Square.Enter(Square.Power(pair.First, pair.Second)))
-                )
-        );
+    internal BigInteger Together(IReadOnlyList<BigInteger> sealedNumbers, BigInteger[] factors)
+    {
+        var product = Square.Enter(BigInteger.One);
+        foreach (var (ciphertext, factor) in sealedNumbers.Zip(factors))
+        {
+            var power = Square.Enter(Square.Power(ciphertext, factor));
+            product = Square.Multiply(product, power);
+        }
+
+        return Square.Leave(product);
+    }
 
     internal Residue Seal(BigInteger number)
     {

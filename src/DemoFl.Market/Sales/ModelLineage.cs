@@ -33,8 +33,12 @@ internal sealed class ModelLineage(Sale sale)
     public bool IsAttested(SealedModel weights, int model) => IsSigned(Aggregate, WitnessOf(model), model, weights);
 
     /// <summary>Sums a step's updates and applies the momentum.</summary>
-    public SealedModel NextOf(AttestQuestion step) =>
-        SealedModel.Add(sale.Key, step.Updates).GoOn(sale.Key, step.Last, step.Before, sale.Order.MomentumAfter(step.Last.Steps));
+    public SealedModel NextOf(AttestQuestion step)
+    {
+        var sum = SealedModel.Add(sale.Key, step.Updates);
+        double momentum = sale.Order.MomentumAfter(step.Last.Steps);
+        return sum.GoOn(sale.Key, step.Last, step.Before, momentum);
+    }
 
     /// <summary>Verifies a step as its witness. The previous attestation carries the induction, so the witness keeps no state.</summary>
     public SaleAnswer Attest(AccountKey witness, AttestQuestion step)
@@ -42,7 +46,8 @@ internal sealed class ModelLineage(Sale sale)
         string last = DigestOf(step.Last);
         string before = DigestOf(step.Before);
         Account[] trainers = [.. sale.TrainersOf(step.Model)];
-        bool follows = last == DigestOf(Start) ? before == last : IsAttested(step.Last, step.Model) && step.Last.Origin!.Input == before;
+        bool isFirstStep = last == DigestOf(Start);
+        bool follows = isFirstStep ? before == last : IsAttested(step.Last, step.Model) && step.Last.Origin!.Input == before;
         if (!follows || step.Updates.Count != trainers.Length)
         {
             return new RefusalAnswer("The step does not follow from an attested model and all its trainers.");

@@ -27,19 +27,33 @@ internal static class RoleDraw
     /// <exception cref="InvalidDataException">The roles do not follow from the committed secrets.</exception>
     public static void Verify(SaleTerms terms, ModelRequest request, IReadOnlyList<OwnerConsent> consents)
     {
-        if (
-            terms.Draw is not { } secrets
-            || !secrets.Select(CommitmentTo).SequenceEqual(consents.Select(c => c.Draw))
-            || consents.Count > request.Owners
-            || terms.Validators.Count != (request with { Owners = consents.Count }).Validators
-            || !(
-                request.BuyerAssignsRoles
-                || terms.Validators.Concat(terms.Trainers).SequenceEqual(Shuffle(consents.Select(c => c.Owner), secrets))
-            )
-        )
+        if (!FollowsDraw(terms, request, consents))
         {
             throw new InvalidDataException("The roles in the terms do not follow from the owners' draw.");
         }
+    }
+
+    private static bool FollowsDraw(SaleTerms terms, ModelRequest request, IReadOnlyList<OwnerConsent> consents)
+    {
+        var commitments = consents.Select(c => c.Draw);
+        if (terms.Draw is not { } secrets || !secrets.Select(CommitmentTo).SequenceEqual(commitments))
+        {
+            return false;
+        }
+
+        var asConsented = request with { Owners = consents.Count };
+        if (consents.Count > request.Owners || terms.Validators.Count != asConsented.Validators)
+        {
+            return false;
+        }
+
+        if (request.BuyerAssignsRoles)
+        {
+            return true;
+        }
+
+        var drawn = Shuffle(consents.Select(c => c.Owner), secrets);
+        return terms.Validators.Concat(terms.Trainers).SequenceEqual(drawn);
     }
 
     private static string HashOfSet(IEnumerable<string> texts) => Hash(string.Concat(texts.Select(Hash).Order(StringComparer.Ordinal)));

@@ -82,20 +82,20 @@ public sealed class Sale
             }
 
             var consents = listed.ToDictionary(c => c.Owner);
-            if (
-                consents.Values.Any(c => !c.Request.Span.SequenceEqual(hash) || !c.Fits(request))
-                || !consents.Keys.ToHashSet().SetEquals(terms.Trainers.Concat(terms.Validators))
-            )
+            bool areForRequest = consents.Values.All(c => c.Request.Span.SequenceEqual(hash) && c.Fits(request));
+            if (!areForRequest || !consents.Keys.ToHashSet().SetEquals(terms.Trainers.Concat(terms.Validators)))
             {
                 throw new InvalidDataException("The terms name owners who did not agree to this request.");
             }
 
-            return
-                terms.Trainers.Count + terms.Validators.Count == consents.Count
-                && terms.Trainers.Count >= ModelRequest.FewestOwners - 1
-                && terms.Validators.Count > 0
-                ? new Sale(text, terms, request, consents)
-                : throw new InvalidDataException("A sale needs at least two trainers and one validator, each with one role.");
+            int trainers = terms.Trainers.Count;
+            int validators = terms.Validators.Count;
+            if (trainers + validators != consents.Count || trainers < ModelRequest.FewestOwners - 1 || validators == 0)
+            {
+                throw new InvalidDataException("A sale needs at least two trainers and one validator, each with one role.");
+            }
+
+            return new Sale(text, terms, request, consents);
         }
         catch (Exception e) when (e is JsonException or ArgumentException or FormatException)
         {
@@ -124,8 +124,16 @@ public sealed class Sale
 
     /// <summary>The checkpoint that is sold: the latest with the lowest error, or the last under release 2's rules.</summary>
     /// <param name="errors">Errors by ascending step, with at least one after step 0.</param>
-    internal ErrorAt BestOf(IEnumerable<ErrorAt> errors) =>
-        Request.HasGuarantees ? errors.Where(e => e.Steps > 0).MinBy(e => (e.Error, -e.Steps)) : errors.Last();
+    internal ErrorAt BestOf(IEnumerable<ErrorAt> errors)
+    {
+        if (!Request.HasGuarantees)
+        {
+            return errors.Last();
+        }
+
+        var trained = errors.Where(e => e.Steps > 0);
+        return trained.MinBy(e => (e.Error, -e.Steps));
+    }
 
     /// <summary>The published error for a sum of squared residuals. <see cref="TriangularRows"/> already sum to the mean.</summary>
     internal long ErrorOf(BigInteger squares, int residuals) => JointError.Of(squares, Request.HasGuarantees ? 1 : residuals, Order);
@@ -145,7 +153,18 @@ public sealed class Sale
             Request.ValidatorsPart,
             Request.AggregatorPart,
             Request.Deadline,
-            Request.LargestError is { } error ? Whole(Math.Pow(error / Columns.Target.Spread, 2)) : BigInteger.Pow(2, 128),
+            LargestError(),
             Request.IsLegacy
         );
+
+    /// <summary>The quality threshold in the contract's units. Without a threshold, a number that no error reaches.</summary>
+    private BigInteger LargestError()
+    {
+        if (Request.LargestError is not { } rmse)
+        {
+            return BigInteger.Pow(2, 128);
+        }
+
+        return Whole(Math.Pow(rmse / Columns.Target.Spread, 2));
+    }
 }

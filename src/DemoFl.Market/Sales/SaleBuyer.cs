@@ -29,29 +29,24 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
     /// <summary>The initial model: public zeros, or encrypted random weights under release 2's rules.</summary>
     public SealedModel Start() => sale.Request.HasGuarantees ? new ModelLineage(sale).Start : RandomStart();
 
-    private SealedModel RandomStart() =>
-        new RegressionBuyer(secret, sale.Order).Start([
-            .. Enumerable
-                .Range(0, sale.Order.Columns)
-                .Select(_ => (System.Security.Cryptography.RandomNumberGenerator.GetInt32(1, 1 << 20) / (double)(1 << 20)) - 0.5),
-        ]);
+    private SealedModel RandomStart()
+    {
+        const int Grid = 1 << 20;
+        double[] weights = new double[sale.Order.Columns];
+        for (int i = 0; i < weights.Length; i++)
+        {
+            int drawn = System.Security.Cryptography.RandomNumberGenerator.GetInt32(1, Grid);
+            weights[i] = (drawn / (double)Grid) - 0.5;
+        }
+
+        return new RegressionBuyer(secret, sale.Order).Start(weights);
+    }
 
     /// <summary>Decrypts masked residuals if every validator's signature is valid.</summary>
     public SaleAnswer Answer(OpenQuestion question)
     {
         ArgumentNullException.ThrowIfNull(question);
-        if (
-            question.Errors.Count != sale.Terms.Validators.Count
-            || !question
-                .Errors.Zip(sale.Terms.Validators)
-                .All(e =>
-                    AccountKey.IsSignedBy(
-                        e.Second,
-                        SignedNumbers.OfErrors(sale, question.Check, question.Model, question.Steps, e.First.Values),
-                        e.First.Signature
-                    )
-                )
-        )
+        if (!IsSignedByValidators(question))
         {
             return new RefusalAnswer("The buyer decrypts only what validators signed.");
         }
@@ -70,23 +65,18 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
 
         int bits = RegressionValidator.MaskedBits(sale.Order, question.Steps),
             rounds = sale.Request.HasGuarantees ? Opening.RoundsFor(sale.Key, bits) : 1;
-        Opening[] openings =
-        [
-            .. question.Errors.Select(e => secret.Prove(e.Values, [.. e.Values.AsParallel().AsOrdered().Select(secret.Open)], rounds)),
-        ];
+        Opening[] openings = [.. question.Errors.Select(e => Decrypt(e.Values, rounds))];
         if (openings.SelectMany(o => o.Numbers).Any(number => number.GetBitLength() > bits))
         {
             return new RefusalAnswer("A residual exceeds its mask, so an owner sent an invalid update or residual.");
         }
 
         int dropped = RegressionValidator.Dropped(sale.Order, question.Steps);
+        string[] signatures = [.. question.Errors.Select(e => e.Signature)];
+        BigInteger[][] masked = Array.ConvertAll(openings, o => o.Numbers.Select(d => d >> dropped).ToArray());
         lock (_gate)
         {
-            _evaluations[question.Check] = new Evaluation(
-                KeyOf(question.Model, question.Steps),
-                [.. question.Errors.Select(e => e.Signature)],
-                [.. openings.Select(o => o.Numbers.Select(d => d >> dropped).ToArray())]
-            );
+            _evaluations[question.Check] = new Evaluation(KeyOf(question.Model, question.Steps), signatures, masked);
         }
 
         return new OpenAnswer(openings);
@@ -126,12 +116,7 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
         ArgumentNullException.ThrowIfNull(question);
         lock (_gate)
         {
-            return
-                Best() is { } best
-                && (sale.Request.HasGuarantees ? ErrorOf(ModelLineage.Means, 1) : ErrorOf(0, 0)) == question.Found.First
-                && best.Error == question.Found.Last
-                && question.Found.Others.Count == sale.Terms.Trainers.Count
-                && question.Found.Others.Index().All(o => ErrorOf(o.Index + 1, best.Steps) == o.Item)
+            return Matches(question.Found)
                 ? new ConfirmAnswer(key.Sign(question.Found.TextFor(sale)))
                 : new RefusalAnswer("The buyer's validation errors differ from the aggregator's.");
         }
@@ -155,7 +140,50 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
     private ErrorAt? Best()
     {
         int[] due = [.. Enumerable.Range(1, sale.Order.Steps).Where(sale.IsCheckpoint)];
-        return due.All(s => ErrorOf(0, s) is not null) ? sale.BestOf(due.Select(s => new ErrorAt(s, ErrorOf(0, s)!.Value))) : null;
+        if (due.Any(steps => ErrorOf(0, steps) is null))
+        {
+            return null;
+        }
+
+        return sale.BestOf(due.Select(steps => new ErrorAt(steps, ErrorOf(0, steps)!.Value)));
+    }
+
+    /// <summary>Whether the aggregator's errors are those that this buyer has computed.</summary>
+    private bool Matches(Findings found)
+    {
+        long? baseline = sale.Request.HasGuarantees ? ErrorOf(ModelLineage.Means, 1) : ErrorOf(0, 0);
+        if (Best() is not { } best || baseline != found.First || best.Error != found.Last)
+        {
+            return false;
+        }
+
+        bool hasEveryTrainer = found.Others.Count == sale.Terms.Trainers.Count;
+        return hasEveryTrainer && found.Others.Index().All(other => ErrorOf(other.Index + 1, best.Steps) == other.Item);
+    }
+
+    private bool IsSignedByValidators(OpenQuestion question)
+    {
+        if (question.Errors.Count != sale.Terms.Validators.Count)
+        {
+            return false;
+        }
+
+        foreach (var (answer, validator) in question.Errors.Zip(sale.Terms.Validators))
+        {
+            string text = SignedNumbers.OfErrors(sale, question.Check, question.Model, question.Steps, answer.Values);
+            if (!AccountKey.IsSignedBy(validator, text, answer.Signature))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private Opening Decrypt(IReadOnlyList<BigInteger> ciphertexts, int rounds)
+    {
+        var plaintexts = ciphertexts.AsParallel().AsOrdered().Select(secret.Open);
+        return secret.Prove(ciphertexts, [.. plaintexts], rounds);
     }
 
     /// <summary>Verifies a correction term and its inputs. With inputs of the server's choice, the term would reveal the masks.</summary>

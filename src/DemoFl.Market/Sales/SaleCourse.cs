@@ -42,7 +42,9 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         ArgumentNullException.ThrowIfNull(told);
         if (sale.Request.HasGuarantees && Progress.Means is null)
         {
-            Keep(Progress with { Means = (await StepAsync([new(ModelLineage.Means, _lineage.Start, _lineage.Start, [])], stop))[0] });
+            var firstStep = new AttestQuestion(ModelLineage.Means, _lineage.Start, _lineage.Start, []);
+            var means = await StepAsync([firstStep], stop);
+            Keep(Progress with { Means = means[0] });
         }
 
         while (true)
@@ -57,22 +59,20 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
                 break;
             }
 
-            var next = await StepAsync([.. Progress.Models.Select((last, m) => new AttestQuestion(m, last, Progress.Before[m], []))], stop);
+            var steps = Progress.Models.Select((last, model) => new AttestQuestion(model, last, Progress.Before[model], []));
+            var next = await StepAsync([.. steps], stop);
             Keep(Progress with { Models = next, Before = Progress.Models });
         }
 
         using (var turn = new SemaphoreSlim(MaxConcurrentEvaluations))
         {
-            await Task.WhenAll(
-                Enumerable.Range(1, sale.Terms.Trainers.Count).Where(m => !Progress.Others.ContainsKey(m)).Select(m => FindAsync(m, turn))
-            );
+            var leaveOneOut = Enumerable.Range(1, sale.Terms.Trainers.Count);
+            var unevaluated = leaveOneOut.Where(model => !Progress.Others.ContainsKey(model));
+            await Task.WhenAll(unevaluated.Select(model => FindAsync(model, turn)));
         }
 
-        var found = new Findings(
-            Progress.Errors[0].Error,
-            sale.BestOf(Progress.Errors).Error,
-            [.. Progress.Others.OrderBy(o => o.Key).Select(o => o.Value)]
-        );
+        var others = Progress.Others.OrderBy(o => o.Key).Select(o => o.Value);
+        var found = new Findings(Progress.Errors[0].Error, sale.BestOf(Progress.Errors).Error, [.. others]);
         string signature = (await AskAsync<ConfirmAnswer>(sale.Request.Buyer, new ConfirmQuestion(found, ""), stop))!.Signature;
         return AccountKey.IsSignedBy(sale.Request.Buyer, found.TextFor(sale), signature)
             ? (found, signature)
@@ -99,9 +99,11 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
     /// <summary>Evaluates the joint model, or the baseline at step 0, and keeps the best models so far.</summary>
     private async Task CheckpointAsync(Func<ErrorAt, Task> told, CancellationToken stop)
     {
-        var (index, model) = Progress is { Steps: 0, Means: { } means } ? (ModelLineage.Means, means) : (0, Progress.Models[0]);
+        var means = Progress.Steps == 0 ? Progress.Means : null;
+        int index = means is null ? 0 : ModelLineage.Means;
+        var model = means ?? Progress.Models[0];
         var error = new ErrorAt(Progress.Steps, await ErrorOfAsync(index, model, stop));
-        if (index == ModelLineage.Means && error.Error < LeastBaseline)
+        if (means is not null && error.Error < LeastBaseline)
         {
             string target = sale.Columns.Schema.Fields[sale.Columns.Schema.Target!.Value].Name;
             throw new SaleFailedException(
@@ -118,25 +120,37 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
     /// <summary>Collects the updates for one step of some models, and returns the next models.</summary>
     private async Task<SealedModel[]> StepAsync(AttestQuestion[] steps, CancellationToken stop)
     {
+        var asking = sale.Terms.Trainers.Select((trainer, index) => TrainAsync(trainer, index, steps, stop));
+        var answers = await Task.WhenAll(asking);
+        return await Task.WhenAll(steps.Select(step => AggregateAsync(WithUpdates(step), stop)));
+
+        AttestQuestion WithUpdates(AttestQuestion step)
+        {
+            var ofTrainers = answers.Where(answer => answer.ContainsKey(step.Model));
+            return step with { Updates = [.. ofTrainers.Select(answer => answer[step.Model])] };
+        }
+    }
+
+    /// <summary>Asks a trainer for its updates to those models that learn from its rows.</summary>
+    private async Task<IReadOnlyDictionary<int, SealedModel>> TrainAsync(
+        Account trainer,
+        int index,
+        AttestQuestion[] steps,
+        CancellationToken stop
+    )
+    {
+        var own = steps.Where(step => sale.ShareOf(index, step.Model) > 0);
+        var models = own.ToDictionary(step => step.Model, step => step.Last);
+        var answer = await AskAsync<TrainAnswer>(trainer, new TrainQuestion(models), stop);
+        var updates = answer!.Models;
         int next = steps[0].Last.Steps + 1;
-        var answers = await Task.WhenAll(
-            sale.Terms.Trainers.Select(
-                async (trainer, index) =>
-                {
-                    var models = steps.Where(s => sale.ShareOf(index, s.Model) > 0).ToDictionary(s => s.Model, s => s.Last);
-                    var answer = await AskAsync<TrainAnswer>(trainer, new TrainQuestion(models), stop);
-                    return
-                        answer!.Models.Keys.ToHashSet().SetEquals(models.Keys)
-                        && answer.Models.Values.All(m =>
-                            m.Steps == next && m.Weights.Count == sale.Order.Columns && m.Weights.All(sale.Key.IsSealed)
-                        )
-                        ? answer.Models
-                        : throw new SaleFailedException($"{sale.NameOf(trainer)} sent an invalid model update.");
-                }
-            )
-        );
-        SealedModel[] UpdatesOf(int model) => [.. answers.Where(a => a.ContainsKey(model)).Select(a => a[model])];
-        return await Task.WhenAll(steps.Select(step => AggregateAsync(step with { Updates = UpdatesOf(step.Model) }, stop)));
+        bool isComplete = updates.Keys.ToHashSet().SetEquals(models.Keys);
+        if (!isComplete || !updates.Values.All(update => update.Fits(sale.Key, next, sale.Order.Columns)))
+        {
+            throw new SaleFailedException($"{sale.NameOf(trainer)} sent an invalid model update.");
+        }
+
+        return updates;
     }
 
     private async Task<SealedModel> AggregateAsync(AttestQuestion step, CancellationToken stop)
@@ -180,21 +194,17 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         }
 
         int bits = RegressionValidator.MaskedBits(sale.Order, evaluated.Steps);
-        if (opened.Errors.Count != masked.Length || !masked.Zip(opened.Errors).All(pair => Holds(pair.First!.Values, pair.Second, bits)))
+        var proofs = masked.Zip(opened.Errors, (answer, opening) => Holds(answer!.Values, opening, bits));
+        if (opened.Errors.Count != masked.Length || !proofs.All(isValid => isValid))
         {
             throw new SaleFailedException("The buyer's decryption proof is invalid.");
         }
 
         int dropped = RegressionValidator.Dropped(sale.Order, evaluated.Steps);
-        BigInteger[][] inputs =
-        [
-            .. opened.Errors.Select(o => o.Numbers.AsParallel().AsOrdered().Select(d => sale.Key.Encrypt(d >> dropped)).ToArray()),
-        ];
-        var missing = await Task.WhenAll(
-            sale.Terms.Validators.Select(
-                (v, i) => AskAsync<CompleteAnswer>(v, new CompleteQuestion(check, masked[i]!.Signature, inputs[i]), stop)
-            )
-        );
+        BigInteger[][] inputs = [.. opened.Errors.Select(opening => Reencrypt(opening, dropped))];
+        var questions = masked.Zip(inputs, (answer, input) => new CompleteQuestion(check, answer!.Signature, input));
+        var asking = sale.Terms.Validators.Zip(questions, (validator, asked) => AskAsync<CompleteAnswer>(validator, asked, stop));
+        var missing = await Task.WhenAll(asking);
         var question = new SumQuestion(check, missing!) { Inputs = sale.Request.HasGuarantees ? inputs : null };
         if (missing.Contains(null) || await AskAsync<SumAnswer>(sale.Request.Buyer, question, stop) is not { } sum)
         {
@@ -208,6 +218,13 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
 
         BigInteger squares = opened.Errors.Aggregate(sum.Sum.Numbers[0], (total, o) => total + JointError.Squares(o.Numbers, dropped));
         return sale.ErrorOf(squares, opened.Errors.Sum(o => o.Numbers.Count));
+    }
+
+    /// <summary>Encrypts masked residuals without their lowest bits.</summary>
+    private BigInteger[] Reencrypt(Opening opening, int dropped)
+    {
+        var residuals = opening.Numbers.AsParallel().AsOrdered();
+        return residuals.Select(residual => sale.Key.Encrypt(residual >> dropped)).ToArray();
     }
 
     private bool Holds(IReadOnlyList<BigInteger> ciphertexts, Opening opening, int bits) =>

@@ -26,8 +26,11 @@ public sealed record SaleProgress(
     public int Steps => Models[0].Steps;
 
     /// <summary>The initial checkpoint.</summary>
-    public static SaleProgress From(SealedModel start, int models) =>
-        new([.. Enumerable.Repeat(start, models)], [.. Enumerable.Repeat(start, models)], [], new Dictionary<int, long>());
+    public static SaleProgress From(SealedModel start, int models)
+    {
+        var copies = Enumerable.Repeat(start, models);
+        return new SaleProgress([.. copies], [.. copies], [], new Dictionary<int, long>());
+    }
 }
 
 /// <summary>The mean squared error after some steps, in units of 1e-9.</summary>

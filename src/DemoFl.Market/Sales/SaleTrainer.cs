@@ -29,18 +29,10 @@ public sealed class SaleTrainer
     public TrainAnswer Answer(TrainQuestion question)
     {
         ArgumentNullException.ThrowIfNull(question);
-        return new TrainAnswer(
-            question
-                .Models.AsParallel()
-                .Select(m =>
-                    (
-                        m.Key,
-                        Next: _models.TryGetValue(m.Key, out var owner)
-                            ? owner.Answer(m.Value)
-                            : throw new ArgumentException($"This owner does not train model {m.Key}.", nameof(question))
-                    )
-                )
-                .ToDictionary(m => m.Key, m => m.Next)
-        );
+        var updates = question.Models.AsParallel().Select(m => (m.Key, Update: OwnerOf(m.Key).Answer(m.Value)));
+        return new TrainAnswer(updates.ToDictionary(m => m.Key, m => m.Update));
+
+        RegressionOwner OwnerOf(int model) =>
+            _models.GetValueOrDefault(model) ?? throw new ArgumentException($"This owner does not train model {model}.", nameof(question));
     }
 }

@@ -20,7 +20,13 @@ internal sealed class SigningTrainer(Sale sale, AccountKey key, PreparedRows row
         var updates = question.Models.GetValueOrDefault(ModelLineage.Means) is { Steps: 0 }
             ? new Dictionary<int, SealedModel> { [ModelLineage.Means] = ShareOfMeans() }
             : _trainer.Answer(question).Models;
-        return new TrainAnswer(updates.ToDictionary(u => u.Key, u => Protect(u.Key, question.Models[u.Key], u.Value)));
+        Dictionary<int, SealedModel> signed = [];
+        foreach (var (model, update) in updates)
+        {
+            signed.Add(model, Protect(model, question.Models[model], update));
+        }
+
+        return new TrainAnswer(signed);
     }
 
     public SaleAnswer Answer(AttestQuestion question) => _lineage.Attest(key, question);
@@ -43,6 +49,8 @@ internal sealed class SigningTrainer(Sale sale, AccountKey key, PreparedRows row
 
         // Rounding after weighting puts all trainers on one grid, so the sum does not separate into their terms.
         var terms = features.Select(mean => Math.Round(share * mean, MeanDecimals)).Prepend(share * rows.Labels.Average());
-        return new SealedModel(1, [.. terms.Select(t => sale.Key.Encrypt(RegressionOrder.Scale(t, RegressionOrder.BitsAfter(1))))]);
+        int bits = RegressionOrder.BitsAfter(1);
+        var ciphertexts = terms.Select(term => sale.Key.Encrypt(RegressionOrder.Scale(term, bits)));
+        return new SealedModel(1, [.. ciphertexts]);
     }
 }

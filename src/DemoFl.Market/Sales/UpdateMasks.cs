@@ -8,10 +8,7 @@ namespace DemoFl.Market;
 /// </summary>
 internal sealed class UpdateMasks(Sale sale, AccountKey key)
 {
-    private readonly Dictionary<Account, byte[]> _secrets = sale
-        .Terms.Consents.Select(signed => (signed.Read(MarketJson.Default.OwnerConsent, c => c.Owner).Owner, Signed: signed))
-        .Where(consent => consent.Owner != key.Account && sale.Terms.Trainers.Contains(consent.Owner))
-        .ToDictionary(consent => consent.Owner, consent => key.SecretWith(consent.Signed));
+    private readonly Dictionary<Account, byte[]> _secrets = SecretsWithOtherTrainers(sale, key);
 
     public SealedModel Apply(int model, SealedModel input, SealedModel update)
     {
@@ -30,5 +27,20 @@ internal sealed class UpdateMasks(Sale sale, AccountKey key)
         {
             Weights = [.. update.Weights.Zip(masks, sale.Key.AddPlain)],
         };
+    }
+
+    private static Dictionary<Account, byte[]> SecretsWithOtherTrainers(Sale sale, AccountKey key)
+    {
+        Dictionary<Account, byte[]> secrets = [];
+        foreach (var signed in sale.Terms.Consents)
+        {
+            var owner = signed.Read(MarketJson.Default.OwnerConsent, c => c.Owner).Owner;
+            if (owner != key.Account && sale.Terms.Trainers.Contains(owner))
+            {
+                secrets.Add(owner, key.SecretWith(signed));
+            }
+        }
+
+        return secrets;
     }
 }

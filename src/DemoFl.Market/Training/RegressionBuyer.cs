@@ -33,6 +33,7 @@ public sealed class RegressionBuyer(PaillierKey key, RegressionOrder order)
         ArgumentNullException.ThrowIfNull(model);
         int bits = RegressionOrder.BitsAfter(model.Steps),
             told = Math.Min(bits, RegressionOrder.KnownBits);
-        return [.. model.Weights.Select(w => Math.ScaleB((double)(key.Open(w) >> (bits - told)), -told))];
+        var truncated = model.Weights.Select(weight => key.Open(weight) >> (bits - told));
+        return [.. truncated.Select(weight => Math.ScaleB((double)weight, -told))];
     }
 }

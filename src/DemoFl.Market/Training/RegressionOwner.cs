@@ -50,19 +50,19 @@ public sealed class RegressionOwner
             ).DueToInput();
         }
 
-        _factors =
-        [
-            .. Enumerable
-                .Range(0, order.Columns)
-                .Select(i =>
-                    Enumerable
-                        .Range(0, order.Columns)
-                        .Select(j =>
-                            WeightSums.Factor(share * ((i == j ? 1 : 0) - (order.StepLength * squares[i, j])), RegressionOrder.FactorBits)
-                        )
-                        .ToArray()
-                ),
-        ];
+        // A gradient step is linear in the weights: this owner's share of (I - step X'X) w + step X'y.
+        _factors = new uint[order.Columns][];
+        for (int i = 0; i < order.Columns; i++)
+        {
+            _factors[i] = new uint[order.Columns];
+            for (int j = 0; j < order.Columns; j++)
+            {
+                double identity = i == j ? 1 : 0;
+                double entry = identity - (order.StepLength * squares[i, j]);
+                _factors[i][j] = WeightSums.Factor(share * entry, RegressionOrder.FactorBits);
+            }
+        }
+
         _towards = [.. products.Select(p => share * order.StepLength * p)];
     }
 
@@ -73,7 +73,8 @@ public sealed class RegressionOwner
     public SealedModel Answer(SealedModel model)
     {
         ArgumentNullException.ThrowIfNull(model);
-        if (model.Weights.Count != _order.Columns || model.Steps < 0 || model.Steps >= _order.Steps || !model.Weights.All(_key.IsSealed))
+        bool hasNextStep = model.Steps >= 0 && model.Steps < _order.Steps;
+        if (model.Weights.Count != _order.Columns || !hasNextStep || !model.Weights.All(_key.IsSealed))
         {
             throw new ArgumentException("The model does not belong to the order.", nameof(model));
         }

@@ -71,19 +71,15 @@ public sealed class RegressionValidator
         var sums = new WeightSums(_key, model);
         int bits = RegressionOrder.BitsAfter(model.Steps) + RegressionOrder.RowBits;
         BigInteger[] masks = [.. _labels.Select(_ => RandomNumber.OfBits(bits + _order.ErrorBits + RegressionOrder.MaskBits))];
-        BigInteger[] errors =
-        [
-            .. _factors
-                .AsParallel()
-                .AsOrdered()
-                .Select(
-                    (factors, i) =>
-                        _key.Square.Leave(
-                            _key.Square.Multiply(sums.Of(factors), _key.Seal(masks[i] - RegressionOrder.Scale(_labels[i], bits)))
-                        )
-                ),
-        ];
+        BigInteger[] errors = [.. _factors.AsParallel().AsOrdered().Select(MaskedResidual)];
         return new MaskedErrors(_key, errors, [.. masks.Select(m => m >> Dropped(_order, model.Steps))]);
+
+        BigInteger MaskedResidual(uint[] factors, int row)
+        {
+            var prediction = sums.Of(factors);
+            var offset = _key.Seal(masks[row] - RegressionOrder.Scale(_labels[row], bits));
+            return _key.Square.Leave(_key.Square.Multiply(prediction, offset));
+        }
     }
 
     /// <summary>Number of low bits dropped from a residual.</summary>

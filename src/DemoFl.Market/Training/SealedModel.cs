@@ -17,18 +17,16 @@ public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
     {
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(answers);
-        if (
-            answers.Count == 0
-            || answers.Any(a => a.Steps != answers[0].Steps || a.Weights.Count != answers[0].Weights.Count || !a.Weights.All(key.IsSealed))
-        )
+        if (answers.Count == 0 || !answers.All(IsLikeFirst))
         {
             throw new ArgumentException("Answers must be of one step and one length, and encrypted by this key.", nameof(answers));
         }
 
-        return answers[0] with
-        {
-            Weights = [.. Enumerable.Range(0, answers[0].Weights.Count).Select(i => key.Add(answers.Select(a => a.Weights[i])))],
-        };
+        var columns = Enumerable.Range(0, answers[0].Weights.Count);
+        var sums = columns.Select(i => key.Add(answers.Select(a => a.Weights[i])));
+        return answers[0] with { Weights = [.. sums] };
+
+        bool IsLikeFirst(SealedModel answer) => answer.Fits(key, answers[0].Steps, answers[0].Weights.Count);
     }
 
     /// <summary>Adds the momentum term. Its coefficient is public, so the aggregator applies it.</summary>
@@ -80,6 +78,10 @@ public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
             ],
         };
     }
+
+    /// <summary>Whether it has this many steps and columns, and each weight is in the key's ciphertext range.</summary>
+    internal bool Fits(PaillierPublicKey key, int steps, int columns) =>
+        Steps == steps && Weights.Count == columns && Weights.All(key.IsSealed);
 
     /// <summary>Batch inversion with a single modular inverse (Montgomery 1987).</summary>
     private static BigInteger[] Inverses(Modulus modulus, IReadOnlyList<BigInteger> numbers)

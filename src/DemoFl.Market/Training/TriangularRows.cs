@@ -14,7 +14,13 @@ internal static class TriangularRows
     {
         int size = rows.Rows[0].Length + 1;
         double scale = Math.Sqrt(share / rows.Rows.Count);
-        double[][] factor = [.. Enumerable.Range(0, size).Select(i => Enumerable.Range(0, size).Select(j => i == j ? Ridge : 0).ToArray())];
+        double[][] factor = new double[size][];
+        for (int i = 0; i < size; i++)
+        {
+            factor[i] = new double[size];
+            factor[i][i] = Ridge;
+        }
+
         foreach (var (features, label) in rows.Rows.Zip(rows.Labels))
         {
             double[] row = [.. features.Append(label).Select(x => scale * x)];
@@ -24,7 +30,9 @@ internal static class TriangularRows
             }
         }
 
-        return new PreparedRows([.. factor.Select(row => row[..^1])], [.. factor.Select(row => row[^1])], rows.LeftOut);
+        var inputs = factor.Select(row => row[..^1]);
+        var labels = factor.Select(row => row[^1]);
+        return new PreparedRows([.. inputs], [.. labels], rows.LeftOut);
     }
 
     /// <summary>The Givens rotation that zeroes the row's first entry.</summary>
@@ -33,7 +41,10 @@ internal static class TriangularRows
         var (sin, cos) = Math.SinCos(Math.Atan2(row[0], pivot[0]));
         for (int j = 0; j < row.Length; j++)
         {
-            (pivot[j], row[j]) = ((cos * pivot[j]) + (sin * row[j]), (cos * row[j]) - (sin * pivot[j]));
+            double upper = pivot[j];
+            double lower = row[j];
+            pivot[j] = (cos * upper) + (sin * lower);
+            row[j] = (cos * lower) - (sin * upper);
         }
     }
 }

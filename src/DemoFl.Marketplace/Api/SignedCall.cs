@@ -36,12 +36,8 @@ internal static class SignedCall
     )
     {
         string[] words = (header ?? "").Split(' ');
-        if (
-            words.Length != 4
-            || words[0] != Scheme
-            || !Account.Is(words[1])
-            || !long.TryParse(words[2], NumberStyles.None, CultureInfo.InvariantCulture, out long time)
-        )
+        bool namesAccount = words is [Scheme, var account, _, _] && Account.Is(account);
+        if (!namesAccount || !long.TryParse(words[2], NumberStyles.None, CultureInfo.InvariantCulture, out long time))
         {
             return (null, "The call must be signed by an account of this market.");
         }

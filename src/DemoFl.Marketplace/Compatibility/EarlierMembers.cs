@@ -33,8 +33,16 @@ internal static class EarlierMembers
     public static bool CountsPricedOut(this MarketFacts? server) => server?.ServerProtocol >= RampProtocol;
 
     /// <summary>The sales that a member with this version of the protocol can take part in.</summary>
-    public static SalesNews SeenWith(this SalesNews news, int protocol) =>
-        protocol >= MarketFacts.Protocol ? news : news with { Sales = [.. news.Sales.Where(s => ProtocolOf(s.ReadRequest()) <= protocol)] };
+    public static SalesNews SeenWith(this SalesNews news, int protocol)
+    {
+        if (protocol >= MarketFacts.Protocol)
+        {
+            return news;
+        }
+
+        var understood = news.Sales.Where(sale => ProtocolOf(sale.ReadRequest()) <= protocol);
+        return news with { Sales = [.. understood] };
+    }
 
     /// <summary>The ramp also changes the learning rate, which each trainer applies itself.</summary>
     private static int ProtocolOf(ModelRequest request)

@@ -7,14 +7,8 @@ internal sealed partial class OwnerSide
     private async Task ConfirmAsync(SaleFacts facts, Sale terms, OwnerConsent own, AgreedSale agreed, CancellationToken stop)
     {
         var paid = await _links.Contract.OfferOfAsync(facts.Number, stop);
-        if (
-            terms.Terms.Request != facts.Request
-            || !terms.Terms.Consents.Contains(agreed.Consent)
-            || !paid.Terms.Span.SequenceEqual(terms.Hash.Span)
-            || paid.Buyer != terms.Request.Buyer
-            || paid.Money != terms.Request.Money
-            || paid.Aggregator != terms.Terms.Aggregator
-        )
+        bool hasConsent = terms.Terms.Request == facts.Request && terms.Terms.Consents.Contains(agreed.Consent);
+        if (!hasConsent || !IsOfferFor(terms, paid))
         {
             // The order on chain differs from this owner's consent, so do not accept it.
             return;
@@ -24,5 +18,12 @@ internal sealed partial class OwnerSide
         {
             await _links.Contract.AcceptAsync(_links.Wallet, facts.Number, terms.Hash, own.Data, stop);
         }
+    }
+
+    private static bool IsOfferFor(Sale sale, PaidOffer paid)
+    {
+        bool hasTerms = paid.Terms.Span.SequenceEqual(sale.Hash.Span);
+        bool hasPayment = paid.Buyer == sale.Request.Buyer && paid.Money == sale.Request.Money;
+        return hasTerms && hasPayment && paid.Aggregator == sale.Terms.Aggregator;
     }
 }

@@ -23,14 +23,24 @@ internal sealed class BoughtModel
         var task = new TableTask(SchemaOf(columns));
         var own = columns.InOwnUnits(weights);
         var scales = columns.Scales;
-        var inputs = task.Inputs.All.Select((input, i) => InputOf(task.Schema.Fields[input.Field], input, own[i + 1], scales[i].Centre));
-        inputs = inputs.Select((x, i) => means is null ? x : x with { Usual = scales[i].Centre + (scales[i].Spread * means[i + 1]) });
-        Inputs = WithTrainedBlanks([.. inputs], [.. ticks]);
+        var inputs = new BoughtInput[task.Inputs.All.Length];
+        foreach (var (i, input) in task.Inputs.All.Index())
+        {
+            var (centre, spread) = scales[i];
+            inputs[i] = InputOf(task.Schema.Fields[input.Field], input, own[i + 1], centre);
+            if (means is not null)
+            {
+                inputs[i] = inputs[i] with { Usual = centre + (spread * means[i + 1]) };
+            }
+        }
+
+        Inputs = WithTrainedBlanks(inputs, [.. ticks]);
         Intercept = own[0];
 
         // The model file encodes a blank date as no month, weekday or hour. Centring each such group makes that the average.
         double[] dense = [.. weights.Skip(1), weights[0]];
-        bool IsDatePart(int i) => Inputs[i].Level is not null && task.Schema.Fields[task.Inputs.All[i].Field].Type == FieldType.Date;
+        FieldType TypeOf(int i) => task.Schema.Fields[task.Inputs.All[i].Field].Type;
+        bool IsDatePart(int i) => Inputs[i].Level is not null && TypeOf(i) == FieldType.Date;
         foreach (var part in Enumerable.Range(0, Inputs.Count).Where(IsDatePart).GroupBy(i => Inputs[i].Column))
         {
             double average = part.Sum(i => dense[i] * Inputs[i].Usual);
@@ -71,8 +81,17 @@ internal sealed class BoughtModel
     /// <summary>Trainers encode a blank category or tick box as zeros. If they had such rows, predictions must do the same.</summary>
     private static BoughtInput[] WithTrainedBlanks(BoughtInput[] inputs, HashSet<string> ticks)
     {
-        var oneHot = inputs.Where(x => x is { Level: not null, Otherwise: null } || ticks.Contains(x.Column)).GroupBy(x => x.Column);
-        var trained = oneHot.Where(column => 1 - column.Sum(x => x.Usual) >= LeastBlanks).Select(column => column.Key).ToHashSet();
+        var oneHot = inputs.Where(x => x is { Level: not null, Otherwise: null } || ticks.Contains(x.Column));
+        HashSet<string> trained = [];
+        foreach (var column in oneHot.GroupBy(x => x.Column))
+        {
+            double shareOfBlanks = 1 - column.Sum(x => x.Usual);
+            if (shareOfBlanks >= LeastBlanks)
+            {
+                trained.Add(column.Key);
+            }
+        }
+
         return [.. inputs.Select(x => trained.Contains(x.Column) ? x with { Usual = 0 } : x)];
     }
 
@@ -85,21 +104,27 @@ internal sealed class BoughtModel
         var schema = columns.Schema;
         var target = schema.Fields[schema.Target!.Value];
         target = target.IsNumeric ? target : new SchemaField($"linear score of {target.Name}={target.Levels[1]}", FieldType.Number);
-        var features = schema.Inputs.Select(i => schema.Fields[i]).Select(f => f.HasLevels ? f with { Fill = FillIn.MostFrequent } : f);
-        features = features.Select(f =>
-            f is { IsNumeric: true, IsScaled: true }
-            && columns.Usual.TryGetValue(f.Name, out var u)
-            && Rounding.ExceedsFloat(u.Centre, u.Spread)
-                ? f with
-                {
-                    FixedScale = (u.Centre, u.Spread),
-                }
-                : f
-        );
+        var features = schema.Inputs.Select(i => FeatureOf(schema.Fields[i], columns));
 
         // The owners may happen to have only integers in a column, but the model applies to fractions too.
         var fields = features.Append(target).Select(f => f.IsNumeric ? f with { Type = FieldType.Number } : f);
         return new TableSchema([.. fields], target.Name);
+    }
+
+    private static SchemaField FeatureOf(SchemaField field, ModelColumns columns)
+    {
+        if (field.HasLevels)
+        {
+            field = field with { Fill = FillIn.MostFrequent };
+        }
+
+        if (field is not { IsNumeric: true, IsScaled: true } || !columns.Usual.TryGetValue(field.Name, out var usual))
+        {
+            return field;
+        }
+
+        var (centre, spread) = usual;
+        return Rounding.ExceedsFloat(centre, spread) ? field with { FixedScale = (centre, spread) } : field;
     }
 
     /// <summary>Without means, a number defaults to its coarse centre, and categories to equal frequencies.</summary>

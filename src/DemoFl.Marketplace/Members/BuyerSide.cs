@@ -97,10 +97,7 @@ internal sealed class BuyerSide
             return;
         }
 
-        if (
-            sale is { Facts.Stage: SaleStage.Asking, Request.HasGuarantees: false }
-            && (order.Ordered is not null || sale.Facts.Consents.Count >= sale.Request.Owners || _hurried.ContainsKey(sale.Id))
-        )
+        if (sale is { Facts.Stage: SaleStage.Asking, Request.HasGuarantees: false } && IsPaymentDue(sale, order))
         {
             await PayAsync(sale, [.. sale.Facts.Consents.Take(sale.Request.Owners)], secrets: null, stop);
         }
@@ -119,7 +116,11 @@ internal sealed class BuyerSide
     }
 
     /// <summary>Orders that the market did not receive.</summary>
-    public IEnumerable<OwnOrder> Unsent(KnownSales known) => _orders.Values.Where(o => o.Ordered is null && known.Find(o.Sale) is null);
+    public IEnumerable<OwnOrder> Unsent(KnownSales known)
+    {
+        var unpaid = _orders.Values.Where(order => order.Ordered is null);
+        return unpaid.Where(order => known.Find(order.Sale) is null);
+    }
 
     /// <summary>
     /// Claims a refund that the server has not made: it ended the sale before the payment arrived, or it is down at the deadline. Must
@@ -128,12 +129,9 @@ internal sealed class BuyerSide
     public async Task ReclaimAsync(KnownSale sale, DateTimeOffset now, CancellationToken stop)
     {
         bool isOverdue = now > sale.Request.Deadline;
-        if (
-            !sale.Request.HasGuarantees
-            || !(isOverdue || sale.Facts is { Stage: SaleStage.Ended, Number.IsZero: true })
-            || _settled.Contains(sale.Id)
-            || Find(sale.Id) is not { Ordered.Terms: var terms, Weights: null }
-        )
+        bool endedUnpaid = sale.Facts is { Stage: SaleStage.Ended, Number.IsZero: true };
+        bool mayNeedRefund = sale.Request.HasGuarantees && (isOverdue || endedUnpaid) && !_settled.Contains(sale.Id);
+        if (!mayNeedRefund || Find(sale.Id) is not { Ordered.Terms: var terms, Weights: null })
         {
             return;
         }
@@ -172,16 +170,24 @@ internal sealed class BuyerSide
         }
     }
 
-    private SaleAnswer Decrypt(KnownSale sale, SaleQuestion question) =>
-        Find(sale.Id) is null || sale.Agreed is not { } terms || Find(sale.Id)!.Ordered?.Terms != terms.Text
-            ? new RefusalAnswer("This member did not place this order.")
-            : question switch
-            {
-                OpenQuestion open => PartIn(sale.Id, terms).Answer(open),
-                SumQuestion sum => PartIn(sale.Id, terms).Answer(sum),
-                ConfirmQuestion confirm => PartIn(sale.Id, terms).Answer(confirm),
-                _ => new RefusalAnswer("The request does not apply to a buyer."),
-            };
+    private bool IsPaymentDue(KnownSale sale, OwnOrder order) =>
+        order.Ordered is not null || sale.Facts.Consents.Count >= sale.Request.Owners || _hurried.ContainsKey(sale.Id);
+
+    private SaleAnswer Decrypt(KnownSale sale, SaleQuestion question)
+    {
+        if (Find(sale.Id) is not { } order || sale.Agreed is not { } terms || order.Ordered?.Terms != terms.Text)
+        {
+            return new RefusalAnswer("This member did not place this order.");
+        }
+
+        return question switch
+        {
+            OpenQuestion open => PartIn(sale.Id, terms).Answer(open),
+            SumQuestion sum => PartIn(sale.Id, terms).Answer(sum),
+            ConfirmQuestion confirm => PartIn(sale.Id, terms).Answer(confirm),
+            _ => new RefusalAnswer("The request does not apply to a buyer."),
+        };
+    }
 
     private async Task PayAsync(KnownSale sale, IReadOnlyList<SignedText> consents, IReadOnlyList<string>? secrets, CancellationToken stop)
     {
@@ -199,11 +205,15 @@ internal sealed class BuyerSide
         }
 
         var ordered = Sale.Parse(order.Ordered!.Terms);
-        await (
-            ordered.Request.HasGuarantees
-                ? _links.EscrowOf(ordered.Request).OrderAsync(_links.Wallet, EscrowOrder.Of(ordered), stop)
-                : _links.Contract.OrderAsync(_links.Wallet, ordered.Request.Money, ordered.Offer(), stop)
-        );
+        if (ordered.Request.HasGuarantees)
+        {
+            await _links.EscrowOf(ordered.Request).OrderAsync(_links.Wallet, EscrowOrder.Of(ordered), stop);
+        }
+        else
+        {
+            await _links.Contract.OrderAsync(_links.Wallet, ordered.Request.Money, ordered.Offer(), stop);
+        }
+
         await _links.Client.OrderAsync(sale.Id, order.Ordered, stop);
     }
 
@@ -234,16 +244,13 @@ internal sealed class BuyerSide
         return JsonSerializer.Serialize(terms with { Draw = secrets }, MarketJson.Default.SaleTerms);
     }
 
-    private SaleBuyer PartIn(string sale, Sale terms) =>
-        _parts
-            .GetOrAdd(sale, _ =>
-                new(() =>
-                    new SaleBuyer(terms, _links.Key, _links.Folder.KeyOf(sale), Find(sale)!.Memory, memory =>
-                        Change(sale, o => o with { Memory = memory })
-                    )
-                )
-            )
-            .Value;
+    private SaleBuyer PartIn(string sale, Sale terms)
+    {
+        return _parts.GetOrAdd(sale, _ => new Lazy<SaleBuyer>(Create)).Value;
+
+        SaleBuyer Create() => new(terms, _links.Key, _links.Folder.KeyOf(sale), Find(sale)!.Memory, Keep);
+        void Keep(BuyerMemory memory) => Change(sale, order => order with { Memory = memory });
+    }
 
     private OwnOrder Change(string sale, Func<OwnOrder, OwnOrder> change)
     {

@@ -25,12 +25,15 @@ internal sealed class DatasetDraft
         _schema = schema ?? TableDescription.Of(path, options: mapping?.Complete(null));
         Check = schema is null ? TableCheck.Of(path, _schema, mapping) : TableCheck.WithRareAsMissing(path, _schema, mapping);
         using var rows = SchemaRows.Open(path, _schema, Check.Mapping);
-        Usable = [.. _schema.Fields.Where((_, i) => rows.ColumnOf(i) != "").ExceptBy(Check.NotLearned.Select(n => n.Column), f => f.Name)];
+        var present = _schema.Fields.Where((_, i) => rows.ColumnOf(i) != "");
+        var notLearned = Check.NotLearned.Select(n => n.Column);
+        Usable = [.. present.ExceptBy(notLearned, f => f.Name)];
         Chosen = [.. Usable.Where(f => columns?.Contains(f.Name) != false)];
         TickBoxes = TickBoxesIn(rows, isInferred: schema is null);
 
         // An inferred schema was agreed with nobody: cells that violate it only count as missing.
-        Problems = [.. Check.Findings.Where(f => schema is not null && Chosen.Any(c => c.Name == f.Field)).Select(f => f.Text)];
+        var violations = Check.Findings.Where(f => Chosen.Any(c => c.Name == f.Field));
+        Problems = schema is null ? [] : [.. violations.Select(f => f.Text)];
         if (Chosen.Count < 2)
         {
             Problems = [.. Problems, "A model needs a target and a feature. Share at least two columns."];
@@ -60,7 +63,13 @@ internal sealed class DatasetDraft
         rows.Warns = false;
         while (rows.Read())
         {
-            yield return [.. indices.Select(i => CellOf(_schema.Fields[i], double.IsNaN(rows[i]) ? blanks[i] : rows[i]))];
+            yield return Array.ConvertAll(indices, CellAt);
+        }
+
+        string CellAt(int field)
+        {
+            double value = double.IsNaN(rows[field]) ? blanks[field] : rows[field];
+            return CellOf(_schema.Fields[field], value);
         }
     }
 
@@ -104,7 +113,8 @@ internal sealed class DatasetDraft
             }
         }
 
-        return [.. indices.Where(i => ticks[i] > 0 && count - ticks[i] >= LeastUnticked).Select(i => _schema.Fields[i])];
+        var tickBoxes = indices.Where(i => ticks[i] > 0 && count - ticks[i] >= LeastUnticked);
+        return [.. tickBoxes.Select(i => _schema.Fields[i])];
     }
 
     private static string CellOf(SchemaField field, double value)

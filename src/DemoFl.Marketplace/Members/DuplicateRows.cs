@@ -47,8 +47,13 @@ internal static class DuplicateRows
         double ofRest = ShareOfEqualPairs(row => string.Join('\0', row.Where((_, column) => column != varied)));
         return ShareOfEqualPairs(row => row[varied]) * Math.Max(ofRest, 1.0 / rows.Length);
 
-        double ShareOfEqualPairs(Func<string[], string> key) =>
-            rows.CountBy(key).Sum(same => same.Value * (same.Value - 1.0)) / (rows.Length * (rows.Length - 1.0));
+        double ShareOfEqualPairs(Func<string[], string> key)
+        {
+            double equalPairs = rows.CountBy(key).Sum(same => PairsOf(same.Value));
+            return equalPairs / PairsOf(rows.Length);
+        }
+
+        static double PairsOf(int count) => count * (count - 1.0);
     }
 
     private static long HashOf(string[] row) => BitConverter.ToInt64(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', row))));

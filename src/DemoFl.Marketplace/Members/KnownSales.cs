@@ -27,11 +27,9 @@ internal sealed class KnownSales
 
             // The documents that a user has seen must be those that the member signs and computes for.
             var agreed = facts.Terms is null ? null : earlier?.Agreed ?? Sale.Parse(facts.Terms);
-            bool isSame =
-                facts.Id == facts.Request.Id()
-                && facts.Request == (earlier?.Facts.Request ?? facts.Request)
-                && (agreed is null || (agreed.Text == facts.Terms && agreed.Terms.Request == facts.Request));
-            if (!isSame)
+            bool hasSameRequest = facts.Id == facts.Request.Id() && facts.Request == (earlier?.Facts.Request ?? facts.Request);
+            bool hasSameTerms = agreed is null || (agreed.Text == facts.Terms && agreed.Terms.Request == facts.Request);
+            if (!hasSameRequest || !hasSameTerms)
             {
                 return null;
             }

@@ -16,14 +16,16 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
 
     /// <summary>The contracts' chain, through the member's own node if it names one.</summary>
     /// <exception cref="InvalidDataException">The market is not on Ethereum.</exception>
-    public EthereumNode ChainAt(Uri? node, long? id) =>
-        node is not null && Known is { ChainId: null, Ethereum: null }
-            ? throw new InvalidDataException($"{market} hosts its own chain. Leave --ethereum out.")
-            : new(web, node ?? Known.Ethereum ?? new Uri(market, "/v1/ethereum"))
-            {
-                ExpectedId = id,
-                Confirmations = Math.Max(1, Known.Confirmations ?? 1),
-            };
+    public EthereumNode ChainAt(Uri? node, long? id)
+    {
+        if (node is not null && Known is { ChainId: null, Ethereum: null })
+        {
+            throw new InvalidDataException($"{market} hosts its own chain. Leave --ethereum out.");
+        }
+
+        var address = node ?? Known.Ethereum ?? new Uri(market, "/v1/ethereum");
+        return new EthereumNode(web, address) { ExpectedId = id, Confirmations = Math.Max(1, Known.Confirmations ?? 1) };
+    }
 
     private MarketFacts Known => Facts ?? throw new MarketAwayException($"{market} has not answered yet.");
 

@@ -194,8 +194,15 @@ public sealed class Member : IAsyncDisposable
         _sales.All.Where(s => s.Request.Buyer != Account).ToDictionary(s => s.Id, s => s.Request);
 
     /// <summary>Validation RMSE by step, in the target's unit, as reported so far.</summary>
-    public IReadOnlyList<(int Steps, double Off)> ErrorsOf(string sale) =>
-        _sales.Find(sale) is { Agreed: { } agreed } known ? [.. known.Facts.Errors.Select(e => (e.Steps, agreed.UsuallyOff(e.Error)))] : [];
+    public IReadOnlyList<(int Steps, double Off)> ErrorsOf(string sale)
+    {
+        if (_sales.Find(sale) is not { Agreed: { } agreed } known)
+        {
+            return [];
+        }
+
+        return [.. known.Facts.Errors.Select(e => (e.Steps, agreed.UsuallyOff(e.Error)))];
+    }
 
     /// <summary>The reason why a sale failed; null if it has not.</summary>
     public string? FailureOf(string sale) =>
@@ -212,22 +219,22 @@ public sealed class Member : IAsyncDisposable
     {
         var known = Known(sale);
         var terms = known.Agreed?.Terms ?? throw new KeyNotFoundException();
-        var all = terms
-            .Trainers.Select(t => (Who: t, Part: "trains"))
-            .Concat(terms.Validators.Select(v => (Who: v, Part: "checks")))
-            .Select(o => (o.Who, known.Agreed.Consents[o.Who].Name, o.Part))
-            .OrderBy(o => o.Name, StringComparer.Ordinal)
-            .Append((terms.Aggregator, "market", "adds up"))
-            .Append((known.Request.Buyer, "buyer", "gets back"));
-        return await Task.WhenAll(
-            all.Select(async o =>
-                (
-                    o.Item2,
-                    o.Item3,
-                    (double)await _links.FundsOf(known.Request).EarnedAsync(known.Facts.Number, o.Item1, stop) / (double)MarketSettings.Unit
-                )
-            )
-        );
+        var consents = known.Agreed.Consents;
+        var trainers = terms.Trainers.Select(trainer => new Payee(trainer, consents[trainer].Name, "trains"));
+        var validators = terms.Validators.Select(validator => new Payee(validator, consents[validator].Name, "checks"));
+        Payee[] payees =
+        [
+            .. trainers.Concat(validators).OrderBy(owner => owner.Name, StringComparer.Ordinal),
+            new(terms.Aggregator, "market", "adds up"),
+            new(known.Request.Buyer, "buyer", "gets back"),
+        ];
+        return await Task.WhenAll(payees.Select(PayoutAsync));
+
+        async Task<(string Name, string Part, double Earned)> PayoutAsync(Payee payee)
+        {
+            var earned = await _links.FundsOf(known.Request).EarnedAsync(known.Facts.Number, payee.Account, stop);
+            return (payee.Name, payee.Role, (double)earned / (double)MarketSettings.Unit);
+        }
     }
 
     /// <summary>This member's balance.</summary>
@@ -260,4 +267,6 @@ public sealed class Member : IAsyncDisposable
     internal Diagnostic[] WarningsOf(KnownSale sale) => [.. ModelWarnings.Of(sale, _buyer.Find(sale.Id))];
 
     internal KnownSale Known(string sale) => _sales.Find(sale) ?? throw new KeyNotFoundException();
+
+    private sealed record Payee(Account Account, string Name, string Role);
 }

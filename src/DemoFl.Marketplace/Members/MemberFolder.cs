@@ -42,8 +42,14 @@ internal sealed class MemberFolder
     }
 
     /// <summary>Buyers that a user has approved before.</summary>
-    public HashSet<Account> KnownBuyers =>
-        [.. File.Exists(BuyersFile) ? File.ReadAllLines(BuyersFile).Where(Account.Is).Select(a => new Account(a)) : []];
+    public HashSet<Account> KnownBuyers
+    {
+        get
+        {
+            string[] lines = File.Exists(BuyersFile) ? File.ReadAllLines(BuyersFile) : [];
+            return [.. lines.Where(Account.Is).Select(line => new Account(line))];
+        }
+    }
 
     private string MarketFile => Path.Combine(_path, "market");
 

@@ -30,12 +30,13 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
     /// <summary>The current connection error; null while the market is reachable.</summary>
     public string? Problem => _salesProblem ?? _answerProblem;
 
-    public void Start() =>
-        _running = Task.WhenAll(
-            Task.Run(() => RepeatAsync(PollSalesAsync, problem => _salesProblem = problem)),
-            Task.Run(() => RepeatAsync(AnswerAsync, problem => _answerProblem = problem)),
-            Task.Run(() => RepeatAsync(KeepAliveAsync, _ => { }))
-        );
+    public void Start()
+    {
+        var polling = Task.Run(() => RepeatAsync(PollSalesAsync, problem => _salesProblem = problem));
+        var answering = Task.Run(() => RepeatAsync(AnswerAsync, problem => _answerProblem = problem));
+        var keepingAlive = Task.Run(() => RepeatAsync(KeepAliveAsync, _ => { }));
+        _running = Task.WhenAll(polling, answering, keepingAlive);
+    }
 
     /// <summary>
     /// Waits for a state change or a timeout. Any different version counts, since a page may hold a higher one from before a restart.

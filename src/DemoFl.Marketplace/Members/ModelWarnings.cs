@@ -69,8 +69,19 @@ internal static class ModelWarnings
 
     public static Diagnostic? OfDroppedRows(IEnumerable<SharedTable> listings, IEnumerable<OwnerConsent> consents, double sample)
     {
-        var owners = consents.Join(listings, c => c.Owner, l => l.Owner, (c, l) => (Used: c.Rows, Listed: sample * l.Rows)).ToList();
-        double share = owners.Sum(owner => (double)owner.Used) / owners.Sum(owner => owner.Listed);
+        var listingsByOwner = listings.ToLookup(listing => listing.Owner);
+        double used = 0;
+        double listed = 0;
+        foreach (var consent in consents)
+        {
+            foreach (var listing in listingsByOwner[consent.Owner])
+            {
+                used += consent.Rows;
+                listed += sample * listing.Rows;
+            }
+        }
+
+        double share = used / listed;
         return share < LeastShareOfRows
             ? MarketCodes.RowsDropped.Of(
                 Invariant($"About {100 * (1 - share):0} % of the owners' rows are left out for missing values. The model and its error ")
@@ -146,7 +157,8 @@ internal static class ModelWarnings
     {
         OwnerScale[] sorted = [.. owners.OrderBy(owner => owner.Usual.Spread)];
         var scaled = sorted.Zip(sorted.Skip(1)).Where(pair => pair.Second.Usual.Spread > LargestScaleRatio * pair.First.Usual.Spread);
-        var shifted = sorted.SelectMany(low => sorted.Where(high => IsFarBelow(low.Usual, high.Usual)).Select(high => (low, high)));
+        var pairs = sorted.SelectMany(_ => sorted, (low, high) => (Low: low, High: high));
+        var shifted = pairs.Where(pair => IsFarBelow(pair.Low.Usual, pair.High.Usual));
         return scaled.Concat(shifted).Select(pair => $"{Shown(pair.Item1)}, but {Shown(pair.Item2)}").FirstOrDefault();
 
         static bool IsFarBelow(Usual low, Usual high) => high.Centre - low.Centre > LargestDistance * (low.Spread + high.Spread);

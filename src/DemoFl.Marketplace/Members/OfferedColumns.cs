@@ -12,15 +12,10 @@ internal sealed class OfferedColumns
     public OfferedColumns(IEnumerable<SharedTable> tables)
     {
         _listings = [.. tables.Select(Listing.Of)];
-        All =
-        [
-            .. _listings
-                .SelectMany(l => l.Fields.Values)
-                .GroupBy(ColumnMerge.KeyOf)
-                .Select(same => (Field: ColumnMerge.Of([.. same]), Owners: Having([same.Key]).Length))
-                .Where(c => c.Owners >= ModelRequest.FewestOwners)
-                .DistinctBy(c => c.Field.Name),
-        ];
+        var alike = _listings.SelectMany(l => l.Fields.Values).GroupBy(ColumnMerge.KeyOf);
+        var merged = alike.Select(same => (Field: ColumnMerge.Of([.. same]), Owners: Having([same.Key]).Length));
+        var common = merged.Where(c => c.Owners >= ModelRequest.FewestOwners);
+        All = [.. common.DistinctBy(c => c.Field.Name)];
     }
 
     public IEnumerable<SharedTable> Tables => _listings.Select(l => l.Table);
@@ -31,7 +26,12 @@ internal sealed class OfferedColumns
     /// <summary>Groups of compatible datasets with their common columns, widest first. Each grows from a dataset by overlap.</summary>
     public IEnumerable<(SharedTable[] Tables, string[] Columns)> Collections()
     {
-        var names = new OrderedDictionary<string, string>(All.Select(c => KeyValuePair.Create(ColumnMerge.KeyOf(c.Field), c.Field.Name)));
+        var names = new OrderedDictionary<string, string>();
+        foreach (var (field, _) in All)
+        {
+            names.Add(ColumnMerge.KeyOf(field), field.Name);
+        }
+
         var found = new Dictionary<string, string[]>();
         foreach (var seed in _listings)
         {
@@ -43,15 +43,20 @@ internal sealed class OfferedColumns
             }
         }
 
-        return found
-            .Values.Where(keys => keys.Length > 1 && Having(keys).Length >= ModelRequest.FewestOwners)
-            .OrderByDescending(keys => keys.Length)
-            .Select(keys => (Having(keys).Select(l => l.Table).ToArray(), keys.Select(key => names[key]).ToArray()));
+        var viable = found.Values.Where(keys => keys.Length > 1 && Having(keys).Length >= ModelRequest.FewestOwners);
+        return viable.OrderByDescending(keys => keys.Length).Select(keys => (TablesWith(keys), NamesOf(keys)));
+
+        SharedTable[] TablesWith(string[] keys) => Array.ConvertAll(Having(keys), l => l.Table);
+        string[] NamesOf(string[] keys) => Array.ConvertAll(keys, key => names[key]);
     }
 
     /// <summary>Number of owners that have all these columns in one dataset.</summary>
-    public int CountOf(IReadOnlyCollection<string> columns) =>
-        Having([.. All.Where(c => columns.Contains(c.Field.Name)).Select(c => ColumnMerge.KeyOf(c.Field))]).Length;
+    public int CountOf(IReadOnlyCollection<string> columns)
+    {
+        var chosen = All.Where(c => columns.Contains(c.Field.Name));
+        string[] keys = [.. chosen.Select(c => ColumnMerge.KeyOf(c.Field))];
+        return Having(keys).Length;
+    }
 
     /// <summary>Each owner's largest dataset with a model's columns.</summary>
     public IEnumerable<SharedTable> TablesFor(ModelColumns columns) => Having(columns).Select(l => l.Table);
@@ -93,10 +98,19 @@ internal sealed class OfferedColumns
             );
         }
 
-        var fields = keys.Zip(names, (key, name) => ColumnMerge.Of([.. having.Select(l => l.Fields[key])]) with { Name = name });
-        var usual = keys.Zip(names, (key, name) => (Name: name, Told: having.Select(l => l.UsualOf(key)).OfType<Usual>().ToArray()))
-            .Where(c => c.Told.Length > 0)
-            .ToDictionary(c => c.Name, c => Usual.Of(c.Told));
+        List<SchemaField> fields = [];
+        Dictionary<string, Usual> usual = [];
+        foreach (var (key, name) in keys.Zip(names))
+        {
+            var merged = ColumnMerge.Of([.. having.Select(l => l.Fields[key])]);
+            fields.Add(merged with { Name = name });
+            Usual[] published = [.. having.Select(l => l.UsualOf(key)).OfType<Usual>()];
+            if (published.Length > 0)
+            {
+                usual.Add(name, Usual.Of(published));
+            }
+        }
+
         var chosen = new ModelColumns(new TableSchema([.. fields], target), usual);
         return OwnersFor(chosen).Count() >= ModelRequest.FewestOwners
             ? chosen
@@ -114,8 +128,13 @@ internal sealed class OfferedColumns
 
     private Listing[] Having(ModelColumns columns) => Having([.. columns.Schema.Fields.Select(ColumnMerge.KeyOf)]);
 
-    private Listing[] Having(string[] keys) =>
-        [.. _listings.Where(l => keys.All(l.Fields.ContainsKey)).GroupBy(l => l.Table.Owner, (_, own) => own.MaxBy(l => l.Table.Rows)!)];
+    /// <summary>Each owner's largest dataset among those with all these columns.</summary>
+    private Listing[] Having(string[] keys)
+    {
+        var matching = _listings.Where(l => keys.All(l.Fields.ContainsKey));
+        var byOwner = matching.GroupBy(l => l.Table.Owner);
+        return [.. byOwner.Select(own => own.MaxBy(l => l.Table.Rows)!)];
+    }
 
     /// <summary>A dataset with its usable columns by key.</summary>
     private sealed record Listing(SharedTable Table, OrderedDictionary<string, SchemaField> Fields)
@@ -123,7 +142,8 @@ internal sealed class OfferedColumns
         public static Listing Of(SharedTable table)
         {
             var schema = TableSchema.Parse(Encoding.UTF8.GetBytes(table.Schema));
-            var fields = schema.Fields.ExceptBy(schema.NotLearned().Select(n => n.Column), f => f.Name).DistinctBy(ColumnMerge.KeyOf);
+            var notLearned = schema.NotLearned().Select(n => n.Column);
+            var fields = schema.Fields.ExceptBy(notLearned, f => f.Name).DistinctBy(ColumnMerge.KeyOf);
             return new Listing(table, new(fields.Select(f => KeyValuePair.Create(ColumnMerge.KeyOf(f), f))));
         }
 

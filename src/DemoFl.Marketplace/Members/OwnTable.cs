@@ -34,19 +34,14 @@ public sealed record OwnTable(
     public override string ToString() => Name;
 
     /// <summary>Describes a file under a new ID and salt.</summary>
-    internal static OwnTable Of(string path, string name, TableSchema schema, OwnerRules rules) =>
-        new(
-            Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(6)),
-            name,
-            schema.ToJson(),
-            ModelColumns.UsualIn(path, schema),
-            Member.CountRows(path),
-            RandomNumberGenerator.GetBytes(32),
-            rules
-        )
-        {
-            Duplicates = DuplicateRows.CountIn(path),
-        };
+    internal static OwnTable Of(string path, string name, TableSchema schema, OwnerRules rules)
+    {
+        string id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(6));
+        byte[] salt = RandomNumberGenerator.GetBytes(32);
+        var usual = ModelColumns.UsualIn(path, schema);
+        long rows = Member.CountRows(path);
+        return new OwnTable(id, name, schema.ToJson(), usual, rows, salt, rules) { Duplicates = DuplicateRows.CountIn(path) };
+    }
 
     /// <summary>Whether the dataset has all requested columns.</summary>
     internal bool Has(ModelColumns columns)
@@ -59,7 +54,8 @@ public sealed record OwnTable(
     internal string? MismatchWith(ModelColumns columns)
     {
         var own = TableSchema.Parse(Encoding.UTF8.GetBytes(Schema)).Fields;
-        bool lacksName = columns.Schema.Fields.ExceptBy(own.Select(f => NameKey.Of(f.Name)), f => NameKey.Of(f.Name)).Any();
+        var ownNames = own.Select(f => NameKey.Of(f.Name));
+        bool lacksName = columns.Schema.Fields.ExceptBy(ownNames, f => NameKey.Of(f.Name)).Any();
         var other = columns.Schema.Fields.ExceptBy(own.Select(ColumnMerge.KeyOf), ColumnMerge.KeyOf).FirstOrDefault();
         return lacksName || other is null
             ? null

@@ -76,7 +76,8 @@ internal sealed class OwnerResponder(MemberContext links, OwnerSide owner)
             await RequireAsync(terms, ModelMarket.Stage.Training, stop);
         }
 
-        var (trainer, validator) = _roles.GetOrAdd(sale.Id, _ => new(() => RoleIn(terms, owner.RowsOf(sale, agreed)))).Value;
+        var role = _roles.GetOrAdd(sale.Id, _ => new(() => RoleIn(terms, owner.RowsOf(sale, agreed))));
+        var (trainer, validator) = role.Value;
         return question switch
         {
             TrainQuestion train when trainer is not null => trainer.Answer(train),

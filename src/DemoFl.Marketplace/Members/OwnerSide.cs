@@ -95,7 +95,9 @@ internal sealed partial class OwnerSide
             return (RequestState.Finished, null, "It began without you.");
         }
 
-        var table = _tables.Values.Where(t => t.Has(sale.Columns)).MaxBy(t => (t.Rules.ObjectionTo(sale.Request) is null, t.Rows));
+        // A dataset whose policy allows the request goes before a larger one.
+        var matching = _tables.Values.Where(t => t.Has(sale.Columns));
+        var table = matching.MaxBy(t => (t.Rules.ObjectionTo(sale.Request) is null, t.Rows));
         if (table is null)
         {
             string? mismatch = Tables.Select(t => t.MismatchWith(sale.Columns)).FirstOrDefault(reason => reason is not null);
@@ -185,12 +187,7 @@ internal sealed partial class OwnerSide
                 await ConfirmAsync(sale.Facts, terms, own, agreed, stop);
             }
         }
-        else if (
-            sale.Request.Buyer != _links.Account
-            && SaleWarnings.Of(sale.Request) is null
-            && StateOf(sale) is { State: RequestState.Ready, Table.Rules.AsksAlways: false }
-            && _links.Folder.KnownBuyers.Contains(sale.Request.Buyer)
-        )
+        else if (MayAgreeUnasked(sale))
         {
             await AgreeAsync(sale, stop);
         }
@@ -232,13 +229,34 @@ internal sealed partial class OwnerSide
         }
     }
 
+    private bool MayAgreeUnasked(KnownSale sale)
+    {
+        if (sale.Request.Buyer == _links.Account || SaleWarnings.Of(sale.Request) is not null)
+        {
+            return false;
+        }
+
+        bool isAllowed = StateOf(sale) is { State: RequestState.Ready, Table.Rules.AsksAlways: false };
+        return isAllowed && _links.Folder.KnownBuyers.Contains(sale.Request.Buyer);
+    }
+
     /// <summary>Whether the least pay is the only reason why the policy declines a request.</summary>
-    private bool IsPricedOut(KnownSale sale) =>
-        sale.Request.Buyer != _links.Account
-        && !_declined.ContainsKey(sale.Id)
-        && StateOf(sale) is { State: RequestState.Declined, Table: { } table }
-        && table.Rows >= 2 * sale.Columns.Names.Count
-        && (table.Rules with { LeastPay = 0 }).ObjectionTo(sale.Request) is null;
+    private bool IsPricedOut(KnownSale sale)
+    {
+        if (sale.Request.Buyer == _links.Account || _declined.ContainsKey(sale.Id))
+        {
+            return false;
+        }
+
+        if (StateOf(sale) is not { State: RequestState.Declined, Table: { } table })
+        {
+            return false;
+        }
+
+        bool hasEnoughRows = table.Rows >= 2 * sale.Columns.Names.Count;
+        var unpaid = table.Rules with { LeastPay = 0 };
+        return hasEnoughRows && unpaid.ObjectionTo(sale.Request) is null;
+    }
 
     private OwnTable TableOf(AgreedSale agreed) =>
         _tables.GetValueOrDefault(agreed.Table) ?? throw new InvalidDataException("The dataset was removed.");

@@ -73,22 +73,20 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
                     + "If they are different cases, add a column that numbers them; you need not share it.",
             ]
             : [];
-        return new PreviewView(
-            [.. dataset.Usable.Select(f => ViewOfMember.Of(f))],
-            [.. dataset.Chosen.Select(f => f.Name)],
-            [.. dataset.Rows().Take(PreviewRows)],
-            dataset.Problems,
-            [
-                .. check.Proposals.Select(p => $"{p.Field}: {p.What} ({p.Why.Replace(" on request", "", StringComparison.Ordinal)})."),
-                .. check.Findings.Select(f => f.Text).Except(dataset.Problems),
-                .. check.Notes,
-                .. duplicates,
-                .. dataset.TickBoxes.Select(f => $"{f.Name} is read as a tick box: a blank means no."),
-                .. check.NotLearned.Select(n => $"{n.Column} is not shared: {n.Reason}."),
-            ],
-            check.Mapping.ToJson(),
-            table is null ? null : ViewOfMember.Of(table.Shown(), member)
-        );
+        ColumnView[] columns = [.. dataset.Usable.Select(f => ViewOfMember.Of(f))];
+        string[] chosen = [.. dataset.Chosen.Select(f => f.Name)];
+        string[][] rows = [.. dataset.Rows().Take(PreviewRows)];
+        string[] notes =
+        [
+            .. check.Proposals.Select(p => $"{p.Field}: {p.What} ({p.Why.Replace(" on request", "", StringComparison.Ordinal)})."),
+            .. check.Findings.Select(f => f.Text).Except(dataset.Problems),
+            .. check.Notes,
+            .. duplicates,
+            .. dataset.TickBoxes.Select(f => $"{f.Name} is read as a tick box: a blank means no."),
+            .. check.NotLearned.Select(n => $"{n.Column} is not shared: {n.Reason}."),
+        ];
+        var published = table is null ? null : ViewOfMember.Of(table.Shown(), member);
+        return new PreviewView(columns, chosen, rows, dataset.Problems, notes, check.Mapping.ToJson(), published);
     }
 
     private async Task<TableView> ShareAsync(ShareTableRequest request, CancellationToken stop)

@@ -49,12 +49,10 @@ internal sealed class MemberRoutes(Member member)
     private async Task<OfferView> OffersAsync(CancellationToken stop)
     {
         var offered = await member.OfferedAsync(stop);
-        return new OfferView(
-            offered.Tables.Count(),
-            [.. offered.All.Select(c => ViewOfMember.Of(c.Field, c.Owners))],
-            [.. offered.Collections().Select(c => new CollectionView([.. c.Tables.Select(Of)], c.Columns))],
-            [.. offered.Tables.Select(t => Of(t) with { Schema = t.Schema })]
-        );
+        var columns = offered.All.Select(c => ViewOfMember.Of(c.Field, c.Owners));
+        var collections = offered.Collections().Select(c => new CollectionView([.. c.Tables.Select(Of)], c.Columns));
+        var datasets = offered.Tables.Select(t => Of(t) with { Schema = t.Schema });
+        return new OfferView(offered.Tables.Count(), [.. columns], [.. collections], [.. datasets]);
     }
 
     private async Task<int> CountAsync(IReadOnlyList<string> columns, CancellationToken stop) =>
@@ -73,13 +71,11 @@ internal sealed class MemberRoutes(Member member)
             ModelWarnings.OfUnits(offered, columns),
         ];
         Diagnostic[] found = [.. checks.OfType<Diagnostic>()];
-        return new OrderCheckView(
-            [.. able.Select(Of)],
-            [.. offered.TablesFor(columns).Except(able).Select(Of)],
-            2 * columns.Names.Count,
-            found is [] ? null : string.Join(' ', found.WarningTexts()),
-            found
-        );
+        var owners = able.Select(Of);
+        var tooSmall = offered.TablesFor(columns).Except(able).Select(Of);
+        int rowsNeeded = 2 * columns.Names.Count;
+        string? warning = found is [] ? null : string.Join(' ', found.WarningTexts());
+        return new OrderCheckView([.. owners], [.. tooSmall], rowsNeeded, warning, found);
     }
 
     private async Task<IdView> OrderAsync(OrderRequest wish, CancellationToken stop)

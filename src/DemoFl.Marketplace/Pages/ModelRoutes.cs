@@ -56,9 +56,13 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
     private BoughtModel ModelOf(string sale)
     {
         var columns = member.Known(sale).Columns;
-        return member.Buyer.Find(sale) is { Weights: { } weights } order
-            ? new BoughtModel(columns, weights, order.Means, new OfferedColumns(order.Listings ?? []).TickBoxesOf(columns))
-            : throw new KeyNotFoundException();
+        if (member.Buyer.Find(sale) is not { Weights: { } weights } order)
+        {
+            throw new KeyNotFoundException();
+        }
+
+        var tickBoxes = new OfferedColumns(order.Listings ?? []).TickBoxesOf(columns);
+        return new BoughtModel(columns, weights, order.Means, tickBoxes);
     }
 
     private ModelView View(string sale)

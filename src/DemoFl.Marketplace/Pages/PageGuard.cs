@@ -11,20 +11,20 @@ internal static class PageGuard
     public static bool IsAllowed(HttpContext http, IPAddress listening)
     {
         // DNS rebinding: a foreign host name that resolves to loopback would make its site same-origin with these pages.
-        bool isOurs = !IPAddress.IsLoopback(listening) || IsLoopback(http.Request.Host.Host);
-        string origin = http.Request.Headers.Origin.ToString();
-        return isOurs
-            && (
-                HttpMethods.IsGet(http.Request.Method)
-                || HttpMethods.IsHead(http.Request.Method)
-                || origin.Length == 0
-                || (
-                    Uri.TryCreate(origin, UriKind.Absolute, out var from)
-                    && from.Authority == new HostString(http.Request.Host.Value ?? "").Value
-                )
-            );
+        var request = http.Request;
+        if (IPAddress.IsLoopback(listening) && !IsLoopback(request.Host.Host))
+        {
+            return false;
+        }
+
+        bool onlyReads = HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
+        string origin = request.Headers.Origin.ToString();
+        return onlyReads || origin.Length == 0 || IsSameOrigin(origin, request.Host);
     }
 
     public static bool IsLoopback(string host) =>
         host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var named) && IPAddress.IsLoopback(named));
+
+    private static bool IsSameOrigin(string origin, HostString host) =>
+        Uri.TryCreate(origin, UriKind.Absolute, out var from) && from.Authority == (host.Value ?? "");
 }

@@ -13,17 +13,29 @@ internal static class SaleViews
     {
         var request = sale.Request;
         int validators = sale.Agreed?.Terms.Validators.Count ?? request.Validators;
+        int owners = sale.Agreed?.Consents.Count ?? request.Owners;
+        double marketFee = Units(request.PartOf(request.AggregatorPart));
+        double validatorFee = Units(request.PartOf(request.ValidatorsPart) / validators);
+        double? minimum = null;
+        double? guaranteed = null;
+        if (request.HasGuarantees)
+        {
+            minimum = Units(request.MinimumReward);
+            guaranteed = Units(BigInteger.Clamp(leastPay, request.MinimumReward, request.LargestGuarantee));
+        }
+
+        string? warning = SaleWarnings.Of(request)?.Text;
         return new TermsView(
             Units(request.Money),
-            sale.Agreed?.Consents.Count ?? request.Owners,
+            owners,
             validators,
-            Units(request.PartOf(request.AggregatorPart)),
-            Units(request.PartOf(request.ValidatorsPart) / validators),
-            request.HasGuarantees ? Units(request.MinimumReward) : null,
-            request.HasGuarantees ? Units(BigInteger.Clamp(leastPay, request.MinimumReward, request.LargestGuarantee)) : null,
+            marketFee,
+            validatorFee,
+            minimum,
+            guaranteed,
             request.LargestError,
             request.Checks,
-            SaleWarnings.Of(request)?.Text
+            warning
         );
     }
 
@@ -45,12 +57,10 @@ internal static class SaleViews
 
         var best = terms.BestOf(facts.Errors);
         bool isPayable = sale.Request.HasGuarantees && facts.Stage is SaleStage.Training or SaleStage.Paid;
-        return new StatusView(
-            new ErrorView(best.Steps, terms.UsuallyOff(best.Error)),
-            sale.Request.HasGuarantees && baseline > 0 ? 100 * (1 - ((double)best.Error / baseline)) : null,
-            isPayable ? Units(EscrowOrder.Of(terms).CostAt(baseline, best.Error)) : null,
-            notices,
-            diagnostics
-        );
+        var bestError = new ErrorView(best.Steps, terms.UsuallyOff(best.Error));
+        bool hasBaseline = sale.Request.HasGuarantees && baseline > 0;
+        double? improvement = hasBaseline ? 100 * (1 - ((double)best.Error / baseline)) : null;
+        double? paidSoFar = isPayable ? Units(EscrowOrder.Of(terms).CostAt(baseline, best.Error)) : null;
+        return new StatusView(bestError, improvement, paidSoFar, notices, diagnostics);
     }
 }

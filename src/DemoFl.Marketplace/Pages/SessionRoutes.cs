@@ -35,8 +35,11 @@ internal sealed class SessionRoutes(Member member, UserFile users, string? code)
     private SessionView Session(HttpContext http) =>
         new(http.User.Identity?.IsAuthenticated == true, http.User.Identity?.Name, users.IsEmpty, member.Name);
 
-    private PersonView[] People(HttpContext http, UserManager<PageUser> people) =>
-        [.. users.All.Select(user => new PersonView(user.Id, user.Name, user.Id == people.GetUserId(http.User)))];
+    private PersonView[] People(HttpContext http, UserManager<PageUser> people)
+    {
+        string? own = people.GetUserId(http.User);
+        return [.. users.All.Select(user => new PersonView(user.Id, user.Name, user.Id == own))];
+    }
 
     private static async Task RemoveAsync(HttpContext http, string id, UserManager<PageUser> people)
     {
@@ -79,17 +82,7 @@ internal sealed class SessionRoutes(Member member, UserFile users, string? code)
     private async Task SignUpAsync(HttpContext http, SignUpRequest wish, UserManager<PageUser> people, SignInManager<PageUser> signing)
     {
         bool isColleague = http.User.Identity?.IsAuthenticated == true;
-        if (
-            !isColleague
-            && !(
-                users.IsEmpty
-                && code is not null
-                && System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(
-                    System.Text.Encoding.UTF8.GetBytes(code),
-                    System.Text.Encoding.UTF8.GetBytes((wish.Code ?? "").Trim())
-                )
-            )
-        )
+        if (!isColleague && !(users.IsEmpty && IsSignUpCode(wish.Code)))
         {
             throw new UnauthorizedAccessException(
                 users.IsEmpty
@@ -104,6 +97,18 @@ internal sealed class SessionRoutes(Member member, UserFile users, string? code)
         {
             await signing.SignInAsync(user, isPersistent: true);
         }
+    }
+
+    private bool IsSignUpCode(string? given)
+    {
+        if (code is null)
+        {
+            return false;
+        }
+
+        byte[] expected = System.Text.Encoding.UTF8.GetBytes(code);
+        byte[] typed = System.Text.Encoding.UTF8.GetBytes((given ?? "").Trim());
+        return System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(expected, typed);
     }
 
     private static async Task SignInByPasskeyAsync(PasskeyRequest wish, SignInManager<PageUser> signing)

@@ -48,7 +48,13 @@ internal sealed class Uploads
             throw new InvalidDataException($"{kind} is not a supported file type. Save it as CSV, Excel (.xlsx) or Parquet.");
         }
 
-        _folder.GetFiles().Where(f => f.LastWriteTimeUtc < DateTime.UtcNow.AddDays(-1)).ToList().ForEach(f => f.Delete());
+        var dayAgo = DateTime.UtcNow.AddDays(-1);
+        var abandoned = Array.FindAll(_folder.GetFiles(), draft => draft.LastWriteTimeUtc < dayAgo);
+        foreach (var draft in abandoned)
+        {
+            draft.Delete();
+        }
+
         using var upload = Create(kind);
         await using (var rows = new FileStream(upload.Path, FileMode.CreateNew))
         {

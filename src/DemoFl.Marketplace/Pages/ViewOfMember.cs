@@ -19,61 +19,48 @@ internal sealed class ViewOfMember(Member member)
     public async Task<StateView> ReadAsync(long version, CancellationToken stop)
     {
         KnownSale[] sales = [.. member.Sales.OrderByDescending(s => s.Request.Deadline)];
-        return new StateView(
-            version,
-            new MeView(member.Name, member.Account.Address, await MoneyAsync(stop), member.Market, member.Problem)
-            {
-                IsEther = member.Folder.ChainId is not null || member.Links.Client.Facts?.Ethereum is not null,
-            },
-            [.. member.Tables.Select(t => Of(t, member))],
-            [
-                .. (
-                    await Task.WhenAll(sales.Where(s => s.Request.Buyer != member.Account).Select(s => RequestAsync(s, stop)))
-                ).OfType<RequestView>(),
-            ],
-            await Task.WhenAll(sales.Where(s => s.Request.Buyer == member.Account).Select(s => OrderAsync(s, stop)))
-        );
+        var me = new MeView(member.Name, member.Account.Address, await MoneyAsync(stop), member.Market, member.Problem)
+        {
+            IsEther = member.Folder.ChainId is not null || member.Links.Client.Facts?.Ethereum is not null,
+        };
+        TableView[] tables = [.. member.Tables.Select(t => Of(t, member))];
+        var ofOthers = sales.Where(s => s.Request.Buyer != member.Account);
+        var requests = await Task.WhenAll(ofOthers.Select(s => RequestAsync(s, stop)));
+        var own = sales.Where(s => s.Request.Buyer == member.Account);
+        var orders = await Task.WhenAll(own.Select(s => OrderAsync(s, stop)));
+        return new StateView(version, me, tables, [.. requests.OfType<RequestView>()], orders);
     }
 
-    public static TableView Of(OwnTable table, Member owner) =>
-        new(
-            table.Id,
-            table.Name,
-            table.Rows,
-            [.. SchemaOf(table.Schema).Fields.Select(f => Of(f))],
-            new RulesView(
-                Units(table.Rules.LeastPay),
-                table.Rules.Purposes,
-                [.. table.Rules.Buyers.Select(b => b.Address)],
-                table.Rules.AsksAlways
-            ),
-            Of(table.Shown(), owner)
-        );
+    public static TableView Of(OwnTable table, Member owner)
+    {
+        ColumnView[] columns = [.. SchemaOf(table.Schema).Fields.Select(f => Of(f))];
+        string[] buyers = [.. table.Rules.Buyers.Select(b => b.Address)];
+        var rules = new RulesView(Units(table.Rules.LeastPay), table.Rules.Purposes, buyers, table.Rules.AsksAlways);
+        return new TableView(table.Id, table.Name, table.Rows, columns, rules, Of(table.Shown(), owner));
+    }
 
-    public static PublishedView Of(SharedTable listing, Member owner) =>
-        new(
-            listing.Rows,
-            [.. SchemaOf(listing.Schema).Fields.Select(f => new PublishedColumn(f.Name, FactsOf(f, listing)))],
-            JsonSerializer.Serialize(listing with { Owner = owner.Account, OwnerName = owner.Name }, MarketplaceJson.Default.SharedTable)
-        );
+    public static PublishedView Of(SharedTable listing, Member owner)
+    {
+        var columns = SchemaOf(listing.Schema).Fields.Select(f => new PublishedColumn(f.Name, FactsOf(f, listing)));
+        var attributed = listing with { Owner = owner.Account, OwnerName = owner.Name };
+        string json = JsonSerializer.Serialize(attributed, MarketplaceJson.Default.SharedTable);
+        return new PublishedView(listing.Rows, [.. columns], json);
+    }
 
-    public static ColumnView Of(SchemaField field, int tables = 1) =>
-        new(
-            field.Name,
-            field.Type switch
-            {
-                FieldType.Number or FieldType.Integer => "numbers",
-                FieldType.YesNo => $"{field.Levels[0]} or {field.Levels[1]}",
-                FieldType.Category => field.Levels.Length == 1 ? "1 category" : $"{field.Levels.Length} categories",
-                FieldType.Date => "dates",
-                _ => "text",
-            },
-            field.Unit,
-            tables,
-            field.IsNumeric || field.Type == FieldType.YesNo,
-            field.Question,
-            field.Type == FieldType.YesNo
-        );
+    public static ColumnView Of(SchemaField field, int tables = 1)
+    {
+        string type = field.Type switch
+        {
+            FieldType.Number or FieldType.Integer => "numbers",
+            FieldType.YesNo => $"{field.Levels[0]} or {field.Levels[1]}",
+            FieldType.Category => field.Levels.Length == 1 ? "1 category" : $"{field.Levels.Length} categories",
+            FieldType.Date => "dates",
+            _ => "text",
+        };
+        bool isYesNo = field.Type == FieldType.YesNo;
+        bool canBeTarget = field.IsNumeric || isYesNo;
+        return new ColumnView(field.Name, type, field.Unit, tables, canBeTarget, field.Question, isYesNo);
+    }
 
     public static TableSchema SchemaOf(string json) => TableSchema.Parse(Encoding.UTF8.GetBytes(json));
 
@@ -91,10 +78,15 @@ internal sealed class ViewOfMember(Member member)
         return string.Join("; ", facts.OfType<FormattableString>().Select(FormattableString.Invariant));
     }
 
-    private static double OffOf(KnownSale sale, long error) => sale.Agreed!.UsuallyOff(error);
+    private static IReadOnlyList<ErrorView> ErrorsOf(KnownSale sale)
+    {
+        if (sale.Agreed is not { } agreed)
+        {
+            return [];
+        }
 
-    private static IReadOnlyList<ErrorView> ErrorsOf(KnownSale sale) =>
-        sale.Agreed is null ? [] : [.. sale.Facts.Errors.Select(e => new ErrorView(e.Steps, OffOf(sale, e.Error)))];
+        return [.. sale.Facts.Errors.Select(e => new ErrorView(e.Steps, agreed.UsuallyOff(e.Error)))];
+    }
 
     private async Task<double?> MoneyAsync(CancellationToken stop)
     {
@@ -126,57 +118,59 @@ internal sealed class ViewOfMember(Member member)
             role = sale.Agreed!.Terms.Trainers.Contains(member.Account) ? "trains" : "checks";
         }
 
-        return new RequestView(
-            sale.Id,
-            request.Title,
-            request.Purpose,
-            request.BuyerName.Replace(EarlierMembers.NameSuffix, "", StringComparison.Ordinal),
-            request.Buyer.Address,
-            member.Folder.KnownBuyers.Contains(request.Buyer),
-            state,
-            why,
-            table?.Name,
-            target.Name,
-            [.. sale.Columns.Schema.Fields.Where(f => f != target).Select(f => f.Name)],
-            Units(request.PayOfTrainer),
-            request.Sample,
-            request.Deadline,
-            sale.Facts.Steps,
-            request.Steps,
-            isIn ? ErrorsOf(sale) : [],
-            role,
-            isIn ? await EarnedAsync(sale, member.Account, stop) : null,
-            TermsOf(sale, member.Owner.AgreedTo(sale.Id)?.Consent.ReadConsent().LeastPay ?? table?.Rules.LeastPay ?? 0),
-            await StatusAsync(sale, stop)
-        );
+        return new RequestView
+        {
+            Id = sale.Id,
+            Title = request.Title,
+            Purpose = request.Purpose,
+            Buyer = request.BuyerName.Replace(EarlierMembers.NameSuffix, "", StringComparison.Ordinal),
+            BuyerAccount = request.Buyer.Address,
+            IsBuyerKnown = member.Folder.KnownBuyers.Contains(request.Buyer),
+            State = state,
+            Why = why,
+            Table = table?.Name,
+            Target = target.Name,
+            Columns = [.. sale.Columns.Schema.Fields.Where(f => f != target).Select(f => f.Name)],
+            Pay = Units(request.PayOfTrainer),
+            Sample = request.Sample,
+            Deadline = request.Deadline,
+            Steps = sale.Facts.Steps,
+            OfSteps = request.Steps,
+            Errors = isIn ? ErrorsOf(sale) : [],
+            Role = role,
+            Earned = isIn ? await EarnedAsync(sale, member.Account, stop) : null,
+            Terms = TermsOf(sale, member.Owner.AgreedTo(sale.Id)?.Consent.ReadConsent().LeastPay ?? table?.Rules.LeastPay ?? 0),
+            Status = await StatusAsync(sale, stop),
+        };
     }
 
     private async Task<OrderView> OrderAsync(KnownSale sale, CancellationToken stop)
     {
         var request = sale.Request;
         var target = sale.Target;
-        return new OrderView(
-            sale.Id,
-            request.Title,
-            request.Purpose,
-            sale.Facts.Stage,
-            sale.Facts.Reason,
-            target.Name,
-            target.Unit,
-            sale.Facts.Consents.Count,
-            request.Owners,
-            request.Sample,
-            request.Deadline,
-            sale.Facts.Steps,
-            request.Steps,
-            ErrorsOf(sale),
-            Units(request.Money),
-            await EarnedAsync(sale, member.Account, stop),
-            await OwnersAsync(sale, stop),
-            member.Buyer.Find(sale.Id)?.Weights is not null,
-            TermsOf(sale, leastPay: 0),
-            await StatusAsync(sale, stop)
-        );
+        return new OrderView
+        {
+            Id = sale.Id,
+            Title = request.Title,
+            Purpose = request.Purpose,
+            Stage = sale.Facts.Stage,
+            Reason = sale.Facts.Reason,
+            Target = target.Name,
+            Unit = target.Unit,
+            Agreed = sale.Facts.Consents.Count,
+            Wanted = request.Owners,
+            Sample = request.Sample,
+            Deadline = request.Deadline,
+            Steps = sale.Facts.Steps,
+            OfSteps = request.Steps,
+            Errors = ErrorsOf(sale),
+            Money = Units(request.Money),
+            Back = await EarnedAsync(sale, member.Account, stop),
+            Owners = await OwnersAsync(sale, stop),
+            HasModel = member.Buyer.Find(sale.Id)?.Weights is not null,
+            Terms = TermsOf(sale, leastPay: 0),
+            Status = await StatusAsync(sale, stop),
+        };
     }
 
     private async Task<StatusView> StatusAsync(KnownSale sale, CancellationToken stop) =>
@@ -194,8 +188,12 @@ internal sealed class ViewOfMember(Member member)
         }
 
         // As in the contract: contribution is the leave-one-out increase in error. If all are zero, shares are equal.
-        long[]? missed =
-            sale.Facts.Found is { } found && !agreed.Request.IsLegacy ? [.. found.Others.Select(o => Math.Max(0, o - found.Last))] : null;
+        long[]? missed = null;
+        if (sale.Facts.Found is { } found && !agreed.Request.IsLegacy)
+        {
+            missed = [.. found.Others.Select(error => Math.Max(0, error - found.Last))];
+        }
+
         double sum = missed?.Sum(m => (double)m) ?? 0;
         double? WorthOf(int trainer)
         {
@@ -207,17 +205,12 @@ internal sealed class ViewOfMember(Member member)
             return sum > 0 ? missed[trainer] / sum : 1.0 / missed.Length;
         }
 
-        var owners = agreed
-            .Terms.Trainers.Select((t, i) => (Who: t, Worth: WorthOf(i)))
-            .Concat(agreed.Terms.Validators.Select(v => (Who: v, Worth: (double?)null)));
-        return await Task.WhenAll(
-            owners.Select(async o => new OwnerView(
-                agreed.Consents[o.Who].Name,
-                agreed.Terms.Trainers.Contains(o.Who),
-                o.Worth,
-                await EarnedAsync(sale, o.Who, stop)
-            ))
-        );
+        var trainers = agreed.Terms.Trainers.Select((trainer, i) => ViewAsync(trainer, trains: true, WorthOf(i)));
+        var validators = agreed.Terms.Validators.Select(validator => ViewAsync(validator, trains: false, worth: null));
+        return await Task.WhenAll(trainers.Concat(validators));
+
+        async Task<OwnerView> ViewAsync(Account owner, bool trains, double? worth) =>
+            new(agreed.Consents[owner].Name, trains, worth, await EarnedAsync(sale, owner, stop));
     }
 
     /// <summary>Payout in currency units; null until the sale is settled.</summary>

@@ -78,29 +78,30 @@ internal sealed record ColumnView(
 internal sealed record RulesView(double LeastPay, IReadOnlyList<string> Purposes, IReadOnlyList<string> Buyers, bool AsksAlways);
 
 /// <summary>A request as its owner sees it.</summary>
-internal sealed record RequestView(
-    string Id,
-    string Title,
-    string Purpose,
-    string Buyer,
-    string BuyerAccount,
-    bool IsBuyerKnown,
-    RequestState State,
-    string? Why,
-    string? Table,
-    string Target,
-    IReadOnlyList<string> Columns,
-    double Pay,
-    double Sample,
-    DateTimeOffset Deadline,
-    int Steps,
-    int OfSteps,
-    IReadOnlyList<ErrorView> Errors,
-    string? Role,
-    double? Earned,
-    TermsView Terms,
-    StatusView Status
-);
+internal sealed record RequestView
+{
+    public required string Id { get; init; }
+    public required string Title { get; init; }
+    public required string Purpose { get; init; }
+    public required string Buyer { get; init; }
+    public required string BuyerAccount { get; init; }
+    public required bool IsBuyerKnown { get; init; }
+    public required RequestState State { get; init; }
+    public required string? Why { get; init; }
+    public required string? Table { get; init; }
+    public required string Target { get; init; }
+    public required IReadOnlyList<string> Columns { get; init; }
+    public required double Pay { get; init; }
+    public required double Sample { get; init; }
+    public required DateTimeOffset Deadline { get; init; }
+    public required int Steps { get; init; }
+    public required int OfSteps { get; init; }
+    public required IReadOnlyList<ErrorView> Errors { get; init; }
+    public required string? Role { get; init; }
+    public required double? Earned { get; init; }
+    public required TermsView Terms { get; init; }
+    public required StatusView Status { get; init; }
+}
 
 /// <summary>The financial terms of a sale, in currency units.</summary>
 /// <param name="Price">The maximum total price.</param>
@@ -144,28 +145,29 @@ internal sealed record StatusView(
 }
 
 /// <summary>An order as its buyer sees it.</summary>
-internal sealed record OrderView(
-    string Id,
-    string Title,
-    string Purpose,
-    SaleStage Stage,
-    string? Reason,
-    string Target,
-    string? Unit,
-    int Agreed,
-    int Wanted,
-    double Sample,
-    DateTimeOffset Deadline,
-    int Steps,
-    int OfSteps,
-    IReadOnlyList<ErrorView> Errors,
-    double Money,
-    double? Back,
-    IReadOnlyList<OwnerView> Owners,
-    bool HasModel,
-    TermsView Terms,
-    StatusView Status
-);
+internal sealed record OrderView
+{
+    public required string Id { get; init; }
+    public required string Title { get; init; }
+    public required string Purpose { get; init; }
+    public required SaleStage Stage { get; init; }
+    public required string? Reason { get; init; }
+    public required string Target { get; init; }
+    public required string? Unit { get; init; }
+    public required int Agreed { get; init; }
+    public required int Wanted { get; init; }
+    public required double Sample { get; init; }
+    public required DateTimeOffset Deadline { get; init; }
+    public required int Steps { get; init; }
+    public required int OfSteps { get; init; }
+    public required IReadOnlyList<ErrorView> Errors { get; init; }
+    public required double Money { get; init; }
+    public required double? Back { get; init; }
+    public required IReadOnlyList<OwnerView> Owners { get; init; }
+    public required bool HasModel { get; init; }
+    public required TermsView Terms { get; init; }
+    public required StatusView Status { get; init; }
+}
 
 /// <param name="Steps">Number of completed steps.</param>
 /// <param name="Off">Validation RMSE, in the target's unit.</param>

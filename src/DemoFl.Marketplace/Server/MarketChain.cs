@@ -153,12 +153,26 @@ internal sealed class MarketChain(MarketSettings settings, HttpClient web, Walle
     private bool IsRelayed(JsonObject request) =>
         $"{request["method"]}" switch
         {
-            "eth_call" or "eth_estimateGas" => request["params"] is JsonArray and [JsonObject call, ..]
-                && $"{call["to"]}" is var to
-                && Account.Is(to)
-                && (new Account(to) == first.Contract || new Account(to) == escrow.Address),
+            "eth_call" or "eth_estimateGas" => CallsOwnContract(request),
             "eth_chainId" or "eth_blockNumber" or "eth_gasPrice" or "eth_maxPriorityFeePerGas" or "eth_getBalance" or "eth_getCode" => true,
             "eth_getTransactionCount" or "eth_sendRawTransaction" or "eth_getTransactionReceipt" => true,
             _ => false,
         };
+
+    private bool CallsOwnContract(JsonObject request)
+    {
+        if (request["params"] is not (JsonArray and [JsonObject call, ..]))
+        {
+            return false;
+        }
+
+        string to = $"{call["to"]}";
+        if (!Account.Is(to))
+        {
+            return false;
+        }
+
+        var contract = new Account(to);
+        return contract == first.Contract || contract == escrow.Address;
+    }
 }

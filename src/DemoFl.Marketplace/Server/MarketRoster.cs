@@ -26,13 +26,15 @@ internal sealed class MarketRoster(string path, TimeProvider clock)
             throw new InvalidDataException($"There is no roster {path}. List one account per line, or run `demofl market invite`.");
         }
 
-        int wrong = Lines().FindIndex(line => WordsOf(line) is not ([] or [Invitation, _, _]) && AccountIn(line) is null);
+        int wrong = Lines().FindIndex(IsMalformed);
         if (wrong >= 0)
         {
             throw new InvalidDataException(
                 $"{path}:{wrong + 1} is not an account. Write 0x and 40 hexadecimal digits, and comments after #."
             );
         }
+
+        static bool IsMalformed(string line) => WordsOf(line) is not ([] or [Invitation, _, _]) && AccountIn(line) is null;
     }
 
     public bool Admits(Account account) => Lines().Exists(line => AccountIn(line) == account);
@@ -49,11 +51,15 @@ internal sealed class MarketRoster(string path, TimeProvider clock)
     /// <summary>Admits the account if the code is an open invitation.</summary>
     public void Redeem(string code, Account account, string name)
     {
-        bool IsOpen(string line) =>
-            WordsOf(line) is [Invitation, var hash, var expiry]
-            && hash == HashOf(code.Trim())
-            && DateTimeOffset.TryParse(expiry, CultureInfo.InvariantCulture, out var until)
-            && until > clock.GetUtcNow();
+        bool IsOpen(string line)
+        {
+            if (WordsOf(line) is not [Invitation, var hash, var expiry] || hash != HashOf(code.Trim()))
+            {
+                return false;
+            }
+
+            return DateTimeOffset.TryParse(expiry, CultureInfo.InvariantCulture, out var until) && until > clock.GetUtcNow();
+        }
 
         if (!Admits(account) && Lines().Exists(IsOpen))
         {

@@ -157,17 +157,20 @@ internal sealed class MarketService : IAsyncDisposable
         );
 
     /// <summary>Cancels a buyer's unpaid request.</summary>
-    public SaleFacts TakeBack(Account buyer, string sale) =>
-        Sales.Change(sale, facts =>
-            BuyerOf(facts) != buyer || facts.Stage != SaleStage.Asking || facts.IsClosed
-                ? throw new InvalidDataException("Only its buyer can cancel an order, and only before it is paid for.")
-                : facts with
-                {
-                    Stage = SaleStage.Ended,
-                    Reason = "The buyer cancelled the order.",
-                    Away = null,
-                }
-        );
+    public SaleFacts TakeBack(Account buyer, string sale) => Sales.Change(sale, facts =>
+        {
+            if (BuyerOf(facts) != buyer || facts.Stage != SaleStage.Asking || facts.IsClosed)
+            {
+                throw new InvalidDataException("Only its buyer can cancel an order, and only before it is paid for.");
+            }
+
+            return facts with
+            {
+                Stage = SaleStage.Ended,
+                Reason = "The buyer cancelled the order.",
+                Away = null,
+            };
+        });
 
     /// <summary>Records the terms for which a buyer has paid into escrow.</summary>
     public async Task<SaleFacts> OrderAsync(Account buyer, string id, OrderedSale ordered, CancellationToken stop)
@@ -184,7 +187,7 @@ internal sealed class MarketService : IAsyncDisposable
             throw new InvalidDataException("The terms name other owners than the draw.");
         }
 
-        if (ordered.Start.Steps != 0 || ordered.Start.Weights.Count != sale.Order.Columns || !ordered.Start.Weights.All(sale.Key.IsSealed))
+        if (!ordered.Start.Fits(sale.Key, steps: 0, sale.Order.Columns))
         {
             throw new InvalidDataException("The initial model does not match these terms.");
         }

@@ -93,7 +93,7 @@ internal sealed class MemberDirectory
     public void Share(Account owner, SharedTable table)
     {
         _ = TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(table.Schema));
-        if (table.Usual?.Values.All(u => double.IsFinite(u.Centre) && double.IsFinite(u.Spread) && u.Spread > 0) != true)
+        if (table.Usual is null || !table.Usual.Values.All(u => u.IsValid()))
         {
             throw new InvalidDataException("A column's centre and scale must be finite, and its scale above 0.");
         }

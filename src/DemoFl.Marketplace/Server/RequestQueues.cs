@@ -41,7 +41,8 @@ internal sealed class RequestQueues
     {
         lock (_gate)
         {
-            return [.. _waiting.Values.Where(w => w.Who == who).OrderBy(w => w.Number).Take(MostAtOnce).Select(w => w.Asked)];
+            var oldestFirst = _waiting.Values.Where(w => w.Who == who).OrderBy(w => w.Number);
+            return [.. oldestFirst.Take(MostAtOnce).Select(w => w.Asked)];
         }
     }
 

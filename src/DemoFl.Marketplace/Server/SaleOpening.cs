@@ -25,7 +25,8 @@ internal sealed class SaleOpening(SaleContext sale, Wallet aggregator)
             throw new SaleFailedException($"{wrong.Name} revealed a secret that does not match its commitment.");
         }
 
-        await sale.AskAllAsync<DoneAnswer>([sale.Request.Buyer], new PayQuestion(consents, [.. draws.Select(d => d.Secret)]), stop);
+        string[] secrets = [.. draws.Select(d => d.Secret)];
+        await sale.AskAllAsync<DoneAnswer>([sale.Request.Buyer], new PayQuestion(consents, secrets), stop);
         if (sale.Facts.Stage == SaleStage.Asking)
         {
             throw new SaleFailedException($"{sale.Request.BuyerName} did not pay.");
@@ -45,15 +46,14 @@ internal sealed class SaleOpening(SaleContext sale, Wallet aggregator)
             throw new SaleFailedException($"The market cannot pay transaction fees. Its operator must send Ether to {aggregator.Account}.");
         }
 
-        DroppedOwner[] dropped = [.. (await Task.WhenAll(consents.Select(c => CheckAsync(c.ReadConsent(), stop)))).OfType<DroppedOwner>()];
+        var checks = await Task.WhenAll(consents.Select(c => CheckAsync(c.ReadConsent(), stop)));
+        DroppedOwner[] dropped = [.. checks.OfType<DroppedOwner>()];
         await sale.AskAllAsync<DoneAnswer>([sale.Request.Buyer], new ReadyQuestion(), stop);
         sale.Change(facts =>
         {
             // Consents that arrived during the check take the free seats. Their owners verified their rows and funds just now.
-            SignedText[] left =
-            [
-                .. facts.Consents.Where(c => dropped.All(d => d.Owner != c.ReadConsent().Owner)).Take(sale.Request.Owners),
-            ];
+            var ready = facts.Consents.Where(c => dropped.All(d => d.Owner != c.ReadConsent().Owner));
+            SignedText[] left = [.. ready.Take(sale.Request.Owners)];
             return facts with
             {
                 Consents = left,

@@ -71,7 +71,8 @@ internal sealed class SaleRunner(
 
     private void NameAway(SaleContext sale)
     {
-        string[] away = [.. sale.Facts.Participants().Where(p => presence.SilenceOf(p.Account) > presence.Interval).Select(p => p.Name)];
+        var silent = sale.Facts.Participants().Where(p => presence.SilenceOf(p.Account) > presence.Interval);
+        string[] away = [.. silent.Select(p => p.Name)];
         try
         {
             sale.Change(f =>

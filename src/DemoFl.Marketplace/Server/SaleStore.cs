@@ -124,11 +124,13 @@ internal sealed class SaleStore
     {
         lock (_gate)
         {
-            return new SalesNews(
-                _version,
-                _version <= after ? [] : [.. _sales.Values.Where(e => e.Version > after).OrderBy(e => e.Version).Select(e => e.Facts)],
-                _started
-            );
+            if (_version <= after)
+            {
+                return new SalesNews(_version, [], _started);
+            }
+
+            var changed = _sales.Values.Where(e => e.Version > after).OrderBy(e => e.Version);
+            return new SalesNews(_version, [.. changed.Select(e => e.Facts)], _started);
         }
     }
 

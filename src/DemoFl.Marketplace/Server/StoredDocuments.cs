@@ -16,6 +16,10 @@ internal static class StoredDocuments
         JsonSerializer.Deserialize(consent.Text, MarketJson.Default.OwnerConsent)!;
 
     /// <summary>The buyer and the consenting owners.</summary>
-    public static IEnumerable<(Account Account, string Name)> Participants(this SaleFacts sale) =>
-        sale.Consents.Select(ReadConsent).Select(c => (c.Owner, c.Name)).Prepend((sale.ReadRequest().Buyer, sale.ReadRequest().BuyerName));
+    public static IEnumerable<(Account Account, string Name)> Participants(this SaleFacts sale)
+    {
+        var request = sale.ReadRequest();
+        var owners = sale.Consents.Select(ReadConsent).Select(c => (c.Owner, c.Name));
+        return owners.Prepend((request.Buyer, request.BuyerName));
+    }
 }
