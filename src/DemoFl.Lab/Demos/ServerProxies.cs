@@ -35,6 +35,9 @@ internal sealed class ServerProxies(IReadOnlyList<string> servers) : IAsyncDispo
         _proxies[server].Nodes.LeadTo(forNodes.Port);
     }
 
-    public async ValueTask DisposeAsync() =>
-        await Task.WhenAll(_proxies.Values.SelectMany(w => new[] { w.Servers, w.Nodes }).Select(w => w.DisposeAsync().AsTask()));
+    public async ValueTask DisposeAsync()
+    {
+        var all = _proxies.Values.SelectMany(pair => new[] { pair.Servers, pair.Nodes });
+        await Task.WhenAll(all.Select(proxy => proxy.DisposeAsync().AsTask()));
+    }
 }

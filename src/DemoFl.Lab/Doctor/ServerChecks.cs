@@ -26,10 +26,17 @@ internal static class ServerChecks
     {
         var probes = await Task.WhenAll(servers.Select(server => ProbeAsync(server, cancellation)));
         var down = needsOne && probes.All(probe => probe.IsDown) ? Verdict.Fail : Verdict.Warn;
-        return
-        [
-            .. probes.SelectMany(probe => probe.Findings.Select(f => probe.IsDown && f.Fix is not null ? f with { Verdict = down } : f)),
-        ];
+        List<Finding> findings = [];
+        foreach (var (isDown, ofServer) in probes)
+        {
+            foreach (var finding in ofServer)
+            {
+                bool reportsOutage = isDown && finding.Fix is not null;
+                findings.Add(reportsOutage ? finding with { Verdict = down } : finding);
+            }
+        }
+
+        return [.. findings];
     }
 
     /// <summary>Warns if a server has a newer roster, which it withholds from a member that was removed.</summary>
@@ -86,9 +93,13 @@ internal static class ServerChecks
                 server.Scheme == Uri.UriSchemeHttps
                     ? Finding.Ok("tls", $"{server.Authority} answers with a trusted certificate")
                     : Finding.Warn("tls", $"{server.Authority} answers without TLS.", "give the server a certificate, and use https://.");
-            return DateTimeOffset.TryParse((await call.ResponseHeadersAsync).GetValue("date"), CultureInfo.InvariantCulture, out var time)
-                ? (false, [route, tls, Clock(server, DateTimeOffset.UtcNow - time)])
-                : (false, [route, tls]);
+            var headers = await call.ResponseHeadersAsync;
+            if (!DateTimeOffset.TryParse(headers.GetValue("date"), CultureInfo.InvariantCulture, out var time))
+            {
+                return (false, [route, tls]);
+            }
+
+            return (false, [route, tls, Clock(server, DateTimeOffset.UtcNow - time)]);
         }
         catch (RpcException e) when (!cancellation.IsCancellationRequested)
         {

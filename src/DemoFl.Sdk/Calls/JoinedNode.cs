@@ -60,7 +60,9 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
             () => owner.Rosters,
             options.ApproveRoster
         );
-        return new NodeHost(OptionValues.Servers(options.Server), party.Name, owner, data, trust, new NodeLines(new LineWriter(Report)))
+        var servers = OptionValues.Servers(options.Server);
+        var lines = new NodeLines(new LineWriter(Report));
+        var connecting = new NodeHost(servers, party.Name, owner, data, trust, lines)
         {
             Proxy = OptionValues.Proxy(options.Proxy),
             TlsAuthority = OptionValues.FullPath(options.TlsCaFile) is { } authority
@@ -68,6 +70,9 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
                 : null,
             Insecure = options.Insecure,
             Token = options.Token ?? "",
+        };
+        return connecting with
+        {
             Floors = new NodePolicy(options.MinLeaders, options.MinK, options.AllowPlain),
             Allowed = OwnerSettings.KnownTasks([.. options.Allow]),
             MinRows = OptionValues.InRange("--min-rows", options.MinRows, 1, int.MaxValue),

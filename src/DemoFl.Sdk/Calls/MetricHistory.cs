@@ -58,7 +58,8 @@ internal sealed class MetricHistory(JobTask task)
 
         void Take(int step, string prefix, double? loss, double? accuracy, IReadOnlyDictionary<string, double>? named)
         {
-            (string, double?)[] all = [("loss", loss), ("accuracy", accuracy), .. named?.Select(m => (m.Key, (double?)m.Value)) ?? []];
+            var own = named?.Select(metric => (metric.Key, (double?)metric.Value)) ?? [];
+            (string, double?)[] all = [("loss", loss), ("accuracy", accuracy), .. own];
             foreach (var (name, value) in all)
             {
                 if (value is { } number && RowOf(_steps, step).TryAdd(prefix + name, number))

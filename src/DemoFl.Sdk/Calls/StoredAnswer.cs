@@ -34,7 +34,8 @@ internal sealed partial record StoredAnswer(List<StoredAnswer.Table> Tables)
             object?[][] rows = [.. Rows.Select(row => row.Select(CellOf).ToArray())];
             foreach (var (index, heading) in Columns.Index())
             {
-                Type[] types = [.. rows.Select(row => row.ElementAtOrDefault(index)?.GetType()).OfType<Type>().Distinct()];
+                var cells = rows.Select(row => row.ElementAtOrDefault(index)).OfType<object>();
+                Type[] types = [.. cells.Select(cell => cell.GetType()).Distinct()];
                 table.Columns.Add(
                     Columns.Take(index).Contains(heading) ? $"{heading} ({index + 1})" : heading,
                     types is [var only] ? only : typeof(object)

@@ -52,8 +52,15 @@ public sealed class NamedValues
     }
 
     /// <summary>The labels along an axis of an array, such as the categories of a pandas Series; null if it has none.</summary>
-    public IReadOnlyList<string?>? GetLabels(string name, int axis = 0) =>
-        ArrayNamed(name, axis).Labels[axis] is { } labels ? [.. Enumerable.Range(0, labels.Elements.Length).Select(labels.TextAt)] : null;
+    public IReadOnlyList<string?>? GetLabels(string name, int axis = 0)
+    {
+        if (ArrayNamed(name, axis).Labels[axis] is not { } labels)
+        {
+            return null;
+        }
+
+        return [.. Enumerable.Range(0, labels.Elements.Length).Select(labels.TextAt)];
+    }
 
     /// <summary>
     /// Labels an axis of an array, and returns this collection. Each site's labels must equal those that the driver expects.

@@ -8,7 +8,7 @@ namespace DemoFl.Sdk;
 /// <summary>A job's settings. The properties are the most used job keys, and the indexer sets any key.</summary>
 public sealed class JobOptions
 {
-    private Dictionary<string, object?> _keys = [];
+    private readonly Dictionary<string, object?> _keys = [];
 
     /// <summary>A job file, which the other settings override.</summary>
     public string? File { get; set; }
@@ -59,13 +59,16 @@ public sealed class JobOptions
     }
 
     /// <summary>Later changes to these settings do not reach a call that has begun.</summary>
-    internal JobOptions Copy() =>
-        new()
+    internal JobOptions Copy()
+    {
+        var copy = new JobOptions { File = OptionValues.FullPath(File), Start = Start?.Clone() };
+        foreach (var (key, value) in _keys.Where(key => key.Value is not null))
         {
-            File = OptionValues.FullPath(File),
-            Start = Start?.Clone(),
-            _keys = _keys.Where(key => key.Value is not null).ToDictionary(key => key.Key, key => (object?)TextOf(key.Value)),
-        };
+            copy._keys.Add(key, TextOf(value));
+        }
+
+        return copy;
+    }
 
     /// <summary>The keys of a <see cref="Copy"/> as <c>key=value</c>, given the file that <see cref="Start"/> is saved in.</summary>
     internal string[] Overrides(string startFile)
@@ -96,11 +99,22 @@ public sealed class JobOptions
             null => null,
             JsonNode node => node.DeepClone(),
             string text => text,
-            IDictionary map => new JsonObject(map.Keys.Cast<object>().Select(key => KeyValuePair.Create(TextOf(key), JsonOf(map[key])))),
+            IDictionary map => ObjectOf(map),
             IEnumerable items => new JsonArray([.. items.Cast<object>().Select(JsonOf)]),
             bool or byte or short or int or uint or long or ulong or float or double or decimal => JsonNode.Parse(TextOf(value)),
             _ => TextOf(value),
         };
+
+    private static JsonObject ObjectOf(IDictionary map)
+    {
+        var json = new JsonObject();
+        foreach (object key in map.Keys)
+        {
+            json.Add(TextOf(key), JsonOf(map[key]));
+        }
+
+        return json;
+    }
 
     private T? Number<T>(JobSetting setting)
         where T : struct, IParsable<T> =>

@@ -78,17 +78,10 @@ public sealed class JoinOptions
     public bool FailOnWarning { get; set; }
 
     internal static OptionNames Names =>
-        new()
+        new(ConnectionNames)
         {
             [WarningPolicy.IgnoreFlag] = NameOf(nameof(IgnoreWarnings)),
             [WarningPolicy.FailFlag] = NameOf(nameof(FailOnWarning)),
-            ["--server"] = NameOf(nameof(Server)),
-            ["--tls-ca"] = NameOf(nameof(TlsCaFile)),
-            ["--proxy"] = NameOf(nameof(Proxy)),
-            ["--roster"] = NameOf(nameof(RosterFile)),
-            ["--federation-key"] = NameOf(nameof(FederationKeyFile)),
-            ["--insecure"] = NameOf(nameof(Insecure)),
-            ["--token"] = NameOf(nameof(Token)),
             ["--keys"] = NameOf(nameof(KeysFolder)),
             ["--state"] = NameOf(nameof(StateFolder)),
             ["--policy"] = NameOf(nameof(PolicyFile)),
@@ -104,6 +97,18 @@ public sealed class JoinOptions
             ["--data"] = "Party.FromTable",
             ["--trainer"] = "a training function",
             ["--name"] = "Party.Name",
+        };
+
+    private static OptionNames ConnectionNames =>
+        new()
+        {
+            ["--server"] = NameOf(nameof(Server)),
+            ["--tls-ca"] = NameOf(nameof(TlsCaFile)),
+            ["--proxy"] = NameOf(nameof(Proxy)),
+            ["--roster"] = NameOf(nameof(RosterFile)),
+            ["--federation-key"] = NameOf(nameof(FederationKeyFile)),
+            ["--insecure"] = NameOf(nameof(Insecure)),
+            ["--token"] = NameOf(nameof(Token)),
         };
 
     internal JoinOptions Copy() => (JoinOptions)MemberwiseClone();

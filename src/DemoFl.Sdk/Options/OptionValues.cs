@@ -21,7 +21,11 @@ internal static class OptionValues
 
     public static ServerProxy Proxy(string? text) => text is null ? ServerProxy.FromEnvironment : ServerProxy.Parse(text);
 
-    public static Uri[] Servers(string? text) => [.. (text?.Split(',', StringSplitOptions.TrimEntries) ?? []).Select(Server).Distinct()];
+    public static Uri[] Servers(string? text)
+    {
+        string[] addresses = text?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+        return [.. addresses.Select(Server).Distinct()];
+    }
 
     public static int InRange(string flag, int value, int low, int high) =>
         value >= low && value <= high ? value : throw new CliException($"{flag} is {value}; it must be {low} to {high}.");

@@ -134,7 +134,8 @@ public sealed class RoundPlan
             (LocalTrainingKeys.WeightDecay, nameof(WeightDecay), WeightDecay),
             (LocalTrainingKeys.Proximal, nameof(Proximal), Proximal),
         ];
-        return all.Where(key => key.Value != 0 && !read.Contains(key.Property)).Select(key => (key.Setting.Key, key.Property));
+        var unread = all.Where(key => key.Value != 0 && !read.Contains(key.Property));
+        return unread.Select(key => (key.Setting.Key, key.Property));
     }
 
     private T Read<T>(T value, [CallerMemberName] string property = "")

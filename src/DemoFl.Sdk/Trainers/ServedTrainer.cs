@@ -122,7 +122,8 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         }
 
         // A trainer may keep the settings that it read in the first round.
-        foreach (var (key, property) in plan.Round == 1 ? plan.Unread().Where(unread => job.GivenKeys.Contains(unread.Key)) : [])
+        var unread = plan.Round == 1 ? plan.Unread() : [];
+        foreach (var (key, property) in unread.Where(setting => job.GivenKeys.Contains(setting.Key)))
         {
             string text = $"The job sets {key}, which the trainer ignores. Use RoundPlan.{property} there, or leave {key} out of the job.";
             DiagnosticSink.Report(TrainerCodes.TrainerIgnoresKey.Of(key, text));

@@ -28,26 +28,24 @@ internal sealed class PoisonedRun
         for (int i = 0; i < values.Parties; i++)
         {
             string name = $"party-{i + 1}";
-            var (party, objection) = LocalParty.For(values.Model, data.Input, data.Classes, _job.Parameters.Length, data.Subset(parts[i]));
-            var trainer = new PoisoningParty(
-                name,
-                party ?? throw new CliException($"{objection}."),
-                i < values.Parties - byzantine ? PoisoningAttack.None : attack,
-                honest
-            );
+            var examples = data.Subset(parts[i]);
+            var (party, objection) = LocalParty.For(values.Model, data.Input, data.Classes, _job.Parameters.Length, examples);
+            if (party is null)
+            {
+                throw new CliException($"{objection}.");
+            }
+
+            bool isHonest = i < values.Parties - byzantine;
+            var trainer = new PoisoningParty(name, party, isHonest ? PoisoningAttack.None : attack, honest);
             honest ??= trainer;
             var watch = new TrainingWatch();
-            _parties.Add(
-                Hash256.Of(System.Text.Encoding.UTF8.GetBytes(name)),
-                (
-                    new TrainingParty(
-                        (parameters, round, stop) => Task.FromResult(trainer.Train(parameters.Span, round, stop)),
-                        watch,
-                        spares
-                    ),
-                    new RollCall(watch)
-                )
+            var training = new TrainingParty(
+                (parameters, round, stop) => Task.FromResult(trainer.Train(parameters.Span, round, stop)),
+                watch,
+                spares
             );
+            var id = Hash256.Of(System.Text.Encoding.UTF8.GetBytes(name));
+            _parties.Add(id, (training, new RollCall(watch)));
         }
     }
 

@@ -59,8 +59,15 @@ internal sealed class PoisoningParty(string name, LocalParty own, PoisoningAttac
     {
         var random = new Random(unchecked((int)seed));
         double deviation = Strength * Math.Sqrt(update.Sum(x => (double)x * x) / update.Length);
-        return Array.ConvertAll(update, _ =>
-            (float)(deviation * Math.Sqrt(-2 * Math.Log(1 - random.NextDouble())) * Math.Cos(2 * Math.PI * random.NextDouble()))
-        );
+        float[] noise = new float[update.Length];
+        for (int i = 0; i < noise.Length; i++)
+        {
+            // The Box-Muller transform.
+            double radius = Math.Sqrt(-2 * Math.Log(1 - random.NextDouble()));
+            double angle = 2 * Math.PI * random.NextDouble();
+            noise[i] = (float)(deviation * radius * Math.Cos(angle));
+        }
+
+        return noise;
     }
 }

@@ -18,11 +18,11 @@ internal sealed record Reconstruction(int Isolated, double Cosine)
         double best = 0;
         foreach (int site in rounds.SelectMany(round => round.Keys).Distinct())
         {
-            double[] estimate = Sum(sums.Select((sum, round) => Array.ConvertAll(sum, value => value * inverse[site][round])));
+            double[] estimate = Sum(sums.Zip(inverse[site], Scaled));
             double[] truth = Sum(rounds.Where(round => round.ContainsKey(site)).Select(round => round[site]));
             double ownShare = inverse[site].Where((_, round) => rounds[round].ContainsKey(site)).Sum();
             isolated += ownShare > 0.999 ? 1 : 0;
-            best = Math.Max(best, Dot(estimate, truth) / Math.Max(double.Epsilon, Math.Sqrt(Dot(estimate, estimate) * Dot(truth, truth))));
+            best = Math.Max(best, CosineOf(estimate, truth));
         }
 
         return new Reconstruction(isolated, best);
@@ -31,10 +31,18 @@ internal sealed record Reconstruction(int Isolated, double Cosine)
     /// <summary>(A'A + ridge)^-1 A' of the participation matrix A, by Gauss-Jordan elimination: a weight for each site and round.</summary>
     private static double[][] PseudoInverse(IReadOnlyList<Dictionary<int, double[]>> rounds, int sites)
     {
-        double[][] columns = [.. Enumerable.Range(0, sites).Select(site => rounds.Select(r => r.ContainsKey(site) ? 1.0 : 0).ToArray())];
-        double[][] rows = [.. columns.Select(own => columns.Select(other => Dot(own, other)).Concat(own).ToArray())];
+        double[][] columns = new double[sites][];
         for (int site = 0; site < sites; site++)
         {
+            columns[site] = [.. rounds.Select(round => round.ContainsKey(site) ? 1.0 : 0)];
+        }
+
+        // The augmented matrix [A'A + ridge | A'].
+        double[][] rows = new double[sites][];
+        for (int site = 0; site < sites; site++)
+        {
+            double[] own = columns[site];
+            rows[site] = [.. columns.Select(other => Dot(own, other)), .. own];
             rows[site][site] += Ridge;
         }
 
@@ -52,7 +60,26 @@ internal sealed record Reconstruction(int Isolated, double Cosine)
         return Array.ConvertAll(rows, row => row[sites..]);
     }
 
-    private static double[] Sum(IEnumerable<double[]> vectors) => vectors.Aggregate((sum, next) => [.. sum.Zip(next, (a, b) => a + b)]);
+    private static double[] Sum(IEnumerable<double[]> vectors) => vectors.Aggregate(Add);
+
+    private static double[] Add(double[] left, double[] right)
+    {
+        double[] sum = new double[left.Length];
+        for (int i = 0; i < sum.Length; i++)
+        {
+            sum[i] = left[i] + right[i];
+        }
+
+        return sum;
+    }
+
+    private static double[] Scaled(double[] vector, double factor) => Array.ConvertAll(vector, value => value * factor);
+
+    private static double CosineOf(double[] left, double[] right)
+    {
+        double norms = Math.Sqrt(Dot(left, left) * Dot(right, right));
+        return Dot(left, right) / Math.Max(double.Epsilon, norms);
+    }
 
     private static double Dot(double[] left, double[] right) => left.Zip(right, (a, b) => a * b).Sum();
 }
