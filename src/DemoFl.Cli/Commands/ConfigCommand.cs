@@ -56,6 +56,14 @@ internal static class ConfigCommand
     }
 
     /// <summary>No key is required, because flags may supply the rest.</summary>
-    private static JsonObject SchemaOf(ConfigKey[] keys) =>
-        new() { ["properties"] = new JsonObject(keys.Select(key => KeyValuePair.Create(key.Name, (JsonNode?)key.Schema()))) };
+    private static JsonObject SchemaOf(ConfigKey[] keys)
+    {
+        var properties = new JsonObject();
+        foreach (var key in keys)
+        {
+            properties.Add(key.Name, key.Schema());
+        }
+
+        return new JsonObject { ["properties"] = properties };
+    }
 }

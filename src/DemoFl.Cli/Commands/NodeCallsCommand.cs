@@ -49,7 +49,8 @@ internal sealed class NodeCallsCommand
         var jobs = Array.FindAll(CallHistory.In(state, node => node == (name ?? node)), job =>
             job.Job.Number == (number ?? job.Job.Number)
         );
-        var json = new JsonObject { ["jobs"] = new JsonArray([.. parsed.GetValue(_json) ? jobs.Select(job => job.ToJson()) : []]) };
+        var facts = parsed.GetValue(_json) ? jobs.Select(job => job.ToJson()) : [];
+        var json = new JsonObject { ["jobs"] = new JsonArray([.. facts]) };
         Facts.Write(parsed, _json, json, output =>
         {
             Array.ForEach(jobs, job => Write(job, output));

@@ -141,13 +141,9 @@ internal sealed class PlanCommand
         var table = new TextTable("compress", "bits", $"{sender} sends", "receives", "seconds a round");
         foreach (var way in ways.Where(w => w.Objection is null))
         {
-            table.Add(
-                way.Compress,
-                $"{way.Bits}",
-                Bytes.Show(way.Busiest.BytesUp),
-                Bytes.Show(way.Busiest.BytesDown),
-                way.Busiest.Seconds.ToString(way.Busiest.Seconds < 10 ? "0.0" : "0", CultureInfo.InvariantCulture)
-            );
+            var (up, down, seconds) = way.Busiest;
+            string time = seconds.ToString(seconds < 10 ? "0.0" : "0", CultureInfo.InvariantCulture);
+            table.Add(way.Compress, $"{way.Bits}", Bytes.Show(up), Bytes.Show(down), time);
         }
 
         table.Write(output);

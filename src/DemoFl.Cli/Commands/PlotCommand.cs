@@ -65,21 +65,35 @@ internal sealed class PlotCommand
             throw new CliException($"There is no run in {place}. Name a folder that `demofl run` or `demofl server` has written.");
         }
 
-        string path = Directory.Exists(place) ? Path.Combine(place, RunReport.FileName) : place,
-            jobs = Path.Combine(place, "jobs");
+        string path = Directory.Exists(place) ? Path.Combine(place, RunReport.FileName) : place;
         if (RunReport.Read(path) is not { } report)
         {
-            // Suggest the latest job, preferring those with a report.
-            throw Directory.Exists(jobs)
-            && Directory.EnumerateDirectories(jobs).MaxBy(j => (File.Exists(Path.Combine(j, RunReport.FileName)), j)) is { } job
-                ? new CliException($"{place} is the folder of a server that takes jobs. Name one of theirs, such as {job}.")
-                : new CliException(
-                    $"{place} has no {RunReport.FileName}, which a run writes after its first round. Choose a run with a completed round."
-                );
+            if (LatestJobIn(place) is { } job)
+            {
+                throw new CliException($"{place} is the folder of a server that takes jobs. Name one of theirs, such as {job}.");
+            }
+
+            throw new CliException(
+                $"{place} has no {RunReport.FileName}, which a run writes after its first round. Choose a run with a completed round."
+            );
         }
 
         return report.Rounds.Count > 0
             ? report
             : throw new CliException($"{path} has no rounds to draw: the run has committed none, or had no server.");
+    }
+
+    /// <summary>The folder of a server's latest job, preferring those with a report; null if there is none.</summary>
+    private static string? LatestJobIn(string place)
+    {
+        string jobs = Path.Combine(place, "jobs");
+        if (!Directory.Exists(jobs))
+        {
+            return null;
+        }
+
+        return Directory.EnumerateDirectories(jobs).MaxBy(job => (HasReport(job), job));
+
+        static bool HasReport(string job) => File.Exists(Path.Combine(job, RunReport.FileName));
     }
 }

@@ -55,16 +55,25 @@ internal sealed class ProfileCommand
     {
         string name = parsed.GetRequiredValue(_name);
         string servers = OptionLine.Of("server", parsed.GetValue<Uri[]>(Flags.Server)!.Select(server => server.OriginalString));
-        var others =
-            from option in parsed.CommandResult.Command.Options
-            where option.Name != Flags.Server && option != _json
-            from token in parsed.GetResult(option)?.Tokens ?? []
-            let value = option.ValueType == typeof(FileInfo) ? Path.GetFullPath(token.Value) : token.Value
-            select OptionLine.Of(option.Name[2..], value);
-        Profiles.Write(Profiles.PathOf(name), servers + string.Concat(others));
+        string path = Profiles.PathOf(name);
+        Profiles.Write(path, servers + string.Concat(OtherLines(parsed)));
         if (Profiles.Default is null)
         {
             Profiles.MakeDefault(name);
+        }
+    }
+
+    /// <summary>The profile's lines for all given options but the servers.</summary>
+    private IEnumerable<string> OtherLines(ParseResult parsed)
+    {
+        var options = parsed.CommandResult.Command.Options;
+        foreach (var option in options.Where(option => option.Name != Flags.Server && option != _json))
+        {
+            foreach (var token in parsed.GetResult(option)?.Tokens ?? [])
+            {
+                string value = option.ValueType == typeof(FileInfo) ? Path.GetFullPath(token.Value) : token.Value;
+                yield return OptionLine.Of(option.Name[2..], value);
+            }
         }
     }
 
@@ -81,7 +90,7 @@ internal sealed class ProfileCommand
 
     private void List(ParseResult parsed)
     {
-        (string Name, string File, bool IsDefault)[] all = [.. Profiles.Names.Select(n => (n, Profiles.PathOf(n), n == Profiles.Default))];
+        var all = Profiles.Names.Select(name => new ListedProfile(name, Profiles.PathOf(name), name == Profiles.Default)).ToArray();
         var facts = all.Select(p => new JsonObject
         {
             ["name"] = p.Name,
@@ -95,4 +104,6 @@ internal sealed class ProfileCommand
             table.Write(output);
         });
     }
+
+    private sealed record ListedProfile(string Name, string File, bool IsDefault);
 }

@@ -58,9 +58,14 @@ internal sealed class RosterCommand
     )
     {
         var failures = await Task.WhenAll(servers.Select(url => FailureAsync(roster, connect(url), cancellation)));
-        return failures.Length > 0 && failures.All(failure => failure is not null)
-            ? throw failures.OrderBy(failure => failure!.ExitCode == ExitCode.Unreachable).First()!
-            : Array.ConvertAll(failures, failure => failure?.Message);
+        bool isTaken = failures.Any(failure => failure is null);
+        if (failures.Length > 0 && !isTaken)
+        {
+            // A server's refusal says more than that another one is unreachable.
+            throw failures.OrderBy(failure => failure!.ExitCode == ExitCode.Unreachable).First()!;
+        }
+
+        return Array.ConvertAll(failures, failure => failure?.Message);
     }
 
     private async Task RunAsync(ParseResult parsed, CancellationToken cancellation)

@@ -107,10 +107,17 @@ internal sealed class RosterSign
         }
     }
 
-    private static RosterServer ServerOf(string text) =>
-        text.Split('=', 2) is [var name, var urls]
-        && urls.Split(',').Select(url => Uri.TryCreate(url, UriKind.Absolute, out var address) ? address : null).ToArray() is var parts
-        && parts is [not null] or [not null, not null]
-            ? new RosterServer(name, parts[0]!, parts.ElementAtOrDefault(1))
-            : throw new CliException($"--address {text} is not NAME=URL or NAME=URL,PEER-URL.");
+    private static RosterServer ServerOf(string text)
+    {
+        string[] sides = text.Split('=', 2);
+        Uri?[] urls = sides.Length == 2 ? Array.ConvertAll(sides[1].Split(','), UrlOrNull) : [];
+        return urls switch
+        {
+            [{ } url] => new RosterServer(sides[0], url, null),
+            [{ } url, { } peerUrl] => new RosterServer(sides[0], url, peerUrl),
+            _ => throw new CliException($"--address {text} is not NAME=URL or NAME=URL,PEER-URL."),
+        };
+    }
+
+    private static Uri? UrlOrNull(string text) => Uri.TryCreate(text, UriKind.Absolute, out var url) ? url : null;
 }

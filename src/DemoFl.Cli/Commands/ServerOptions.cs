@@ -152,18 +152,47 @@ internal sealed class ServerOptions
 
         using var key = ReadyServer.OpenFolder(folder, parsed.GetValue(_key)?.FullName);
         var events = parsed.GetValue(_json) ? new EventLines(CommandContext.Current.Output) : null;
-        bool needsToken = hasOperators || parsed.GetValue(_httpRequireToken);
-        string? token = parsed.GetValue(_adminTokenFile)?.FullName ?? (needsToken ? Path.Combine(folder, ReadyServer.TokenFileName) : null);
-        var settings = Settings(parsed, key, folder, token) with { OnCertificate = events is null ? null : events.On };
+        string? token = AdminTokenPath(parsed, folder, hasOperators);
+        var settings = Settings(parsed, key, folder, token);
+        if (events is not null)
+        {
+            settings = settings with { OnCertificate = events.On };
+        }
+
         ReadyServer.Require(settings);
         WarnOfExposure(parsed, settings);
-        return await run(new ReadyServer(settings, token, events, parsed.GetValue(_level), parsed.GetValue(_exitWithInput)));
+        var level = parsed.GetValue(_level);
+        bool exitsWithInput = parsed.GetValue(_exitWithInput);
+        return await run(new ReadyServer(settings, token, events, level, exitsWithInput));
+    }
+
+    /// <summary>The named token file, or else one in the run folder; null if nobody needs a token.</summary>
+    private string? AdminTokenPath(ParseResult parsed, string folder, bool hasOperators)
+    {
+        if (parsed.GetValue(_adminTokenFile) is { } named)
+        {
+            return named.FullName;
+        }
+
+        bool needsToken = hasOperators || parsed.GetValue(_httpRequireToken);
+        return needsToken ? Path.Combine(folder, ReadyServer.TokenFileName) : null;
+    }
+
+    private bool Resumes(ParseResult parsed, string folder)
+    {
+        if (IsResume(parsed))
+        {
+            return true;
+        }
+
+        return parsed.GetValue(_startOrResume) && RunPlace.HoldsRun(folder);
     }
 
     private void WarnOfExposure(ParseResult parsed, ServerSettings settings)
     {
-        var files = ServingOptions.Concat(_tls.Options).OfType<Option<FileInfo?>>().Select(option => parsed.GetValue(option));
-        var folders = files.Select(file => file?.DirectoryName).OfType<string>().Append(settings.Folder);
+        var fileOptions = ServingOptions.Concat(_tls.Options).OfType<Option<FileInfo?>>();
+        var parents = fileOptions.Select(option => parsed.GetValue(option)?.DirectoryName);
+        var folders = parents.OfType<string>().Append(settings.Folder);
         DiagnosticSink.Report(parsed.GetValue(_httpTrusted) ? [] : ServerExposure.OfConsole(settings));
         DiagnosticSink.Report(ServerExposure.OfSigningKeys(settings.Address, folders));
 
@@ -195,7 +224,7 @@ internal sealed class ServerOptions
             Tokens = parsed.GetValue(_tokens) is { } tokens ? JoinTokens.Load(tokens.FullName) : null,
             AdminToken = token is null ? null : AdminToken.LoadOrCreate(token),
             Folder = folder,
-            Resume = parsed.GetValue(_resume) || (parsed.GetValue(_startOrResume) && RunPlace.HoldsRun(folder)),
+            Resume = Resumes(parsed, folder),
             Limits = new HostLimits { MaxConnections = OwnData.InRange(parsed, _maxConnections, 1, HostLimits.HighestMaxConnections) },
             OlderCheckpoints = parsed.GetValue(_keepCheckpoints).Older,
             VectorMemoryBudget = parsed.GetValue(_vectorMemory) * 1024L * 1024,

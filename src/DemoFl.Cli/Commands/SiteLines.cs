@@ -16,7 +16,8 @@ internal static class SiteLines
 
         var nodes = status.Nodes.ToLookup(node => node.Name);
         var members = status.Members.ToLookup(member => member.Name);
-        var others = status.Members.Where(m => !nodes.Contains(m.Name)).Select(m => new OnlineNode { Name = m.Name, Left = !m.Online });
+        var unlisted = status.Members.Where(member => !nodes.Contains(member.Name));
+        var others = unlisted.Select(member => new OnlineNode { Name = member.Name, Left = !member.Online });
         foreach (var node in status.Nodes.Concat(others).OrderBy(node => node.Name, StringComparer.Ordinal))
         {
             var member = members[node.Name].FirstOrDefault();

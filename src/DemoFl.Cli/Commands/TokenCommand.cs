@@ -119,7 +119,8 @@ internal sealed class TokenCommand
         try
         {
             var jobs = await _server.Connect(parsed, cancellation).ListAsync();
-            return [.. jobs.Where(job => job.Author == author && !Relay.Jobs.JobStore.IsOver(job)).Select(job => job.Number)];
+            var open = jobs.Where(job => job.Author == author && !Relay.Jobs.JobStore.IsOver(job));
+            return [.. open.Select(job => job.Number)];
         }
         catch (CliException)
         {

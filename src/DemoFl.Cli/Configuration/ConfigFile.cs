@@ -30,7 +30,9 @@ internal sealed class ConfigFile
         foreach (var key in keys)
         {
             var entry = entries.FirstOrDefault(e => e.Key == key.Name);
-            _entries.Add((key, entry?.Place ?? new(path), entry is null ? key.DefaultPath(folder) : key.Read(entry, folder, errors)));
+            var place = entry?.Place ?? new SettingPlace(path);
+            string[] values = entry is null ? key.DefaultPath(folder) : key.Read(entry, folder, errors);
+            _entries.Add((key, place, values));
         }
 
         if (errors.Count > 0)
@@ -53,19 +55,23 @@ internal sealed class ConfigFile
             return flags;
         }
 
-        var used = file
-            ._entries.SelectMany(e => e.Key.NotOverridden(e.Values, flags).Select(value => (e.Key, e.Place, Value: value)))
-            .ToArray();
+        var used = file.NotOverridden(flags);
+        var words = used.Select(value => value.Key.Word(value.Text));
         int end = args.TakeWhile(arg => arg != "--").Count();
-        var parsed = parse([.. args[..end], .. used.Select(u => u.Key.Word(u.Value)), .. args[end..]]);
-        SettingError[] errors =
-        [
-            .. from error in parsed.Errors
-            let symbol = ((error.SymbolResult as OptionResult) ?? (error.SymbolResult?.Parent as OptionResult))?.Option
-            from place in used.Where(u => u.Key.Symbol == symbol).Select(u => u.Place).Take(1)
-            select new SettingError(place, error.Message),
-        ];
-        return errors.Length == 0 ? parsed : throw new SettingsException(errors);
+        var parsed = parse([.. args[..end], .. words, .. args[end..]]);
+
+        // An error about a value from the file is reported at its line.
+        List<SettingError> errors = [];
+        foreach (var error in parsed.Errors)
+        {
+            var option = OptionOf(error);
+            if (used.Find(value => value.Key.Symbol == option) is { } wrong)
+            {
+                errors.Add(new SettingError(wrong.Place, error.Message));
+            }
+        }
+
+        return errors.Count == 0 ? parsed : throw new SettingsException([.. errors]);
     }
 
     /// <summary>The resolved values of a key; empty if the file lacks it.</summary>
@@ -77,4 +83,26 @@ internal sealed class ConfigFile
         _entries.RemoveAll(e => !applies(e.Key));
         return this;
     }
+
+    private static Option? OptionOf(ParseError error)
+    {
+        var result = error.SymbolResult as OptionResult ?? error.SymbolResult?.Parent as OptionResult;
+        return result?.Option;
+    }
+
+    private List<FileValue> NotOverridden(ParseResult flags)
+    {
+        List<FileValue> used = [];
+        foreach (var (key, place, values) in _entries)
+        {
+            foreach (string text in key.NotOverridden(values, flags))
+            {
+                used.Add(new FileValue(key, place, text));
+            }
+        }
+
+        return used;
+    }
+
+    private sealed record FileValue(ConfigKey Key, SettingPlace Place, string Text);
 }

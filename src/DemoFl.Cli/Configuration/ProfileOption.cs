@@ -36,6 +36,8 @@ internal sealed class ProfileOption : FileOfOptions
             return null;
         }
 
-        return Profiles.Read(name, options).Keep(key => options.Contains(key.Symbol) && (!hasServer || Public.Contains(key.Name)));
+        return Profiles.Read(name, options).Keep(Applies);
+
+        bool Applies(ConfigKey key) => options.Contains(key.Symbol) && (!hasServer || Public.Contains(key.Name));
     }
 }

@@ -20,22 +20,37 @@ internal static class Profiles
             ? name
             : null;
 
-    public static IEnumerable<string> Names =>
-        Folder is { } folder && new DirectoryInfo(Path.Combine(folder, "profiles")) is { Exists: true } all
-            ? all.EnumerateFiles("*.yaml").Select(file => Path.GetFileNameWithoutExtension(file.Name)).Order(StringComparer.Ordinal)
-            : [];
+    public static IEnumerable<string> Names
+    {
+        get
+        {
+            var profiles = Folder is { } folder ? new DirectoryInfo(Path.Combine(folder, "profiles")) : null;
+            if (profiles is not { Exists: true })
+            {
+                return [];
+            }
+
+            var names = profiles.EnumerateFiles("*.yaml").Select(file => Path.GetFileNameWithoutExtension(file.Name));
+            return names.Order(StringComparer.Ordinal);
+        }
+    }
 
     /// <summary>Null for an account without a home folder. Never a relative path, which would read the working directory.</summary>
-    private static string? Folder =>
-        new[]
+    private static string? Folder
+    {
+        get
         {
-            CommandContext.Current.Variable("XDG_CONFIG_HOME"),
-            CommandContext.Current.OwnVariables?.GetValueOrDefault("HOME") is { } home ? Path.Combine(home, ".config") : null,
-            Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify),
+            string? home = CommandContext.Current.OwnVariables?.GetValueOrDefault("HOME");
+            string?[] candidates =
+            [
+                CommandContext.Current.Variable("XDG_CONFIG_HOME"),
+                home is null ? null : Path.Combine(home, ".config"),
+                Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify),
+            ];
+            string? config = candidates.OfType<string>().FirstOrDefault(Path.IsPathFullyQualified);
+            return config is null ? null : Path.Combine(config, "demofl");
         }
-            .Where(path => path is not null && Path.IsPathFullyQualified(path))
-            .Select(path => Path.Combine(path!, "demofl"))
-            .FirstOrDefault();
+    }
 
     private static string RequiredFolder =>
         Folder ?? throw new CliException("This account has no folder for profiles. Set XDG_CONFIG_HOME to an absolute path.");
@@ -46,9 +61,7 @@ internal static class Profiles
 
     /// <exception cref="CliException">The name is invalid.</exception>
     public static string PathOf(string name) =>
-        name is not None and { Length: > 0 and <= MaxNameLength }
-        && char.IsAsciiLetterOrDigit(name[0])
-        && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '@')
+        IsValidName(name)
             ? Path.Combine(RequiredFolder, "profiles", $"{name}.yaml")
             : throw new CliException(
                 $"'{TextTable.Printable(name)}' cannot name a profile. Begin with a letter or digit, then also use . _ - or @."
@@ -75,6 +88,18 @@ internal static class Profiles
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         DurableFile.Write(path, file => file.Write(Encoding.UTF8.GetBytes(text)), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+    }
+
+    private static bool IsValidName(string name)
+    {
+        if (name is None or not { Length: > 0 and <= MaxNameLength })
+        {
+            return false;
+        }
+
+        return char.IsAsciiLetterOrDigit(name[0]) && name.All(IsAllowed);
+
+        static bool IsAllowed(char c) => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '@';
     }
 
     private static string DefaultFile(string folder) => Path.Combine(folder, "default-profile");

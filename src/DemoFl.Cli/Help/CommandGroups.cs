@@ -17,8 +17,15 @@ internal static class CommandGroups
     ];
 
     /// <summary>A command's subcommands under their headings.</summary>
-    public static IEnumerable<(string Title, IEnumerable<Command> Commands)> Of(Command command) =>
-        command is RootCommand
-            ? Groups.Select(group => (group.Title, group.Names.SelectMany(name => command.Subcommands.Where(c => c.Name == name))))
-            : [("Commands", command.Subcommands)];
+    public static IEnumerable<(string Title, IEnumerable<Command> Commands)> Of(Command command)
+    {
+        if (command is not RootCommand)
+        {
+            return [("Commands", command.Subcommands)];
+        }
+
+        return Groups.Select(group => (group.Title, group.Names.SelectMany(Named)));
+
+        IEnumerable<Command> Named(string name) => command.Subcommands.Where(subcommand => subcommand.Name == name);
+    }
 }

@@ -45,7 +45,8 @@ internal sealed class CommandHelp(bool isFull) : SynchronousCommandLineAction
         WriteSection(output, "Arguments", [.. HelpText.Arguments(command)]);
         foreach (var (title, commands) in CommandGroups.Of(command))
         {
-            WriteSection(output, title, [.. commands.Where(c => IsExplained(c)).Select(c => (c.Name, HelpText.Summary(c)))]);
+            var rows = commands.Where(c => IsExplained(c)).Select(c => (c.Name, HelpText.Summary(c)));
+            WriteSection(output, title, [.. rows]);
         }
 
         WriteSection(output, "Options", [.. HelpText.Rows(command.Options.Where(option => IsExplained(option)))]);

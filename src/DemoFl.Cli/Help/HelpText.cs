@@ -18,13 +18,17 @@ internal static class HelpText
         (command.Description ?? "").ReplaceLineEndings(" ").Split(". ", 2)[0].TrimEnd('.') + ".";
 
     /// <summary>The command line with its arguments and required options.</summary>
-    public static string Usage(Command command) =>
-        command.Action is null
-            ? $"{Name(command)} COMMAND [OPTIONS]"
-            : string.Join(
-                ' ',
-                [Name(command), .. command.Arguments.Select(Label), .. command.Options.Where(o => o.Required).Select(Label), "[OPTIONS]"]
-            );
+    public static string Usage(Command command)
+    {
+        if (command.Action is null)
+        {
+            return $"{Name(command)} COMMAND [OPTIONS]";
+        }
+
+        var arguments = command.Arguments.Select(Label);
+        var required = command.Options.Where(option => option.Required).Select(Label);
+        return string.Join(' ', [Name(command), .. arguments, .. required, "[OPTIONS]"]);
+    }
 
     public static IEnumerable<(string Label, string Text)> Arguments(Command command) =>
         command.Arguments.Select(argument => (Label(argument), argument.Description ?? ""));

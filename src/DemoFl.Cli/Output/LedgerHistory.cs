@@ -25,9 +25,14 @@ internal sealed record LedgerHistory(
     public static LedgerHistory Read(LedgerAudit audit, Dataset? examples, CancellationToken cancellation)
     {
         var steps = new List<Step>();
-        return audit.Verify(expected: null, Add) is { } problem
-            ? throw new InvalidDataException(problem)
-            : new LedgerHistory(audit, steps, new LedgerFolder(audit.BlocksFolder).Forks(), new RejectionLog(audit.BlocksFolder).Read());
+        if (audit.Verify(expected: null, Add) is { } problem)
+        {
+            throw new InvalidDataException(problem);
+        }
+
+        var forks = new LedgerFolder(audit.BlocksFolder).Forks();
+        var rejected = new RejectionLog(audit.BlocksFolder).Read();
+        return new LedgerHistory(audit, steps, forks, rejected);
 
         void Add(LedgerState state)
         {

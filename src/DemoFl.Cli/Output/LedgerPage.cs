@@ -43,19 +43,25 @@ internal sealed class LedgerPage(LedgerHistory history)
         var terms = history.Terms;
         var last = history.Audit.Last!;
         using var console = new StreamReader(typeof(Relay.Pages.ConsoleFiles).Assembly.GetManifestResourceStream("console/console.css")!);
-        string body = $"""
+        string badge = last.Spent is null ? "<p id=\"privacy\" class=\"badge\">No noise: every party sees exact gradients</p>" : "";
+        string findings = Text(string.Join(' ', history.Audit.Findings));
+        string cards = last.Height > 0 ? Chain() + Tally() + Rejected() + Curves() : Rejected();
+        string header = $"""
             <header>
             <p class="brand">DemoFl ledger</p>
             <p id="facts">model {terms.ModelSpec} · rule {terms.Rule} · writers {terms.Writers}</p>
             </header>
+            """;
+        string body = $"""
+            {header}
             <main>
             <section class="now">
-            {(last.Spent is null ? "<p id=\"privacy\" class=\"badge\">No noise: every party sees exact gradients</p>" : "")}
+            {badge}
             <h1>{last.Height} blocks of {terms.Holders.Length} parties, all verified</h1>
-            <p id="detail">{Text(string.Join(' ', history.Audit.Findings))}</p>
+            <p id="detail">{findings}</p>
             <p>Last hash: <code>{last.Last}</code></p>
             </section>
-            {(last.Height > 0 ? Chain() + Tally() + Rejected() + Curves() : Rejected())}
+            {cards}
             </main>
 
             """;
@@ -68,21 +74,19 @@ internal sealed class LedgerPage(LedgerHistory history)
         var terms = history.Terms;
         var blocks = history.Blocks.TakeLast(MaxCells / terms.Holders.Length).ToArray();
         var forks = history.Forks.ToLookup(height => height);
-        string rows =
-            Join(terms.Holders.Index(), party => Row(party.Item.Name, Join(blocks, block => Cell(block, party.Index))))
-            + (terms.HasPseudonyms ? Counts("gradients", b => b.Vectors) + Counts("excluded", b => b.LeftOut.Count) : "")
-            + (forks.Count > 0 ? Counts("orphaned blocks", b => forks[b.Height].Count()) : "");
-        string legend =
-            Key("", Wrote, "wrote the block")
-            + Key("", Invalid, "proposed an invalid block")
-            + (
-                terms.HasPseudonyms
-                    ? Key("other", "&nbsp;", "gradient hidden by a pseudonym")
-                    : Key("used", "&nbsp;", "gradient aggregated")
-                        + Key("excluded", "&nbsp;", "excluded by the aggregation rule")
-                        + Key("omitted", "&nbsp;", "omitted: late, offline or censored")
-                        + (terms.ComputingNodes.IsEmpty ? "" : Key("other", "&nbsp;", "computing node, no data"))
-            );
+        string rows = Join(terms.Holders.Index(), party => Row(party.Item.Name, CellsOf(party.Index)));
+        if (terms.HasPseudonyms)
+        {
+            rows += Counts("gradients", block => block.Vectors);
+            rows += Counts("excluded", block => block.LeftOut.Count);
+        }
+
+        if (forks.Count > 0)
+        {
+            rows += Counts("orphaned blocks", block => forks[block.Height].Count());
+        }
+
+        string legend = string.Concat(Legend());
         return Card(
             "The chain",
             $"Blocks {blocks[0].Height} to {blocks[^1].Height}, one per column. Orphaned by forks: {history.Forks.Count}.",
@@ -90,19 +94,43 @@ internal sealed class LedgerPage(LedgerHistory history)
             "wide"
         );
 
+        string CellsOf(int party) => Join(blocks, block => Cell(block, party));
         string Counts(string name, Func<LedgerHistory.Step, int> count) => Row(name, Join(blocks, b => $"<td>{count(b)}</td>"));
+    }
+
+    private IEnumerable<string> Legend()
+    {
+        yield return Key("", Wrote, "wrote the block");
+        yield return Key("", Invalid, "proposed an invalid block");
+        if (history.Terms.HasPseudonyms)
+        {
+            yield return Key("other", "&nbsp;", "gradient hidden by a pseudonym");
+            yield break;
+        }
+
+        yield return Key("used", "&nbsp;", "gradient aggregated");
+        yield return Key("excluded", "&nbsp;", "excluded by the aggregation rule");
+        yield return Key("omitted", "&nbsp;", "omitted: late, offline or censored");
+        if (!history.Terms.ComputingNodes.IsEmpty)
+        {
+            yield return Key("other", "&nbsp;", "computing node, no data");
+        }
+
         static string Key(string kind, string mark, string meaning) => $"<li><i class=\"{kind}\">{mark}</i>{meaning}</li>";
     }
 
     private string Cell(LedgerHistory.Step block, int party)
     {
         string name = history.Terms.Holders[party].Name;
-        string kind;
+        string marks = block.Writer == party ? Wrote : "";
+        marks += _rejected.Contains((block.Height, name)) ? Invalid : "";
         if (history.Terms.HasPseudonyms || !history.Terms.HasData(party))
         {
-            kind = "other";
+            return $"<td class=\"other\">{marks}</td>";
         }
-        else if (block.Omitted.Contains(party))
+
+        string kind;
+        if (block.Omitted.Contains(party))
         {
             kind = "omitted";
         }
@@ -115,8 +143,7 @@ internal sealed class LedgerPage(LedgerHistory history)
             kind = "used";
         }
 
-        string marks = (block.Writer == party ? Wrote : "") + (_rejected.Contains((block.Height, name)) ? Invalid : "");
-        return $"<td class=\"{kind}\"{(kind == "other" ? "" : $" title=\"{kind}\"")}>{marks}</td>";
+        return $"<td class=\"{kind}\" title=\"{kind}\">{marks}</td>";
     }
 
     private string Tally() =>

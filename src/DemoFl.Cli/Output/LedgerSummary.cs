@@ -30,17 +30,25 @@ internal static class LedgerSummary
             ["blocks"] = audit.Last?.Height ?? 0,
             ["sha256"] = audit.Last?.Last.ToString(),
             ["epsilonSpent"] = audit.Last?.Spent,
-            ["leftOut"] = new JsonObject(
-                (audit.Tally?.Excluded ?? [])
-                    .OrderByDescending(h => h.Value)
-                    .ThenBy(h => h.Key, StringComparer.Ordinal)
-                    .Select(h => KeyValuePair.Create(h.Key, (JsonNode?)h.Value))
-            ),
+            ["leftOut"] = ToJson(audit.Tally?.Excluded ?? []),
             ["modelBlock"] = audit.ModelBlock,
             ["signedBlocks"] = audit.Tip?.Height,
             ["tally"] = new JsonArray([.. (audit.Tally?.Accounts ?? []).Select(ToJson)]),
             ["problem"] = problem,
         };
+
+    /// <summary>The numbers of excluded vectors by party, the highest first.</summary>
+    private static JsonObject ToJson(Dictionary<string, int> excluded)
+    {
+        var highestFirst = excluded.OrderByDescending(party => party.Value).ThenBy(party => party.Key, StringComparer.Ordinal);
+        var json = new JsonObject();
+        foreach (var (name, count) in highestFirst)
+        {
+            json.Add(name, count);
+        }
+
+        return json;
+    }
 
     public static void Write(LedgerAudit audit, TextWriter output)
     {

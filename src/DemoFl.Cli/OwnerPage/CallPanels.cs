@@ -25,10 +25,12 @@ internal static class CallPanels
             return [];
         }
 
-        var jobs = new Lazy<CallHistory[]>(() => [.. Enumerable.Reverse(CallHistory.In(host.Owner.State, names.Contains))]);
+        var jobs = new Lazy<CallHistory[]>(NewestFirst);
         var calls = Panel.Read("Calls of site functions", AboutCalls, () => jobs.Value.Select(CallsOf));
         var tables = Panel.Read("Released tables", AboutTables, () => jobs.Value.SelectMany(TablesOf));
         return tables.Entries is [] ? [calls] : [calls, tables];
+
+        CallHistory[] NewestFirst() => [.. Enumerable.Reverse(CallHistory.In(host.Owner.State, names.Contains))];
     }
 
     private static PanelEntry CallsOf(CallHistory job) =>
@@ -38,15 +40,22 @@ internal static class CallPanels
             Table = [CallHistory.Headings, .. Enumerable.Reverse(job.Calls).Take(MaxRows).Select(CallHistory.CellsOf)],
         };
 
-    private static IEnumerable<PanelEntry> TablesOf(CallHistory job) =>
-        from call in Enumerable.Reverse(job.Calls)
-        let table = job.Log.ReadTable(call)
-        where table is not null
-        select new PanelEntry($"{job.Title}, call {call.Number} of {call.Function}", Shortened(job, table.Rows, "first"))
+    private static IEnumerable<PanelEntry> TablesOf(CallHistory job)
+    {
+        foreach (var call in Enumerable.Reverse(job.Calls))
         {
-            Time = call.Time,
-            Table = [.. CallHistory.CellsOf(table).Take(1 + MaxRows)],
-        };
+            if (job.Log.ReadTable(call) is not { } table)
+            {
+                continue;
+            }
+
+            yield return new PanelEntry($"{job.Title}, call {call.Number} of {call.Function}", Shortened(job, table.Rows, "first"))
+            {
+                Time = call.Time,
+                Table = [.. CallHistory.CellsOf(table).Take(1 + MaxRows)],
+            };
+        }
+    }
 
     private static string[] Shortened(CallHistory job, int rows, string which) =>
         rows > MaxRows ? [$"These are the {which} {MaxRows:N0} of {rows:N0}. `demofl node calls {job.Job.Number}` shows all."] : [];

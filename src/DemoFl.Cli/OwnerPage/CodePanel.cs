@@ -12,11 +12,17 @@ internal static class CodePanel
     public static Panel[] Of(NodeHost host) =>
         host.Data.TakesCode ? [Panel.Read("Failures of jobs’ code", About, () => Failures(host))] : [];
 
-    private static IEnumerable<PanelEntry> Failures(NodeHost host) =>
-        from data in host.Data.CodePaths
-        from folder in new CodeStore(host.Owner.State, data).JobFolders(host.Name)
-        let path = Path.Combine(folder, CodeStore.FailureName)
-        where File.Exists(path)
-        let lines = File.ReadAllText(path).Split('\n')
-        select new PanelEntry(lines[0], lines[1..]) { Time = File.GetLastWriteTimeUtc(path) };
+    private static IEnumerable<PanelEntry> Failures(NodeHost host)
+    {
+        var stores = host.Data.CodePaths.Select(data => new CodeStore(host.Owner.State, data));
+        foreach (string folder in stores.SelectMany(store => store.JobFolders(host.Name)))
+        {
+            string path = Path.Combine(folder, CodeStore.FailureName);
+            if (File.Exists(path))
+            {
+                string[] lines = File.ReadAllText(path).Split('\n');
+                yield return new PanelEntry(lines[0], lines[1..]) { Time = File.GetLastWriteTimeUtc(path) };
+            }
+        }
+    }
 }

@@ -85,7 +85,8 @@ internal sealed class DatasetPanels(NodeHost host, string name, int party)
 
     private IEnumerable<PanelEntry> Answers()
     {
-        var refused = AskedQuestion.Read(Log).Where(asked => asked.Refusal is not "").Select(asked => (asked.Run, asked.Text)).ToHashSet();
+        var refusals = AskedQuestion.Read(Log).Where(asked => asked.Refusal is not "");
+        var refused = refusals.Select(asked => (asked.Run, asked.Text)).ToHashSet();
         foreach (var question in QuestionLog.Read(Log).OrderByDescending(question => question.Number))
         {
             string author = question.Author is "" ? "an unnamed analyst" : question.Author;

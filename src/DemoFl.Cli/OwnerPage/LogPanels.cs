@@ -34,10 +34,19 @@ internal sealed class LogPanels(NodeHost host)
         return runs.Select(run => jobs[run.Key].LastOrDefault(new JoinedJob(run.Key)).EntryOf(run));
     }
 
-    private Panel Read(string title, string about, Func<IEnumerable<PanelEntry>> read) =>
-        _isLogged
-            ? Panel.Read(title, about, () => read().Concat(Damage()).OrderByDescending(entry => entry.Time ?? DateTimeOffset.MaxValue))
-            : new Panel(title, about, [new PanelEntry("This is not recorded, because the node runs with --no-log.")]);
+    private Panel Read(string title, string about, Func<IEnumerable<PanelEntry>> read)
+    {
+        if (!_isLogged)
+        {
+            return new Panel(title, about, [new PanelEntry("This is not recorded, because the node runs with --no-log.")]);
+        }
+
+        return Panel.Read(title, about, () =>
+        {
+            var entries = read().Concat(Damage());
+            return entries.OrderByDescending(entry => entry.Time ?? DateTimeOffset.MaxValue);
+        });
+    }
 
     private IEnumerable<PanelEntry> Damage() =>
         _files

@@ -70,24 +70,31 @@ internal sealed record RequestView(
     {
         var request = shown.Request;
         var text = withDetails ? shown.Text : shown.Text with { Details = [] };
+        string title = TitleOf(request);
+        string author = RequestWords.Plain(request.Author);
+        string place = shown.Place.Name;
+        string[] questions = withDetails ? [.. QuestionsOf(request).Select(RequestWords.Plain)] : [];
         return new(
             shown.Digest,
-            shown.Place.Name,
+            place,
             request.Id,
             shown.Number,
             request.Kind,
-            RequestWords.Plain(
-                request.Purpose is null or "" ? request.Title : $"Purpose: \"{RequestWords.Clipped(request.Purpose, words: 30)}\""
-            ),
-            RequestWords.Plain(request.Author),
+            title,
+            author,
             request.Time,
             shown.StateName,
             shown.Note,
             shown.TakesNote,
             text,
-            withDetails ? [.. QuestionsOf(request).Select(RequestWords.Plain)] : []
+            questions
         );
     }
+
+    private static string TitleOf(OwnerRequest request) =>
+        RequestWords.Plain(
+            request.Purpose is null or "" ? request.Title : $"Purpose: \"{RequestWords.Clipped(request.Purpose, words: 30)}\""
+        );
 
     /// <summary>All that an approval covers, including the unchanged questions of an amended plan.</summary>
     private static IEnumerable<string> QuestionsOf(OwnerRequest request) =>

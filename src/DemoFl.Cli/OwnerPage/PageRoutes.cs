@@ -85,12 +85,12 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
             ]),
             ("GET", "/api/data") => WriteAsync([.. datasets.SelectMany(dataset => dataset.Overview())]),
             ("GET", "/api/diagnostics") => WriteAsync([new DiagnosticPanel(_sink).Read(), .. CodePanel.Of(node.Host)]),
-            ("GET", "/api/code") when Requests(problems: []).Find(shown => shown.Digest == http.Request.Query["open"]) is { } open =>
-                http.Response.WriteAsJsonAsync(CodeReview.Of(open), Json.RequestSectionArray),
+            ("GET", "/api/code") when Opened() is { } open => http.Response.WriteAsJsonAsync(CodeReview.Of(open), Json.RequestSectionArray),
             ("GET", "/api/policy") => WriteAsync(PolicyPanels.Of(node.Host)),
             _ => RefuseAsync(http, StatusCodes.Status404NotFound, "Not found."),
         };
 
+        ShownRequest? Opened() => Requests(problems: []).Find(shown => shown.Digest == http.Request.Query["open"]);
         Task WriteAsync(Panel[] panels) => http.Response.WriteAsJsonAsync(panels, Json.PanelArray);
     }
 
@@ -140,16 +140,10 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
         RequestView[] requests = [.. Requests(problems).Select(shown => RequestView.Of(shown, withDetails: shown.Digest == open))];
         string? absence = node.Parties.Select(party => party.Node.Absence).OfType<string>().FirstOrDefault();
         var job = node.Parties.Select(party => party.Node.Joined?.Brief).FirstOrDefault(brief => brief is not null);
-        return new NodeView(
-            node.Host.Name,
-            steward,
-            absence,
-            job is null ? null : new JobView(job.Number, job.Name, job.Task, job.Author, job.Purpose),
-            [.. node.Parties.SelectMany(party => party.Jobs.RefusedJobs)],
-            requests,
-            problems,
-            new DiagnosticPanel(_sink).ToJson()
-        );
+        var joined = job is null ? null : new JobView(job.Number, job.Name, job.Task, job.Author, job.Purpose);
+        string[] refusals = [.. node.Parties.SelectMany(party => party.Jobs.RefusedJobs)];
+        var diagnostics = new DiagnosticPanel(_sink).ToJson();
+        return new NodeView(node.Host.Name, steward, absence, joined, refusals, requests, problems, diagnostics);
     }
 
     /// <summary>A damaged request hides only those of its own place.</summary>

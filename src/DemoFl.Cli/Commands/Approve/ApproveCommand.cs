@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 
@@ -165,12 +166,15 @@ internal sealed class ApproveCommand
     }
 
     /// <summary>A table of another state folder gets no numbers, because the same ones name other requests there.</summary>
-    private static ShownRequest[] RequestsIn(string state, ApprovalPlace[] places, bool isOneTable) =>
-        isOneTable
-        && !new DatasetIndex(state).All.Any(log => log.Table == places[0].Name)
-        && !JobCode.CodeStore.AllIn(state).Any(store => store.Data == places[0].Name)
-            ? ShownRequest.Unnumbered(state, places)
-            : ShownRequest.In(state, places);
+    private static ShownRequest[] RequestsIn(string state, ApprovalPlace[] places, bool isOneTable)
+    {
+        bool isOfOtherFolder = isOneTable && !HasLog() && !HasCode();
+        return isOfOtherFolder ? ShownRequest.Unnumbered(state, places) : ShownRequest.In(state, places);
+
+        bool HasLog() => new DatasetIndex(state).All.Any(log => IsTheTable(log.Table));
+        bool HasCode() => CodeStore.AllIn(state).Any(store => IsTheTable(store.Data));
+        bool IsTheTable(string? table) => table == places[0].Name;
+    }
 
     private void List(ParseResult parsed, ShownRequest[] found, bool isChosen, string place)
     {

@@ -26,14 +26,18 @@ internal static class CodeReview
         return Of(code, store.ApprovedBefore(shown.Request));
     }
 
-    public static RequestSection[] Of(CodeArchive code, CodeArchive? approved) =>
-        [
-            .. approved is null ? [] : Changes(approved, code),
-            .. code.Files.Keys.Select(name => new RequestSection(
-                $"File {name}",
-                [.. LinesOf(code, name).Select((text, index) => Show(new DiffLine(' ', index + 1, text)))]
-            )),
-        ];
+    public static RequestSection[] Of(CodeArchive code, CodeArchive? approved)
+    {
+        var changes = approved is null ? [] : Changes(approved, code);
+        var files = code.Files.Keys.Select(name => Listing(code, name));
+        return [.. changes, .. files];
+    }
+
+    private static RequestSection Listing(CodeArchive code, string name)
+    {
+        var lines = LinesOf(code, name).Select((text, index) => new DiffLine(' ', index + 1, text));
+        return new RequestSection($"File {name}", [.. lines.Select(Show)]);
+    }
 
     private static IEnumerable<RequestSection> Changes(CodeArchive approved, CodeArchive code)
     {

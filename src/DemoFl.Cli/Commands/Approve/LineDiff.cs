@@ -15,14 +15,15 @@ internal static class LineDiff
     public static IEnumerable<DiffLine> Of(string[] before, string[] after)
     {
         DiffLine[] all = [.. Align(before, after)];
-        return all.Where((_, i) => all[Math.Max(0, i - Context)..Math.Min(all.Length, i + Context + 1)].Any(near => near.Mark != ' '));
+        return all.Where((_, index) => IsNearChange(all, index));
     }
 
     public static IEnumerable<DiffLine> Align(string[] before, string[] after)
     {
         int head = before.AsSpan().CommonPrefixLength(after);
-        int tail = before.Skip(head).Reverse().Zip(after.Skip(head).Reverse()).TakeWhile(pair => pair.First == pair.Second).Count();
-        string marks = new string(' ', head) + string.Concat(MarksOf(before[head..^tail], after[head..^tail])) + new string(' ', tail);
+        int tail = CommonSuffixLength(before[head..], after[head..]);
+        var changes = MarksOf(before[head..^tail], after[head..^tail]);
+        string marks = new string(' ', head) + string.Concat(changes) + new string(' ', tail);
         int old = 0;
         int now = 0;
         foreach (char mark in marks)
@@ -31,6 +32,25 @@ internal static class LineDiff
             now += mark == '-' ? 0 : 1;
             yield return mark == '-' ? new(mark, old, before[old - 1]) : new(mark, now, after[now - 1]);
         }
+    }
+
+    private static bool IsNearChange(DiffLine[] lines, int index)
+    {
+        int start = Math.Max(0, index - Context);
+        int end = Math.Min(lines.Length, index + Context + 1);
+        return lines[start..end].Any(line => line.Mark != ' ');
+    }
+
+    private static int CommonSuffixLength(string[] before, string[] after)
+    {
+        int shorter = Math.Min(before.Length, after.Length);
+        int length = 0;
+        while (length < shorter && before[^(length + 1)] == after[^(length + 1)])
+        {
+            length++;
+        }
+
+        return length;
     }
 
     private static List<char> MarksOf(string[] before, string[] after)
@@ -53,13 +73,25 @@ internal static class LineDiff
     /// <summary>The length of the longest common subsequence of every pair of suffixes.</summary>
     private static int[][] CommonLengths(string[] before, string[] after)
     {
-        int[][] common = [.. Enumerable.Range(0, before.Length + 1).Select(_ => new int[after.Length + 1])];
+        int[][] common = new int[before.Length + 1][];
+        common[^1] = new int[after.Length + 1];
         for (int i = before.Length - 1; i >= 0; i--)
         {
+            int[] row = new int[after.Length + 1];
+            int[] below = common[i + 1];
             for (int j = after.Length - 1; j >= 0; j--)
             {
-                common[i][j] = before[i] == after[j] ? common[i + 1][j + 1] + 1 : Math.Max(common[i + 1][j], common[i][j + 1]);
+                if (before[i] == after[j])
+                {
+                    row[j] = below[j + 1] + 1;
+                }
+                else
+                {
+                    row[j] = Math.Max(below[j], row[j + 1]);
+                }
             }
+
+            common[i] = row;
         }
 
         return common;

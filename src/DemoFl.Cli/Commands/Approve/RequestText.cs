@@ -48,12 +48,12 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
             new("All columns", [string.Join(", ", request.Job?.Columns ?? summary.Columns)]),
             new("Who could see your site's own part", request.Job?.Guarantee ?? request.Guarantee ?? []),
         ];
-        return new RequestText(
-            summary.Worst.Risk,
-            [.. lines.Where(line => line.Text is not "").Select(line => line with { Text = RequestWords.Plain(line.Text) })],
-            [.. sections.Select(Plain).Where(section => section.Lines is not [])]
-        );
+        var filledLines = lines.Where(line => line.Text is not "").Select(Plain);
+        var filledSections = sections.Select(Plain).Where(section => section.Lines is not []);
+        return new RequestText(summary.Worst.Risk, [.. filledLines], [.. filledSections]);
     }
+
+    private static RequestLine Plain(RequestLine line) => line with { Text = RequestWords.Plain(line.Text) };
 
     private static RequestSection Plain(RequestSection section) =>
         new(RequestWords.Plain(section.Heading), [.. section.Lines.Where(line => line is not "").Select(RequestWords.Plain)]);
@@ -84,7 +84,8 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
         for (int next = 0; next < request.Details.Length; )
         {
             string line = request.Details[next];
-            string[] indented = [.. request.Details.Skip(next + 1).TakeWhile(below => below is [' ', ..]).Select(below => below.Trim())];
+            var below = request.Details.Skip(next + 1).TakeWhile(text => text.StartsWith(' '));
+            string[] indented = [.. below.Select(text => text.Trim())];
             if (indented is [])
             {
                 loose.Add(line);

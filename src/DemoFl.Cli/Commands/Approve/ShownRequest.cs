@@ -46,7 +46,10 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
         var all = Unnumbered(state, places);
         string[] keys = Array.ConvertAll(all, shown => shown.Digest);
         var numbers = new RequestNumbers(state).Assign(keys);
-        return [.. all.Zip(keys, (shown, key) => shown with { Number = numbers.TryGetValue(key, out int number) ? number : null })];
+        return [.. all.Zip(keys, Numbered)];
+
+        ShownRequest Numbered(ShownRequest shown, string key) => shown with { Number = NumberOf(key) };
+        int? NumberOf(string key) => numbers.TryGetValue(key, out int number) ? number : null;
     }
 
     public static ShownRequest[] Unnumbered(string state, IEnumerable<ApprovalPlace> places) =>

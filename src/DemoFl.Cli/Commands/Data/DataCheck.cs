@@ -93,28 +93,29 @@ internal sealed class DataCheck
         return check.Fits ? ExitCode.Success : ExitCode.Failed;
     }
 
-    private static JsonObject FactsOf(TableCheck check) =>
-        new()
+    private static JsonObject FactsOf(TableCheck check)
+    {
+        var notLearned = check.NotLearned.Select(c => new JsonObject { ["column"] = c.Column, ["reason"] = c.Reason });
+        var proposals = check.Proposals.Select(p => new JsonObject
+        {
+            ["field"] = p.Field,
+            ["what"] = p.What,
+            ["why"] = p.Why,
+        });
+        var findings = check.Findings.Select(f => new JsonObject { ["field"] = f.Field, ["text"] = f.Text });
+        return new JsonObject
         {
             ["fits"] = check.Fits,
             ["rows"] = check.Rows,
             ["withoutTarget"] = check.WithoutTarget,
             ["unused"] = JsonOutput.ArrayOf(check.Unused),
-            ["notLearned"] = new JsonArray([
-                .. check.NotLearned.Select(c => new JsonObject { ["column"] = c.Column, ["reason"] = c.Reason }),
-            ]),
+            ["notLearned"] = new JsonArray([.. notLearned]),
             ["notes"] = JsonOutput.ArrayOf(check.Notes),
-            ["proposals"] = new JsonArray([
-                .. check.Proposals.Select(p => new JsonObject
-                {
-                    ["field"] = p.Field,
-                    ["what"] = p.What,
-                    ["why"] = p.Why,
-                }),
-            ]),
-            ["findings"] = new JsonArray([.. check.Findings.Select(f => new JsonObject { ["field"] = f.Field, ["text"] = f.Text })]),
+            ["proposals"] = new JsonArray([.. proposals]),
+            ["findings"] = new JsonArray([.. findings]),
             ["mapping"] = JsonNode.Parse(check.Mapping.ToJson()),
         };
+    }
 
     private static void Write(TextWriter output, OwnTable table, TableSchema schema, TableCheck check, string? mapping)
     {

@@ -122,7 +122,8 @@ internal sealed class DataDescribe
             }
         }
 
-        WriteQuestions(people, schema.Fields.Where(f => f.Question is not null && agreed?.Fields.Contains(f) != true).ToArray());
+        var newFields = schema.Fields.Where(field => agreed?.Fields.Contains(field) != true);
+        WriteQuestions(people, [.. newFields.Where(field => field.Question is not null)]);
     }
 
     private static JsonObject FactsOf(TableSchema schema, IEnumerable<Diagnostic> notes, IEnumerable<string> added) =>

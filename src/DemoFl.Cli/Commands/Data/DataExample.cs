@@ -44,7 +44,13 @@ internal static class DataExample
     {
         string folder = given ?? CommandContext.Current.PathOf(name);
         var (tables, target) = name == "trial" ? (TrialTables.Generate(), "died") : (HospitalTables.Generate(), "outcome");
-        NewFolder.Fill(folder, path => Array.ForEach(tables, table => File.WriteAllText(Path.Combine(path, table.Name), table.Text)));
+        NewFolder.Fill(folder, path =>
+        {
+            foreach (var table in tables)
+            {
+                File.WriteAllText(Path.Combine(path, table.Name), table.Text);
+            }
+        });
         var files = new JsonArray([.. tables.Select(table => new JsonObject { ["name"] = table.Name, ["rows"] = table.Rows })]);
         Facts.Write(parsed, json, new JsonObject { ["path"] = folder, ["files"] = files }, output =>
         {

@@ -18,17 +18,30 @@ internal sealed class HospitalTables : ExampleTables
         ];
     }
 
-    private static string North(Patient p) =>
-        $"{p.Id},{p.Age},{p.Sex},{Tenths(p.Celsius)},{p.CholesterolOr("")},{English(p.Smokes)},{English(p.IsIll)}";
+    private static string North(Patient p)
+    {
+        string measurements = $"{Tenths(p.Celsius)},{p.CholesterolOr("")}";
+        return $"{p.Id},{p.Age},{p.Sex},{measurements},{English(p.Smokes)},{English(p.IsIll)}";
+    }
 
-    private static string East(Patient p) =>
-        $"{p.Id};{p.Age};{p.Sex};{Tenths(p.Celsius, ',')};{p.CholesterolOr("")};{German(p.Smokes)};{German(p.IsIll)}";
+    private static string East(Patient p)
+    {
+        string measurements = $"{Tenths(p.Celsius, ',')};{p.CholesterolOr("")}";
+        return $"{p.Id};{p.Age};{p.Sex};{measurements};{German(p.Smokes)};{German(p.IsIll)}";
+    }
 
-    private static string South(Patient p) =>
-        $"{p.Id},{p.Age},{p.Sex},{Tenths(p.Fahrenheit)},{p.CholesterolOr("0")},{English(p.Smokes)},{English(p.IsIll)}";
+    private static string South(Patient p)
+    {
+        string measurements = $"{Tenths(p.Fahrenheit)},{p.CholesterolOr("0")}";
+        return $"{p.Id},{p.Age},{p.Sex},{measurements},{English(p.Smokes)},{English(p.IsIll)}";
+    }
 
-    private static string West(Patient p) =>
-        $"{p.Id},{(p.IsIll ? 1 : 0)},{(p.Smokes ? 1 : 0)},{(p.IsMale ? 'M' : 'F')},{p.Age},{p.CholesterolOr("NA")},{Tenths(p.Celsius)}";
+    private static string West(Patient p)
+    {
+        char sex = p.IsMale ? 'M' : 'F';
+        string measurements = $"{p.CholesterolOr("NA")},{Tenths(p.Celsius)}";
+        return $"{p.Id},{Digit(p.IsIll)},{Digit(p.Smokes)},{sex},{p.Age},{measurements}";
+    }
 
     private static string Unlabelled(Patient p) => $"{p.Id},{p.Age},{p.Sex},{Tenths(p.Celsius)},{p.Cholesterol},{English(p.Smokes)}";
 
@@ -38,8 +51,19 @@ internal sealed class HospitalTables : ExampleTables
 
     private static string German(bool value) => value ? "ja" : "nein";
 
-    private (string Name, int Rows, string Text) Table(string name, char prefix, int rows, string header, Func<Patient, string> format) =>
-        (name, rows, string.Join('\n', [header, .. Enumerable.Range(1, rows).Select(i => format(NextPatient($"{prefix}{i:D3}"))), ""]));
+    private static string Digit(bool value) => value ? "1" : "0";
+
+    private (string Name, int Rows, string Text) Table(string name, char prefix, int rows, string header, Func<Patient, string> format)
+    {
+        List<string> lines = [header];
+        for (int number = 1; number <= rows; number++)
+        {
+            var patient = NextPatient($"{prefix}{number:D3}");
+            lines.Add(format(patient));
+        }
+
+        return (name, rows, string.Join('\n', lines) + "\n");
+    }
 
     private Patient NextPatient(string id)
     {
@@ -48,7 +72,11 @@ internal sealed class HospitalTables : ExampleTables
         int celsius = 358 + Bell(13);
         int cholesterol = 120 + Bell(61);
         bool smokes = Uniform(10) < 3;
-        int risk = (6 * (age - 55)) + (isMale ? 40 : 0) + (9 * (celsius - 376)) + (2 * (cholesterol - 210)) + (smokes ? 120 : 0);
+        int risk = 6 * (age - 55);
+        risk += 9 * (celsius - 376);
+        risk += 2 * (cholesterol - 210);
+        risk += isMale ? 40 : 0;
+        risk += smokes ? 120 : 0;
         int noise = Bell(241) - 360;
         return new Patient(id, age, isMale, celsius, cholesterol, smokes, IsIll: risk + noise > 120, IsUntested: Uniform(15) == 0);
     }

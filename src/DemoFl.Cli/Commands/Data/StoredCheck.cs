@@ -26,16 +26,13 @@ internal sealed record StoredCheck(
     string[] Notes
 )
 {
-    public static StoredCheck Of(string table, string schema, TableCheck check) =>
-        new(
-            TimeProvider.System.GetUtcNow(),
-            VersionOf(table),
-            Path.GetFileName(schema),
-            check.Rows,
-            [.. check.Findings.Select(finding => finding.Text)],
-            [.. check.Proposals.Select(proposal => $"Proposed for '{proposal.Field}': {proposal.What} ({proposal.Why}).")],
-            [.. check.Notes]
-        );
+    public static StoredCheck Of(string table, string schema, TableCheck check)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        string[] findings = [.. check.Findings.Select(finding => finding.Text)];
+        string[] proposals = [.. check.Proposals.Select(proposal => $"Proposed for '{proposal.Field}': {proposal.What} ({proposal.Why}).")];
+        return new StoredCheck(now, VersionOf(table), Path.GetFileName(schema), check.Rows, findings, proposals, [.. check.Notes]);
+    }
 
     /// <summary>The newest check; null if there was none.</summary>
     public static StoredCheck? Read(DisclosureLogPlace place) =>

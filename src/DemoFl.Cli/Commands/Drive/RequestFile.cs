@@ -29,10 +29,18 @@ internal static class RequestFile
     }
 
     /// <summary>R's numbers are floats.</summary>
-    private static int RowsIn(CallValue value) =>
-        value is ArrayValue { Elements: (long[] or double[]) and { Length: 1 } } number && int.TryParse(number.TextAt(0), out int rows)
-            ? rows
-            : throw new InvalidDataException($"max_rows is no integer from 1 to {ResultLayout.MaxNumbers}.");
+    private static int RowsIn(CallValue value)
+    {
+        if (value is ArrayValue { Elements: long[] or double[], Elements.Length: 1 } number)
+        {
+            if (int.TryParse(number.TextAt(0), out int rows))
+            {
+                return rows;
+            }
+        }
+
+        throw new InvalidDataException($"max_rows is no integer from 1 to {ResultLayout.MaxNumbers}.");
+    }
 
     private static MapValue ReadParts(string path)
     {

@@ -66,7 +66,8 @@ internal static class EvaluationRows
             return (labelled, warnings);
         }
 
-        var persons = rows.FindPersons()?.Among(Enumerable.Range(0, read.Length).Where(row => !double.IsNaN(read[row].Target)));
+        var labelledRows = Enumerable.Range(0, read.Length).Where(row => !double.IsNaN(read[row].Target));
+        var persons = rows.FindPersons()?.Among(labelledRows);
         var (train, test) = Datasets.SplitOf(spec, labelled.Length, persons?.Count < labelled.Length ? persons : null);
         TableAnswer[] chosen = [.. (split == Train ? train : test).Select(row => labelled[row])];
         warnings.InsertRange(0, chosen.Length < labelled.Length ? [SplitWarning(chosen.Length, labelled.Length, split)] : []);

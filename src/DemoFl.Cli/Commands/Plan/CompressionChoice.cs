@@ -20,7 +20,9 @@ internal sealed record CompressionChoice(string Compress, int Bits, RoundTransfe
     public static CompressionChoice Best(IReadOnlyList<CompressionChoice> ways)
     {
         var possible = ways.Where(w => w.Objection is null).ToArray();
-        return possible.Where(w => w.Busiest.Seconds <= possible.Min(p => p.Busiest.Seconds) + Patience).MaxBy(w => w.Bits)!;
+        double fastest = possible.Select(w => w.Busiest.Seconds).DefaultIfEmpty().Min();
+        var fastEnough = possible.Where(w => w.Busiest.Seconds <= fastest + Patience);
+        return fastEnough.MaxBy(w => w.Bits)!;
     }
 
     public JsonObject ToJson() =>

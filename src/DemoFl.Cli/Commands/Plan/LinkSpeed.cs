@@ -36,15 +36,14 @@ internal readonly record struct LinkSpeed(double BitsPerSecond)
     public static LinkSpeed? Parse(string text)
     {
         var (unit, bits) = Array.Find(Units, u => text.EndsWith(u.Unit, StringComparison.OrdinalIgnoreCase));
-        return
-            double.TryParse(
-                text.AsSpan(0, text.Length - unit.Length).TrimEnd(),
-                NumberStyles.AllowDecimalPoint,
-                CultureInfo.InvariantCulture,
-                out double count
-            ) && count * bits is >= Slowest and <= Fastest
-            ? new LinkSpeed(count * bits)
-            : null;
+        var number = text.AsSpan(0, text.Length - unit.Length).TrimEnd();
+        if (!double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double count))
+        {
+            return null;
+        }
+
+        double speed = count * bits;
+        return speed is >= Slowest and <= Fastest ? new LinkSpeed(speed) : null;
     }
 
     /// <summary>Transfer time for the given number of bytes.</summary>

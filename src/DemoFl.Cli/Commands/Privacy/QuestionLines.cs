@@ -102,7 +102,8 @@ internal static class QuestionLines
     public static string TextOf(DifferencingFlag flag, int number)
     {
         (int Count, string Unit)[] differences = [(flag.Rows, "row"), (flag.Persons, "person"), (flag.Sites, "site")];
-        string by = string.Join(" and ", differences.Where(d => d.Count > 0).Select(d => Count(d.Count, d.Unit)));
+        var present = differences.Where(difference => difference.Count > 0);
+        string by = string.Join(" and ", present.Select(d => Count(d.Count, d.Unit)));
         return flag.Question == number ? $"two of its own sums differ by {by}" : $"differs from question {flag.Question} by {by}";
     }
 

@@ -24,22 +24,14 @@ internal sealed class SyntheticData
         _job = job;
         _model = job.Model!;
         _seed = (int)(seed % int.MaxValue);
-        _columns = job.Table is { IsAgreed: true } table
-            ?
-            [
-                .. table
-                    .Inputs.All.Index()
-                    .GroupBy(i => (i.Item.Field, i.Item.IsMeasured))
-                    .Select(g => ColumnOf(table, g.First().Index, g.Count())),
-            ]
-            : [.. Enumerable.Range(0, _model.Input.Length).Select(i => new Column(i, 1, -1, 1, IsNumber: true))];
+        int inputs = _model.Input.Length;
+        _columns = job.Table is { IsAgreed: true } table ? ColumnsOf(table) : UnitColumns(inputs);
         var random = new Random(_seed);
-        _rule =
-        [
-            .. Enumerable
-                .Range(0, _model.Classes)
-                .Select(_ => Enumerable.Range(0, _model.Input.Length).Select(_ => (2 * random.NextDouble()) - 1).ToArray()),
-        ];
+        _rule = new double[_model.Classes][];
+        for (int output = 0; output < _rule.Length; output++)
+        {
+            _rule[output] = [.. Enumerable.Range(0, inputs).Select(_ => SignedUniform(random))];
+        }
     }
 
     /// <summary>Trains a model and returns its test error rate or, for regression, its RMSE as a fraction of the target's range.</summary>
@@ -50,10 +42,14 @@ internal sealed class SyntheticData
     {
         var random = new Random(_seed);
         int parts = Math.Min(rows, Environment.ProcessorCount);
-        Dataset[] parties =
-        [
-            .. Enumerable.Range(0, parts).Select(part => Draw((int)(((part + 1L) * rows / parts) - ((long)part * rows / parts)), random)),
-        ];
+        var parties = new Dataset[parts];
+        for (int part = 0; part < parts; part++)
+        {
+            long start = (long)part * rows / parts;
+            long end = (part + 1L) * rows / parts;
+            parties[part] = Draw((int)(end - start), random);
+        }
+
         var test = Draw(TestRows, random);
         float[] trained = PrivateRehearsal.Train(
             _model,
@@ -64,24 +60,55 @@ internal sealed class SyntheticData
             sources,
             cancellation
         );
-        return _model.Objective.IsRegression
-            ? ((NumberTally)Evaluator.Tally(_model, trained, test, cancellation)).Rmse / (2 * Target.Half)
-            : 1 - Evaluator.Evaluate(_model, trained, test, cancellation).Accuracy;
+        if (!_model.Objective.IsRegression)
+        {
+            return 1 - Evaluator.Evaluate(_model, trained, test, cancellation).Accuracy;
+        }
+
+        var tally = (NumberTally)Evaluator.Tally(_model, trained, test, cancellation);
+        return tally.Rmse / (2 * Target.Half);
     }
 
     /// <summary>Midpoint and half-range of the regression target. Regression always has a schema.</summary>
-    private (double Middle, double Half) Target =>
-        (
-            (_job.Table!.Target.Minimum!.Value + _job.Table.Target.Maximum!.Value) / 2,
-            (_job.Table.Target.Maximum.Value - _job.Table.Target.Minimum.Value) / 2
-        );
+    private (double Middle, double Half) Target
+    {
+        get
+        {
+            var target = _job.Table!.Target;
+            double low = target.Minimum!.Value;
+            double high = target.Maximum!.Value;
+            return ((low + high) / 2, (high - low) / 2);
+        }
+    }
+
+    /// <summary>A draw from [-1, 1).</summary>
+    private static double SignedUniform(Random random) => (2 * random.NextDouble()) - 1;
+
+    /// <summary>Without a schema, every input is a number from -1 to 1.</summary>
+    private static Column[] UnitColumns(int count)
+    {
+        var columns = Enumerable.Range(0, count).Select(i => new Column(i, 1, -1, 1, IsNumber: true));
+        return [.. columns];
+    }
+
+    /// <summary>The inputs that encode one field's categories make one column.</summary>
+    private static Column[] ColumnsOf(TableTask table)
+    {
+        var inputs = table.Inputs.All.Index();
+        var groups = inputs.GroupBy(input => (input.Item.Field, input.Item.IsMeasured));
+        return [.. groups.Select(group => ColumnOf(table, group.First().Index, group.Count()))];
+    }
 
     private static Column ColumnOf(TableTask table, int first, int width)
     {
-        var field = table.Schema.Fields[table.Inputs.All[first].Field];
-        return table.Inputs.All[first].IsScaled
-            ? new Column(first, width, field.Minimum!.Value, field.Maximum!.Value, IsNumber: true)
-            : new Column(first, width, 0, 1, IsNumber: false);
+        var input = table.Inputs.All[first];
+        if (!input.IsScaled)
+        {
+            return new Column(first, width, 0, 1, IsNumber: false);
+        }
+
+        var field = table.Schema.Fields[input.Field];
+        return new Column(first, width, field.Minimum!.Value, field.Maximum!.Value, IsNumber: true);
     }
 
     private Dataset Draw(int count, Random random)
@@ -111,10 +138,10 @@ internal sealed class SyntheticData
         double[] scores = [.. _rule.Select(rule => rule.Zip(row, (weight, value) => weight * value).Sum())];
         if (_model.Objective.IsRegression)
         {
-            return (float)(
-                Target.Middle
-                + (Target.Half * Math.Clamp((scores[0] / Math.Sqrt(row.Length)) + (Chance * ((2 * random.NextDouble()) - 1)), -1, 1))
-            );
+            double signal = scores[0] / Math.Sqrt(row.Length);
+            double noise = Chance * SignedUniform(random);
+            var (middle, half) = Target;
+            return (float)(middle + (half * Math.Clamp(signal + noise, -1, 1)));
         }
 
         if (random.NextDouble() < Chance)
@@ -133,7 +160,7 @@ internal sealed class SyntheticData
         {
             if (IsNumber)
             {
-                unit[First] = (float)((2 * random.NextDouble()) - 1);
+                unit[First] = (float)SignedUniform(random);
                 row[First] = (float)(Low + ((unit[First] + 1) * (High - Low) / 2));
             }
             else if (random.Next(Math.Max(2, Width)) is var level && level < Width)

@@ -41,6 +41,8 @@ internal sealed class CohortOptions
             (CohortKeys.Derive, string.Join(';', parsed.GetValue(_derive) ?? [])),
             (CohortKeys.Complete, parsed.GetValue(_complete)),
         ];
-        return given.Select(option => (option.Key, (object?)(file?.Extend(option.Key, option.Value) ?? option.Value)));
+        return given.Select(option => (option.Key, Extended(option.Key, option.Value)));
+
+        object? Extended(string key, string? value) => file?.Extend(key, value) ?? value;
     }
 }

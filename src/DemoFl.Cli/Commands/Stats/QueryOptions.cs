@@ -57,7 +57,8 @@ internal sealed class QueryOptions(string task)
             throw new CliException($"{unused.Name} applies only {(isRemote ? "without" : "with")} --server. Leave it out.");
         }
 
-        keys = [(TaskRegistry.Key, task), ("parties", IsGiven(_parties) ? OwnData.InRange(parsed, _parties, 1, 10_000) : null), .. keys];
+        int? parties = IsGiven(_parties) ? OwnData.InRange(parsed, _parties, 1, 10_000) : null;
+        keys = [(TaskRegistry.Key, task), ("parties", parties), .. keys];
         keys = [.. keys, (LevelKey.Key, parsed.GetValue(_level)), (PrivateJob.Key, parsed.GetValue(_epsilon))];
         var settings = keys.Where(k => k.Value is not (null or ""))
             .Select(k => string.Create(CultureInfo.InvariantCulture, $"{k.Key}={k.Value}"));

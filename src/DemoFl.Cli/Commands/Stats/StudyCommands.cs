@@ -59,14 +59,16 @@ internal static class StudyCommands
               demofl stats survival --schema schema.json --formula 'Surv(days, died) ~ arm' --page curves.html
             """,
             "a point of a curve",
-            Text("--formula", "Surv(TIME, EVENT) ~ GROUP, or ~ 1 for one curve.", isRequired: true),
-            Text("--step", "The grid's spacing in the unit of TIME, e.g. 365/12. Default: a grid that fits the data."),
-            Text("--times", "The times at which to report survival, e.g. 365,1825. Default: a few round ones."),
-            new Option<bool>("--hazard-ratio")
-            {
-                Description = "Add an unstratified hazard ratio between the groups, as for external controls.",
-            },
-            Text("--competing", "Events that preclude EVENT, as columns or conditions. The curves are then of cumulative incidence.")
+            [
+                Text("--formula", "Surv(TIME, EVENT) ~ GROUP, or ~ 1 for one curve.", isRequired: true),
+                Text("--step", "The grid's spacing in the unit of TIME, e.g. 365/12. Default: a grid that fits the data."),
+                Text("--times", "The times at which to report survival, e.g. 365,1825. Default: a few round ones."),
+                new Option<bool>("--hazard-ratio")
+                {
+                    Description = "Add an unstratified hazard ratio between the groups, as for external controls.",
+                },
+                Text("--competing", "Events that preclude EVENT, as columns or conditions. The curves are then of cumulative incidence."),
+            ]
         );
 
     public static Command Cox() =>
@@ -101,14 +103,19 @@ internal static class StudyCommands
               demofl stats validate --schema schema.json --level audited --formula 'died ~ age + stage' --folds 5
             """,
             "a group of scores",
-            Text("--fitted", "A model's file: a formula's result-model.json, the model.json of trees, or a safetensors checkpoint."),
-            Text("--score", "A published score as an expression. It needs --outcome."),
-            Text("--score-type", "prediction (a probability, number or prognostic index), link (log odds) or points. Default: prediction."),
-            Text("--outcome", "A column, an expression or Surv(TIME, EVENT). Default: that of the fitted model."),
-            Text("--formula", "A regression or Cox formula to cross-validate."),
-            Text("--folds", "The number of folds. Default: 5."),
-            Text("--family", "The family of a score or formula: gaussian, binomial or poisson. Default: by the outcome's type."),
-            BySite()
+            [
+                Text("--fitted", "A model's file: a formula's result-model.json, the model.json of trees, or a safetensors checkpoint."),
+                Text("--score", "A published score as an expression. It needs --outcome."),
+                Text(
+                    "--score-type",
+                    "prediction (a probability, number or prognostic index), link (log odds) or points. Default: prediction."
+                ),
+                Text("--outcome", "A column, an expression or Surv(TIME, EVENT). Default: that of the fitted model."),
+                Text("--formula", "A regression or Cox formula to cross-validate."),
+                Text("--folds", "The number of folds. Default: 5."),
+                Text("--family", "The family of a score or formula: gaussian, binomial or poisson. Default: by the outcome's type."),
+                BySite(),
+            ]
         );
 
     private static Option<string?> Weights() => Text("--weights", "A column or expression of positive case weights.");
@@ -142,9 +149,12 @@ internal static class StudyCommands
         var question = new TableQueryOptions(task, minRows) { Cohort = new() };
         Array.ForEach(own, command.Options.Add);
         question.AddTo(command);
-        command.SetAction((parsed, _) => question.RunAsync(parsed, [.. own.Select(option => (option.Name[2..], ValueOf(parsed, option)))]));
+        command.SetAction((parsed, _) => question.RunAsync(parsed, KeysOf(parsed, own)));
         return command;
     }
+
+    private static (string Key, object? Value)[] KeysOf(ParseResult parsed, Option[] options) =>
+        Array.ConvertAll(options, option => (option.Name[2..], ValueOf(parsed, option)));
 
     private static object? ValueOf(ParseResult parsed, Option option) =>
         parsed.GetResult(option) is { Implicit: false } given ? given.GetValueOrDefault<object>() : null;

@@ -44,6 +44,7 @@ internal sealed class TableQueryOptions(string task, string minRows)
         }
 
         int? rows = parsed.GetResult(_minRows) is { Implicit: false } ? OwnData.InRange(parsed, _minRows, 1, 1_000_000) : null;
-        return _query.RunFileAsync(parsed, file, [("schema", path), ("min-rows", rows), .. Cohort?.KeysOf(parsed, path) ?? [], .. keys]);
+        var cohortKeys = Cohort?.KeysOf(parsed, path) ?? [];
+        return _query.RunFileAsync(parsed, file, [("schema", path), ("min-rows", rows), .. cohortKeys, .. keys]);
     }
 }

@@ -9,7 +9,8 @@ internal static class BackupNotes
 
     public static string OfCreation(string folder)
     {
-        string others = string.Concat(Omitted.Select(name => Path.Combine(folder, name)).Where(Path.Exists).Select(path => $", {path}"));
+        var existing = Omitted.Select(name => Path.Combine(folder, name)).Where(Path.Exists);
+        string others = string.Concat(existing.Select(path => $", {path}"));
         return $"{Environment.NewLine}Save separately: keys, tokens{others}, and any test set that a job names.";
     }
 

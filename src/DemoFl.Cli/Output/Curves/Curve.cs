@@ -55,8 +55,19 @@ internal sealed record Curve(
         );
     }
 
-    private static List<(ulong Round, double Value)> PointsOf(RunReport report, Func<ReportedRound, double?> value) =>
-        [.. report.Rounds.Where(r => value(r) is { } known && double.IsFinite(known)).Select(r => (r.Round, value(r)!.Value))];
+    private static List<(ulong Round, double Value)> PointsOf(RunReport report, Func<ReportedRound, double?> value)
+    {
+        List<(ulong Round, double Value)> points = [];
+        foreach (var round in report.Rounds)
+        {
+            if (value(round) is { } known && double.IsFinite(known))
+            {
+                points.Add((round.Round, known));
+            }
+        }
+
+        return points;
+    }
 
     /// <summary>Rounds up to a multiple of half the value's power of ten.</summary>
     private static double RoundedUp(double value)

@@ -73,8 +73,13 @@ internal static class ReportDrawing
         double first = curve.Points[0].Round,
             last = Math.Max(curve.Points[^1].Round, first + 1);
         double X(ulong round) => Left + ((Right - Left) * (round - first) / (last - first));
-        double Y(double value) =>
-            top + 30 + (100 * (1 - ((Math.Clamp(value, curve.Low, curve.High) - curve.Low) / (curve.High - curve.Low))));
+        double Y(double value)
+        {
+            double shown = Math.Clamp(value, curve.Low, curve.High);
+            double fraction = (shown - curve.Low) / (curve.High - curve.Low);
+            return top + 30 + (100 * (1 - fraction));
+        }
+
         picture.Append(
             CultureInfo.InvariantCulture,
             $"""
@@ -115,13 +120,24 @@ internal static class ReportDrawing
     }
 
     /// <summary>Downsamples to the minimum and maximum of each chunk, which preserves peaks.</summary>
-    private static IEnumerable<(ulong Round, double Value)> Thinned(IReadOnlyList<(ulong Round, double Value)> points) =>
-        points.Count <= MostPoints
-            ? points
-            : points
-                .Chunk((2 * points.Count / MostPoints) + 1)
-                .SelectMany(few => new[] { few.MinBy(p => p.Value), few.MaxBy(p => p.Value) }.Distinct().OrderBy(p => p.Round))
-                .Append(points[^1]);
+    private static IReadOnlyList<(ulong Round, double Value)> Thinned(IReadOnlyList<(ulong Round, double Value)> points)
+    {
+        if (points.Count <= MostPoints)
+        {
+            return points;
+        }
+
+        List<(ulong Round, double Value)> kept = [];
+        int chunkSize = (2 * points.Count / MostPoints) + 1;
+        foreach (var chunk in points.Chunk(chunkSize))
+        {
+            var extremes = new[] { chunk.MinBy(p => p.Value), chunk.MaxBy(p => p.Value) };
+            kept.AddRange(extremes.Distinct().OrderBy(p => p.Round));
+        }
+
+        kept.Add(points[^1]);
+        return kept;
+    }
 
     private static string Short(string text) => text.Length > 90 ? $"{text[..89]}…" : text;
 
