@@ -73,7 +73,10 @@ internal sealed record RehearsalPlan(DriverOptions Options, JobValues Job, Local
 
     /// <summary>Sets a key as <c>--set</c> does, so that defaults and rules follow it, and a resumed job is compared with it.</summary>
     private static DriverOptions Override(DriverOptions options, string key, string text) =>
-        options with { Set = [.. options.Set, $"{key}={text}"] };
+        options with
+        {
+            Set = [.. options.Set, $"{key}={text}"],
+        };
 
     /// <summary>The analyst's value of a key; null if she has set none, or an invalid one.</summary>
     private static T? GivenValue<T>(JobSetting<T> setting, Dictionary<string, string> given)
