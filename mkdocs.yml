@@ -101,6 +101,7 @@ nav:
       - reference/benchmark-tables.md
   - Develop:
       - develop/architecture.md
+      - develop/invariants.md
       - develop/design.md
       - develop/rounds.md
       - develop/parties.md

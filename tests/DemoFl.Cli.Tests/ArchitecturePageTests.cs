@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace DemoFl.Cli.Tests;
 
-/// <summary>Compares docs/develop/architecture.md with the sources, and holds those of its invariants that a search can hold.</summary>
+/// <summary>Compares the architecture and the invariants in docs/develop with the sources, and holds what a search can hold.</summary>
 public sealed class ArchitecturePageTests
 {
-    private static readonly string Page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "develop", "architecture.md"));
+    private static readonly string Page = Read("architecture.md") + Read("invariants.md");
 
     private static readonly Dictionary<string, string> Sources = FilesIn("src").ToDictionary(NameOf, File.ReadAllText);
 
@@ -66,6 +66,8 @@ public sealed class ArchitecturePageTests
         string[] processWide = ["CommandContext.cs", "MappedMemory.cs", "OtlpExport.cs", "RedirectedOutput.cs", "StartInfo.cs"];
         Assert.Equal(processWide, FilesWith(OfProcess).Select(Path.GetFileName).Order());
     }
+
+    private static string Read(string page) => File.ReadAllText(Path.Combine(Repository.Root, "docs", "develop", page));
 
     private static IEnumerable<string> FilesWith(string pattern, string among = "") =>
         Sources.Keys.Where(name => Regex.IsMatch(name, among) && Regex.IsMatch(Sources[name], pattern));
