@@ -3,7 +3,9 @@ using DemoFl.Privacy;
 
 namespace DemoFl.JobCode;
 
-/// <summary>The owner's approvals of one job and its code. They are read afresh each time, so a revocation holds at once. Thread-safe.</summary>
+/// <summary>
+/// The owner's approvals of one job and its code. They are read afresh each time, so a revocation holds at once. Thread-safe.
+/// </summary>
 /// <param name="isApproved">Reads the approvals.</param>
 /// <param name="logStart">Writes the code's hash to the node log, and throws if it cannot.</param>
 internal sealed class CodePermit(Func<bool> isApproved, Action logStart)

@@ -2,7 +2,9 @@ using DemoFl.Node.Standby;
 
 namespace DemoFl.JobCode;
 
-/// <summary>One job's code at one party, as the <see cref="CodeSupervisor"/> sees it. Disposal ends its processes, and waits for that.</summary>
+/// <summary>
+/// One job's code at one party, as the <see cref="CodeSupervisor"/> sees it. Disposal ends its processes, and waits for that.
+/// </summary>
 internal interface ISupervisedJob : IAsyncDisposable
 {
     /// <summary>An announcement of the job.</summary>

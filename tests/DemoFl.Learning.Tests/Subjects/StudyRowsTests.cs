@@ -121,8 +121,8 @@ public sealed class StudyRowsTests
         var rows = Rows();
         var x = _scope.Bind("ifelse(start > 30, log(0), floor(x * 10) * 0.1)");
         var group = Tabulation.Of().InGroup(_scope.Bind("left == 1"), 1);
-        var points = new QuartileSearch(x, group, new GroupMoments(Count: 50, Mean: 0.5, Squares: 49 * 0.03)).UpToPoints();
         double[] edges = [0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8];
+        var points = QuartileSearch.UpTo(edges, x, group);
         var tables = Array.ConvertAll(edges, edge => group.Where(x, $"<= {edge}", value => value <= edge + 1e-12));
 
         Assert.Equal(tables.SelectMany(table => table.Labels), points.Labels);

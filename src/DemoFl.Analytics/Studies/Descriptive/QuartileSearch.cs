@@ -2,6 +2,7 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using DemoFl.Privacy;
 using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -81,17 +82,11 @@ internal sealed class QuartileSearch
         return Array.ConvertAll(searches, search => search.ToQuartiles());
     }
 
-    /// <summary>Counts the rows up to each point. Neighbours differ by few rows, so only the highest rank reached is kept.</summary>
-    private Tabulation UpToPoints()
+    /// <summary>Counts a group's rows up to each of some ascending edges, in one pass.</summary>
+    public static Tabulation UpTo(double[] edges, RowExpression variable, Tabulation group)
     {
-        var (variable, group, _) = _values;
-        double[] edges = Array.ConvertAll(Points, ValueOf);
         string[] labels = Array.ConvertAll(edges, edge => $"{group.Labels[0]} <= {edge}");
-        return new Tabulation([.. group.Variables, variable], labels, Classify)
-        {
-            IsCumulative = true,
-            Redact = counts => Array.ConvertAll(counts, count => _upper.Keys.Where(rank => rank <= count).DefaultIfEmpty().Max()),
-        };
+        return new Tabulation([.. group.Variables, variable], labels, Classify) { IsCumulative = true };
 
         Func<int, int> Classify(StudyRows rows)
         {
@@ -100,6 +95,15 @@ internal sealed class QuartileSearch
             return row => groupOf(row) < 0 ? -1 : FirstEdgeFrom(values[row], edges);
         }
     }
+
+    /// <summary>Counts the rows up to each point. Neighbours differ by few rows, so only the highest rank reached is kept.</summary>
+    private Tabulation UpToPoints()
+    {
+        var table = UpTo(Array.ConvertAll(Points, ValueOf), _values.Variable, _values.Group);
+        return table with { Redact = counts => Array.ConvertAll(counts, HighestRankReached) };
+    }
+
+    private long HighestRankReached(long count) => _upper.Keys.Where(rank => rank <= count).DefaultIfEmpty().Max();
 
     private IEnumerable<double> Below(double upper) => Enumerable.Range(1, _probes).Select(steps => upper - steps);
 
