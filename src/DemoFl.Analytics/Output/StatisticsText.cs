@@ -41,7 +41,8 @@ internal static class StatisticsText
     public static string NoisyQuantilesNote(TableStatistics statistics)
     {
         var ranked = statistics.Fields.Where(field => !field.Field.HasLevels && field.QuantileRange(0.5) is not null);
-        string[] noisy = [.. ranked.Where(field => field.Cells.Any(bin => !bin.Rows.IsExact)).Select(field => field.Field.Name)];
+        var withNoisyBins = ranked.Where(field => field.Cells.Any(bin => !bin.Rows.IsExact));
+        string[] noisy = [.. withNoisyBins.Select(field => field.Field.Name)];
         return noisy is [] ? "" : $" The quantiles of {Prose.List(noisy)} come from noisy counts, and can lie outside their ranges.";
     }
 

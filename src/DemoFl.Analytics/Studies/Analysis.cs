@@ -124,10 +124,19 @@ internal abstract class Analysis
     }
 
     /// <summary>Binds a comma-separated list.</summary>
-    public RowExpression[] ListOf(string list) =>
-        list.Split(',', StringSplitOptions.TrimEntries) is var names && names.All(name => Schema.Fields.Any(field => field.Name == name))
-            ? Array.ConvertAll(names, Scope.Bind)
-            : Array.ConvertAll(ExpressionParser.ParseList(list), Scope.Bind);
+    public RowExpression[] ListOf(string list)
+    {
+        // A column's name need not be a valid expression.
+        string[] names = list.Split(',', StringSplitOptions.TrimEntries);
+        if (names.All(IsColumn))
+        {
+            return Array.ConvertAll(names, Scope.Bind);
+        }
+
+        return Array.ConvertAll(ExpressionParser.ParseList(list), Scope.Bind);
+
+        bool IsColumn(string name) => Schema.Fields.Any(field => field.Name == name);
+    }
 }
 
 /// <summary>The return value of a finished <see cref="Analysis"/>.</summary>

@@ -73,12 +73,16 @@ internal sealed class ComparedTreatment
     /// <summary>The distinct values of the treatment and a variable in the rows that may pass the filter; null if unknown.</summary>
     private (double Arm, double Value)[]? PairsOf(RowExpression variable)
     {
+        if (FilteredRows(_treatment, variable) is not { } rows)
+        {
+            return null;
+        }
+
+        var pairs = rows.Select(row => (Arm: _treatment.Evaluate(row), Value: variable.Evaluate(row)));
+
         // A site refuses a treatment with other values than 0 and 1.
-        return FilteredRows(_treatment, variable)
-            ?.Select(row => (Arm: _treatment.Evaluate(row), Value: variable.Evaluate(row)))
-            .Where(pair => pair.Arm is 0 or 1 && !double.IsNaN(pair.Value))
-            .Distinct()
-            .ToArray();
+        var valid = pairs.Where(pair => pair.Arm is 0 or 1 && !double.IsNaN(pair.Value));
+        return [.. valid.Distinct()];
     }
 
     /// <summary>The categories of a variable that may pass the filter; none if they are unknown.</summary>
@@ -101,7 +105,9 @@ internal sealed class ComparedTreatment
             filters = _rows.For([.. compared, .. filters, part]) is null ? filters : [.. filters, part];
         }
 
-        return _rows.For([.. compared, .. filters])?.Where(row => Array.TrueForAll(filters, part => part.Expression.Evaluate(row) == 1));
+        return _rows.For([.. compared, .. filters])?.Where(Passes);
+
+        bool Passes(double[] row) => Array.TrueForAll(filters, part => part.Expression.Evaluate(row) == 1);
     }
 
     /// <param name="cause">The fault.</param>

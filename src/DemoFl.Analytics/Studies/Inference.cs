@@ -18,7 +18,10 @@ internal static class Inference
             double u = a.Variance / a.Count;
             double v = b.Variance / b.Count;
             double t = (a.Mean - b.Mean) / Math.Sqrt(u + v);
-            double freedom = (u + v) * (u + v) / ((u * u / (a.Count - 1)) + (v * v / (b.Count - 1)));
+
+            // The Welch-Satterthwaite equation.
+            double spread = (u * u / (a.Count - 1)) + (v * v / (b.Count - 1));
+            double freedom = (u + v) * (u + v) / spread;
             return new TestResult("Welch's t", t, freedom, new StudentDistribution(freedom).Tails(t));
         }
 
@@ -38,17 +41,27 @@ internal static class Inference
     public static TestResult OfCounts(long[][] groups)
     {
         double total = groups.Sum(group => group.Sum());
-        var terms =
-            from row in groups
-            from cell in row.Index()
-            let expected = row.Sum() / total * groups.Sum(other => other[cell.Index])
-            select Math.Pow(cell.Item - expected, 2) / expected;
-        return TestResult.ChiSquared("chi-squared", terms.Sum(), (groups.Length - 1) * (groups[0].Length - 1));
+        double statistic = 0;
+        foreach (long[] group in groups)
+        {
+            foreach (var (category, observed) in group.Index())
+            {
+                long inCategory = groups.Sum(other => other[category]);
+                double expected = group.Sum() / total * inCategory;
+                statistic += Math.Pow(observed - expected, 2) / expected;
+            }
+        }
+
+        int freedom = (groups.Length - 1) * (groups[0].Length - 1);
+        return TestResult.ChiSquared("chi-squared", statistic, freedom);
     }
 
     /// <summary>The absolute standardised mean difference, averaged over all pairs of groups as in R's tableone.</summary>
-    public static double Smd(GroupMoments[] groups) =>
-        OverPairs(groups, (a, b) => Math.Abs(a.Mean - b.Mean) / Math.Sqrt((a.Variance + b.Variance) / 2));
+    public static double Smd(GroupMoments[] groups) => OverPairs(groups, (a, b) =>
+        {
+            double pooledVariance = (a.Variance + b.Variance) / 2;
+            return Math.Abs(a.Mean - b.Mean) / Math.Sqrt(pooledVariance);
+        });
 
     /// <summary>
     /// Its multinomial form (Yang and Dalton, SAS Global Forum 2012, paper 335); infinite if two groups share no category.

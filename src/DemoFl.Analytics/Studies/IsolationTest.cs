@@ -21,7 +21,7 @@ internal static class IsolationTest
             return;
         }
 
-        (RowExpression A, RowExpression B)[] pairs = [.. paired.SelectMany((_, i) => paired.Take(i), (a, b) => (b, a))];
+        (RowExpression A, RowExpression B)[] pairs = [.. Pairs(paired)];
         design = [RowExpression.One, .. design.Where(column => !column.Fields.IsEmpty)];
 
         // The indicators come first, because the cross products of all columns would show an isolated row's other values.
@@ -45,9 +45,12 @@ internal static class IsolationTest
                 ]
             )
             {
-                Redact = counts => [.. counts.Select((n, i) => n > 0 && (i < local || n < study.MinRows) ? 1L : 0)],
+                Redact = counts => [.. counts.Select(Verdict)],
             };
             flags.AddRange(await study.Sums.AskAsync(round));
+
+            // The local word counts the sites that isolate a row, and the others count the rows in which a pair differs.
+            long Verdict(long count, int word) => count > 0 && (word < local || count < study.MinRows) ? 1 : 0;
         }
 
         string person = study.Counts.HasRepeats ? "person" : "row";
@@ -66,12 +69,25 @@ internal static class IsolationTest
         }
     }
 
+    private static IEnumerable<(RowExpression Earlier, RowExpression Later)> Pairs(RowExpression[] columns)
+    {
+        for (int later = 1; later < columns.Length; later++)
+        {
+            for (int earlier = 0; earlier < later; earlier++)
+            {
+                yield return (columns[earlier], columns[later]);
+            }
+        }
+    }
+
     /// <summary>The rows in which two columns differ, and those in which one is not the other's complement. Counting stops at m.</summary>
     private static long[] Differences(StudyRows rows, RowExpression a, RowExpression b, int minRows)
     {
         var x = rows.ReaderOf(a);
         var y = rows.ReaderOf(b);
-        return [rows.CountUnits(row => x(row) != y(row), minRows), rows.CountUnits(row => x(row) + y(row) != 1, minRows)];
+        long unequal = rows.CountUnits(row => x(row) != y(row), minRows);
+        long notComplementary = rows.CountUnits(row => x(row) + y(row) != 1, minRows);
+        return [unequal, notComplementary];
     }
 
     /// <summary>Other sites' rows only lower a leverage. If no site finds a row among its own, no cross product needs to leave.</summary>
@@ -100,9 +116,8 @@ internal static class IsolationTest
             do
             {
                 int width = basis.Columns.Length;
-                double[] sums = await study.Sums.SumAsync(width * (width + 1) / 2, rows =>
-                    [.. MatrixOf(rows, basis, strata).Gram().SelectMany((row, i) => row[..(i + 1)])]
-                );
+                int triangle = width * (width + 1) / 2;
+                double[] sums = await study.Sums.SumAsync(triangle, rows => [.. LowerTriangle(MatrixOf(rows, basis, strata).Gram())]);
                 gram = new LikelihoodSums(width, [.. new double[1 + width], .. sums]).Information;
             } while (basis.Refine(gram));
             var found = new StudyRound.Counts(1, IsExact: true, rows =>
@@ -119,6 +134,8 @@ internal static class IsolationTest
 
         return false;
     }
+
+    private static IEnumerable<double> LowerTriangle(double[][] matrix) => matrix.SelectMany((row, i) => row.Take(i + 1));
 
     private static RowMatrix MatrixOf(StudyRows rows, ColumnBasis basis, SiteStrata? strata)
     {

@@ -70,10 +70,12 @@ internal sealed record PropensityFit(Propensity Propensity, RowExpression Weight
 
         var round = new StudyRound.Reals(3 * variables.Length, rows => [.. variables.SelectMany(variable => SumsOf(rows, variable))])
         {
-            Redact = sums => [.. sums.Chunk(3).Select(sum => IsEnough(sum[0], sum[1], sum[2]) ? 1.0 : 0)],
+            Redact = sums => [.. sums.Chunk(3).Select(Verdict)],
         };
         double[] verdicts = await study.Sums.AskAsync(round);
         return [.. variables.Select((_, i) => verdicts.ElementAtOrDefault(i) == 1)];
+
+        double Verdict(double[] sums) => IsEnough(sums[0], sums[1], sums[2]) ? 1 : 0;
 
         bool IsEnough(double controls, double total, double squares) =>
             controls == 0 || (squares > 0 && total * total / squares >= study.MinRows);
@@ -81,7 +83,9 @@ internal sealed record PropensityFit(Propensity Propensity, RowExpression Weight
         double[] SumsOf(StudyRows rows, RowExpression variable)
         {
             double[] weights = WeightsOfControls(rows, variable);
-            return [weights.Count(w => w > 0), weights.Sum(), (rows.Persons?.TotalsOf(weights) ?? weights).Sum(w => w * w)];
+            double[] ofPersons = rows.Persons?.TotalsOf(weights) ?? weights;
+            int controls = weights.Count(weight => weight > 0);
+            return [controls, weights.Sum(), ofPersons.Sum(weight => weight * weight)];
         }
     }
 
@@ -118,7 +122,7 @@ internal sealed record PropensityFit(Propensity Propensity, RowExpression Weight
         var logistic = propensity.Model;
         double bound = propensity.MaxWeight;
         var model = (await logistic.FitAsync(study, withTests: false)).Model;
-        var logOdds = study.SiteVariables.Define("log odds of treatment", rows => logistic.PredictorOf(rows, model));
+        var logOdds = study.SiteVariables.Define("log odds of treatment", rows => logistic.LinearPredictor(rows, model));
         var unbounded = study.SiteVariables.Define("unbounded weight", rows =>
             [.. rows[logOdds].Zip(rows[model.Outcome], propensity.WeightOf)]
         );
@@ -173,6 +177,20 @@ internal sealed record PropensityFit(Propensity Propensity, RowExpression Weight
     }
 
     /// <summary>Each row's weight; 0 if it is treated or lacks the variable.</summary>
-    private double[] WeightsOfControls(StudyRows rows, RowExpression variable) =>
-        [.. rows[Weight].Zip(rows[Model.Outcome], rows[variable]).Select(row => row is (var w, 0, not double.NaN) ? w : 0)];
+    private double[] WeightsOfControls(StudyRows rows, RowExpression variable)
+    {
+        double[] weights = rows[Weight];
+        double[] treated = rows[Model.Outcome];
+        double[] values = rows[variable];
+        double[] ofControls = new double[weights.Length];
+        for (int row = 0; row < weights.Length; row++)
+        {
+            if (treated[row] == 0 && !double.IsNaN(values[row]))
+            {
+                ofControls[row] = weights[row];
+            }
+        }
+
+        return ofControls;
+    }
 }

@@ -69,7 +69,12 @@ internal sealed class RepresentativeRows(Analysis analysis)
         return rows;
     }
 
-    private static double[] With(double[] row, int field, double value) => [.. row[..field], value, .. row[(field + 1)..]];
+    private static double[] With(double[] row, int field, double value)
+    {
+        double[] copy = [.. row];
+        copy[field] = value;
+        return copy;
+    }
 
     private static double[]? ValuesOf(SchemaField field, ProbedExpression[] readers)
     {
@@ -89,7 +94,8 @@ internal sealed class RepresentativeRows(Analysis analysis)
         }
 
         var constants = readers.SelectMany(probed => probed.Edges!).Append(field.Minimum ?? 0).Append(field.Maximum ?? 0);
-        double[] edges = [.. constants.SelectMany(edge => Enumerable.Range(-2, 5).Select(shift => edge + shift)).Distinct().Order()];
+        var neighbours = constants.SelectMany(edge => Enumerable.Range(-2, 5).Select(shift => edge + shift));
+        double[] edges = [.. neighbours.Distinct().Order()];
         var values = edges.Concat(edges.Zip(edges.Skip(1), (below, above) => (below / 2) + (above / 2)));
         var ofType = field.Type == FieldType.Number ? values : values.Select(Math.Floor).Distinct();
         return [.. ofType.Where(value => !field.IsBelow(value) && !field.IsAbove(value))];

@@ -82,9 +82,18 @@ internal sealed record Study
     /// <param name="state">The question and its sums.</param>
     /// <param name="analysis">The method, if it is not that of the question's task.</param>
     /// <exception cref="FormatException">The question does not fit its schema, or needs too long a round.</exception>
-    public static Study Of(StudyState state, Analysis? analysis = null) => new(state, analysis ?? Analysis.Of(state.Question));
+    public static Study Of(StudyState state, Analysis? analysis = null)
+    {
+        analysis ??= Analysis.Of(state.Question);
+        return new Study(state, analysis);
+    }
 
-    public Study With(CohortCounts counts) => this with { Counts = counts, SmallCells = new SmallCellRules(State, Cohort.Unit, counts) };
+    /// <summary>A copy that knows these counts. The rules on small cells depend on them, and are replaced too.</summary>
+    public Study With(CohortCounts counts)
+    {
+        var smallCells = new SmallCellRules(State, Cohort.Unit, counts);
+        return this with { Counts = counts, SmallCells = smallCells };
+    }
 
     public Study With(PropensityFit weighting) => this with { Weighting = weighting };
 }

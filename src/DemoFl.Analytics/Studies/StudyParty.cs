@@ -48,11 +48,18 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         var bytes = await content.BytesAsync(cancellation);
         var state = StudyState.In(bytes);
         var change = state.Sums is [] ? SiteChangeRound.Of(order, content, bytes) : null;
-        return await InTurnAsync(order, state, replay =>
-            replay.Findings is { } findings && state.BySite is not null
-                ? AnswerBySite((SubjectOrder)order, ((INodeContent)content).Node.Id, findings, cancellation)
-                : Answer(change?.DryRun ?? (SubjectOrder)order, replay, change, cancellation)
-        );
+        return await InTurnAsync(order, state, AnswerReplay);
+
+        PartyAnswer AnswerReplay(StudyReplay replay)
+        {
+            if (replay.Findings is { } findings && state.BySite is not null)
+            {
+                var self = ((INodeContent)content).Node.Id;
+                return AnswerBySite((SubjectOrder)order, self, findings, cancellation);
+            }
+
+            return Answer(change?.DryRun ?? (SubjectOrder)order, replay, change, cancellation);
+        }
     }
 
     /// <summary>Answers a pooled round of a state that the caller has derived, as for a question of a plan.</summary>
@@ -70,7 +77,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
                 return null;
             }
 
-            var (log, selection) = Select(order, study, cancellation);
+            var (log, selection) = SelectRows(order, study, cancellation);
             if (selection.Digest != summed.Digest)
             {
                 return null;
@@ -117,8 +124,10 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             lock (_turn)
             {
                 var question = state.Question;
-                return TableAdmission.LoggingRefusal(source, order.Run, $"{question}", question.Schema, () => answer(Replay(state)));
+                return TableAdmission.LoggingRefusal(source, order.Run, $"{question}", question.Schema, ReplayAndAnswer);
             }
+
+            PartyAnswer ReplayAndAnswer() => answer(Replay(state));
         });
 
     /// <summary>
@@ -137,11 +146,12 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             throw Contradiction(order);
         }
 
-        var (log, selection) = Select(order, study, cancellation);
+        var (log, selection) = SelectRows(order, study, cancellation);
         var rows = selection.Rows;
         if (change is not null)
         {
-            return log.Begin(change, selection.Query with { HasBins = study.Analysis is SurvivalAnalysis }, selection.Digest);
+            var query = selection.Query with { HasBins = study.Analysis is SurvivalAnalysis };
+            return log.Begin(change, query, selection.Digest);
         }
 
         // The first round sends zeros, and fixes the format of the others.
@@ -181,7 +191,8 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         }
 
         var blank = selection.Answer(order, StudyRound.DryRun, log, cancellation);
-        OwnFigures.Deliver(order.Run, ownFigures.Sheet, ownFigures.At(study, rows), Owner.Of(source()));
+        var figures = ownFigures.At(study, rows);
+        OwnFigures.Deliver(order.Run, ownFigures.Sheet, figures, Owner.Of(source()));
         return blank;
     }
 
@@ -197,13 +208,14 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         var query = _snapshot!.Selection!.Query;
         string terms = $"question: {StudyState.Of(state.Question).ToState().Hash}\nsites: {ExactGroup.Of(order)}\n";
         string[] columns = [.. query.Fields.Select(query.Table.NameOf)];
-        var request = SiteOwner.RequestOf(terms, query.Text, DisclosurePreview.PersonsIn(query.Table, query.Rows), columns);
-        var offer = new SiteOffer(Owner.Of(source()), request with { Version = query.Version }, [part.Figures], _ => part.Record());
+        var persons = DisclosurePreview.PersonsIn(query.Table, query.Rows);
+        var request = SiteOwner.RequestOf(terms, query.Text, persons, columns) with { Version = query.Version };
+        var offer = new SiteOffer(Owner.Of(source()), request, [part.Figures], _ => part.Record());
         return _release.Answer(order, self, state.BySite!, sheets, offer);
     }
 
     /// <summary>The site's rows for a round, once its request is known to fit the question.</summary>
-    private (QueryLog Log, RowSelection Selection) Select(SubjectOrder order, Study study, CancellationToken cancellation)
+    private (QueryLog Log, RowSelection Selection) SelectRows(SubjectOrder order, Study study, CancellationToken cancellation)
     {
         var question = study.State.Question;
         if (order.Terms.Subject != question.Subject)
@@ -220,7 +232,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         string[] parties = study.State.Sums is [] ? QueryLevels.PartiesOf(order) : study.State.Parties;
         ExactGroup.Require(order, parties, question.MinRows, minRows);
 
-        var snapshot = _snapshot?.Question == question ? _snapshot : Read(order, study, cancellation);
+        var snapshot = _snapshot?.Question == question ? _snapshot : ReadTable(order, study, cancellation);
         var log = snapshot.Log;
         var selection = study.Analysis.Select(study, snapshot.Table, log, order, snapshot.Selection);
         selection = selection with { Query = WithWeights(selection.Query, study, snapshot.Selection?.Query) };
@@ -249,13 +261,24 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             weights = null;
         }
 
-        // The vectors as the question states them, before any categories are merged.
-        var provisional = previous?.Provisional ?? (Study.Of(StudyState.Of(question)).LoggedWeights.ToEntry() with { Name = query.Text });
-        return query with { Weights = weights, Provisional = provisional, IsApproved = question.IsApproved };
+        var provisional = previous?.Provisional;
+        if (provisional is null)
+        {
+            // The vectors as the question states them, before any categories are merged.
+            var unanswered = Study.Of(StudyState.Of(question));
+            provisional = unanswered.LoggedWeights.ToEntry() with { Name = query.Text };
+        }
+
+        return query with
+        {
+            Weights = weights,
+            Provisional = provisional,
+            IsApproved = question.IsApproved,
+        };
     }
 
     /// <summary>Reads the question's columns. At level strict, the owner must first have approved any filter or derived column.</summary>
-    private Snapshot Read(RoundOrder order, Study study, CancellationToken cancellation)
+    private Snapshot ReadTable(RoundOrder order, Study study, CancellationToken cancellation)
     {
         var dataset = source();
         var question = study.State.Question;

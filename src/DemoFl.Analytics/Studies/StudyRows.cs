@@ -216,10 +216,12 @@ internal sealed class StudyRows
     }
 
     /// <summary>The table's row indices in each category.</summary>
-    public IEnumerable<int[]> GroupsOf(RowExpression factor) =>
-        Used.Zip(this[factor])
-            .Where(row => !double.IsNaN(row.Second))
-            .GroupBy(row => row.Second, row => row.First, (_, rows) => rows.ToArray());
+    public IEnumerable<int[]> GroupsOf(RowExpression factor)
+    {
+        IEnumerable<(int Index, double Category)> rows = Used.Zip(this[factor]);
+        var known = rows.Where(row => !double.IsNaN(row.Category));
+        return known.GroupBy(row => row.Category, row => row.Index, (_, indices) => indices.ToArray());
+    }
 
     /// <summary>The persons with a row that meets a condition, or such groups if those are fewer. Counting stops at a limit.</summary>
     public int CountUnits(Func<int, bool> holds, int limit)
@@ -243,9 +245,13 @@ internal sealed class StudyRows
             .Variables.SelectMany(v => v.Fields)
             .Distinct()
             .Aggregate(Mixing.Of(Digest), (sum, f) => sum + Table.DigestOf(f));
-        return withNoise
-            ? cells.Zip(tabulation.KeysIn(Table), (cell, key) => cell.Count + Noise.Of(columns, HashOf(key), cell.Rows))
-            : cells.Select(cell => (long)cell.Count);
+        if (!withNoise)
+        {
+            return cells.Select(cell => (long)cell.Count);
+        }
+
+        var keys = tabulation.KeysIn(Table);
+        return cells.Zip(keys, (cell, key) => cell.Count + Noise.Of(columns, HashOf(key), cell.Rows));
     }
 
     /// <summary>A digest of a question and the data that it reads.</summary>

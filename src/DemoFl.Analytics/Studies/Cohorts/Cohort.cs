@@ -35,7 +35,8 @@ internal sealed class Cohort
                 + "use the task survival with hazard-ratio, or a regression without strata";
         }
 
-        Fields = [.. Required.Concat(analysis.Variables).SelectMany(v => v.Fields).Union(Filter?.Fields ?? []).Order()];
+        var ofVariables = Required.Concat(analysis.Variables).SelectMany(variable => variable.Fields);
+        Fields = [.. ofVariables.Union(Filter?.Fields ?? []).Order()];
         if (question.IsStrict)
         {
             RequireListed(analysis, listed);
@@ -103,10 +104,12 @@ internal sealed class Cohort
             ("competing", question.Competing),
             ("schema", Hash256.Of(Encoding.UTF8.GetBytes(question.Schema)).ToString()),
         ];
-        return question is { Where: null, Derive: null, Step: null, Times: null, Competing: null }
-            ? null
-            : string.Concat(
-                terms.Where(term => term.Value is not null).Select(term => $"{term.Key}: {TextTable.Printable(term.Value!)}\n")
-            );
+        if (question is { Where: null, Derive: null, Step: null, Times: null, Competing: null })
+        {
+            return null;
+        }
+
+        var stated = terms.Where(term => term.Value is not null);
+        return string.Concat(stated.Select(term => $"{term.Key}: {TextTable.Printable(term.Value!)}\n"));
     }
 }

@@ -72,7 +72,8 @@ internal sealed class CohortFlow
             return result;
         }
 
-        long?[] stages = [.. stored.Skip(1).Select(count => count == Hidden ? null : (long?)count), flow.Used];
+        var counted = stored.Skip(1).Select(count => count == Hidden ? null : (long?)count);
+        long?[] stages = [.. counted, flow.Used];
         return new FlowLayout(study, flow._steps, stages).AddTo(result);
     }
 
@@ -89,10 +90,21 @@ internal sealed class CohortFlow
         int words = 1 + _steps.Length;
         return new StudyRound.Counts(words, !_study.IsStrict, rows => [0, .. CountAt(rows)])
         {
-            Redact = sum => sum[0] == 0 ? [0, .. Screen(sum[1..])] : [1, .. new long[words - 1]],
+            Redact = Redact,
             WithoutConsent = new StudyRound.Counts(words, IsExact: true, _ => RandomWords(words)),
             CountedSets = _study.IsStrict ? null : SetsAt,
         };
+
+        long[] Redact(long[] sum)
+        {
+            bool lacksConsent = sum[0] != 0;
+            if (lacksConsent)
+            {
+                return [1, .. new long[words - 1]];
+            }
+
+            return [0, .. Screen(sum[1..])];
+        }
     }
 
     private IEnumerable<int[]> StagesAt(StudyRows rows)

@@ -41,11 +41,20 @@ internal static class FilterSteps
         new(string.Join(" and ", steps.Select(step => step.Text)), [.. steps.SelectMany(step => step.Conditions)]);
 
     /// <summary>Whether two conditions are <c>not missing(x)</c> and <c>x in [...]</c>.</summary>
-    public static bool IsMembership(Syntax first, Syntax second) =>
-        first is { Kind: SyntaxKind.Operator, Value: "not", Operands: [{ Operands: [var tested] } negated] }
-        && negated.IsCall("missing")
-        && second is { Kind: SyntaxKind.Operator, Value: "in", Operands: [var member, _] }
-        && tested.Source == member.Source;
+    public static bool IsMembership(Syntax first, Syntax second)
+    {
+        if (first is not { Kind: SyntaxKind.Operator, Value: "not", Operands: [var negated] })
+        {
+            return false;
+        }
+
+        if (second is not { Kind: SyntaxKind.Operator, Value: "in", Operands: [var member, _] })
+        {
+            return false;
+        }
+
+        return negated.Operands is [var tested] && negated.IsCall("missing") && tested.Source == member.Source;
+    }
 
     /// <summary>All rows of a table, and then those that remain after each step.</summary>
     public static IEnumerable<int[]> Remaining(IEnumerable<FilterStep> steps, OwnerTable table)

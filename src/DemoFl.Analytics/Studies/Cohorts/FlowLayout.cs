@@ -17,7 +17,8 @@ internal sealed class FlowLayout(Study study, string[] steps, long?[] stages)
         string[] columns = ["step", "removed", "remaining"];
         var rows = Array.ConvertAll(lines, line => new object?[] { line.Step, line.Removed, line.Remaining, !study.IsStrict });
         var table = new ResultTable(CohortFlow.Table, Title, [.. columns, "exact"], rows);
-        var printed = table with { Columns = columns, Rows = [.. lines.Select((line, i) => Printed(line, i, lines.Length))] };
+        var printedRows = lines.Select((line, index) => Printed(line, index, lines.Length));
+        var printed = table with { Columns = columns, Rows = [.. printedRows] };
         return result with
         {
             Tables = [.. result.Tables, table],

@@ -83,7 +83,9 @@ internal sealed class MissingRows(Study study)
         var compared = study.Analysis.Compared.Where(variable =>
             variable.IsIndicator || variable.Levels.Length is > 1 and <= ExpressionFunctions.MaxIntervals
         );
-        return [.. _events.Concat(study.Analysis.Propensity?.Model.Events ?? []).Concat(compared).DistinctBy(variable => variable.Key)];
+        var treatments = study.Analysis.Propensity?.Model.Events ?? [];
+        var variables = _events.Concat(treatments).Concat(compared);
+        return [.. variables.DistinctBy(variable => variable.Key)];
     }
 
     /// <summary>Each table's incomplete rows, then its used ones. Verdicts replace the former, and zeros the latter.</summary>
@@ -145,7 +147,8 @@ internal sealed class MissingRows(Study study)
     private bool IsOftenUnknown(RowExpression variable, long[] lost, long[] kept)
     {
         // The event of any cause has no text of its own, and each of its causes is tested.
-        if (variable.Source is "" || !Array.Exists(_events, known => known.Key == variable.Key) || !study.SmallCells.IsEnough(lost[^1]))
+        bool isStatedEvent = variable.Source is not "" && Array.Exists(_events, known => known.Key == variable.Key);
+        if (!isStatedEvent || !study.SmallCells.IsEnough(lost[^1]))
         {
             return false;
         }

@@ -7,15 +7,9 @@ internal static class UndefinedRows
 {
     public static async Task WarnAsync(Study study)
     {
-        RowExpression[] computed =
-        [
-            .. study
-                .Analysis.Variables.Concat(study.Cohort.Required)
-                .Append(study.Cohort.Filter)
-                .OfType<RowExpression>()
-                .Where(variable => variable.Column is null && !variable.Fields.IsEmpty)
-                .DistinctBy(variable => variable.Key),
-        ];
+        var variables = study.Analysis.Variables.Concat(study.Cohort.Required);
+        var withFilter = variables.Append(study.Cohort.Filter).OfType<RowExpression>();
+        RowExpression[] computed = [.. withFilter.Where(IsComputed).DistinctBy(variable => variable.Key)];
         if (!study.Rules.CountsUndefinedRows || computed is [])
         {
             return;
@@ -47,6 +41,9 @@ internal static class UndefinedRows
             }
         }
     }
+
+    /// <summary>Whether a variable is neither a plain column nor a constant.</summary>
+    private static bool IsComputed(RowExpression variable) => variable.Column is null && !variable.Fields.IsEmpty;
 
     /// <summary>None for a variable that the analyst did not write, such as a model's prediction.</summary>
     private static string AdviceFor(RowExpression variable) =>

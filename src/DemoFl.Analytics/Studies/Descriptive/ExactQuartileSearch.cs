@@ -34,8 +34,10 @@ internal sealed class ExactQuartileSearch
         double cells = Math.Ceiling((mean + values.Radius) / step) - start;
         var bracket = new Bracket(this, exponent, start, Math.Clamp((int)cells, 1, MaxCells));
         _neighbours = Array.ConvertAll(values.Positions, position =>
-            new[] { (long)position, (long)Math.Ceiling(position) }.Distinct().Select(rank => new OrderStatistic(rank, bracket)).ToArray()
-        );
+        {
+            long[] ranks = [(long)position, (long)Math.Ceiling(position)];
+            return ranks.Distinct().Select(rank => new OrderStatistic(rank, bracket)).ToArray();
+        });
     }
 
     /// <summary>Runs the searches of several groups side by side.</summary>

@@ -14,7 +14,10 @@ internal readonly record struct GroupMoments(long Count, double Mean, double Squ
         groups = Array.FindAll(groups, group => group.Count > 0);
         long count = groups.Sum(group => group.Count);
         double mean = groups.Sum(group => group.Count * group.Mean) / count;
-        return new GroupMoments(count, mean, groups.Sum(group => group.Squares + (group.Count * Math.Pow(group.Mean - mean, 2))));
+        double squares = groups.Sum(SquaresAboutPooledMean);
+        return new GroupMoments(count, mean, squares);
+
+        double SquaresAboutPooledMean(GroupMoments group) => group.Squares + (group.Count * Math.Pow(group.Mean - mean, 2));
     }
 
     /// <summary>The moments by variable and then by group. Two passes, because raw squares would lose a small variance.</summary>
@@ -29,13 +32,33 @@ internal readonly record struct GroupMoments(long Count, double Mean, double Squ
         RowExpression? weight = null
     )
     {
-        int width = groups.Labels.Length,
-            cells = variables.Length * width;
-        double[] first = await pooled.SumAsync(2 * cells, rows => [.. Sum(rows, weight, (_, _) => 1), .. Sum(rows, weight, (_, x) => x)]);
-        double[] counts = weight is null ? first : await pooled.SumAsync(cells, rows => Sum(rows, null, (_, _) => 1));
-        double[] means = [.. Enumerable.Range(0, cells).Select(cell => first[cells + cell] / first[cell])];
-        double[] squares = await pooled.SumAsync(cells, rows => Sum(rows, weight, (cell, x) => (x - means[cell]) * (x - means[cell])));
-        return [.. means.Select((mean, i) => new GroupMoments((long)counts[i], mean, squares[i] * (counts[i] / first[i]))).Chunk(width)];
+        int width = groups.Labels.Length;
+        int cells = variables.Length * width;
+        double[] firstPass = await pooled.SumAsync(2 * cells, WeightsAndTotals);
+        double[] cellWeights = firstPass[..cells];
+        double[] totals = firstPass[cells..];
+        double[] means = [.. totals.Select((total, cell) => total / cellWeights[cell])];
+        double[] counts = cellWeights;
+        if (weight is not null)
+        {
+            counts = await pooled.SumAsync(cells, rows => Count(rows, by: null));
+        }
+
+        double[] squares = await pooled.SumAsync(cells, rows => Sum(rows, weight, SquaredDeviation));
+        var moments = new GroupMoments[cells];
+        for (int cell = 0; cell < cells; cell++)
+        {
+            double weightScale = counts[cell] / cellWeights[cell];
+            moments[cell] = new GroupMoments((long)counts[cell], means[cell], squares[cell] * weightScale);
+        }
+
+        return [.. moments.Chunk(width)];
+
+        double[] WeightsAndTotals(StudyRows rows) => [.. Count(rows, weight), .. Sum(rows, weight, (_, x) => x)];
+
+        double[] Count(StudyRows rows, RowExpression? by) => Sum(rows, by, (_, _) => 1);
+
+        double SquaredDeviation(int cell, double x) => (x - means[cell]) * (x - means[cell]);
 
         double[] Sum(StudyRows rows, RowExpression? by, Func<int, double, double> term)
         {

@@ -12,7 +12,7 @@ internal sealed record GroupValues(RowExpression Variable, Tabulation Group, Gro
     public double Radius => 2 * Moments.StandardDeviation;
 
     /// <summary>The quartiles' ranks, counted from 1. A fraction interpolates between two values, as by default in R and NumPy.</summary>
-    public double[] Positions => [.. Enumerable.Range(1, 3).Select(quartile => 1 + ((Moments.Count - 1) * quartile / 4.0))];
+    public double[] Positions => [Position(quartile: 1), Position(quartile: 2), Position(quartile: 3)];
 
     /// <summary>One cell: the group's rows that have a value.</summary>
     public Tabulation Known => Group.Where(Variable, "known", value => !double.IsNaN(value));
@@ -20,4 +20,6 @@ internal sealed record GroupValues(RowExpression Variable, Tabulation Group, Gro
     /// <summary>A point of the grid of multiples of 10^exponent. Division gives the nearest double, as parsing a cell does.</summary>
     public static double GridPoint(double index, int exponent) =>
         exponent < 0 ? index / Math.Pow(10, -exponent) : index * Math.Pow(10, exponent);
+
+    private double Position(int quartile) => 1 + ((Moments.Count - 1) * quartile / 4.0);
 }

@@ -25,9 +25,17 @@ internal sealed class TableOne : Analysis
         }
 
         var all = question.Complete is { } complete ? ListOf(complete) : Scope.Columns;
-        _columns = question.Columns is { } list
-            ? [.. ListOf(list).Select(column => column.HasLevels ? column : column.RequireNumber()).DistinctBy(column => column.Key)]
-            : [.. all.Where(column => column.Type != FieldType.Date).ExceptBy(_by.Select(group => group.Key), column => column.Key)];
+        if (question.Columns is { } list)
+        {
+            var listed = ListOf(list).Select(column => column.HasLevels ? column : column.RequireNumber());
+            _columns = [.. listed.DistinctBy(column => column.Key)];
+        }
+        else
+        {
+            var withoutDates = all.Where(column => column.Type != FieldType.Date);
+            var groupKeys = _by.Select(group => group.Key);
+            _columns = [.. withoutDates.ExceptBy(groupKeys, column => column.Key)];
+        }
     }
 
     public override IEnumerable<RowExpression> Variables => [.. _by, .. _columns];
@@ -43,16 +51,28 @@ internal sealed class TableOne : Analysis
     /// <summary>
     /// The groups weigh every column, and every column weighs the groups. Unless rows must be complete, each has its own rows.
     /// </summary>
-    public override IEnumerable<Products> Weights =>
-        from columns in Question.IsStrict ? [_columns] : _columns.Chunk(1)
-        from products in (Products[])[new([_by], columns), new([.. columns.Chunk(1)], _by)]
-        select products with
+    public override IEnumerable<Products> Weights
+    {
+        get
         {
-            Complete = columns,
-        };
+            var withSameRows = Question.IsStrict ? [_columns] : _columns.Chunk(1);
+            foreach (var columns in withSameRows)
+            {
+                yield return new Products([_by], columns) { Complete = columns };
+                yield return new Products([.. columns.Chunk(1)], _by) { Complete = columns };
+            }
+        }
+    }
 
-    public override long MaxValues =>
-        (1L + _by.Sum(by => by.Levels.Length)) * (1 + _columns.Sum(c => c.HasLevels ? c.Levels.Length : QuartileSearch.MaxCounts));
+    public override long MaxValues
+    {
+        get
+        {
+            long groups = 1L + _by.Sum(by => by.Levels.Length);
+            int ofColumns = _columns.Sum(column => column.HasLevels ? column.Levels.Length : QuartileSearch.MaxCounts);
+            return groups * (1 + ofColumns);
+        }
+    }
 
     public override async Task<StudyFindings> RunAsync(Study study)
     {
@@ -80,16 +100,14 @@ internal sealed class TableOne : Analysis
             );
         }
 
-        long[][] cells = await study.Cells.CountAsync([groups, .. factors.Select(factor => Tabulation.Of([.. by, factor]))]);
+        var crossTables = factors.Select(factor => Tabulation.Of([.. by, factor]));
+        long[][] cells = await study.Cells.CountAsync([groups, .. crossTables]);
         var moments = await GroupMoments.OfAsync(study.Sums, numbers, groups);
         var quartiles = await QuartilesAsync(study, [.. numbers.Zip(moments, (number, ofGroups) => ValuesOf(number, by, ofGroups))]);
 
-        RowExpression[] incomplete =
-        [
-            .. factors.Where((factor, i) => !RareCategories.AreAllMerged(factor) && cells[1 + i].Sum() < study.Counts.Rows),
-            .. numbers.Where((_, i) => moments[i].Sum(group => group.Count) < study.Counts.Rows),
-        ];
-        await WarnOfEmptySitesAsync(study, incomplete);
+        var incompleteFactors = factors.Where((factor, i) => !RareCategories.AreAllMerged(factor) && LacksRows(cells[1 + i].Sum()));
+        var incompleteNumbers = numbers.Where((_, i) => LacksRows(moments[i].Sum(group => group.Count)));
+        await WarnOfEmptySitesAsync(study, [.. incompleteFactors, .. incompleteNumbers]);
 
         var table = new TableOneLayout(study, by.SingleOrDefault(), cells[0]);
         var ofSites = new SiteCharacteristics(study, by);
@@ -127,6 +145,8 @@ internal sealed class TableOne : Analysis
         }
 
         return new StudyFindings(study, result) { BySite = ofSites.ToAnalysis() };
+
+        bool LacksRows(long known) => known < study.Counts.Rows;
     }
 
     /// <summary>Each column as it is shown, with its rare categories merged; null if it is suppressed.</summary>
@@ -159,7 +179,8 @@ internal sealed class TableOne : Analysis
         bool[] shown = Array.ConvertAll(varies, cells => !cells.Contains(false));
         if (study.Counts.ChecksSites && !study.IsStrict)
         {
-            int[] partial = [.. Enumerable.Range(0, numbers.Length).Where(i => !shown[i] && varies[i].Contains(true))];
+            var indices = Enumerable.Range(0, numbers.Length);
+            int[] partial = [.. indices.Where(i => !shown[i] && varies[i].Contains(true))];
             bool[][] lacks = await study.Cells.TestAsync([
                 .. partial.Select(i => (groups.Where(numbers[i], "known", double.IsFinite), isNone)),
             ]);
@@ -187,7 +208,9 @@ internal sealed class TableOne : Analysis
             study.Diagnostics.Add(SitesWithRows.WithoutValues(column.Name, (long)emptySites, study.State.Parties.Length));
         }
 
-        IEnumerable<long> Flags(StudyRows rows) => columns.Select(c => rows.Count > 0 && Array.TrueForAll(rows[c], double.IsNaN) ? 1L : 0);
+        IEnumerable<long> Flags(StudyRows rows) => columns.Select(column => IsEmptyAt(rows, column) ? 1L : 0);
+
+        static bool IsEmptyAt(StudyRows rows, RowExpression column) => rows.Count > 0 && Array.TrueForAll(rows[column], double.IsNaN);
     }
 
     /// <summary>The quartiles by number and then by group; null where one would have fewer than m persons on a side.</summary>

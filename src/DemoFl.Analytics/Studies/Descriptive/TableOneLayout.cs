@@ -15,7 +15,7 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         .. (string[])["q1 from", "q1 to", "median from", "median to", "q3 from", "q3 to"],
     ];
 
-    private readonly (string Name, long Rows)[] _groups = [("Overall", sizes.Sum()), .. (by?.Levels ?? []).Zip(sizes)];
+    private readonly (string Name, long Rows)[] _groups = NameGroups(by, sizes);
     private readonly List<object?[]> _lines = [];
     private readonly List<object?[]> _numbers = [];
     private readonly List<object?[]> _categories = [];
@@ -27,9 +27,10 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
     public void Add(RowExpression number, GroupMoments[] groups, Quartiles?[] quartiles)
     {
         GroupMoments[] all = by is null ? groups : [GroupMoments.Pool(groups), .. groups];
-        foreach (var (group, m, own) in _groups.Zip(all, quartiles))
+        foreach (var (group, moments, own) in _groups.Zip(all, quartiles))
         {
-            _numbers.Add([number.Name, group.Name, m.Count, group.Rows - m.Count, m.Mean, m.StandardDeviation, .. CellsOf(own)]);
+            long missing = group.Rows - moments.Count;
+            _numbers.Add([number.Name, group.Name, moments.Count, missing, moments.Mean, moments.StandardDeviation, .. CellsOf(own)]);
         }
 
         if (Array.Exists(quartiles, own => own is { HasRange: true }))
@@ -67,13 +68,18 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
             ];
         AddLine($"{study.Labels.Of(factor)}, n (%)", all.Select(_ => ""));
         Compare(factor, () =>
-            (Inference.Smd([.. groups.Select(group => Array.ConvertAll(group, n => (double)n))]), Inference.OfCounts(groups))
-        );
+        {
+            double[][] counts = Array.ConvertAll(groups, group => Array.ConvertAll(group, n => (double)n));
+            return (Inference.Smd(counts), Inference.OfCounts(groups));
+        });
         foreach (var (level, label) in factor.Levels.Index())
         {
-            _categories.AddRange(
-                _groups.Zip(all, (group, n) => new object?[] { factor.Name, label, group.Name, n[level], Percent(n), group.Rows - n.Sum() })
-            );
+            foreach (var (group, byLevel) in _groups.Zip(all))
+            {
+                long missing = group.Rows - byLevel.Sum();
+                _categories.Add([factor.Name, label, group.Name, byLevel[level], Percent(byLevel), missing]);
+            }
+
             AddLine($"  {study.Labels.Of(factor, level)}", all.Select(n => n.Sum() == 0 ? "0" : $"{n[level]} ({Percent(n):0.0})"));
 
             double Percent(long[] counts) => 100.0 * counts[level] / counts.Sum();
@@ -119,6 +125,13 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         };
     }
 
+    /// <summary>All rows, and then each group.</summary>
+    private static (string Name, long Rows)[] NameGroups(RowExpression? by, long[] sizes)
+    {
+        var names = by?.Levels ?? [];
+        return [("Overall", sizes.Sum()), .. names.Zip(sizes)];
+    }
+
     /// <summary>The cells of <see cref="QuartileColumns"/>. The open end of a range is null.</summary>
     private static object?[] CellsOf(Quartiles? quartiles)
     {
@@ -160,7 +173,11 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         }
     }
 
-    private void AddLine(string label, IEnumerable<string> cells) => _lines.Add([label, .. cells, .. by is null ? [] : (string[])["", ""]]);
+    private void AddLine(string label, IEnumerable<string> cells)
+    {
+        string[] smdAndP = by is null ? [] : ["", ""];
+        _lines.Add([label, .. cells, .. smdAndP]);
+    }
 
     private void AddMissing(long[] known)
     {

@@ -34,23 +34,27 @@ internal static class WeightedBalance
         var printed = new List<object?[]>();
         foreach (var column in columns)
         {
-            GroupMoments[][] parts = [.. Enumerable.Range(0, Math.Max(1, column.Levels.Length)).Select(_ => moments.Dequeue())];
+            // A number has one set of moments, and a factor one for each category's indicator.
+            var parts = new GroupMoments[Math.Max(1, column.Levels.Length)][];
+            for (int level = 0; level < parts.Length; level++)
+            {
+                parts[level] = moments.Dequeue();
+            }
+
             if (RareCategories.AreAllMerged(column))
             {
                 continue;
             }
 
-            double smd = column.HasLevels
-                ? Inference.Smd([.. by.Levels.Select((_, group) => Array.ConvertAll(parts, level => level[group].Mean))])
-                : SmdOfPresent(parts[0]);
+            double smd = column.HasLevels ? SmdOfShares(by, parts) : SmdOfPresent(parts[0]);
             string difference = double.IsFinite(smd) ? $"{smd:0.000}" : "undefined";
             if (!column.HasLevels)
             {
-                rows.AddRange(
-                    by.Levels.Zip(parts[0], (group, m) =>
-                        new object?[] { column.Name, null, group, m.Mean, m.StandardDeviation, null, smd }
-                    )
-                );
+                foreach (var (group, own) in by.Levels.Zip(parts[0]))
+                {
+                    rows.Add([column.Name, null, group, own.Mean, own.StandardDeviation, null, smd]);
+                }
+
                 var cells = parts[0].Select(m => m.Count == 0 ? "-" : $"{NumberText.Of(m.Mean)} ({NumberText.Of(m.StandardDeviation, 3)})");
                 printed.Add([$"{study.Labels.Of(column)}, mean (SD)", .. cells, difference]);
                 continue;
@@ -59,11 +63,11 @@ internal static class WeightedBalance
             printed.Add([$"{study.Labels.Of(column)}, %", .. by.Levels.Select(_ => ""), difference]);
             foreach (var (level, shares) in parts.Index())
             {
-                rows.AddRange(
-                    by.Levels.Zip(shares, (group, m) =>
-                        new object?[] { column.Name, column.Levels[level], group, null, null, 100 * m.Mean, smd }
-                    )
-                );
+                foreach (var (group, share) in by.Levels.Zip(shares))
+                {
+                    rows.Add([column.Name, column.Levels[level], group, null, null, 100 * share.Mean, smd]);
+                }
+
                 printed.Add([$"  {study.Labels.Of(column, level)}", .. shares.Select(m => $"{100 * m.Mean:0.0}"), ""]);
             }
         }
@@ -85,6 +89,14 @@ internal static class WeightedBalance
             Shown = [.. table.Shown!, shown],
             Notes = [.. table.Notes, "The first table and its tests are not weighted."],
         };
+    }
+
+    /// <summary>The mean of a category's indicator is its weighted share of the group.</summary>
+    private static double SmdOfShares(RowExpression by, GroupMoments[][] indicators)
+    {
+        return Inference.Smd([.. by.Levels.Select((_, group) => SharesIn(group))]);
+
+        double[] SharesIn(int group) => Array.ConvertAll(indicators, indicator => indicator[group].Mean);
     }
 
     private static double SmdOfPresent(GroupMoments[] groups) =>

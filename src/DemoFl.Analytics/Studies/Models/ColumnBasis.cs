@@ -42,7 +42,8 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
         _squares = _transform is null ? Array.ConvertAll(all, i => information[i][i]) : _squares;
         var (transform, residuals) = Orthogonalise(information);
         int[] aliased = Array.FindAll(all, i => residuals[i] <= Aliased * _squares[i]);
-        if (++_passes > MaxPasses || (aliased is [] && Array.TrueForAll(all, i => residuals[i] > WellConditioned * information[i][i])))
+        _passes++;
+        if (_passes > MaxPasses || (aliased is [] && Array.TrueForAll(all, IsWellConditioned)))
         {
             return false;
         }
@@ -50,7 +51,8 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
         bool strataLeaveNothing = Within is not null && aliased.Length == all.Length;
         foreach (int i in aliased.Where(i => strataLeaveNothing || !mayDrop(Columns[i])))
         {
-            var others = all[..i].Where(j => Math.Abs(transform[i][j]) * Math.Sqrt(_squares[j]) > 1e-4 * Math.Sqrt(_squares[i]));
+            double negligible = 1e-4 * Norm(i);
+            var others = all[..i].Where(j => Math.Abs(transform[i][j]) * Norm(j) > negligible);
             throw Within is not null && !others.Any()
                 ? new StudyRefusal(
                     $"'{Columns[i].Name}' is constant within each {Within}, and only rows of the same {Within} are compared, so its effect "
@@ -62,6 +64,10 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
         Columns = [.. all.Except(aliased).Select(i => Columns[i])];
         _transform = aliased is [] ? transform : null;
         return true;
+
+        bool IsWellConditioned(int i) => residuals[i] > WellConditioned * information[i][i];
+
+        double Norm(int i) => Math.Sqrt(_squares[i]);
     }
 
     /// <summary>A site's values of the basis columns, given those of <see cref="Columns"/>.</summary>
@@ -90,6 +96,13 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
         return original;
     }
 
+    private static double[] UnitVector(int width, int axis)
+    {
+        double[] vector = new double[width];
+        vector[axis] = 1;
+        return vector;
+    }
+
     private static double[] Combine(double[][] vectors, double[] weights)
     {
         double[] sum = new double[vectors[0].Length];
@@ -110,7 +123,7 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
         var residuals = new double[width];
         for (int i = 0; i < width; i++)
         {
-            transform[i] = [.. _transform?[i] ?? Enumerable.Range(0, width).Select(j => i == j ? 1.0 : 0)];
+            transform[i] = _transform is null ? UnitVector(width, i) : [.. _transform[i]];
             lower[i] = new double[i];
             residuals[i] = information[i][i];
             for (int j = 0; j < i; j++)

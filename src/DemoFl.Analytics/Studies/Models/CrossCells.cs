@@ -16,14 +16,7 @@ internal static class CrossCells
             return true;
         }
 
-        var crossed = (
-            from pair in formula.Terms.SelectMany((_, i) => formula.Terms.Take(i), (a, b) => a.Union(b).Order())
-            let factors = pair.Select(v => variables[v]).Where(v => v.HasLevels || v.IsIndicator).ToArray()
-            where factors.Length > 1
-            select Array.ConvertAll(factors, v => v.HasLevels ? v : v with { Levels = ["0", "1"] })
-        )
-            .DistinctBy(factors => string.Join('\0', factors.Select(factor => factor.Key)))
-            .ToArray();
+        RowExpression[][] crossed = [.. CrossedFactors(formula.Terms, variables).DistinctBy(TableKey)];
         double[] cells = Array.ConvertAll(crossed, factors => factors.Aggregate(1.0, (n, factor) => n * factor.Levels.Length));
         if (
             crossed is []
@@ -37,4 +30,25 @@ internal static class CrossCells
 
         return !(await study.Cells.HaveEnoughAsync(Array.ConvertAll(crossed, factors => Tabulation.Of(factors)))).Contains(false);
     }
+
+    /// <summary>The factors and indicators of each pair of terms that has several.</summary>
+    private static IEnumerable<RowExpression[]> CrossedFactors(int[][] terms, RowExpression[] variables)
+    {
+        foreach (var (index, term) in terms.Index())
+        {
+            foreach (int[] earlier in terms.Take(index))
+            {
+                var ofPair = term.Union(earlier).Order().Select(variable => variables[variable]);
+                RowExpression[] factors = [.. ofPair.Where(variable => variable.HasLevels || variable.IsIndicator)];
+                if (factors.Length > 1)
+                {
+                    yield return Array.ConvertAll(factors, AsFactor);
+                }
+            }
+        }
+    }
+
+    private static RowExpression AsFactor(RowExpression variable) => variable.HasLevels ? variable : variable with { Levels = ["0", "1"] };
+
+    private static string TableKey(RowExpression[] factors) => string.Join('\0', factors.Select(factor => factor.Key));
 }

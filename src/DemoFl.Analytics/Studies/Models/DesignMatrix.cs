@@ -44,19 +44,19 @@ internal sealed class DesignMatrix
             foreach (int variable in term)
             {
                 int[] margin = [.. term.Where(other => other != variable)];
-                var coded = formula.Splines.TryGetValue(variables[variable].Key, out var spline)
-                    ? [.. spline.Columns.Select((column, i) => (-2 - i, column))]
-                    : Code(variables[variable], dropsReference: spanned.Exists(known => known.SequenceEqual(margin)));
+                bool dropsReference = spanned.Exists(known => known.SequenceEqual(margin));
+                var coded = Code(variables[variable], dropsReference);
                 products = products.SelectMany(_ => coded, (before, next) => ((int, RowExpression)[])[.. before, next]);
                 spanned.AddRange(variables[variable].HasLevels ? [margin] : []);
             }
 
             spanned.Add(term);
-            _columns.AddRange(
-                products
-                    .Take(MaxColumns + 1)
-                    .Select(p => (term, Array.ConvertAll(p, f => f.Level), Product(Array.ConvertAll(p, f => f.Value))))
-            );
+            foreach (var factors in products.Take(MaxColumns + 1))
+            {
+                int[] levels = Array.ConvertAll(factors, factor => factor.Level);
+                var value = Product(Array.ConvertAll(factors, factor => factor.Value));
+                _columns.Add((term, levels, value));
+            }
         }
 
         Columns = [.. _columns.Select(column => column.Value)];
@@ -71,21 +71,37 @@ internal sealed class DesignMatrix
 
     /// <summary>The first category of each factor that some term leaves out.</summary>
     public IEnumerable<string> References =>
-        from v in Enumerable.Range(0, Variables.Length)
-        where _columns.GroupBy(c => c.Term).Any(term => term.Key.IndexOf(v) is >= 0 and int at && term.All(c => c.Levels[at] > 0))
-        select $"{Variables[v].Name} = {Variables[v].Levels[0]}";
+        Variables.Where((_, index) => HasReference(index)).Select(factor => $"{factor.Name} = {factor.Levels[0]}");
 
     /// <summary>Each term that no interaction contains, with the columns that remain without it, as in R's <c>drop1</c>.</summary>
-    public IEnumerable<(string Term, int[] Remaining)> Droppable =>
-        from term in _columns.Select(column => column.Term).Distinct()
-        where term.Length > 0 && !_columns.Exists(other => other.Term.Length > term.Length && !term.Except(other.Term).Any())
-        select (NameOf(term), Enumerable.Range(0, _columns.Count).Where(i => _columns[i].Term != term).ToArray());
+    public IEnumerable<(string Term, int[] Remaining)> Droppable
+    {
+        get
+        {
+            var indices = Enumerable.Range(0, _columns.Count);
+            foreach (int[] term in CodedTerms.Where(term => !IsMarginal(term)))
+            {
+                int[] remaining = [.. indices.Where(i => _columns[i].Term != term)];
+                yield return (NameOf(term), remaining);
+            }
+        }
+    }
 
     /// <summary>Each term with its columns.</summary>
-    public IEnumerable<(string Term, RowExpression[] Columns)> Terms =>
-        _columns
-            .Where(c => c.Term is not [])
-            .GroupBy(c => c.Term, (term, columns) => (NameOf(term), columns.Select(c => c.Value).ToArray()));
+    public IEnumerable<(string Term, RowExpression[] Columns)> Terms
+    {
+        get
+        {
+            foreach (int[] term in CodedTerms)
+            {
+                var own = _columns.Where(column => column.Term == term);
+                yield return (NameOf(term), [.. own.Select(column => column.Value)]);
+            }
+        }
+    }
+
+    /// <summary>The terms that have a column, apart from the intercept.</summary>
+    public IEnumerable<int[]> CodedTerms => _columns.Select(column => column.Term).Distinct().Where(term => term is not []);
 
     /// <summary>
     /// A warning for each column of 0 and 1 that has a coefficient for both values, as in <c>dose:treated</c> without <c>dose</c>. R gives
@@ -134,8 +150,11 @@ internal sealed class DesignMatrix
     }
 
     /// <summary>Whether a column belongs to an interaction with a factor, whose cells need not all be estimable.</summary>
-    public bool IsInteraction(RowExpression column) =>
-        _columns.Find(known => known.Value.Key == column.Key) is { Term.Length: > 1 } found && found.Levels.Any(level => level >= 0);
+    public bool IsInteraction(RowExpression column)
+    {
+        var found = _columns.Find(known => known.Value.Key == column.Key);
+        return found.Term is { Length: > 1 } && found.Levels.Any(level => level >= 0);
+    }
 
     /// <summary>
     /// The lines of a journal's table: a factor's main effect has a heading, its reference, and a line for each category.
@@ -169,10 +188,14 @@ internal sealed class DesignMatrix
     }
 
     /// <summary>An upper bound on the columns, and on the cells that are screened.</summary>
-    public static long CellsOf(ModelFormula formula) =>
-        1
-        + (long)
-            Math.Min(int.MaxValue, formula.Terms.Sum(term => term.Aggregate(1.0, (n, v) => n * WidthOf(formula, formula.Variables[v]))));
+    public static long CellsOf(ModelFormula formula)
+    {
+        double cells = formula.Terms.Sum(CellsOfTerm);
+        return 1 + (long)Math.Min(int.MaxValue, cells);
+
+        double CellsOfTerm(int[] term) =>
+            term.Aggregate(1.0, (product, variable) => product * WidthOf(formula, formula.Variables[variable]));
+    }
 
     /// <summary>Builds the design once every coefficient is known to rest on enough rows.</summary>
     /// <param name="study">The question.</param>
@@ -191,72 +214,14 @@ internal sealed class DesignMatrix
             );
         }
 
-        int[][] terms = Array.FindAll(formula.Terms, term => term is not [var one] || !variables[one].HasLevels);
-        foreach (
-            var (term, cells) in terms.Zip(await study.Cells.TestAsync(Array.ConvertAll(terms, term => design.SupportOf(study, term))))
-        )
-        {
-            if (cells.Contains(false))
-            {
-                if (
-                    term is [_]
-                    && study.Rules.DetectsSiteConstants
-                    && await study.Cells.TestAsync((design.SupportOf(study, term).Item1, study.SmallCells.IsSome)) is [[false]]
-                )
-                {
-                    throw new StudyRefusal(
-                        $"'{design.NameOf(term)}' is constant within each site{(study.IsStrict ? ", or nearly so" : "")}, "
-                            + "so its effect cannot be "
-                            + "told from the sites', whose own totals it would show; use strata(site) to adjust for it"
-                    );
-                }
-
-                throw new StudyRefusal(
-                    $"a coefficient of '{design.NameOf(term)}' would rest on too few rows ({study.SmallCells.Minimum}); "
-                        + "leave the term out or merge categories"
-                );
-            }
-        }
-
-        await RequireRowsBetweenKnotsAsync(study, formula);
+        await DesignSupport.RequireAsync(study, design, formula);
         return design;
     }
 
-    /// <summary>The first term whose coefficients would rest on too few rows within one of some groups; null if there is none.</summary>
-    public async Task<string?> ThinTermAsync(Study study, RowExpression groups)
-    {
-        var terms = _columns.Select(column => column.Term).Distinct().Where(term => term is not []);
-        var tests = terms
-            .SelectMany(_ => Enumerable.Range(0, groups.Levels.Length), (term, group) => (term, group, Support: SupportOf(study, term)))
-            .ToArray();
-        bool[][] passed = await study.Cells.TestAsync(
-            Array.ConvertAll(tests, t => (t.Support.Item1.InGroup(groups, t.group), t.Support.Item2))
-        );
-        return tests.Where((_, i) => passed[i].Contains(false)).Select(test => NameOf(test.term)).FirstOrDefault();
-    }
+    public string NameOf(int[] term) => string.Join(':', term.Select(variable => Variables[variable].Name));
 
     private static int WidthOf(ModelFormula formula, RowExpression variable) =>
         formula.Splines.TryGetValue(variable.Key, out var spline) ? spline.Columns.Length : Math.Max(1, variable.Levels.Length);
-
-    /// <summary>A spline's piece over a few rows would fit their values.</summary>
-    private static async Task RequireRowsBetweenKnotsAsync(Study study, ModelFormula formula)
-    {
-        foreach (var variable in formula.Variables.Where(variable => formula.Splines.ContainsKey(variable.Key)))
-        {
-            double[] inner = formula.Splines[variable.Key].Knots[1..^1];
-            var pieces = new Tabulation([variable], [.. inner.Select(knot => $"{knot}"), "above"], rows =>
-            {
-                double[] values = rows[variable];
-                return row => inner.Count(knot => knot < values[row]);
-            });
-            if (await study.Cells.HaveEnoughAsync(pieces) is [false])
-            {
-                throw new StudyRefusal(
-                    $"a piece of '{variable.Name}' would rest on too few rows ({study.SmallCells.Minimum}); use fewer knots, or move them"
-                );
-            }
-        }
-    }
 
     /// <summary>Merges rare categories, and puts each reference first. Neighbours on a scale are found before that.</summary>
     private static async Task<RowExpression[]> MergeAsync(Study study, ModelFormula formula)
@@ -307,8 +272,13 @@ internal sealed class DesignMatrix
             Fields = variable.Fields,
         };
 
-    private static (int Level, RowExpression Value)[] Code(RowExpression variable, bool dropsReference)
+    private (int Level, RowExpression Value)[] Code(RowExpression variable, bool dropsReference)
     {
+        if (_formula.Splines.TryGetValue(variable.Key, out var spline))
+        {
+            return [.. spline.Columns.Select((column, i) => (-2 - i, column))];
+        }
+
         var indicators = variable.Levels.Select((label, level) => Indicator(variable, level, dropsReference ? $"T.{label}" : label));
         return variable.HasLevels ? [.. indicators.Index().Skip(dropsReference ? 1 : 0)] : [(-1, variable)];
     }
@@ -336,19 +306,23 @@ internal sealed class DesignMatrix
         }
     }
 
-    private string NameOf(int[] term) => string.Join(':', term.Select(variable => Variables[variable].Name));
-
-    /// <summary>
-    /// The cells that a term's coefficients rest on. One that is known to be empty has no coefficient, and reveals no row.
-    /// </summary>
-    private (Tabulation, Func<long, bool>) SupportOf(Study study, int[] term)
+    /// <summary>Whether some term leaves out a variable's first category.</summary>
+    private bool HasReference(int variable)
     {
-        var kinds = term.Select(variable => Variables[variable]).ToLookup(variable => variable.HasLevels);
-        var cells = Tabulation.Of([.. kinds[true]]);
-        return kinds[false].Any()
-            ? (cells.Varying(Product([.. kinds[false]])), rows => study.SmallCells.IsEnough(rows))
-            : (cells, rows => study.Rules.AllowsEmptyCells ? study.SmallCells.IsEnoughOrNone(rows) : study.SmallCells.IsEnough(rows));
+        foreach (var term in _columns.GroupBy(column => column.Term))
+        {
+            int at = term.Key.IndexOf(variable);
+            if (at >= 0 && term.All(column => column.Levels[at] > 0))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
+
+    /// <summary>Whether an interaction of a higher order contains a term.</summary>
+    private bool IsMarginal(int[] term) => CodedTerms.Any(other => other.Length > term.Length && term.All(other.Contains));
 }
 
 /// <summary>A line of a model's table or forest plot: a coefficient, a reference category, or else a heading.</summary>

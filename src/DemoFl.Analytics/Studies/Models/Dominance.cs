@@ -75,7 +75,7 @@ internal static class Dominance
             return sums;
         }
 
-        double[]? rest = await study.Sums.TrySumAsync(lengths.Length, rows => Finite(partsOf(rows).Select(part => RestOf(part.Weights))));
+        double[]? rest = await study.Sums.TrySumAsync(lengths.Length, RestsAt);
         return rest is null ? [] : await study.Sums.AskAsync(RoundOf(rest));
 
         StudyRound.Reals RoundOf(double[] others) => new(lengths.Sum(), rows =>
@@ -85,6 +85,8 @@ internal static class Dominance
                     ? null
                     : Finite(parts.SelectMany(part => part.Values));
             }) { Redact = redact };
+
+        double[]? RestsAt(StudyRows rows) => Finite(partsOf(rows).Select(part => RestOf(part.Weights)));
 
         bool IsExposed(RowWeights site, double others) =>
             site.AreDominated(study.MinRows) && !(site.Largest <= MaxShare * (site.Largest + others));
@@ -104,11 +106,16 @@ internal static class Dominance
         }
 
         // The other sites' squared counts are smallest if their persons have equally many rows.
-        double elsewhere = Math.Pow(study.Counts.Rows - rows.Count, 2) / Math.Max(1, study.Counts.Persons!.Value - persons.Count);
+        long otherRows = study.Counts.Rows - rows.Count;
+        long otherPersons = study.Counts.Persons!.Value - persons.Count;
+        double elsewhere = Math.Pow(otherRows, 2) / Math.Max(1, otherPersons);
         double here = persons.Groups.Sum(own => Math.Pow(own.Count, 2));
         return Math.Pow(persons.MostRows, 2) > MaxSizeShare * (here + elsewhere);
     }
 
-    private static double[]? Finite(IEnumerable<double> values) =>
-        values.ToArray() is var all && Array.TrueForAll(all, double.IsFinite) ? all : null;
+    private static double[]? Finite(IEnumerable<double> values)
+    {
+        double[] all = [.. values];
+        return Array.TrueForAll(all, double.IsFinite) ? all : null;
+    }
 }

@@ -39,7 +39,8 @@ internal sealed record ExposureEffect(string Key, string Label, string? Referenc
             return null;
         }
 
-        var own = lines.Skip(model.Design.HasIntercept ? 1 : 0).TakeWhile((line, i) => i == 0 || line.IsCategory).ToList();
+        var ofTerms = lines.Skip(model.Design.HasIntercept ? 1 : 0);
+        var own = ofTerms.TakeWhile((line, i) => i == 0 || line.IsCategory).ToList();
         string label = model.Study.Labels.Of(exposure);
         string? reference = own.Find(line => line.IsReference)?.Label.Trim();
         if (own is [] || own[0].Label != label || (exposure.HasLevels && reference is null))

@@ -16,7 +16,12 @@ internal sealed record FactorReference(string? Category, int? Number = null, boo
             return false;
         }
 
-        return term.Operands is [_] || (term.Operands is [_, var option] && (term.Value == "C" || LiteralIn(option) is not null));
+        if (term.Operands is [_, var option])
+        {
+            return term.Value == "C" || LiteralIn(option) is not null;
+        }
+
+        return term.Operands is [_];
     }
 
     /// <summary>Null if the term chooses none.</summary>
@@ -94,7 +99,8 @@ internal sealed record FactorReference(string? Category, int? Number = null, boo
             return null;
         }
 
-        string[] first = [.. factor.Levels.Where((_, level) => merged.Codes![level] >= 0).Take(Math.Max(0, position))];
+        var occurring = factor.Levels.Where((_, level) => merged.Codes![level] >= 0);
+        string[] first = [.. occurring.Take(Math.Max(0, position))];
 
         // With noise, an empty category is merged like a rare one.
         bool mayBeEmpty = study.SmallCells.HasNoise && !first.All(merged.Levels.Contains);

@@ -87,15 +87,8 @@ internal sealed record FittedModel(
     {
         var all = Coefficients();
         string[] ratios = Ratio is null ? [] : [Ratio, "ratio low", "ratio high"];
-        var coefficients = new ResultTable(
-            "coefficients",
-            "Coefficients",
-            ["term", "coefficient", "std. error", "statistic", "p", "low", "high", .. ratios],
-            Array.ConvertAll(all, c =>
-                (object?[])
-                    [c.Name, c.Value, c.Error, c.Statistic, c.Probability, c.Low, c.High, .. Ratios(c.Value, c.Low, c.High).Cast<object>()]
-            )
-        );
+        string[] columns = ["term", "coefficient", "std. error", "statistic", "p", "low", "high", .. ratios];
+        var coefficients = new ResultTable("coefficients", "Coefficients", columns, Array.ConvertAll(all, CoefficientRow));
         ModelLine[] lines = [.. Design.LinesOf(Study.Labels)];
         var printed = coefficients with
         {
@@ -113,12 +106,13 @@ internal sealed record FittedModel(
         string formula = $"{Question.Formula}{(Event is null ? "" : $" (event: {Event})")}";
         string subject = Family == FormulaModel.Cox ? title : $"{title} of {Study.Labels.InWords(Outcome)}";
         string predictors = Prose.List(Formula.Variables.Select(Study.Labels.InWords).Distinct(), limit: 3);
+        ResultTable[] testsToShow = [tests[^1], .. robust, .. FurtherTests];
         var result = new TaskResult($"{title}: {formula}", [coefficients, .. tests, .. FurtherTests, .. covariance, .. robust])
         {
             Heading = predictors is "" ? subject : $"{subject} on {predictors}",
             Subheading = formula,
             Methods = [.. Methods, .. StudyMethods.OfInference(this)],
-            Shown = [printed, .. robust.Concat(FurtherTests).Prepend(tests[^1]).Where(table => table.Rows.Count > 0).Select(Printed)],
+            Shown = [printed, .. testsToShow.Where(table => table.Rows.Count > 0).Select(Printed)],
             Details = details,
             Notes = [.. notes, .. Remarks, .. Notes(all)],
             Figure = ModelForest.Of(this, all, robust.LastOrDefault() ?? tests[^1]),
@@ -132,19 +126,31 @@ internal sealed record FittedModel(
     /// <summary>The JSON of the <see cref="FormulaModel"/>.</summary>
     public string ToFile() => FormulaModel.Of(this, Question, Coefficients(), ShowsCovariance ? Covariances() : null).ToJson();
 
-    private ResultTable CovarianceOf(Coefficient[] all) =>
-        new(
-            CovarianceTable,
-            "Covariance of the coefficients",
-            ["term", .. all.Select(c => c.Name)],
-            [.. all.Zip(Covariances(), (c, row) => (object?[])[c.Name, .. row.Cast<object>()])]
-        );
+    private object?[] CoefficientRow(Coefficient c)
+    {
+        var ratios = Ratios(c.Value, c.Low, c.High).Cast<object>();
+        return [c.Name, c.Value, c.Error, c.Statistic, c.Probability, c.Low, c.High, .. ratios];
+    }
+
+    private ResultTable CovarianceOf(Coefficient[] all)
+    {
+        string[] names = Array.ConvertAll(all, coefficient => coefficient.Name);
+        List<object?[]> rows = [];
+        foreach (var (name, covariances) in names.Zip(Covariances()))
+        {
+            rows.Add([name, .. covariances.Cast<object>()]);
+        }
+
+        return new ResultTable(CovarianceTable, "Covariance of the coefficients", ["term", .. names], rows);
+    }
 
     /// <summary>By the design's columns. Those of a dropped column are undefined.</summary>
     private double[][] Covariances()
     {
-        int[] kept = Array.ConvertAll(Design.Columns, column => Array.FindIndex(Fit.Columns, other => other.Key == column.Key));
-        return Array.ConvertAll(kept, i => Array.ConvertAll(kept, j => i < 0 || j < 0 ? double.NaN : Dispersion * Covariance[i][j]));
+        int[] kept = Array.ConvertAll(Design.Columns, IndexInFit);
+        return Array.ConvertAll(kept, i => Array.ConvertAll(kept, j => Entry(i, j)));
+
+        double Entry(int i, int j) => i < 0 || j < 0 ? double.NaN : Dispersion * Covariance[i][j];
     }
 
     /// <summary>One per column of the design. That of a dropped column is undefined.</summary>
@@ -153,15 +159,29 @@ internal sealed record FittedModel(
         double[] estimates = Estimates;
         var distribution = Freedom is { } freedom ? new StudentDistribution(freedom) : StudentDistribution.Normal;
         return Array.ConvertAll(Design.Columns, column =>
-            Array.FindIndex(Fit.Columns, kept => kept.Key == column.Key) is >= 0 and int i
-                ? Coefficient.Of(column.Name, estimates[i], Math.Sqrt(Dispersion * Covariance[i][i]), distribution)
-                : new Coefficient(column.Name, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN)
-        );
+        {
+            int i = IndexInFit(column);
+            if (i < 0)
+            {
+                const double Undefined = double.NaN;
+                return new Coefficient(column.Name, Undefined, Undefined, Undefined, Undefined, Undefined, Undefined);
+            }
+
+            double standardError = Math.Sqrt(Dispersion * Covariance[i][i]);
+            return Coefficient.Of(column.Name, estimates[i], standardError, distribution);
+        });
     }
 
+    /// <summary>The index in the fit of a column of the design; -1 if it was dropped.</summary>
+    private int IndexInFit(RowExpression column) => Array.FindIndex(Fit.Columns, kept => kept.Key == column.Key);
+
     /// <summary>The indices in the fit of those columns that it has not dropped.</summary>
-    public int[] IndicesOf(RowExpression[] columns) =>
-        [.. Enumerable.Range(0, Fit.Columns.Length).Where(i => Array.Exists(columns, column => column.Key == Fit.Columns[i].Key))];
+    public int[] IndicesOf(RowExpression[] columns)
+    {
+        string[] keys = Array.ConvertAll(columns, column => column.Key);
+        var indices = Enumerable.Range(0, Fit.Columns.Length);
+        return [.. indices.Where(i => keys.Contains(Fit.Columns[i].Key))];
+    }
 
     /// <summary>Tests whether some entries of a vector are 0, given its covariance.</summary>
     public static TestResult QuadraticTest(string name, double[] vector, double[][] covariance, int[] entries)
@@ -183,23 +203,21 @@ internal sealed record FittedModel(
             _ => $"{value:0.00}",
         };
 
-    private static ResultTable Printed(ResultTable tests) =>
-        tests with
-        {
-            Rows =
-            [
-                .. tests.Rows.Select(row =>
-                    (object?[])[row[0], StatisticOf((double)row[1]!), .. row[2..^1], TestResult.TextOf((double?)row[^1])]
-                ),
-            ],
-        };
+    private static ResultTable Printed(ResultTable tests) => tests with { Rows = [.. tests.Rows.Select(PrintedRow)] };
+
+    private static object?[] PrintedRow(object?[] test)
+    {
+        string statistic = StatisticOf((double)test[1]!);
+        string p = TestResult.TextOf((double?)test[^1]);
+        return [test[0], statistic, .. test[2..^1], p];
+    }
 
     private ResultTable WaldTests()
     {
         var terms = Design.Terms.Where(term => Design.Droppable.Any(droppable => droppable.Term == term.Term));
-        var tests = terms
-            .Prepend((Term: "all terms", Columns: [.. Design.Terms.SelectMany(term => term.Columns)]))
-            .Select(term => QuadraticTest(term.Term, Estimates, Covariance, IndicesOf(term.Columns)));
+        RowExpression[] slopes = [.. Design.Terms.SelectMany(term => term.Columns)];
+        var hypotheses = terms.Prepend((Term: "all terms", Columns: slopes));
+        var tests = hypotheses.Select(term => QuadraticTest(term.Term, Estimates, Covariance, IndicesOf(term.Columns)));
         return new(
             "tests",
             "Wald tests",
@@ -220,14 +238,18 @@ internal sealed record FittedModel(
             return Enumerable.Repeat("", Ratio is null ? 3 : 4).Prepend(line.IsReference ? "reference" : remark);
         }
 
-        string interval = string.Join(" to ", (Ratio is null ? [c.Low, c.High] : Ratios(c.Low, c.High)).Select(Text));
-        return [Text(c.Value), Text(c.Error), .. Ratios(c.Value).Select(Text), interval, TestResult.TextOf(c.Probability)];
+        double[] limits = Ratio is null ? [c.Low, c.High] : Ratios(c.Low, c.High);
+        string interval = string.Join(" to ", limits.Select(Text));
+        var ratio = Ratios(c.Value).Select(Text);
+        return [Text(c.Value), Text(c.Error), .. ratio, interval, TestResult.TextOf(c.Probability)];
     }
 
     /// <summary>The likelihood-ratio tests, and for a linear model also the F tests.</summary>
     private IEnumerable<ResultTable> Tests()
     {
-        var models = Reduced.Select(m => (m.Term, m.Fit.Deviance, Lost: Fit.Columns.Length - m.Fit.Columns.Length)).Where(m => m.Lost > 0);
+        int width = Fit.Columns.Length;
+        var reduced = Reduced.Select(m => (m.Term, m.Fit.Deviance, Lost: width - m.Fit.Columns.Length));
+        var models = reduced.Where(m => m.Lost > 0);
         var ratios = models.Select(m =>
             TestResult.ChiSquared(m.Term, Math.Max(0, Criterion(m.Deviance) - Criterion(Fit.Deviance)), m.Lost)
         );

@@ -20,7 +20,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
             throw Formula.Response.Error("survival times need the task cox");
         }
 
-        (_family, _outcome) = OutcomeOf(Formula.Bind(Formula.Response), question.Family);
+        (_family, _outcome) = ChooseFamily(Formula.Bind(Formula.Response), question.Family);
         if (Formula.Groups.Random is not null && IsRobust)
         {
             throw new ExpressionException(
@@ -55,7 +55,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     /// <summary>The family that the key names, or else that of the outcome's type.</summary>
     /// <exception cref="ExpressionException">The outcome's type rules the family out.</exception>
-    public static (RegressionFamily Family, RowExpression Outcome) OutcomeOf(RowExpression outcome, string? named)
+    public static (RegressionFamily Family, RowExpression Outcome) ChooseFamily(RowExpression outcome, string? named)
     {
         var family = named switch
         {
@@ -80,12 +80,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
     /// <summary>Checks the outcome and the design, and fits the model without a random intercept.</summary>
     public async Task<GlmFit> FitAsync(Study study, bool withTests)
     {
-        // With external controls, the treatment varies only between sites.
-        Tabulation[] varying =
-            IsOfTreatment && study.Counts.ChecksSites
-                ? [Tabulation.Of().Where(_outcome, "treated", y => y != 0), Tabulation.Of().Where(_outcome, "untreated", y => y != 1)]
-                : [Tabulation.Of().Varying(_outcome)];
-        if ((await study.Cells.HaveEnoughAsync(varying)).Contains(false))
+        if ((await study.Cells.HaveEnoughAsync(VaryingRows(study))).Contains(false))
         {
             throw new StudyRefusal(
                 $"too few rows differ from the rest in '{_outcome.Name}' ({study.SmallCells.Minimum}); widen the filter"
@@ -106,32 +101,47 @@ internal sealed class GlmAnalysis : ModelAnalysis
             }
         }
 
-        double[] totals = await Dominance.SumAsync(study, [4], rows => [TotalsOf(study, rows, outcome)]);
+        const int TotalsLength = 4;
+        double[] totals = await Dominance.SumAsync(study, [TotalsLength], rows => [SiteTotals(study, rows, outcome)]);
         if (totals is not [var outcomeTotal, var exposureTotal, var offsetTotal, var saturatedLogLikelihood])
         {
             throw Dominance.RefusalOf(study);
         }
 
         double intercept = RowFit.EffectsOf(_family, outcomeTotal / exposureTotal) - (offsetTotal / exposureTotal);
-        ModelSums sumsOf = (rows, fit, ofResiduals) => SumsOf(rows, RowsOf(study, rows, outcome, fit), fit, ofResiduals);
-        var model = await FitAsync(study, design, intercept, withTests, sumsOf);
+        var model = await FitAsync(study, design, intercept, withTests, SumsAtSite);
         long? events = _family == RegressionFamily.Binomial && !IsWeighted ? (long)outcomeTotal : null;
-        model = model with { Family = _family.ToString().ToLowerInvariant(), Outcome = outcome, Events = events };
+        string familyName = _family.ToString().ToLowerInvariant();
+        model = model with { Family = familyName, Outcome = outcome, Events = events };
         return new GlmFit(model, _family, strata, LikelihoodConstant: -2 * saturatedLogLikelihood);
+
+        LikelihoodSums SumsAtSite(StudyRows rows, NewtonFit fit, bool ofResiduals)
+        {
+            var modelled = ModelRows(study, rows, outcome, fit);
+            return SiteSums(rows, modelled, fit, ofResiduals);
+        }
     }
 
     /// <summary>A site's linear predictor, with its own intercepts. It is infinite in a stratum with only one outcome.</summary>
-    public double[] PredictorOf(StudyRows rows, FittedModel model)
+    public double[] LinearPredictor(StudyRows rows, FittedModel model)
     {
-        var own = RowsOf(model.Study, rows, model.Outcome, model.Fit);
+        var own = ModelRows(model.Study, rows, model.Outcome, model.Fit);
         if (Strata?.Profile(rows, own, model.Fit.Coefficients) is not { } profile)
         {
             return own.PredictorAt(model.Fit.Coefficients);
         }
 
-        return [.. profile.Offsets!.Select((value, row) => profile.Weights![row] > 0 ? value : BoundOf(own.Outcome[row]))];
+        return [.. profile.Offsets!.Select(PredictorOrBound)];
 
-        static double BoundOf(double outcome) => outcome > 0 ? double.PositiveInfinity : double.NegativeInfinity;
+        double PredictorOrBound(double predictor, int row)
+        {
+            if (profile.Weights![row] > 0)
+            {
+                return predictor;
+            }
+
+            return own.Outcome[row] > 0 ? double.PositiveInfinity : double.NegativeInfinity;
+        }
     }
 
     public override async Task<FittedModel> FitAloneAsync(Study study)
@@ -169,7 +179,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
         var tested = fitted with { Model = await WithHeterogeneityAsync(model) };
         return tested.ToFindings();
 
-        GlmRows FittedRows(StudyRows rows) => RowsOf(study, rows, outcome, fitted.Model.Fit);
+        GlmRows FittedRows(StudyRows rows) => ModelRows(study, rows, outcome, fitted.Model.Fit);
     }
 
     protected override Func<StudyRows, int[], bool> InformativeStrata(Study study) => IsInformative;
@@ -184,6 +194,21 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     protected override Task RequireHiddenRowsAsync(Study study, DesignMatrix design) =>
         Formula.Groups.Random is { } group ? RandomIntercept.RequireCommonSizesAsync(study, group) : Task.CompletedTask;
+
+    /// <summary>The sets of rows that must be large enough for the outcome to count as varying.</summary>
+    private Tabulation[] VaryingRows(Study study)
+    {
+        var all = Tabulation.Of();
+        if (IsOfTreatment && study.Counts.ChecksSites)
+        {
+            // With external controls, the treatment varies only between sites.
+            var treated = all.Where(_outcome, "treated", y => y != 0);
+            var untreated = all.Where(_outcome, "untreated", y => y != 1);
+            return [treated, untreated];
+        }
+
+        return [all.Varying(_outcome)];
+    }
 
     private string[] SiteRemarks()
     {
@@ -200,17 +225,16 @@ internal sealed class GlmAnalysis : ModelAnalysis
         return HasRandomSites ? [] : ["Not adjusted for site: differences between sites count as those of groups."];
     }
 
-    private GlmRows RowsOf(Study study, StudyRows rows, RowExpression outcome, NewtonFit fit)
+    private GlmRows ModelRows(Study study, StudyRows rows, RowExpression outcome, NewtonFit fit)
     {
         var columns = Array.ConvertAll(fit.ValuesAt(rows), DesignColumn.Of);
-        return new GlmRows(_family, rows[outcome], columns, WeightsOf(study, rows), Formula.Offsets is [] ? null : OffsetsOf(rows))
-        {
-            Clusters = ClustersOf(rows),
-            Persons = rows.Persons,
-        };
+        double[] y = rows[outcome];
+        double[] weights = CaseWeights(study, rows);
+        double[]? offsets = Formula.Offsets is [] ? null : SumOffsets(rows);
+        return new GlmRows(_family, y, columns, weights, offsets) { Clusters = ClusterIds(rows), Persons = rows.Persons };
     }
 
-    private LikelihoodSums SumsOf(StudyRows rows, GlmRows modelled, NewtonFit fit, bool ofResiduals)
+    private LikelihoodSums SiteSums(StudyRows rows, GlmRows modelled, NewtonFit fit, bool ofResiduals)
     {
         if (Strata is null)
         {
@@ -223,16 +247,23 @@ internal sealed class GlmAnalysis : ModelAnalysis
     }
 
     /// <summary>A site's weighted totals of outcome, exposure and offset, for the first intercept; its saturated log-likelihood.</summary>
-    private (double[] Totals, RowWeights Exposures) TotalsOf(Study study, StudyRows rows, RowExpression outcome)
+    private (double[] Totals, RowWeights Exposures) SiteTotals(Study study, StudyRows rows, RowExpression outcome)
     {
-        double[] y = _family == RegressionFamily.Binomial ? BinaryOutcome.ValuesOf(rows, outcome) : rows[outcome];
+        bool isBinary = _family == RegressionFamily.Binomial;
+        double[] y = isBinary ? BinaryOutcome.ValuesOf(rows, outcome) : rows[outcome];
         GlmRows.RequireValid(_family, outcome.Name, y);
-        double[] weights = WeightsOf(study, rows);
-        double[] offsets = OffsetsOf(rows);
+        double[] weights = CaseWeights(study, rows);
+        double[] offsets = SumOffsets(rows);
 
         // The offset of a count is the logarithm of its exposure. Other rows have an exposure of 1.
         bool isCount = _family == RegressionFamily.Poisson;
-        var exposures = RowWeights.Of(isCount ? [.. weights.Select((w, row) => w * Math.Exp(offsets[row]))] : weights, rows.Persons);
+        double[] weightedExposures = weights;
+        if (isCount)
+        {
+            weightedExposures = [.. weights.Select((weight, row) => weight * Math.Exp(offsets[row]))];
+        }
+
+        var exposures = RowWeights.Of(weightedExposures, rows.Persons);
         double outcomeTotal = ColumnMath.Dot(weights, y);
         double offsetTotal = isCount ? 0 : ColumnMath.Dot(weights, offsets);
 

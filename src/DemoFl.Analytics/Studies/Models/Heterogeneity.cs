@@ -22,28 +22,40 @@ internal static class Heterogeneity
         var fit = model.Fit;
         int width = model.Fit.Columns.Length;
         var root = CreateMatrix.DenseOfRowArrays(fit.Covariance!).Cholesky().Factor;
-        double[] sites = await study.Sums.SumAsync(width, rows => [.. OwnEstimates(rows).Select(own => (double)Math.Sign(own.Weight))]);
-        int[] tested = [.. Enumerable.Range(0, width).Where(i => sites[i] >= Math.Max(2, study.MinSites))];
-        double[] sums = await study.Sums.SumAsync(3 * tested.Length, rows =>
+        double[] sites = await study.Sums.SumAsync(width, EstimableFlags);
+        int minSites = Math.Max(2, study.MinSites);
+        int[] tested = [.. Enumerable.Range(0, width).Where(i => sites[i] >= minSites)];
+        double[] sums = await study.Sums.SumAsync(3 * tested.Length, WeightedPowers);
+        List<object?[]> tests = [];
+        foreach (var (i, powers) in tested.Zip(sums.Chunk(3)))
         {
-            var own = OwnEstimates(rows);
-            return [.. tested.SelectMany(i => Enumerable.Range(0, 3).Select(power => own[i].Weight * Math.Pow(own[i].Shift, power)))];
-        });
-        var tests = tested.Zip(sums.Chunk(3), (i, s) =>
-            TestResult.ChiSquared(fit.Columns[i].Name, Math.Max(0, s[2] - (s[1] * s[1] / s[0])) / model.Dispersion, (int)sites[i] - 1)
-        );
-        var table = new ResultTable(
-            Table,
-            "Do effects differ between sites?",
-            ["term", "Q", "df", "I² (%)", "p"],
-            [.. tests.Select(t => new object?[] { t.Name, t.Statistic, t.Freedom, 100 * Math.Max(0, 1 - (t.Freedom / t.Statistic)), t.P })]
-        );
-        string untested = $"An effect that fewer than {Math.Max(2, study.MinSites)} sites can estimate is not tested for differences.";
+            var test = CochranTest(fit.Columns[i].Name, powers, (int)sites[i], model.Dispersion);
+            double iSquared = 100 * Math.Max(0, 1 - (test.Freedom / test.Statistic));
+            tests.Add([test.Name, test.Statistic, test.Freedom, iSquared, test.P]);
+        }
+
+        var table = new ResultTable(Table, "Do effects differ between sites?", ["term", "Q", "df", "I² (%)", "p"], tests);
+        string untested = $"An effect that fewer than {minSites} sites can estimate is not tested for differences.";
         return model with
         {
             FurtherTests = [.. model.FurtherTests, table],
             Remarks = [.. model.Remarks, .. tested.Length < width ? [untested] : (string[])[]],
         };
+
+        double[] EstimableFlags(StudyRows rows) => [.. OwnEstimates(rows).Select(own => (double)Math.Sign(own.Weight))];
+
+        double[] WeightedPowers(StudyRows rows)
+        {
+            var own = OwnEstimates(rows);
+            List<double> powers = [];
+            foreach (int i in tested)
+            {
+                var (weight, shift) = own[i];
+                powers.AddRange(Enumerable.Range(0, 3).Select(power => weight * Math.Pow(shift, power)));
+            }
+
+            return [.. powers];
+        }
 
         (double Weight, double Shift)[] OwnEstimates(StudyRows rows)
         {
@@ -56,10 +68,25 @@ internal static class Heterogeneity
             var original = CreateMatrix.DenseOfColumnArrays(directions.ToColumnArrays().Select(column => fit.Basis!.Original(column)));
             var shifts = original * steps;
             var variances = original.PointwiseMultiply(original) * inverse;
-            return
-            [
-                .. shifts.Select((shift, i) => model.Covariance[i][i] / variances[i] > LeastShare ? (1 / variances[i], shift) : (0, 0)),
-            ];
+            var estimates = new (double Weight, double Shift)[shifts.Count];
+            for (int i = 0; i < estimates.Length; i++)
+            {
+                double informationShare = model.Covariance[i][i] / variances[i];
+                if (informationShare > LeastShare)
+                {
+                    estimates[i] = (1 / variances[i], shifts[i]);
+                }
+            }
+
+            return estimates;
         }
+    }
+
+    /// <summary>Tests one coefficient, given the sums of w, w b and w b² over the sites that can estimate it.</summary>
+    private static TestResult CochranTest(string term, double[] sums, int sites, double dispersion)
+    {
+        double squaresAboutMean = sums[2] - (sums[1] * sums[1] / sums[0]);
+        double q = Math.Max(0, squaresAboutMean) / dispersion;
+        return TestResult.ChiSquared(term, q, sites - 1);
     }
 }

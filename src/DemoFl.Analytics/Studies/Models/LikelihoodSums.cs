@@ -20,8 +20,23 @@ internal sealed class LikelihoodSums(int width, double[]? values = null)
     public Span<double> Score => Values.AsSpan(1, width);
 
     /// <summary>The full symmetric matrix, by rows.</summary>
-    public double[][] Information =>
-        [.. Enumerable.Range(0, width).Select(i => Enumerable.Range(0, width).Select(j => At(Math.Max(i, j), Math.Min(i, j))).ToArray())];
+    public double[][] Information
+    {
+        get
+        {
+            var matrix = new double[width][];
+            for (int i = 0; i < width; i++)
+            {
+                matrix[i] = new double[width];
+                for (int j = 0; j < width; j++)
+                {
+                    matrix[i][j] = At(Math.Max(i, j), Math.Min(i, j));
+                }
+            }
+
+            return matrix;
+        }
+    }
 
     public static int LengthOf(int width) => 1 + width + (width * (width + 1) / 2);
 

@@ -36,10 +36,14 @@ internal abstract class ModelAnalysis : Analysis
     {
         get
         {
-            var factorsAndMainEffects = Formula.Variables.Where((variable, index) => variable.HasLevels || IsMainEffect(index));
+            var factorsAndMainEffects = Formula.Variables.Where(IsFactorOrMainEffect);
             return Survival is null ? factorsAndMainEffects.Append(Outcome) : factorsAndMainEffects;
 
-            bool IsMainEffect(int variable) => Array.Exists(Formula.Terms, term => term is [var only] && only == variable);
+            bool IsFactorOrMainEffect(RowExpression variable, int index)
+            {
+                bool isMainEffect = Formula.Terms.Any(term => term is [var only] && only == index);
+                return variable.HasLevels || isMainEffect;
+            }
         }
     }
 
@@ -52,9 +56,15 @@ internal abstract class ModelAnalysis : Analysis
     {
         get
         {
-            long cells = DesignMatrix.CellsOf(Formula) + Formula.Variables.Sum(variable => variable.Levels.Length);
-            int ofReducedModels = (1 + Formula.Terms.Length) * LikelihoodSums.LengthOf((int)Math.Min(cells, MaxTestedColumns));
-            int ofFullModel = LikelihoodSums.LengthOf((int)Math.Min(cells, DesignMatrix.MaxColumns));
+            int categories = Formula.Variables.Sum(variable => variable.Levels.Length);
+            long cells = DesignMatrix.CellsOf(Formula) + categories;
+            int testedWidth = (int)Math.Min(cells, MaxTestedColumns);
+            int fullWidth = (int)Math.Min(cells, DesignMatrix.MaxColumns);
+
+            // The null model, and the model without each term.
+            int reducedModels = 1 + Formula.Terms.Length;
+            int ofReducedModels = reducedModels * LikelihoodSums.LengthOf(testedWidth);
+            int ofFullModel = LikelihoodSums.LengthOf(fullWidth);
             return cells + ofReducedModels + ofFullModel;
         }
     }
@@ -65,9 +75,11 @@ internal abstract class ModelAnalysis : Analysis
         {
             RowExpression[] multiplier = _weights is null ? [] : [_weights];
             RowExpression[] intercept = [];
-            var terms = Formula.Terms.SelectMany(Expanded).Append([Outcome]).Append(Strata?.Factors ?? []).Append(intercept);
-            var weightedTerms = terms.Select(term => term.Concat(multiplier).ToArray());
-            return [new Products([.. weightedTerms], [.. Variables]) { Groups = Formula.Groups.Averaged }];
+            var stratumFactors = Strata?.Factors ?? [];
+            var ofFormula = Formula.Terms.SelectMany(ExpandSplines);
+            RowExpression[][] terms = [.. ofFormula, [Outcome], stratumFactors, intercept];
+            var weightedTerms = Array.ConvertAll(terms, term => term.Concat(multiplier).ToArray());
+            return [new Products(weightedTerms, [.. Variables]) { Groups = Formula.Groups.Averaged }];
         }
     }
 
@@ -101,7 +113,8 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>The groups at all sites. Warns if they are too few for Wald tests, which a validation does not show.</summary>
     public static async Task<long> CountGroupsAsync(Study study, RowExpression group)
     {
-        long groups = (long)(await study.Sums.SumAsync(1, rows => [rows[group].Distinct().Count()]))[0];
+        double[] sum = await study.Sums.SumAsync(1, rows => [CountAtSite(rows)]);
+        long groups = (long)sum[0];
         if (groups < MinGroups && study.Analysis is ModelAnalysis)
         {
             study.Diagnostics.Add(
@@ -114,9 +127,16 @@ internal abstract class ModelAnalysis : Analysis
         }
 
         return groups;
+
+        int CountAtSite(StudyRows rows) => rows[group].Distinct().Count();
     }
 
-    protected double[]? ClustersOf(StudyRows rows) => Formula.Groups.Cluster is { } cluster ? rows[cluster] : null;
+    /// <summary>Each row's cluster; null if the formula has none.</summary>
+    protected double[]? ClusterIds(StudyRows rows)
+    {
+        var cluster = Formula.Groups.Cluster;
+        return cluster is null ? null : rows[cluster];
+    }
 
     /// <summary>Tests whether effects differ between sites, if the formula names strata.</summary>
     protected async Task<FittedModel> WithHeterogeneityAsync(FittedModel model)
@@ -134,18 +154,34 @@ internal abstract class ModelAnalysis : Analysis
             };
         }
 
-        return await Heterogeneity.AddAsync(model, rows => model.SumsOf(rows, model.Fit, ofResiduals: false));
+        return await Heterogeneity.AddAsync(model, SumsAtEstimate);
+
+        LikelihoodSums SumsAtEstimate(StudyRows rows) => model.SumsOf(rows, model.Fit, ofResiduals: false);
     }
 
     /// <summary>A term as products of variables, one for each column of its splines.</summary>
-    private List<RowExpression[]> Expanded(int[] term)
+    private List<RowExpression[]> ExpandSplines(int[] term)
     {
         List<RowExpression[]> products = [Array.Empty<RowExpression>()];
         foreach (int index in term)
         {
             var variable = Formula.Variables[index];
-            RowExpression[] columns = Formula.Splines.TryGetValue(variable.Key, out var spline) ? spline.Columns : [variable];
-            products = [.. products.SelectMany(product => columns.Select(column => product.Append(column).ToArray()))];
+            RowExpression[] columns = [variable];
+            if (Formula.Splines.TryGetValue(variable.Key, out var spline))
+            {
+                columns = spline.Columns;
+            }
+
+            List<RowExpression[]> extended = [];
+            foreach (var product in products)
+            {
+                foreach (var column in columns)
+                {
+                    extended.Add([.. product, column]);
+                }
+            }
+
+            products = extended;
         }
 
         return products;
@@ -163,11 +199,13 @@ internal abstract class ModelAnalysis : Analysis
 
         var outcome = Outcome.HasLevels ? Outcome with { Type = Tables.FieldType.YesNo } : Outcome;
         RowExpression[] columns = outcome.IsIndicator ? [.. design.Columns, outcome] : design.Columns;
-        await IsolationTest.RequireAsync(study, columns, design.Variables.SelectMany(DesignMatrix.IndicatorsOf).Append(outcome), Strata);
+        var indicators = design.Variables.SelectMany(DesignMatrix.IndicatorsOf);
+        await IsolationTest.RequireAsync(study, columns, indicators.Append(outcome), Strata);
         if (study.IsStrict && Strata is { Factors: not [] })
         {
             // Centring within strata hides a row that is alone in one, but the logged weights have the strata's indicators.
-            await IsolationTest.RequireAsync(study, [.. columns, .. Strata.Indicators()], [outcome]);
+            RowExpression[] withStrata = [.. columns, .. Strata.Indicators()];
+            await IsolationTest.RequireAsync(study, withStrata, [outcome]);
         }
 
         if (study.IsStrict && study.Rules.TestsIsolatedRows)
@@ -180,7 +218,8 @@ internal abstract class ModelAnalysis : Analysis
             await Dominance.RequireEvenPersonsAsync(study);
         }
 
-        study.Diagnostics.AddRange([.. Formula.Groups.Warnings(), .. design.WarningsOnCoding()]);
+        study.Diagnostics.AddRange(Formula.Groups.Warnings());
+        study.Diagnostics.AddRange(design.WarningsOnCoding());
         await study.LoggedWeights.DeclareAsync();
         var scaled = await ScaledVariables.ScaleAsync(study.Sums, Formula, design.Variables);
         return new DesignMatrix(Formula, scaled, hasBaseline);
@@ -199,7 +238,7 @@ internal abstract class ModelAnalysis : Analysis
     public delegate LikelihoodSums ModelSums(StudyRows rows, NewtonFit fit, bool ofResiduals);
 
     /// <summary>The case weights. Zero is refused, because weightless rows would pad the counts of a tiny subgroup.</summary>
-    protected double[] WeightsOf(Study study, StudyRows rows)
+    protected double[] CaseWeights(Study study, StudyRows rows)
     {
         if (_weights is null)
         {
@@ -207,16 +246,18 @@ internal abstract class ModelAnalysis : Analysis
         }
 
         double[] weights = rows[_weights];
-        if (!rows.Prepared("positive", [weights], () => Array.TrueForAll(weights, weight => weight > 0)))
+        if (!rows.Prepared("positive", [weights], ArePositive))
         {
             throw new NoAnswerException($"the weights '{_weights.Name}' are not all positive; exclude such rows with a filter");
         }
 
         return weights;
+
+        bool ArePositive() => Array.TrueForAll(weights, weight => weight > 0);
     }
 
     /// <summary>The sum of the offsets.</summary>
-    public double[] OffsetsOf(StudyRows rows)
+    public double[] SumOffsets(StudyRows rows)
     {
         double[] sum = new double[rows.Count];
         Formula.Offsets.ForEach(offset => LikelihoodSums.AddTo(sum, 1, rows[offset]));
@@ -232,16 +273,15 @@ internal abstract class ModelAnalysis : Analysis
     protected async Task<FittedModel> FitAsync(Study study, DesignMatrix design, double intercept, bool withTests, ModelSums sumsOf)
     {
         int[] allColumns = [.. Enumerable.Range(0, design.Columns.Length)];
-        var full = Begin(allColumns);
+        var full = StartFit(allColumns);
         var tested = withTests && design.Columns.Length <= MaxTestedColumns ? design.Droppable : [];
         (string Term, NewtonFit Fit)[] reduced =
         [
-            ("all terms", Begin(design.HasIntercept ? [0] : [])),
-            .. tested.Select(t => (t.Term, Begin(t.Remaining))),
+            ("all terms", StartFit(design.HasIntercept ? [0] : [])),
+            .. tested.Select(dropped => (dropped.Term, StartFit(dropped.Remaining))),
         ];
-        await NewtonRounds.IterateAsync(study, [full, .. reduced.Select(model => model.Fit)], (rows, fit) =>
-            sumsOf(rows, fit, ofResiduals: false)
-        );
+        NewtonFit[] allFits = [full, .. reduced.Select(model => model.Fit)];
+        await NewtonRounds.IterateAsync(study, allFits, (rows, fit) => sumsOf(rows, fit, ofResiduals: false));
 
         var (covariance, remarks) = await CovarianceAsync(study, full, sumsOf);
         bool showsCovariance = await CrossCells.AllowCovarianceAsync(study, Formula, design.Variables);
@@ -259,25 +299,38 @@ internal abstract class ModelAnalysis : Analysis
 
         async Task<NewtonFit[]> RefitAsync(int count, Func<StudyRows, int, StudyRows> subset)
         {
-            NewtonFit[] fits = [.. Enumerable.Range(0, count).Select(_ => Begin(allColumns))];
+            var fits = new NewtonFit[count];
+            for (int i = 0; i < count; i++)
+            {
+                fits[i] = StartFit(allColumns);
+            }
+
             await NewtonRounds.IterateAsync(study, fits, (rows, fit) =>
                 sumsOf(subset(rows, Array.IndexOf(fits, fit)), fit, ofResiduals: false)
             );
             return fits;
         }
 
-        // A site's intercept absorbs its own properties, such as its region, and leaves the propensities right.
-        bool MayDrop(RowExpression column) => (IsOfTreatment && Strata is not null) || design.IsInteraction(column);
+        NewtonFit StartFit(int[] indices) => NewFit(study, design, indices, intercept);
+    }
 
-        NewtonFit Begin(int[] indices)
+    /// <summary>A fit of some of the design's columns. It starts from the intercept, with all slopes at 0.</summary>
+    private NewtonFit NewFit(Study study, DesignMatrix design, int[] indices, double intercept)
+    {
+        var columns = Array.ConvertAll(indices, i => design.Columns[i]);
+        int interceptColumn = design.HasIntercept ? 0 : -1;
+        double[] start = Array.ConvertAll(indices, i => i == interceptColumn ? intercept : 0);
+        if (!study.Rules.UsesColumnBasis)
         {
-            var columns = Array.ConvertAll(indices, i => design.Columns[i]);
-            double[] start = Array.ConvertAll(indices, i => i == 0 && design.HasIntercept ? intercept : 0);
-            return new NewtonFit(columns, start)
-            {
-                Basis = study.Rules.UsesColumnBasis ? new ColumnBasis(columns, MayDrop) { Within = Strata?.Name } : null,
-            };
+            return new NewtonFit(columns, start);
         }
+
+        // A site's intercept absorbs its own properties, such as its region, and leaves the propensities right.
+        bool mayDropAny = IsOfTreatment && Strata is not null;
+        var basis = new ColumnBasis(columns, MayDrop) { Within = Strata?.Name };
+        return new NewtonFit(columns, start) { Basis = basis };
+
+        bool MayDrop(RowExpression column) => mayDropAny || design.IsInteraction(column);
     }
 
     /// <summary>The covariance in the design's columns, with notes on it: the inverse information, or the sandwich estimator.</summary>
@@ -287,7 +340,7 @@ internal abstract class ModelAnalysis : Analysis
         var covariance = inverseInformation;
         if (IsRobust)
         {
-            double[] sums = await NewtonRounds.SumAsync(study, [converged], (rows, fit) => sumsOf(rows, fit, ofResiduals: true));
+            double[] sums = await NewtonRounds.SumAsync(study, [converged], ScoreProductsAtSite);
             if (sums is [])
             {
                 throw Dominance.RefusalOf(study);
@@ -312,5 +365,7 @@ internal abstract class ModelAnalysis : Analysis
 
         double[][] inBasis = covariance.ToRowArrays();
         return (converged.Basis?.Original(inBasis) ?? inBasis, remarks);
+
+        LikelihoodSums ScoreProductsAtSite(StudyRows rows, NewtonFit fit) => sumsOf(rows, fit, ofResiduals: true);
     }
 }

@@ -29,9 +29,12 @@ internal sealed class ModelFormula
         _text = text!;
         Groups = new FormulaGroups(scope);
         ulong[] terms = [.. Expand(right).OrderBy(ulong.PopCount)];
-        int[] used = [.. Enumerable.Range(0, _named.Count).Where(i => terms.Any(term => Has(term, i)))];
+        int[] used = [.. Enumerable.Range(0, _named.Count).Where(IsUsed)];
         Variables = Array.ConvertAll(used, i => _named[i]);
-        Terms = Array.ConvertAll(terms, term => Enumerable.Range(0, used.Length).Where(i => Has(term, used[i])).ToArray());
+        int[] indices = [.. Enumerable.Range(0, used.Length)];
+        Terms = Array.ConvertAll(terms, term => Array.FindAll(indices, i => Has(term, used[i])));
+
+        bool IsUsed(int variable) => terms.Any(term => Has(term, variable));
 
         static bool Has(ulong term, int variable) => ((term >> variable) & 1) == 1;
     }
@@ -87,17 +90,42 @@ internal sealed class ModelFormula
     }
 
     /// <summary>The variable with a category first; unchanged if it lacks that category.</summary>
-    public static RowExpression Releveled(RowExpression variable, string? reference) =>
-        variable.Levels.IndexOf(reference!) is > 0 and int first
-            ? RareCategories.Recode(variable, l => MoveToFront(l, first), variable.Levels.RemoveAt(first).Prepend(variable.Levels[first]))
-            : variable;
+    public static RowExpression Releveled(RowExpression variable, string? reference)
+    {
+        int first = variable.Levels.IndexOf(reference!);
+        if (first <= 0)
+        {
+            return variable;
+        }
 
-    private static IEnumerable<ulong> Interact(ulong[] left, ulong[] right) => left.SelectMany(_ => right, (a, b) => a | b);
+        var levels = variable.Levels.RemoveAt(first).Prepend(variable.Levels[first]);
+        return RareCategories.Recode(variable, level => MoveToFront(level, first), levels);
+    }
+
+    private static IEnumerable<ulong> Interact(ulong[] left, ulong[] right)
+    {
+        foreach (ulong term in left)
+        {
+            foreach (ulong other in right)
+            {
+                yield return term | other;
+            }
+        }
+    }
 
     private static IEnumerable<ulong> Cross(ulong[] left, ulong[] right) => left.Concat(right).Concat(Interact(left, right));
 
     private static IEnumerable<ulong> Nest(ulong[] outer, ulong[] inner) =>
         outer.Concat(Interact([outer.Aggregate((a, b) => a | b)], inner));
+
+    private static bool IsSquareOrCube(Syntax order) => order is { Kind: SyntaxKind.Number, Value: "2" or "3" };
+
+    /// <summary>The terms of <c>(a + b + c)^2</c> or <c>^3</c>: all interactions up to that order.</summary>
+    private static IEnumerable<ulong> Power(Syntax syntax, ulong[] terms, Syntax order)
+    {
+        ulong[] lowerOrder = order.Value == "2" ? terms : Bounded(syntax, Cross(terms, terms));
+        return Cross(terms, lowerOrder);
+    }
 
     private static ulong[] Bounded(Syntax syntax, IEnumerable<ulong> terms) =>
         terms.Distinct().ToArray() is { Length: <= MaxTerms } few ? few : throw syntax.Error($"it has more than {MaxTerms} terms");
@@ -120,10 +148,10 @@ internal sealed class ModelFormula
                 (SyntaxKind.Operator, "*", [var a, var b]) => Cross(Factors(a), Factors(b)),
                 (SyntaxKind.Operator, "/", [var a, { Kind: not SyntaxKind.Number } b]) => Nest(Factors(a), Factors(b)),
                 (SyntaxKind.Name, ".", _) => Others(),
-                (SyntaxKind.Operator, "^", [var a, { Kind: SyntaxKind.Number, Value: "2" or "3" } order])
-                    when Factors(a) is { Length: > 1 } terms => Cross(
+                (SyntaxKind.Operator, "^", [var a, var order]) when IsSquareOrCube(order) && Factors(a) is { Length: > 1 } terms => Power(
+                    syntax,
                     terms,
-                    order.Value == "2" ? terms : Bounded(syntax, Cross(terms, terms))
+                    order
                 ),
                 (SyntaxKind.Operator, "^" or "/" or "-", _) or (SyntaxKind.Number, _, _) => throw syntax.Error(
                     "put arithmetic in a formula inside I(), as in I(age^2) or I(age / 10)"

@@ -83,8 +83,14 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     public double[] StepAndSave(LikelihoodSums sums)
     {
         Advance(sums);
-        var rest = _dependent is [] ? Accepted!.Concat(Covariance?.SelectMany(row => row) ?? []) : _dependent.Select(i => (double)i);
-        return [Deviance, FirstDeviance, _moving, _dependent.Length, .. Coefficients, .. rest];
+        double[] iterate = [Deviance, FirstDeviance, _moving, _dependent.Length, .. Coefficients];
+        if (_dependent is not [])
+        {
+            return [.. iterate, .. _dependent.Select(i => (double)i)];
+        }
+
+        var covariance = Covariance?.SelectMany(row => row) ?? [];
+        return [.. iterate, .. Accepted!, .. covariance];
     }
 
     /// <exception cref="InvalidDataException">The values are no step of this model.</exception>
@@ -138,17 +144,22 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
             return;
         }
 
-        double[] score = [.. sums.Score],
-            change = factor.Solve(score);
+        double[] score = [.. sums.Score];
+        double[] change = factor.Solve(score);
         FirstDeviance = Accepted is null ? Math.Abs(sums.Deviance) : FirstDeviance;
         Accepted = Coefficients;
         Deviance = sums.Deviance;
         Coefficients = [.. Coefficients.Zip(change, (a, b) => a + b)];
-        _moving = Enumerable.Range(0, Columns.Length).OrderBy(i => Columns[i].Fields.IsEmpty ? 0 : Math.Abs(change[i])).LastOrDefault(-1);
-        if (score.Zip(change, (a, b) => a * b).Sum() <= (Tolerances.Current * Math.Abs(Deviance)) + (Tolerances.First * FirstDeviance))
+        _moving = Enumerable.Range(0, Columns.Length).OrderBy(Movement).LastOrDefault(-1);
+        double decrement = score.Zip(change, (a, b) => a * b).Sum();
+        double tolerance = (Tolerances.Current * Math.Abs(Deviance)) + (Tolerances.First * FirstDeviance);
+        if (decrement <= tolerance)
         {
             Covariance = factor.Inverse();
         }
+
+        // The intercept reads no field, and is not the column to name in a refusal.
+        double Movement(int i) => Columns[i].Fields.IsEmpty ? 0 : Math.Abs(change[i]);
     }
 
     private static StudyRefusal Diverges(string column) =>

@@ -39,13 +39,20 @@ internal static class NewtonRounds
         NewtonFit[] fits,
         Func<StudyRows, NewtonFit, LikelihoodSums> sumsOf,
         Func<double[], double[]>? redact = null
-    ) =>
-        Dominance.SumAsync(
-            study,
-            Array.ConvertAll(fits, fit => LikelihoodSums.LengthOf(fit.Columns.Length)),
-            rows => fits.Select(fit => sumsOf(rows, fit)).Select(sums => (sums.Values, sums.Weights)),
-            redact
-        );
+    )
+    {
+        int[] lengths = Array.ConvertAll(fits, fit => LikelihoodSums.LengthOf(fit.Columns.Length));
+        return Dominance.SumAsync(study, lengths, PartsAt, redact);
+
+        IEnumerable<(double[] Values, RowWeights Weights)> PartsAt(StudyRows rows)
+        {
+            foreach (var fit in fits)
+            {
+                var sums = sumsOf(rows, fit);
+                yield return (sums.Values, sums.Weights);
+            }
+        }
+    }
 
     /// <summary>Takes one step of every fit; false if a site withheld its sums.</summary>
     private static async Task<bool> TryStepAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums> sumsOf)

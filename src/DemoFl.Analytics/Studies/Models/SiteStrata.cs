@@ -25,14 +25,21 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 
     /// <summary>One column for each combination of the factors' categories.</summary>
     /// <exception cref="StudyRefusal">They are too many for the linear test.</exception>
-    public IEnumerable<RowExpression> Indicators() =>
-        Factors.Aggregate(1.0, (cells, factor) => cells * factor.Levels.Length) > DesignMatrix.MaxColumns
-            ? throw new StudyRefusal(
+    public IEnumerable<RowExpression> Indicators()
+    {
+        double strata = Factors.Aggregate(1.0, (cells, factor) => cells * factor.Levels.Length);
+        if (strata > DesignMatrix.MaxColumns)
+        {
+            throw new StudyRefusal(
                 $"level strict allows {DesignMatrix.MaxColumns} strata at a site; ask in a plan that the owners approve"
-            )
-            : Factors
-                .Select(DesignMatrix.IndicatorsOf)
-                .Aggregate((cells, next) => cells.SelectMany(_ => next, (a, b) => DesignMatrix.Product([a, b])));
+            );
+        }
+
+        var byFactor = Factors.Select(DesignMatrix.IndicatorsOf);
+        return byFactor.Aggregate((cells, next) => cells.SelectMany(_ => next, Both));
+
+        static RowExpression Both(RowExpression cell, RowExpression category) => DesignMatrix.Product([cell, category]);
+    }
 
     /// <summary>The variables whose values together name a stratum within a site.</summary>
     public IEnumerable<RowExpression> Keys => Factors.Append(Centre).OfType<RowExpression>();
@@ -125,10 +132,19 @@ internal sealed record SiteStrata(RowExpression[] Factors)
         }
     }
 
-    public static bool IsInformative(RegressionFamily family, double[] outcome, int[] stratum) =>
-        family == RegressionFamily.Gaussian
-        || (
-            Array.Exists(stratum, row => outcome[row] > 0)
-            && (family == RegressionFamily.Poisson || Array.Exists(stratum, row => outcome[row] < 1))
-        );
+    public static bool IsInformative(RegressionFamily family, double[] outcome, int[] stratum)
+    {
+        if (family == RegressionFamily.Gaussian)
+        {
+            return true;
+        }
+
+        bool hasEvent = Array.Exists(stratum, row => outcome[row] > 0);
+        if (family == RegressionFamily.Poisson)
+        {
+            return hasEvent;
+        }
+
+        return hasEvent && Array.Exists(stratum, row => outcome[row] < 1);
+    }
 }

@@ -36,7 +36,7 @@ internal static class CellModes
 
             ref var slot = ref SlotOf(position, slots, values, cellOf);
             slot = new Occurrences(slot.Count > 0 ? slot.First : position, slot.Count + 1);
-            if (slot.Count > best[cell].Count || (slot.Count == best[cell].Count && slot.First < best[cell].First))
+            if (slot.Outranks(best[cell]))
             {
                 best[cell] = slot;
             }
@@ -59,8 +59,14 @@ internal static class CellModes
         int cell = cellOf[position];
         int mask = slots.Length - 1;
         int at = (int)Mixing.Of(BitConverter.DoubleToUInt64Bits(value) + (ulong)cell) & mask;
-        while (slots[at].Count > 0 && (values[slots[at].First] != value || cellOf[slots[at].First] != cell))
+        while (slots[at].Count > 0)
         {
+            int first = slots[at].First;
+            if (values[first] == value && cellOf[first] == cell)
+            {
+                break;
+            }
+
             at = (at + 1) & mask;
         }
 
@@ -83,5 +89,10 @@ internal static class CellModes
         return larger;
     }
 
-    private readonly record struct Occurrences(int First, int Count);
+    private readonly record struct Occurrences(int First, int Count)
+    {
+        /// <summary>Whether this value is more frequent than another, or as frequent and earlier.</summary>
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public bool Outranks(Occurrences other) => Count > other.Count || (Count == other.Count && First < other.First);
+    }
 }

@@ -127,14 +127,26 @@ internal sealed class FigureLabels(Study study) : ICategoryLabels
         var rows = new RepresentativeRows(study.Analysis);
         var filters = rows.Conjuncts().Select(Scope.Bind).Where(part => part.Fields.SetEquals(column.Fields)).ToList();
         bool isRequired = Array.Exists(study.Cohort.Required, variable => variable.Key == column.Key);
-        return
-        [
-            .. from row in rows.For(rows.Probe(column)) ?? []
-            let category = column.Evaluate(row)
-            where condition.Evaluate(row) == level && filters.TrueForAll(part => part.Evaluate(row) == 1)
-            where !(isRequired && double.IsNaN(category))
-            select double.IsNaN(category) ? "missing" : Of(column, (int)category),
-        ];
+        List<string> categories = [];
+        foreach (double[] row in rows.For(rows.Probe(column)) ?? [])
+        {
+            double category = column.Evaluate(row);
+            if (condition.Evaluate(row) != level || !filters.TrueForAll(part => part.Evaluate(row) == 1))
+            {
+                continue;
+            }
+
+            if (!double.IsNaN(category))
+            {
+                categories.Add(Of(column, (int)category));
+            }
+            else if (!isRequired)
+            {
+                categories.Add("missing");
+            }
+        }
+
+        return [.. categories];
     }
 
     /// <summary>The number that a condition compares with constants, and its two ranges; otherwise null.</summary>

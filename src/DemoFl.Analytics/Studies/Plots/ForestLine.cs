@@ -33,14 +33,16 @@ internal sealed record ForestLine(ForestLineKind Kind, string Label)
     /// <summary>Cochran's Q for independent estimates; none if fewer than two have a standard error.</summary>
     public static ForestLine[] TestOf(string name, IEnumerable<Coefficient?> estimates)
     {
-        Coefficient[] known = [.. estimates.OfType<Coefficient>().Where(c => double.IsFinite(c.Value) && c.Error > 0)];
+        var defined = estimates.OfType<Coefficient>();
+        Coefficient[] known = [.. defined.Where(c => double.IsFinite(c.Value) && c.Error > 0)];
         if (known.Length < 2)
         {
             return [];
         }
 
         double mean = Combined(known).Value;
-        var test = TestResult.ChiSquared(name, known.Sum(c => Math.Pow((c.Value - mean) / c.Error, 2)), known.Length - 1);
+        double q = known.Sum(c => Math.Pow((c.Value - mean) / c.Error, 2));
+        var test = TestResult.ChiSquared(name, q, known.Length - 1);
         double share = 100 * Math.Max(0, 1 - (test.Freedom / test.Statistic));
         return [new(ForestLineKind.Test, $"{name}: Q = {test.Statistic:0.00} on {test.Freedom} df, {test.Probability}; I² = {share:0} %")];
     }

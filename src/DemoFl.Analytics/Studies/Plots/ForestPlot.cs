@@ -27,7 +27,8 @@ internal sealed class ForestPlot(ForestLine[] lines, string measure, bool isRati
     /// <param name="caption">Sentences beneath the axis.</param>
     public string ToSvg(params IEnumerable<string> caption)
     {
-        double[] ends = [0, .. _drawn.SelectMany(c => new[] { c.Low, c.Value, c.High }).Where(end => !double.IsNaN(end))];
+        var values = _drawn.SelectMany(c => new[] { c.Low, c.Value, c.High });
+        double[] ends = [0, .. values.Where(end => !double.IsNaN(end))];
         if (!double.IsNormal(ends.Max() - ends.Min()))
         {
             return "";
@@ -49,8 +50,9 @@ internal sealed class ForestPlot(ForestLine[] lines, string measure, bool isRati
             y += Draw(canvas, line, y, columns, scale) + RowPadding;
         }
 
-        canvas.Line([(scale.X(0), y - SvgCanvas.LineHeight + 4), (scale.X(0), y)], width: 0.5);
-        y += canvas.Axis(columns.Left, columns.Right, y, scale.Ticks.Select(tick => (scale.X(tick), Shown(tick))), Measure);
+        DrawNoEffect(canvas, scale, y, bottom: y);
+        var ticks = scale.Ticks.Select(tick => (scale.X(tick), Shown(tick)));
+        y += canvas.Axis(columns.Left, columns.Right, y, ticks, Measure);
         y += SvgCanvas.LineHeight;
         return canvas.ToSvg(y + canvas.Caption(y, caption));
     }
@@ -75,7 +77,8 @@ internal sealed class ForestPlot(ForestLine[] lines, string measure, bool isRati
     {
         if (to - from < 1)
         {
-            return [.. LinearTicks(Math.Exp(from), Math.Exp(to)).Where(offset => offset > -1).Select(offset => Math.Log(1 + offset))];
+            var offsets = LinearTicks(Math.Exp(from), Math.Exp(to)).Where(offset => offset > -1);
+            return [.. offsets.Select(offset => Math.Log(1 + offset))];
         }
 
         return Multiples(to - from < 5 ? Math.Log(2) : Math.Log(10) * Math.Ceiling((to - from) / 10));
@@ -97,7 +100,7 @@ internal sealed class ForestPlot(ForestLine[] lines, string measure, bool isRati
         if (!isText || indent + FigureText.WidthOf(line.Label, IsBold(line)) < scale.X(0) - 4)
         {
             // The line of no effect is interrupted for a text that crosses it.
-            canvas.Line([(scale.X(0), y - SvgCanvas.LineHeight + 4), (scale.X(0), y + height - 4)], width: 0.5);
+            DrawNoEffect(canvas, scale, y, bottom: y + height - 4);
         }
 
         if (isText)
@@ -121,6 +124,14 @@ internal sealed class ForestPlot(ForestLine[] lines, string measure, bool isRati
         }
 
         return height;
+    }
+
+    /// <summary>Draws the piece of the line of no effect that begins above the text line at <paramref name="y"/>.</summary>
+    private static void DrawNoEffect(SvgCanvas canvas, Scale scale, int y, int bottom)
+    {
+        double x = scale.X(0);
+        int top = y - SvgCanvas.LineHeight + 4;
+        canvas.Line([(x, top), (x, bottom)], width: 0.5);
     }
 
     private static void Mark(SvgCanvas canvas, Coefficient estimate, bool isPooled, int y, Scale scale)
@@ -160,7 +171,8 @@ internal sealed class ForestPlot(ForestLine[] lines, string measure, bool isRati
         double[] ticks = isRatio ? RatioTicks(from, to) : LinearTicks(from, to);
         from = Math.Min(from, ticks.Where(tick => tick < 0).DefaultIfEmpty().Max());
         to = Math.Max(to, ticks.Where(tick => tick > 0).DefaultIfEmpty().Min());
-        var scale = new Scale(from, to, columns.Left + 8, columns.Right - 8, Array.FindAll(ticks, tick => tick >= from && tick <= to));
+        double[] inRange = Array.FindAll(ticks, tick => tick >= from && tick <= to);
+        var scale = new Scale(from, to, columns.Left + 8, columns.Right - 8, inRange);
         while (scale.Ticks.Zip(scale.Ticks.Skip(1)).Any(pair => Touch(pair.First, pair.Second)))
         {
             int zero = Array.IndexOf(scale.Ticks, 0.0);

@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -66,21 +67,36 @@ internal static class ModelForest
         return string.Join("; ", clauses);
     }
 
-    private static IEnumerable<string> Interactions(FittedModel model, ResultTable tests) =>
-        from term in model.Formula.Terms
-        where term.Length > 1
-        let variables = Array.ConvertAll(term, variable => model.Design.Variables[variable])
-        from test in tests.Rows
-        where Equals(test[0], string.Join(':', variables.Select(variable => variable.Name)))
-        let names = variables.Select(variable => model.Study.FigureLabels.Of(variable))
-        select $"Test for the interaction of {Prose.List(names)}: {ProbabilityIn(test)}.";
+    private static IEnumerable<string> Interactions(FittedModel model, ResultTable tests)
+    {
+        foreach (int[] term in model.Formula.Terms.Where(term => term.Length > 1))
+        {
+            string name = model.Design.NameOf(term);
+            var labels = term.Select(variable => model.Study.FigureLabels.Of(model.Design.Variables[variable]));
+            foreach (var test in tests.Rows.Where(test => Equals(test[0], name)))
+            {
+                yield return $"Test for the interaction of {Prose.List(labels)}: {ProbabilityIn(test)}.";
+            }
+        }
+    }
 
     /// <summary>The tests of the first term. Their columns are the term, Q, its degrees of freedom, I² and p.</summary>
-    private static IEnumerable<string> HeterogeneityOf(FittedModel model) =>
-        from test in model.FurtherTests.Where(table => table.Name == Heterogeneity.Table).SelectMany(table => table.Rows)
-        from column in model.Design.Columns.Index()
-        where Equals(test[0], column.Item.Name) && model.Design.Terms.First().Columns.Contains(column.Item)
-        select $"Heterogeneity between sites for {LabelOf(model, column.Index)}: {ProbabilityIn(test)}; I² = {test[3]:0} %.";
+    private static IEnumerable<string> HeterogeneityOf(FittedModel model)
+    {
+        var tables = model.FurtherTests.Where(table => table.Name == Heterogeneity.Table);
+        foreach (var test in tables.SelectMany(table => table.Rows))
+        {
+            foreach (var (index, column) in model.Design.Columns.Index())
+            {
+                if (Equals(test[0], column.Name) && IsOfFirstTerm(column))
+                {
+                    yield return $"Heterogeneity between sites for {LabelOf(model, index)}: {ProbabilityIn(test)}; I² = {test[3]:0} %.";
+                }
+            }
+        }
+
+        bool IsOfFirstTerm(RowExpression column) => model.Design.Terms.First().Columns.Contains(column);
+    }
 
     /// <summary>A column's label outside its table, where a category such as "yes" needs its variable.</summary>
     private static string LabelOf(FittedModel model, int column)

@@ -29,8 +29,7 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
     private readonly double _end = curves.Max(curve => curve.Points[^1].Time);
 
     /// <summary>The curves of survival.</summary>
-    public PlottedCurve[] Groups { get; } =
-    [.. curves.Select((curve, i) => new PlottedCurve(by is null ? "all" : study.FigureLabels.Of(by, i), curve, SeriesStyle.Of(i)))];
+    public PlottedCurve[] Groups { get; } = [.. LabelGroups(study, by, curves)];
 
     private Propensity? Weights => study.Analysis.Propensity;
 
@@ -50,6 +49,15 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
         return Draw("Cumulative incidence", quantity, lines, top, findings);
     }
 
+    private static IEnumerable<PlottedCurve> LabelGroups(Study study, RowExpression? by, SurvivalCurve[] curves)
+    {
+        foreach (var (group, curve) in curves.Index())
+        {
+            string label = by is null ? "all" : study.FigureLabels.Of(by, group);
+            yield return new PlottedCurve(label, curve, SeriesStyle.Of(group));
+        }
+    }
+
     private static double Known(double share) => double.IsNaN(share) ? 0 : share;
 
     private string Draw(string title, string quantity, PlottedCurve[] lines, double top, IEnumerable<string> findings)
@@ -65,14 +73,17 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
         int y = 10 + (isLong ? canvas.Paragraph(0, 10, axis, SvgCanvas.Width, isBold: true) + 4 : 0);
         if (lines.Length > 1)
         {
-            y += canvas.Legend(0, y, by is null ? "" : study.FigureLabels.Of(by), lines.Select(line => (line.Label, line.Style))) + 4;
+            string heading = by is null ? "" : study.FigureLabels.Of(by);
+            var entries = lines.Select(line => (line.Label, line.Style));
+            y += canvas.Legend(0, y, heading, entries) + 4;
         }
 
         y += canvas.Caption(y, findings) + 8;
         canvas.Upright(Left - 55, y + (Height / 2), isLong ? title : axis, Height);
         DrawCurves(canvas, lines, y, top);
         y += Height;
-        y += canvas.Axis(Left, Right, y, ticks.Select(tick => (X(tick), tick)), study.Labels.Of(time)) + 12;
+        var placedTicks = ticks.Select(tick => (X(tick), tick));
+        y += canvas.Axis(Left, Right, y, placedTicks, study.Labels.Of(time)) + 12;
 
         // Several causes without groups have colours of their own.
         bool hasSwatches = by is not null && (lines.Length == Groups.Length || Groups.Length <= SeriesStyle.Colours);
@@ -98,7 +109,9 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
 
         foreach (var (_, curve, style) in lines.Length <= MaxBands ? lines : [])
         {
-            canvas.Band([.. Steps(curve, p => p.High), .. Steps(curve, p => p.Low).Reverse()], style.Colour);
+            var upper = Steps(curve, point => point.High);
+            var lower = Steps(curve, point => point.Low);
+            canvas.Band([.. upper, .. lower.Reverse()], style.Colour);
         }
 
         foreach (var (_, curve, style) in lines)
@@ -112,8 +125,14 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
         {
             double before = curve.Before(0);
             var points = curve.Points;
-            foreach (var point in points.Where((p, i) => i == 0 || i == points.Count - 1 || value(p) != value(points[i - 1])))
+            foreach (var (i, point) in points.Index())
             {
+                bool isEnd = i == 0 || i == points.Count - 1;
+                if (!isEnd && value(point) == value(points[i - 1]))
+                {
+                    continue;
+                }
+
                 double x = double.Lerp(left, Right, point.Time / _end);
                 yield return (x, Y(before));
                 before = value(point);
@@ -173,9 +192,11 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
     private double X(double value) => double.Lerp(Left, Right, value / _end);
 
     /// <summary>Where intervals are merged, the number stands at the last edge before the tick.</summary>
-    private IEnumerable<SurvivalPoint> AtRisk(SurvivalCurve curve) =>
-        ticks
-            .Where(tick => tick <= curve.Points[^1].Time)
-            .Select(tick => curve.At(tick) ?? curve.Points.FindLast(point => point.Time <= tick)!)
-            .DistinctBy(point => point.Time);
+    private IEnumerable<SurvivalPoint> AtRisk(SurvivalCurve curve)
+    {
+        var reached = ticks.Where(tick => tick <= curve.Points[^1].Time);
+        return reached.Select(PointAt).DistinctBy(point => point.Time);
+
+        SurvivalPoint PointAt(double tick) => curve.At(tick) ?? curve.Points.FindLast(point => point.Time <= tick)!;
+    }
 }

@@ -26,7 +26,8 @@ internal static class ValidationPlot
     /// <summary>Returns the height of the panels and their legend; 0 if there is nothing to draw.</summary>
     private static int DrawRow(SvgCanvas canvas, int top, Series[] row, (string X, string Y) axes)
     {
-        double[] values = [.. row.SelectMany(series => series.Calibration).SelectMany(point => new[] { point.X, point.Y })];
+        var points = row.SelectMany(series => series.Calibration);
+        double[] values = [.. points.SelectMany(point => new[] { point.X, point.Y })];
         double slack = values is [] ? 0 : (values.Max() - values.Min()) / 20;
         bool hasRoc = row[0].Roc is not [];
         int left = hasRoc && double.IsNormal(slack) ? Margin : (SvgCanvas.Width - Side) / 2;
@@ -50,7 +51,8 @@ internal static class ValidationPlot
             return 0;
         }
 
-        var entries = row.Select((series, index) => (series.Label, SeriesStyle.Of(index))).Where(entry => entry.Label is not "");
+        var styled = row.Select((series, index) => (series.Label, SeriesStyle.Of(index)));
+        var entries = styled.Where(entry => entry.Label is not "");
         int legend = canvas.Legend(Margin, top + Side + below + 14, heading: "", entries);
         return Top + Side + below + 4 + (legend > 0 ? legend + 16 : 0);
     }
@@ -66,7 +68,8 @@ internal static class ValidationPlot
         (string X, string Y) axes
     )
     {
-        double[] ticks = [.. NiceBinEdges.Between(range.From, range.To, 4).Where(tick => tick >= range.From && tick <= range.To)];
+        var edges = NiceBinEdges.Between(range.From, range.To, 4);
+        double[] ticks = [.. edges.Where(tick => tick >= range.From && tick <= range.To)];
         canvas.Text(left + (Side / 2), top - 18, title, isBold: true);
         int below = canvas.Axis(left, left + Side, top + Side, ticks.Select(tick => (X(tick), tick)), axes.X);
         canvas.Line([(left, top), (left, top + Side)]);
@@ -80,10 +83,12 @@ internal static class ValidationPlot
         canvas.Line([(left, top + Side), (left + Side, top)], width: 0.5);
         foreach (var (index, points) in curves.Index())
         {
-            canvas.Line(points.Select(point => (X(point.X), Y(point.Y))), 2, SeriesStyle.Of(index).Colour);
-            foreach (var (x, y) in points)
+            string colour = SeriesStyle.Of(index).Colour;
+            var placed = Array.ConvertAll(points, point => (X(point.X), Y(point.Y)));
+            canvas.Line(placed, 2, colour);
+            foreach (var (x, y) in placed)
             {
-                canvas.Line([(X(x) - 3, Y(y)), (X(x) + 3, Y(y))], 6, SeriesStyle.Of(index).Colour);
+                canvas.Line([(x - 3, y), (x + 3, y)], 6, colour);
             }
         }
 

@@ -35,21 +35,18 @@ internal sealed record FormulaModel(
     /// <summary>Of the coefficients, with zeros for an undefined one; null if it is withheld.</summary>
     public double[][]? Covariance { get; init; }
 
-    public static FormulaModel Of(FittedModel model, StudyQuestion question, Learning.Coefficient[] coefficients, double[][]? covariance) =>
-        new(
-            Current,
-            model.Family,
-            question.Formula!,
-            Array.ConvertAll(coefficients, c => new ModelCoefficient(c.Name, double.IsFinite(c.Value) ? c.Value : null)),
-            Array.ConvertAll(model.Design.Variables, VariableCoding.Of),
-            VariableCoding.Of(model.Outcome),
-            question.Schema
-        )
+    public static FormulaModel Of(FittedModel model, StudyQuestion question, Learning.Coefficient[] coefficients, double[][]? covariance)
+    {
+        var stored = Array.ConvertAll(coefficients, c => new ModelCoefficient(c.Name, double.IsFinite(c.Value) ? c.Value : null));
+        var variables = Array.ConvertAll(model.Design.Variables, VariableCoding.Of);
+        var outcome = VariableCoding.Of(model.Outcome);
+        return new FormulaModel(Current, model.Family, question.Formula!, stored, variables, outcome, question.Schema)
         {
             Derive = question.Derive,
             Where = question.Where,
             Covariance = covariance?.Select(row => Array.ConvertAll(row, value => double.IsFinite(value) ? value : 0)).ToArray(),
         };
+    }
 
     /// <summary>Whether a file begins like such a model; false if there is none.</summary>
     public static bool IsOne(string path)
@@ -113,15 +110,20 @@ internal sealed record VariableCoding(
 
     /// <summary>Does the same to the variable as the formula binds it.</summary>
     /// <exception cref="InvalidDataException">The coding is that of another variable.</exception>
-    public RowExpression Apply(RowExpression variable) =>
-        this switch
+    public RowExpression Apply(RowExpression variable)
+    {
+        if (Codes is null)
         {
-            { Codes: null, Center: { } center, Scale: { } scale } => ScaledVariables.Standardised(variable, center, scale),
-            { Codes: null } => variable,
-            { Categories.Length: > 0 and int count } when Codes.Length == variable.Levels.Length && Codes.All(code => code < count) =>
-                RareCategories.Recode(variable, level => Codes[level], Categories),
-            _ => throw FormulaModel.Invalid(),
-        };
+            return Center is { } center && Scale is { } scale ? ScaledVariables.Standardised(variable, center, scale) : variable;
+        }
+
+        if (Categories is null or [] || Codes.Length != variable.Levels.Length || Codes.Any(code => code >= Categories.Length))
+        {
+            throw FormulaModel.Invalid();
+        }
+
+        return RareCategories.Recode(variable, level => Codes[level], Categories);
+    }
 }
 
 [JsonSourceGenerationOptions(

@@ -48,7 +48,9 @@ internal sealed class FormulaPredictor
         int width = _columns.Length;
         Require(model.Coefficients.Length == width);
         Require(model.Covariance is not { } matrix || (matrix.Length == width && matrix.All(row => row?.Length == width)));
-        LinearPredictor = Sum([.. _columns.Zip(model.Coefficients, (x, c) => (x, c.Value ?? 0)), .. Formula.Offsets.Select(x => (x, 1.0))]);
+        var terms = _columns.Zip(model.Coefficients, (column, coefficient) => (column, coefficient.Value ?? 0));
+        var offsets = Formula.Offsets.Select(offset => (offset, 1.0));
+        LinearPredictor = Sum([.. terms, .. offsets]);
     }
 
     public FormulaModel Model { get; }

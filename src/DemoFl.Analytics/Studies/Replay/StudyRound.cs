@@ -102,7 +102,16 @@ internal abstract record StudyRound(int Values, bool IsExact)
             return words;
         }
 
-        public override double[] Decode(long[] sum) =>
-            sum[0] != 0 ? [] : (Redact ?? (sums => sums))([.. sum.Skip(1).Chunk(ExactSum.Words).Select(RealOf)]);
+        public override double[] Decode(long[] sum)
+        {
+            bool isWithheld = sum[0] != 0;
+            if (isWithheld)
+            {
+                return [];
+            }
+
+            double[] sums = [.. sum.Skip(1).Chunk(ExactSum.Words).Select(RealOf)];
+            return Redact is null ? sums : Redact(sums);
+        }
     }
 }

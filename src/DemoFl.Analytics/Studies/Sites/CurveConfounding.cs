@@ -25,11 +25,9 @@ internal sealed class CurveConfounding(Study study, SurvivalOutcome outcome, Row
         var events = Array.ConvertAll(causes, cause =>
             study.SiteVariables.Define("residual of events", rows => OfEvents(rows, cause.Event, cause.Curves))
         );
-        int[] found = await SiteDifferences.ConfoundedAsync(
-            study,
-            new Residuals(groups + 1, rows => Enumerable.Range(0, groups).Select(group => OfGroup(rows, group)).Append(rows[censoring])),
-            new Residuals(events.Length, rows => events.Select(residual => rows[residual]))
-        );
+        var exposures = new Residuals(groups + 1, OfGroupsAndCensoring);
+        var outcomes = new Residuals(events.Length, rows => events.Select(residual => rows[residual]));
+        int[] found = await SiteDifferences.ConfoundedAsync(study, exposures, outcomes);
         if (Array.Exists(found, exposure => exposure < groups))
         {
             study.Diagnostics.Add(
@@ -49,12 +47,19 @@ internal sealed class CurveConfounding(Study study, SurvivalOutcome outcome, Row
                 )
             );
         }
+
+        IEnumerable<double[]> OfGroupsAndCensoring(StudyRows rows)
+        {
+            var ofGroups = Enumerable.Range(0, groups).Select(group => OfGroup(rows, group));
+            return ofGroups.Append(rows[censoring]);
+        }
     }
 
     private double[] OfGroup(StudyRows rows, int group)
     {
         double share = curves[group].TotalWeight / curves.Sum(curve => curve.TotalWeight);
-        return [.. rows[by!].Zip(rows[Weight], (own, weight) => weight * ((own == group ? 1 : 0) - share))];
+        var residuals = rows[by!].Select(own => (own == group ? 1 : 0) - share);
+        return [.. residuals.Zip(rows[Weight], (residual, weight) => weight * residual)];
     }
 
     /// <summary>Censoring at a curve's last time changes no estimate, and is left out.</summary>
@@ -92,7 +97,8 @@ internal sealed class CurveConfounding(Study study, SurvivalOutcome outcome, Row
         double[] residuals = new double[rows.Count];
         foreach (var (group, curve) in curves.Index())
         {
-            double[] edges = [.. curve.Points.Select(point => point.Time).Where(time => time <= horizon).SkipLast(skipsEnd ? 1 : 0)];
+            var toHorizon = curve.Points.Select(point => point.Time).Where(time => time <= horizon);
+            double[] edges = [.. toHorizon.SkipLast(skipsEnd ? 1 : 0)];
             int interval = curve.FirstInterval;
             double cumulative = 0;
 

@@ -90,12 +90,14 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
     /// <summary>Counts the sites of a measure to which every site with an event adds. It is not asked for at level strict.</summary>
     public async Task CountEventsAsync(string measure, SurvivalOutcome outcome)
     {
-        var round = new StudyRound.Counts(1, IsExact: true, rows => [Array.Exists(rows[outcome.Event], value => value != 0) ? 1 : 0]);
+        var round = new StudyRound.Counts(1, IsExact: true, rows => [HasEvent(rows) ? 1 : 0]);
         _counts[measure] = (long)(await sums.AskAsync(round))[0];
         if (Shortfall() is { } finding)
         {
             await WarnAsync(finding);
         }
+
+        bool HasEvent(StudyRows rows) => Array.Exists(rows[outcome.Event], value => value != 0);
     }
 
     /// <summary>In a plan, continues with too few sites only if each owner's approval has told of that.</summary>

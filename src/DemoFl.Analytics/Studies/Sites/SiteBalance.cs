@@ -41,7 +41,9 @@ internal static class SiteBalance
             );
         }
 
-        double[] Flags(double[] sums) => [.. sums.Chunk(2).Select(sum => IsUnbalanced(sum[0], (int)sum[1]) ? 1.0 : 0)];
+        double[] Flags(double[] sums) => [.. sums.Chunk(2).Select(Flag)];
+
+        double Flag(double[] ofColumn) => IsUnbalanced(ofColumn[0], (int)ofColumn[1]) ? 1 : 0;
 
         // With an intercept for each site, the differences add up to 0, which takes a degree of freedom.
         bool IsUnbalanced(double squares, int differences) =>

@@ -76,10 +76,16 @@ internal static class SiteDifferences
         study.Cohort.Unit is { } unit ? rows[unit] : rows.Persons?.PersonOf.Select(person => (double)person).ToArray();
 
     /// <summary>The observed variance of the total of some rows' residuals.</summary>
-    public static double SquaresOf(double[] residuals, IEnumerable<int> rows, double[]? units) =>
-        units is null
-            ? rows.Sum(row => residuals[row] * residuals[row])
-            : rows.AggregateBy(row => units[row], 0.0, (sum, row) => sum + residuals[row]).Sum(unit => unit.Value * unit.Value);
+    public static double SquaresOf(double[] residuals, IEnumerable<int> rows, double[]? units)
+    {
+        if (units is null)
+        {
+            return rows.Sum(row => residuals[row] * residuals[row]);
+        }
+
+        var totals = rows.AggregateBy(row => units[row], 0.0, (sum, row) => sum + residuals[row]);
+        return totals.Sum(unit => unit.Value * unit.Value);
+    }
 
     private static async Task<double[]> AskAsync(
         Study study,

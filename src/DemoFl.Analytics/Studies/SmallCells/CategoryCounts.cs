@@ -8,7 +8,7 @@ internal sealed class CategoryCounts(SmallCellRules rules, long[][] cells)
     public int Levels => cells.Length;
 
     /// <summary>The categories that are not known to be empty.</summary>
-    public List<int> Present { get; } = [.. Enumerable.Range(0, cells.Length).Where(level => rules.HasNoise || cells[level].Sum() > 0)];
+    public List<int> Present { get; } = FindPresent(rules, cells);
 
     public long RowsOf(int level) => cells[level].Sum();
 
@@ -58,8 +58,7 @@ internal sealed class CategoryCounts(SmallCellRules rules, long[][] cells)
                 return [];
             }
 
-            bool joinsNext = small == 0 || (small < groups.Count - 1 && groups[small + 1].Sum(RowsOf) < groups[small - 1].Sum(RowsOf));
-            int first = joinsNext ? small : small - 1;
+            int first = JoinsNext(groups, small) ? small : small - 1;
             groups[first].AddRange(groups[first + 1]);
             groups.RemoveAt(first + 1);
         }
@@ -89,6 +88,30 @@ internal sealed class CategoryCounts(SmallCellRules rules, long[][] cells)
             rare.Add(rest.Skip(1).DefaultIfEmpty(rest[0]).MinBy(RowsOf));
         }
 
-        return [.. Present.Except(rare).Select(level => new List<int> { level }).Append(rare).Where(group => group.Count > 0)];
+        List<List<int>> groups = [.. Present.Except(rare).Select(level => new List<int> { level })];
+        if (rare.Count > 0)
+        {
+            groups.Add(rare);
+        }
+
+        return groups;
+    }
+
+    private static List<int> FindPresent(SmallCellRules rules, long[][] cells)
+    {
+        var levels = Enumerable.Range(0, cells.Length);
+        return [.. levels.Where(level => rules.HasNoise || cells[level].Sum() > 0)];
+    }
+
+    /// <summary>Whether the next group is the only neighbour of a small one, or the smaller of two.</summary>
+    private bool JoinsNext(List<List<int>> groups, int small)
+    {
+        if (small == 0)
+        {
+            return true;
+        }
+
+        bool hasNext = small < groups.Count - 1;
+        return hasNext && groups[small + 1].Sum(RowsOf) < groups[small - 1].Sum(RowsOf);
     }
 }

@@ -27,10 +27,16 @@ internal sealed class PooledCells(PooledSums sums, SmallCellRules rules)
     /// <summary>Screens tables, and keeps only whether each cell's count passes its table's test.</summary>
     public async Task<bool[][]> TestAsync(params (Tabulation Table, Func<long, bool> Passes)[] tests)
     {
-        var tables = tests.Select(test => test.Table with { Redact = counts => Array.ConvertAll(counts, n => test.Passes(n) ? 1L : 0) });
+        var tables = tests.Select(test => WithVerdicts(test.Table, test.Passes));
         long[][] verdicts = await ScreenAsync([.. tables]);
         return Array.ConvertAll(verdicts, cells => Array.ConvertAll(cells, verdict => verdict != 0));
     }
+
+    private static Tabulation WithVerdicts(Tabulation table, Func<long, bool> passes) =>
+        table with
+        {
+            Redact = counts => Array.ConvertAll(counts, count => passes(count) ? 1L : 0),
+        };
 
     private static long[][] SplitByTable(long[] counts, Tabulation[] tables)
     {

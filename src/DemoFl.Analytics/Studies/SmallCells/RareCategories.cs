@@ -44,12 +44,15 @@ internal static class RareCategories
                     ],
             }
         );
-        return
-        [
-            .. factors.Zip(await study.Cells.ScreenAsync([.. tables]), (factor, fates) =>
-                Apply(study, factor, [.. fates.Chunk(groups).Select(f => f[0])])
-            ),
-        ];
+        long[][] screened = await study.Cells.ScreenAsync([.. tables]);
+        return [.. factors.Zip(screened, Merge)];
+
+        RowExpression? Merge(RowExpression factor, long[] cells)
+        {
+            // A category's fate is repeated in each of its cells.
+            long[] fates = [.. cells.Chunk(groups).Select(ofCategory => ofCategory[0])];
+            return Apply(study, factor, fates);
+        }
     }
 
     /// <summary>Maps a variable's categories to new ones; -1 makes a category missing.</summary>
@@ -86,19 +89,22 @@ internal static class RareCategories
             group.ForEach(level => fates[level] = index + 1);
         }
 
-        if (!isOrdered && groups is [_, .., { Count: > 1 } merged] && merged.Exists(level => level != other && counts.IsFrequent(level)))
+        if (!isOrdered && groups is [_, .., { Count: > 1 } merged] && merged.Exists(IsAbsorbed))
         {
             merged.ForEach(level => fates[level] = counts.Levels + 1);
         }
 
         return fates;
+
+        bool IsAbsorbed(int level) => level != other && counts.IsFrequent(level);
     }
 
     /// <summary>The categories that the fates leave, each as the original ones that it joins.</summary>
     public static int[][] GroupsOf(long[] fates)
     {
         var kept = Enumerable.Range(0, fates.Length).Where(level => fates[level] > 0);
-        return [.. kept.OrderBy(level => fates[level]).GroupBy(level => fates[level], (_, levels) => levels.ToArray())];
+        var byFate = kept.OrderBy(level => fates[level]).GroupBy(level => fates[level]);
+        return [.. byFate.Select(levels => levels.ToArray())];
     }
 
     private static RowExpression? Apply(Study study, RowExpression factor, long[] fates)

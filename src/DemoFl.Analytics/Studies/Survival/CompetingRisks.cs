@@ -23,15 +23,32 @@ internal readonly record struct CauseEvents(long Count, double Weight, double Sq
 internal static class CompetingRisks
 {
     /// <summary>The causes, of which a row has only the first that applies to it.</summary>
-    public static SurvivalOutcome[] Exclusive(SurvivalOutcome[] causes) =>
-        [.. causes.Select((cause, i) => i == 0 ? cause : cause with { Event = Unless(cause.Event, AnyOf(causes[..i]).Event) })];
+    public static SurvivalOutcome[] Exclusive(SurvivalOutcome[] causes)
+    {
+        SurvivalOutcome[] exclusive = [.. causes];
+        for (int i = 1; i < causes.Length; i++)
+        {
+            var earlier = AnyOf(causes[..i]).Event;
+            exclusive[i] = causes[i] with { Event = Unless(causes[i].Event, earlier) };
+        }
+
+        return exclusive;
+    }
 
     /// <summary>An event of any cause. A value other than 0 and 1 stays, so that the site refuses it.</summary>
-    public static SurvivalOutcome AnyOf(SurvivalOutcome[] causes) =>
-        causes[0] with
+    public static SurvivalOutcome AnyOf(SurvivalOutcome[] causes)
+    {
+        var any = causes[0].Event;
+        foreach (var cause in causes.Skip(1))
         {
-            Event = causes.Select(cause => cause.Event).Aggregate((a, b) => Combined(a, "or", b, (x, y) => x != 0 ? x : y)),
+            any = Combined(any, "or", cause.Event, (earlier, own) => earlier != 0 ? earlier : own);
+        }
+
+        return causes[0] with
+        {
+            Event = any,
         };
+    }
 
     /// <param name="all">The curve of events of any cause.</param>
     /// <param name="events">This cause's events at each of its points.</param>
@@ -44,18 +61,19 @@ internal static class CompetingRisks
         double incidence = 0;
         Influence atRisk = default;
         InfluenceSquares left = default;
-        foreach (var (point, own, (w, w2)) in all.Points.Skip(all.FirstInterval).Zip(events.Skip(all.FirstInterval), all.Weights))
+        var intervals = all.Points.Skip(all.FirstInterval).Zip(events.Skip(all.FirstInterval), all.Weights);
+        foreach (var (point, own, (w, w2)) in intervals)
         {
             // A row that is censored inside an interval counts half, as in the actuarial estimate.
             double exposed = remaining - (w[ExitWeights.CensoredBefore] / 2);
             double hazard = (w[ExitWeights.EventsBefore] + w[ExitWeights.EventsAtEnd]) / exposed;
             double ownHazard = own.Weight / exposed;
             double otherSquares = w2[ExitWeights.EventsBefore] + w2[ExitWeights.EventsAtEnd] - own.Squares;
-            left = left.After(hazard, ownHazard)
-                .Add(own.Squares, Next(exposure: 1, anyEvent: 1, ownEvent: 1))
-                .Add(otherSquares, Next(exposure: 1, anyEvent: 1, ownEvent: 0))
-                .Add(w2[ExitWeights.CensoredBefore], Next(exposure: 0.5, anyEvent: 0, ownEvent: 0))
-                .Add(w2[ExitWeights.CensoredAtEnd], Next(exposure: 1, anyEvent: 0, ownEvent: 0));
+            left = left.After(hazard, ownHazard);
+            left = left.Add(own.Squares, Next(exposure: 1, anyEvent: 1, ownEvent: 1));
+            left = left.Add(otherSquares, Next(exposure: 1, anyEvent: 1, ownEvent: 0));
+            left = left.Add(w2[ExitWeights.CensoredBefore], Next(exposure: 0.5, anyEvent: 0, ownEvent: 0));
+            left = left.Add(w2[ExitWeights.CensoredAtEnd], Next(exposure: 1, anyEvent: 0, ownEvent: 0));
             atRisk = Next(exposure: 1, anyEvent: 0, ownEvent: 0);
             incidence += survival * ownHazard;
             survival *= 1 - hazard;
@@ -64,11 +82,14 @@ internal static class CompetingRisks
             double variance = incidence < 1 - 1e-12 ? Math.Max(0, left.Add(squares, atRisk).OfIncidence) : 0;
             points.Add(new SurvivalPoint(point.Time, point.AtRisk, point.Exits, Math.Min(1, incidence), Math.Sqrt(variance)));
 
-            Influence Next(double exposure, int anyEvent, int ownEvent) =>
-                new(
-                    (atRisk.OnSurvival * (1 - hazard)) - (survival * (anyEvent - (exposure * hazard)) / exposed),
-                    atRisk.OnIncidence + (atRisk.OnSurvival * ownHazard) + (survival * (ownEvent - (exposure * ownHazard)) / exposed)
-                );
+            Influence Next(double exposure, int anyEvent, int ownEvent)
+            {
+                double throughHazard = survival * (anyEvent - (exposure * hazard)) / exposed;
+                double throughOwnHazard = survival * (ownEvent - (exposure * ownHazard)) / exposed;
+                double onSurvival = (atRisk.OnSurvival * (1 - hazard)) - throughHazard;
+                double onIncidence = atRisk.OnIncidence + (atRisk.OnSurvival * ownHazard) + throughOwnHazard;
+                return new Influence(onSurvival, onIncidence);
+            }
         }
 
         return new SurvivalCurve(all, points);
@@ -102,11 +123,12 @@ internal static class CompetingRisks
                 OfIncidence + (squaredWeights * of.OnIncidence * of.OnIncidence)
             );
 
-        public InfluenceSquares After(double hazard, double ownHazard) =>
-            new(
-                OfSurvival * (1 - hazard) * (1 - hazard),
-                (Mixed + (ownHazard * OfSurvival)) * (1 - hazard),
-                OfIncidence + (2 * ownHazard * Mixed) + (ownHazard * ownHazard * OfSurvival)
-            );
+        public InfluenceSquares After(double hazard, double ownHazard)
+        {
+            double ofSurvival = OfSurvival * (1 - hazard) * (1 - hazard);
+            double mixed = (Mixed + (ownHazard * OfSurvival)) * (1 - hazard);
+            double ofIncidence = OfIncidence + (2 * ownHazard * Mixed) + (ownHazard * ownHazard * OfSurvival);
+            return new InfluenceSquares(ofSurvival, mixed, ofIncidence);
+        }
     }
 }

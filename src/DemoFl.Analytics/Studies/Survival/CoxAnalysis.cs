@@ -37,7 +37,11 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
     protected override bool AdjustsForClusters => false;
 
-    public override Task<FittedModel> FitAloneAsync(Study study) => FitAsync(study, _outcome.Oriented(study), withTests: false);
+    public override Task<FittedModel> FitAloneAsync(Study study)
+    {
+        var outcome = _outcome.Oriented(study);
+        return FitAsync(study, outcome, withTests: false);
+    }
 
     public override async Task<StudyFindings> RunAsync(Study study)
     {
@@ -86,34 +90,41 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
         Task<FittedModel> TestAsync() =>
             ProportionalHazards.AddAsync(model, transform, outcome, (rows, timeWeight) =>
-                SumsOf(model.Study, rows, outcome, model.Fit, ofResiduals: false, timeWeight)
+                SiteSums(model.Study, rows, outcome, model.Fit, ofResiduals: false, timeWeight)
             );
     }
 
     private async Task<FittedModel> FitAsync(Study study, SurvivalOutcome outcome, bool withTests)
     {
-        long events = (await outcome.CountEventsAsync(study, Tabulation.Of()))[0]!.Value;
+        long?[] counted = await outcome.CountEventsAsync(study, Tabulation.Of());
+        long events = counted[0]!.Value;
         var design = await DesignAsync(study);
         bool dividesSites = Strata.Keys.Any();
         if (dividesSites)
         {
-            await Strata.CountAsync(study, design.Columns.Length, rows => stratum => outcome.HasEvent(rows, stratum));
+            int slopes = design.Columns.Length;
+            await Strata.CountAsync(study, slopes, rows => stratum => outcome.HasEvent(rows, stratum));
         }
 
-        var model = await FitAsync(study, design, intercept: 0, withTests, (rows, fit, ofResiduals) =>
-            SumsOf(study, rows, outcome, fit, ofResiduals)
-        );
+        var model = await FitAsync(study, design, intercept: 0, withTests, SumsAtSite);
         return model with { Outcome = outcome.Event, Events = events };
+
+        LikelihoodSums SumsAtSite(StudyRows rows, NewtonFit fit, bool ofResiduals) => SiteSums(study, rows, outcome, fit, ofResiduals);
     }
 
-    protected override Func<StudyRows, int[], bool> InformativeStrata(Study study) => _outcome.Oriented(study).HasEvent;
+    protected override Func<StudyRows, int[], bool> InformativeStrata(Study study)
+    {
+        var outcome = _outcome.Oriented(study);
+        return outcome.HasEvent;
+    }
 
     /// <summary>A coefficient that rests on one event shows the rank of its time, and so does whether the fit converges.</summary>
     protected override async Task RequireHiddenRowsAsync(Study study, DesignMatrix design)
     {
         var eventIndicator = _outcome.Oriented(study).Event;
         var columns = TestedColumnsOf(design);
-        var round = new StudyRound.Counts(2 * columns.Length, IsExact: true, rows => EventsApart(rows, eventIndicator, columns))
+        int words = 2 * columns.Length;
+        var round = new StudyRound.Counts(words, IsExact: true, rows => EventsApart(rows, eventIndicator, columns))
         {
             Redact = counts => Array.ConvertAll(counts, n => n == 1 ? 1L : 0),
         };
@@ -139,8 +150,10 @@ internal sealed class CoxAnalysis : ModelAnalysis
         foreach (var column in columns)
         {
             var valueAt = rows.ReaderOf(column);
-            yield return rows.CountUnits(row => events[row] != 0 && valueAt(row) != 0, limit: 2);
-            yield return rows.CountUnits(row => events[row] != 0 && valueAt(row) != 1, limit: 2);
+            yield return rows.CountUnits(EventsUnlike(0), limit: 2);
+            yield return rows.CountUnits(EventsUnlike(1), limit: 2);
+
+            Func<int, bool> EventsUnlike(double value) => row => events[row] != 0 && valueAt(row) != value;
         }
     }
 
@@ -148,7 +161,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
     /// A site's <see cref="ModelAnalysis.ModelSums"/> of Efron's partial likelihood, added over its strata. For the test of proportional
     /// hazards, <paramref name="timeWeight"/> multiplies each event's terms by a function of its time.
     /// </summary>
-    private LikelihoodSums SumsOf(
+    private LikelihoodSums SiteSums(
         Study study,
         StudyRows rows,
         SurvivalOutcome outcome,
@@ -159,14 +172,16 @@ internal sealed class CoxAnalysis : ModelAnalysis
     {
         var (_, events) = outcome.ValuesOf(rows);
         double[][] columns = fit.ValuesAt(rows);
-        double[] linearPredictor = OffsetsOf(rows);
+        double[] linearPredictor = SumOffsets(rows);
         LikelihoodSums.AddTo(linearPredictor, fit.Coefficients, columns);
 
         var sums = new LikelihoodSums(columns.Length);
-        double[] weights = WeightsOf(study, rows);
+        double[] weights = CaseWeights(study, rows);
         double[] risks = EfronLikelihood.RisksOf(linearPredictor, weights);
-        var clusters = ofResiduals && ClustersOf(rows) is { } ids ? new ClusterScores(ids, rows.Persons) : null;
-        foreach (var (stratum, likelihood) in outcome.Likelihoods(rows, Strata, weights, linearPredictor, risks, columns))
+        double[]? clusterIds = ofResiduals ? ClusterIds(rows) : null;
+        var clusters = clusterIds is null ? null : new ClusterScores(clusterIds, rows.Persons);
+        var byStratum = outcome.Likelihoods(rows, Strata, weights, linearPredictor, risks, columns);
+        foreach (var (stratum, likelihood) in byStratum)
         {
             if (!ofResiduals)
             {
@@ -178,14 +193,21 @@ internal sealed class CoxAnalysis : ModelAnalysis
             }
             else
             {
-                likelihood.Residuals((row, score) => clusters.Add(stratum?[row] ?? row, 1, score));
+                likelihood.Residuals(
+                    (rowInStratum, score) =>
+                    {
+                        int row = stratum?[rowInStratum] ?? rowInStratum;
+                        clusters.Add(row, 1, score);
+                    }
+                );
             }
         }
 
         sums = clusters?.Products(columns.Length) ?? sums;
 
         // A row that dominates the risk sets enters the sums once per event. A site with few events cannot stand out among the others.
-        sums.Weights = RowWeights.Of(risks, rows.Persons) with { Rows = (int)ColumnMath.Sum(events) };
+        int eventCount = (int)ColumnMath.Sum(events);
+        sums.Weights = RowWeights.Of(risks, rows.Persons) with { Rows = eventCount };
         return sums;
     }
 }

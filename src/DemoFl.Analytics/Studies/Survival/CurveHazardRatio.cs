@@ -86,8 +86,11 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
         };
     }
 
-    private static object?[] CellsOf(Coefficient c) =>
-        [c.Name, c.Value, c.Error, c.Statistic, c.Probability, c.Low, c.High, Math.Exp(c.Value), Math.Exp(c.Low), Math.Exp(c.High)];
+    private static object?[] CellsOf(Coefficient c)
+    {
+        object?[] ratios = [Math.Exp(c.Value), Math.Exp(c.Low), Math.Exp(c.High)];
+        return [c.Name, c.Value, c.Error, c.Statistic, c.Probability, c.Low, c.High, .. ratios];
+    }
 
     private static string RatioOf(double coefficient) => NumberText.Of(Math.Exp(coefficient));
 
@@ -97,9 +100,10 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
     private string FindingOf(int group, int first, Coefficient c)
     {
         string ratio = study.Analysis.Propensity is null ? "Hazard ratio" : "Weighted hazard ratio";
-        string[] numbers = Array.ConvertAll([c.Value, c.Low, c.High], value => NumberText.Of(Math.Exp(value), 3));
         return $"{ratio}, {study.FigureLabels.Of(by, group)} against {study.FigureLabels.Of(by, first)}: "
-            + $"{numbers[0]} (95 % CI {numbers[1]} to {numbers[2]}), {TestResult.StatementOf(c.Probability)}";
+            + $"{Text(c.Value)} (95 % CI {Text(c.Low)} to {Text(c.High)}), {TestResult.StatementOf(c.Probability)}";
+
+        static string Text(double coefficient) => NumberText.Of(Math.Exp(coefficient), 3);
     }
 
     private int ReferenceIndex()
@@ -135,7 +139,8 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
         var round = new StudyRound.Counts(by.Levels.Length, IsExact: true, rows =>
             by.Levels.Select((_, g) => rows[by].Contains(g) ? 1L : 0)
         );
-        var sites = by.Levels.Zip(await study.Sums.AskAsync(round), (group, count) => (Group: group, Count: (long)count)).ToArray();
+        double[] counts = await study.Sums.AskAsync(round);
+        var sites = by.Levels.Zip(counts, (group, count) => (Group: group, Count: (long)count)).ToArray();
         details["sitesOfGroups"] = new JsonObject(sites.Select(of => KeyValuePair.Create(of.Group, (JsonNode?)of.Count)));
         string caution = Array.TrueForAll(sites, of => of.Count == study.Counts.Sites)
             ? ""

@@ -118,7 +118,8 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
     /// <summary>Some rows' own terms: those of their observed and expected events.</summary>
     private LikelihoodSums RowSums(int first, int count, double[] eventWeights, double[] hazards)
     {
-        var products = new BlockProducts([.. columns.Select((values, i) => DesignColumn.Of(values).Less(_centres[i]))], count);
+        var centred = columns.Select((values, i) => DesignColumn.Of(values).Less(_centres[i]));
+        var products = new BlockProducts([.. centred], count);
         Span<double> scores = stackalloc double[products.Length];
         Span<double> expected = stackalloc double[products.Length];
         double deviance = 0;
@@ -272,7 +273,9 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
         for (int set = 0; set < ties.Length; set++)
         {
             var (first, end) = sets.Joining(set);
-            double mean = ((ties[set].Q * u[set]) - (ties[set].QF * v[set])) / ColumnMath.Sum(sets.Events.AsSpan(first..end));
+            var tie = ties[set];
+            double tiedEvents = ColumnMath.Sum(sets.Events.AsSpan(first..end));
+            double mean = ((tie.Q * u[set]) - (tie.QF * v[set])) / tiedEvents;
             for (int row = first; row < end; row++)
             {
                 residuals[row] += weights[row] * sets.Events[row] * (x[row] - _centres[column] - mean);

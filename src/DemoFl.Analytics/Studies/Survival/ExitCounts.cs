@@ -37,29 +37,15 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     /// <param name="chosen">The edges to keep in preference to others.</param>
     public async Task<SurvivalCurve[]> MergedCurvesAsync(CountedCause[] causes, double[] chosen)
     {
-        var intervals = _groups.SelectMany(group =>
-            causes.Select(cause => cause.Outcome.EventsOf(IntervalsOf(group, grid.Edges)) with { MergedUpTo = study.MinRows })
-        );
-        long[][][] noisy = [.. (await study.Cells.ScreenAsync([.. intervals])).Chunk(causes.Length)];
-        double[][] edges =
-        [
-            .. noisy.Select((counts, group) => Merged(counts, Array.ConvertAll(causes, cause => cause.Events[group]), chosen)),
-        ];
-        foreach (int group in study.Counts.HasFurtherCounts ? _groups : [])
-        {
-            if (edges[group] is [] && Array.TrueForAll(causes, cause => cause.Events[group] is not null))
-            {
-                edges[group] = await OneEdgeAsync(group, causes, noisy[group], chosen);
-            }
-        }
-
+        double[][] edges = await new MergedEdges(study, grid, causes, chosen, IntervalsOf).ChooseAsync(_groups);
         var exits = Array.ConvertAll(await CountAsync(edges), ExitsIn);
         if (study.Rules.SeparatesExitsAtEdges)
         {
             var atEdges = _groups.Select(g =>
                 outcome.EventsOf(IntervalsOf(g, edges[g])).Where(outcome.Time, "at the edge", t => IsEdge(edges[g], t))
             );
-            exits = [.. exits.Zip(await study.Cells.EstimateAsync([.. atEdges]), (group, atEnd) => group.Zip(atEnd, Split).ToArray())];
+            long[][] eventsAtEdges = await study.Cells.EstimateAsync([.. atEdges]);
+            exits = [.. exits.Zip(eventsAtEdges, (group, atEnd) => group.Zip(atEnd, Split).ToArray())];
         }
 
         return [.. edges.Zip(exits, (kept, counts) => new SurvivalCurve(kept, counts, study.MinRows, isNoisy: true))];
@@ -72,8 +58,15 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         var events = new List<CauseEvents[]>();
         foreach (var (table, counts) in tables.Zip(await study.Cells.CountAsync(tables)))
         {
-            double[] sums = weight is null ? [] : await study.Sums.SumAsync(2 * counts.Length, rows => WeightsIn(table, rows, weight));
-            events.Add([.. counts.Select((n, i) => weight is null ? new CauseEvents(n, n, n) : new(n, sums[2 * i], sums[(2 * i) + 1]))]);
+            if (weight is null)
+            {
+                events.Add(Array.ConvertAll(counts, n => new CauseEvents(n, n, n)));
+                continue;
+            }
+
+            double[] sums = await study.Sums.SumAsync(2 * counts.Length, rows => WeightsIn(table, rows, weight));
+            var weighted = counts.Zip(sums.Chunk(2), (n, own) => new CauseEvents(n, own[0], own[1]));
+            events.Add([.. weighted]);
         }
 
         return [.. events];
@@ -122,7 +115,8 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         {
             var intervalOf = intervals.Classify(rows);
             double[] times = outcome.ValuesOf(rows).Times;
-            var longest = rows.Persons?.FirstInCells(1, row => Math.Min(0, intervalOf(row))).Select(first => first.Index).ToHashSet();
+            var firstInGroup = rows.Persons?.FirstInCells(1, row => Math.Min(0, intervalOf(row)));
+            var longest = firstInGroup?.Select(first => first.Index).ToHashSet();
             return row =>
             {
                 int interval = longest is null || longest.Contains(row) ? intervalOf(row) : -1;
@@ -152,79 +146,6 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     }
 
     /// <summary>
-    /// Keeps the edges with enough events since the last kept one and up to the next: first the chosen ones, then others.
-    /// </summary>
-    private double[] Merged(long[][] noisy, long?[] totals, double[] chosen)
-    {
-        if (totals.Contains(null))
-        {
-            return [];
-        }
-
-        var ends = Enumerable.Range(1, grid.Edges.Length);
-        var preferred = Keep(ends.Where(end => Rounding.Search(chosen, grid.Edges[end - 1], TimeGrid.Error) >= 0), []);
-        return [.. Keep(ends, preferred).Select(end => grid.Edges[end - 1])];
-
-        List<int> Keep(IEnumerable<int> candidates, List<int> required)
-        {
-            var kept = new List<int>();
-            foreach (int end in candidates)
-            {
-                int next = required.Find(other => other >= end);
-                bool leavesEnough = next > 0 ? HasEnough(end, next) : HasEnoughFrom(end);
-                if (next == end || (HasEnough(kept.LastOrDefault(), end) && leavesEnough))
-                {
-                    kept.Add(end);
-                }
-            }
-
-            return kept;
-        }
-
-        bool HasEnough(int first, int end) =>
-            Array.TrueForAll(noisy, counts => study.SmallCells.IsEnough(counts[first..end].Sum(), end - first));
-
-        // The total counts rows.
-        bool HasEnoughFrom(int end) =>
-            study.Counts.CountsPersons
-                ? HasEnough(end, noisy[0].Length)
-                : noisy.Zip(totals).All(cause => study.SmallCells.IsEnough(cause.Second!.Value - cause.First[..end].Sum(), end));
-    }
-
-    /// <summary>
-    /// One edge, or none, for a group without any. A sum over intervals has the noise of them all, so the most promising edge is
-    /// screened again with one count on each side.
-    /// </summary>
-    private async Task<double[]> OneEdgeAsync(int group, CountedCause[] causes, long[][] noisy, double[] chosen)
-    {
-        var candidates = Enumerable.Range(1, grid.Edges.Length).Select(end => (Edge: grid.Edges[end - 1], Fewest: FewestAround(end)));
-        var (best, _) = candidates.MaxBy(candidate =>
-            (IsChosen(candidate.Edge) && study.SmallCells.IsEnough(candidate.Fewest), candidate.Fewest)
-        );
-        long[][] verdicts = await study.Cells.ScreenAsync(Array.ConvertAll(causes, SidesOf));
-        return Array.Exists(verdicts, sides => sides.Contains(0)) ? [] : [best];
-
-        Tabulation SidesOf(CountedCause cause) =>
-            cause.Outcome.EventsOf(IntervalsOf(group, [best])) with
-            {
-                Redact = sides => AreEnough(sides, cause.Events[group]!.Value) ? [1, 1] : [0, 0],
-            };
-
-        bool AreEnough(long[] sides, long total) =>
-            study.SmallCells.SplitsTotals
-                ? study.SmallCells.IsEnoughInBoth(sides[0], sides[1], total)
-                : Array.TrueForAll(sides, n => study.SmallCells.IsEnough(n));
-
-        bool IsChosen(double edge) => Rounding.Search(chosen, edge, TimeGrid.Error) >= 0;
-
-        long FewestAround(int end) => noisy.Zip(causes, (counts, cause) => Math.Min(counts[..end].Sum(), After(counts, cause, end))).Min();
-
-        // The total counts rows.
-        long After(long[] counts, CountedCause cause, int end) =>
-            study.Counts.CountsPersons ? counts[end..].Sum() : cause.Events[group]!.Value - counts[..end].Sum();
-    }
-
-    /// <summary>
     /// Counts a grid that is too long for one round. A group's next page is asked for only while m of its rows are at risk, so that the
     /// rows beyond its curve's end stay in one cell.
     /// </summary>
@@ -234,7 +155,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         long[][] counts = await CountAsync(Array.ConvertAll(edges, all => all.Take(Page).ToArray()));
         foreach (int group in _groups)
         {
-            for (int first = Page; first < edges[group].Length && counts[group][^_cells..].Sum() >= study.MinRows; first += Page)
+            for (int first = Page; first < edges[group].Length && AtRiskAfter(counts[group]) >= study.MinRows; first += Page)
             {
                 // The page's first interval has all earlier rows, and keeps them out of the others.
                 var page = ExitsOf(group, [.. edges[group].Skip(first - 1).Take(Page + 1)], _cells);
@@ -242,10 +163,13 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
                 counts[group] = [.. counts[group][..^_cells], .. further[_cells..]];
             }
 
-            counts[group] = [.. counts[group], .. new long[((edges[group].Length + 1) * _cells) - counts[group].Length]];
+            int uncounted = ((edges[group].Length + 1) * _cells) - counts[group].Length;
+            counts[group] = [.. counts[group], .. new long[uncounted]];
         }
 
         return counts;
+
+        long AtRiskAfter(long[] counted) => counted[^_cells..].Sum();
     }
 
     private Task<long[][]> CountAsync(double[][] edges) =>
@@ -264,7 +188,14 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
             var own = new double[2 * used.Length];
             for (int row = 0; row < rows.Count; row++)
             {
-                if (cellOf(row) is >= 0 and int cell && Array.BinarySearch(used, Math.Min(cell, used[^1])) is >= 0 and int at)
+                int cell = cellOf(row);
+                if (cell < 0)
+                {
+                    continue;
+                }
+
+                int at = Array.BinarySearch(used, Math.Min(cell, used[^1]));
+                if (at >= 0)
                 {
                     own[2 * at] += weights[row];
                     own[(2 * at) + 1] += weights[row] * weights[row];
@@ -273,7 +204,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
 
             return own;
         });
-        ExitWeights[] all = [.. counts.Chunk(_cells).Select(_ => new ExitWeights(new double[Exits.Cells], new double[Exits.Cells]))];
+        ExitWeights[] all = [.. counts.Chunk(_cells).Select(_ => NoWeights())];
         foreach (var (at, cell) in used.Index())
         {
             var interval = all[cell / _cells];
@@ -283,6 +214,8 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         }
 
         return all;
+
+        static ExitWeights NoWeights() => new(new double[Exits.Cells], new double[Exits.Cells]);
     }
 
     /// <summary>The cells of <see cref="Exits"/> for each interval.</summary>
@@ -299,7 +232,11 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         {
             var intervalOf = intervals.Classify(rows);
             var (times, events) = outcome.ValuesOf(rows);
-            return row => intervalOf(row) is >= 0 and int at ? (at * cells) + CellOf(times[row], events[row] == 1) : -1;
+            return row =>
+            {
+                int interval = intervalOf(row);
+                return interval < 0 ? -1 : (interval * cells) + CellOf(times[row], events[row] == 1);
+            };
         }
 
         // A group without edges may have too few events to count them.
@@ -316,7 +253,11 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         var all = new Tabulation([outcome.Time], [.. edges.Select(edge => $"{edge}"), "later"], rows =>
         {
             double[] times = outcome.ValuesOf(rows).Times;
-            return row => Rounding.Search(edges, times[row], TiedTimes.Tolerance) is var found && found < 0 ? ~found : found;
+            return row =>
+            {
+                int found = Rounding.Search(edges, times[row], TiedTimes.Tolerance);
+                return found < 0 ? ~found : found;
+            };
         });
         return by is null ? all : all.InGroup(by, group);
     }

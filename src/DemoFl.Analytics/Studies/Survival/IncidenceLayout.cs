@@ -12,8 +12,19 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
 
     private bool IsExact => Array.TrueForAll(curves, curve => curve.IsExact);
 
-    private IEnumerable<Line> Lines =>
-        Enumerable.Range(0, curves.Length).SelectMany(_ => causes, (group, cause) => new Line(group, by?.Levels[group] ?? "all", cause));
+    private IEnumerable<Line> Lines
+    {
+        get
+        {
+            for (int group = 0; group < curves.Length; group++)
+            {
+                foreach (var cause in causes)
+                {
+                    yield return new Line(group, by?.Levels[group] ?? "all", cause);
+                }
+            }
+        }
+    }
 
     /// <param name="chosen">The times to report; none for round ones.</param>
     /// <param name="test">The log-rank test of the first cause's hazard, if there is one.</param>
@@ -61,14 +72,14 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
     {
         var plot = _survival.Plot;
         bool hasColoursByGroup = by is not null && curves.Length <= SeriesStyle.Colours;
-        var lines = Lines.Select(
-            (line, i) =>
-                new PlottedCurve(
-                    by is null ? line.Cause.Label : $"{plot.Groups[line.Group].Label}: {line.Cause.Label}",
-                    line.Curve,
-                    hasColoursByGroup ? new SeriesStyle(line.Group, i % causes.Length) : SeriesStyle.Of(i)
-                )
-        );
+        List<PlottedCurve> lines = [];
+        foreach (var (i, line) in Lines.Index())
+        {
+            string label = by is null ? line.Cause.Label : $"{plot.Groups[line.Group].Label}: {line.Cause.Label}";
+            var style = hasColoursByGroup ? new SeriesStyle(line.Group, i % causes.Length) : SeriesStyle.Of(i);
+            lines.Add(new PlottedCurve(label, line.Curve, style));
+        }
+
         return plot.OfIncidence(cause: null, [.. lines], findings: []);
     }
 
@@ -99,17 +110,17 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
 
     private ResultTable Points()
     {
-        var rows = Lines.SelectMany(line =>
-            line.Curve.Points.Zip(line.Cause.AtPoints[line.Group], (p, events) =>
-                new object?[] { line.Name, line.CauseName, p.Time, p.AtRisk, events.Count, p.Survival, p.Error, p.Low, p.High }
-            )
-        );
-        return new(
-            "incidence",
-            Title,
-            ["group", "cause", "time", "at risk", "events", "incidence", "std. error", "low", "high"],
-            [.. rows]
-        );
+        List<object?[]> rows = [];
+        foreach (var line in Lines)
+        {
+            foreach (var (p, events) in line.Curve.Points.Zip(line.Cause.AtPoints[line.Group]))
+            {
+                object?[] estimate = [p.Survival, p.Error, p.Low, p.High];
+                rows.Add([line.Name, line.CauseName, p.Time, p.AtRisk, events.Count, .. estimate]);
+            }
+        }
+
+        return new("incidence", Title, ["group", "cause", "time", "at risk", "events", "incidence", "std. error", "low", "high"], rows);
     }
 
     private (ResultTable ForPrograms, ResultTable Printed) Times(double[] chosen)
@@ -121,8 +132,10 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
             foreach (double time in _survival.TimesOf(line.Curve, chosen))
             {
                 var p = line.Curve.At(time);
-                rows.Add([line.Name, line.CauseName, time, p?.AtRisk, p?.Survival, p?.Error, p?.Low, p?.High]);
-                printed.Add([LabelOf(line.Group), line.Cause.Label, time, p?.AtRisk, .. SurvivalLayout.CellsAt(line.Curve, time)]);
+                object?[] estimate = [p?.Survival, p?.Error, p?.Low, p?.High];
+                rows.Add([line.Name, line.CauseName, time, p?.AtRisk, .. estimate]);
+                string[] printedEstimate = SurvivalLayout.CellsAt(line.Curve, time);
+                printed.Add([LabelOf(line.Group), line.Cause.Label, time, p?.AtRisk, .. printedEstimate]);
             }
         }
 

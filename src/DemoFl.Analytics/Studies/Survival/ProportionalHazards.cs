@@ -33,16 +33,20 @@ internal static class ProportionalHazards
                 ? Math.Log(time)
                 : throw new NoAnswerException($"'{outcome.Time.Name}' has events at 0, which has no logarithm; set ph-test to identity");
         }
+
+        double GSquared(double time) => G(time) * G(time);
+
+        double[] SumsAtSite(StudyRows rows) => [.. sumsOf(rows, G).Values, .. sumsOf(rows, GSquared).Values];
+
         int length = LikelihoodSums.LengthOf(width);
-        double[] sums = await model.Study.Sums.SumAsync(2 * length, rows =>
-            [.. sumsOf(rows, G).Values, .. sumsOf(rows, t => G(t) * G(t)).Values]
-        );
+        double[] sums = await model.Study.Sums.SumAsync(2 * length, SumsAtSite);
         var once = new LikelihoodSums(width, sums[..length]);
         var twice = new LikelihoodSums(width, sums[length..]);
         var mixed = CreateMatrix.DenseOfRowArrays(once.Information);
         var efficient = CreateMatrix.DenseOfRowArrays(twice.Information) - (mixed * CreateMatrix.DenseOfRowArrays(fit.Covariance!) * mixed);
         double[][] half = Array.ConvertAll(efficient.ToRowArrays(), fit.Basis!.OriginalScore);
-        double[][] variance = [.. half.Select((_, i) => fit.Basis.OriginalScore(Array.ConvertAll(half, row => row[i])))];
+        var transposed = half.Select((_, i) => Array.ConvertAll(half, row => row[i]));
+        double[][] variance = [.. transposed.Select(fit.Basis.OriginalScore)];
         double[] score = fit.Basis.OriginalScore([.. once.Score]);
         var tests = model
             .Design.Terms.Append((Term: "all terms", Columns: fit.Columns))

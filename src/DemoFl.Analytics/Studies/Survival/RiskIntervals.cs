@@ -24,10 +24,9 @@ internal sealed class RiskIntervals
     {
         _rows = firsts.Length;
         _sets = sets;
-        var byLevel = Enumerable
-            .Range(0, _rows)
-            .Where(row => firsts[row] <= lasts[row])
-            .ToLookup(row => BitsOf(firsts[row] ^ lasts[row]), row => new Interval(row, firsts[row], lasts[row]));
+        var inAnySet = Enumerable.Range(0, _rows).Where(row => firsts[row] <= lasts[row]);
+        var intervals = inAnySet.Select(row => new Interval(row, firsts[row], lasts[row]));
+        var byLevel = intervals.ToLookup(interval => BitsOf(interval.First ^ interval.Last));
         _levels = [.. Enumerable.Range(0, BitsOf(sets) + 1).Select(level => byLevel[level].ToArray())];
     }
 

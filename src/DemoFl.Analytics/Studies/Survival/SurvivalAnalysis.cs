@@ -23,13 +23,15 @@ internal sealed class SurvivalAnalysis : Analysis
     {
         var formula = new ModelFormula(Scope, question.Formula);
         _outcome = SurvivalOutcome.Of(Scope, formula.Response);
-        _by =
-            formula is { Variables.Length: <= 1, Offsets: [], Groups.IsEmpty: true } && _outcome.Start is null
-                ? Array.ConvertAll(formula.Variables, by => by.RequireGroups())
-                : throw new ExpressionException(
-                    question.Formula!,
-                    "curves take Surv(time, event) and one grouping variable, or 1 for none; the task cox takes more"
-                );
+        if (formula is not { Variables.Length: <= 1, Offsets: [], Groups.IsEmpty: true } || _outcome.Start is not null)
+        {
+            throw new ExpressionException(
+                question.Formula!,
+                "curves take Surv(time, event) and one grouping variable, or 1 for none; the task cox takes more"
+            );
+        }
+
+        _by = Array.ConvertAll(formula.Variables, by => by.RequireGroups());
         if (question.Step is { } step)
         {
             _step = Scope.Constant(ExpressionParser.Parse(step));
@@ -143,12 +145,14 @@ internal sealed class SurvivalAnalysis : Analysis
             string which = by is null ? "" : $" for {Prose.List(empty.Select(group => $"'{by.Levels[group]}'"))}";
             study.Diagnostics.Add(StudyCodes.SurvivalCurveEmpty.Of($"The curve is empty{which}. {WhyEmpty(study, causes, empty)}"));
         }
-        else if (!study.IsStrict && curves.Any(curve => curve.Points[^1].Time == grid.Edges[^1] && curve.Points[^1].AtRisk > study.MinRows))
+        else if (!study.IsStrict && curves.Any(curve => OutlastsGrid(curve.Points[^1])))
         {
             study.Diagnostics.Add(
                 StudyCodes.SurvivalCurveTruncated.Of($"The curves are cut off after {grid.Edges.Length:N0} intervals. Set a longer step.")
             );
         }
+
+        bool OutlastsGrid(SurvivalPoint last) => last.Time == grid.Edges[^1] && last.AtRisk > study.MinRows;
     }
 
     private static string WhyEmpty(Study study, CountedCause[] causes, int[] groups)

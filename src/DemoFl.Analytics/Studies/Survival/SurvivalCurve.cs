@@ -12,7 +12,15 @@ internal readonly record struct Exits(long CensoredBefore, long EventsBefore, lo
 
     public long All => Before + CensoredAtEnd + EventsAtEnd;
 
-    public static Exits Of(long[] n) => n.Length == Cells ? new(n[0], n[1], n[2], n[3]) : new(0, 0, n[0], n[1]);
+    public static Exits Of(long[] cells)
+    {
+        if (cells.Length == Cells)
+        {
+            return new Exits(cells[0], cells[1], cells[2], cells[3]);
+        }
+
+        return new Exits(CensoredBefore: 0, EventsBefore: 0, cells[0], cells[1]);
+    }
 }
 
 /// <summary>The sums of the weights and of their squares, for each cell of <see cref="Exits"/>.</summary>
@@ -102,10 +110,12 @@ internal sealed class SurvivalCurve
             // A row's influence on the log of the estimate: Greenwood's sum while it is at risk, less a jump at its event.
             double inside = w[1] / (exposed * (exposed - w[1]));
             double last = w[3] / (atEnd * atRisk * atRisk);
-            influence +=
-                (w2[0] * Math.Pow(greenwood + (inside / 2), 2)) + (w2[1] * Math.Pow(greenwood + inside - (1 / (exposed - w[1])), 2));
+            double ofCensoredBefore = greenwood + (inside / 2);
+            double ofEventBefore = greenwood + inside - (1 / (exposed - w[1]));
+            influence += (w2[0] * Math.Pow(ofCensoredBefore, 2)) + (w2[1] * Math.Pow(ofEventBefore, 2));
             greenwood += inside + last;
-            influence += (w2[2] * greenwood * greenwood) + (w2[3] * Math.Pow(greenwood - (1 / (atEnd * atRisk)), 2));
+            double ofEventAtEnd = greenwood - (1 / (atEnd * atRisk));
+            influence += (w2[2] * greenwood * greenwood) + (w2[3] * Math.Pow(ofEventAtEnd, 2));
             remaining -= w.Sum();
             squares -= w2.Sum();
             double variance = isWeighted ? influence + (Math.Max(0, squares) * greenwood * greenwood) : greenwood;
@@ -144,10 +154,10 @@ internal sealed class SurvivalCurve
     public bool IsExact { get; }
 
     /// <summary>The range of the median that the grid allows. An end is null if the curve stops before it.</summary>
-    public (double? From, double? To) Median => (HalfOf(p => p.Least, isEarliest: true), HalfOf(p => p.Most, isEarliest: false));
+    public (double? From, double? To) Median => HalfRange(p => p.Least, p => p.Most);
 
     /// <summary>The median's 95 % interval (Brookmeyer and Crowley, Biometrics 38, 1982), widened to the grid.</summary>
-    public (double? Low, double? High) MedianInterval => (HalfOf(p => p.Low, isEarliest: true), HalfOf(p => p.High, isEarliest: false));
+    public (double? Low, double? High) MedianInterval => HalfRange(p => p.Low, p => p.High);
 
     /// <summary>The estimate before one of the <see cref="Points"/>.</summary>
     public double Before(int point) => point > 0 ? Points[point - 1].Survival : _start;
@@ -189,6 +199,10 @@ internal sealed class SurvivalCurve
         return exits.Length;
     }
 
+    /// <summary>The earliest time at which a lower curve can fall to one half, and the latest for an upper one.</summary>
+    private (double?, double?) HalfRange(Func<SurvivalPoint, double> lower, Func<SurvivalPoint, double> upper) =>
+        (HalfOf(lower, isEarliest: true), HalfOf(upper, isEarliest: false));
+
     /// <summary>When a curve falls to one half. As in R, that is the middle of a stretch at exactly one half.</summary>
     private double? HalfOf(Func<SurvivalPoint, double> curve, bool isEarliest)
     {
@@ -201,6 +215,11 @@ internal sealed class SurvivalCurve
 
         return (TimeOf(reached) + TimeOf(passed)) / 2;
 
-        double TimeOf(int i) => Points[isEarliest && i > 0 && (_isNoisy || Points[i].Exits.EventsBefore > 0) ? i - 1 : i].Time;
+        double TimeOf(int point)
+        {
+            // Events inside an interval can be as early as its start.
+            bool mayFallInside = point > 0 && (_isNoisy || Points[point].Exits.EventsBefore > 0);
+            return Points[isEarliest && mayFallInside ? point - 1 : point].Time;
+        }
     }
 }

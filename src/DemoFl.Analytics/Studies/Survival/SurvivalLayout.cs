@@ -10,10 +10,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
     /// <summary>A median whose range is at most this share of it is also given as one number, the range's end.</summary>
     private const double NarrowRange = 0.05;
 
-    private readonly (string Name, string Label, SurvivalCurve Curve)[] _groups =
-    [
-        .. curves.Select((curve, i) => by is null ? ("all", "all", curve) : (by.Levels[i], study.Labels.Of(by, i), curve)),
-    ];
+    private readonly NamedCurve[] _groups = [.. NameCurves(study, by, curves)];
 
     public SurvivalPlot Plot => new(study, outcome.Time, by, curves, Ticks());
 
@@ -67,9 +64,12 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             return chosen;
         }
 
-        return study.IsStrict
-            ? curve.Points.Skip(1).Select(point => point.Time)
-            : Ticks().Where(tick => tick > 0 && tick <= curve.Points[^1].Time);
+        if (study.IsStrict)
+        {
+            return curve.Points.Skip(1).Select(point => point.Time);
+        }
+
+        return Ticks().Where(tick => tick > 0 && tick <= curve.Points[^1].Time);
     }
 
     /// <summary>A curve's estimate, standard error and interval at a time, for people.</summary>
@@ -81,20 +81,36 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             var p => [$"{p.Survival:0.000}", $"{p.Error:0.0000}", $"{p.Low:0.000} to {p.High:0.000}"],
         };
 
+    private static IEnumerable<NamedCurve> NameCurves(Study study, RowExpression? by, SurvivalCurve[] curves)
+    {
+        foreach (var (group, curve) in curves.Index())
+        {
+            string name = by?.Levels[group] ?? "all";
+            string label = by is null ? "all" : study.Labels.Of(by, group);
+            yield return new NamedCurve(name, label, curve);
+        }
+    }
+
     private static string Text(double? time) => ResultTable.TextOf(time);
 
     private ResultTable Points()
     {
-        var rows =
-            from g in _groups
-            from p in g.Curve.Points
-            let events = p.Exits.EventsBefore + p.Exits.EventsAtEnd
-            select new object?[] { g.Name, p.Time, p.AtRisk, events, p.Exits.All - events, p.Survival, p.Error, p.Low, p.High };
+        List<object?[]> rows = [];
+        foreach (var (name, _, curve) in _groups)
+        {
+            foreach (var p in curve.Points)
+            {
+                long events = p.Exits.EventsBefore + p.Exits.EventsAtEnd;
+                long censored = p.Exits.All - events;
+                rows.Add([name, p.Time, p.AtRisk, events, censored, p.Survival, p.Error, p.Low, p.High]);
+            }
+        }
+
         return new(
             "survival",
             "Survival",
             ["group", "time", "at risk", "events", "censored", "survival", "std. error", "low", "high"],
-            [.. rows]
+            rows
         );
     }
 
@@ -116,7 +132,9 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
                 _ => string.Join(" to ", new[] { Text(from), Text(to) }.Distinct()),
             };
             string interval = low is null ? later : $"{Text(low)} to {(high is null ? later : Text(high))}";
-            printed.Add([label, size, count, .. curve.Points.Count > 1 || from is not null ? (string[])[median, interval] : ["", ""]]);
+            bool showsMedian = curve.Points.Count > 1 || from is not null;
+            string[] ofMedian = showsMedian ? [median, interval] : ["", ""];
+            printed.Add([label, size, count, .. ofMedian]);
         }
 
         string[] columns = ["group", "n", "events", "median"];
@@ -128,11 +146,14 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
     {
         var rows = new List<object?[]>();
         var printed = new List<object?[]>();
-        foreach (var ((name, label, curve), time) in _groups.SelectMany(group => timesOf(group.Curve), (group, time) => (group, time)))
+        foreach (var (name, label, curve) in _groups)
         {
-            var p = curve.At(time);
-            rows.Add([name, time, p?.AtRisk, p?.Survival, p?.Error, p?.Low, p?.High]);
-            printed.Add([label, time, p?.AtRisk, .. CellsAt(curve, time)]);
+            foreach (double time in timesOf(curve))
+            {
+                var p = curve.At(time);
+                rows.Add([name, time, p?.AtRisk, p?.Survival, p?.Error, p?.Low, p?.High]);
+                printed.Add([label, time, p?.AtRisk, .. CellsAt(curve, time)]);
+            }
         }
 
         string[] columns = ["group", "time", "at risk", "survival", "std. error"];
@@ -173,7 +194,8 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
         // An exact curve is known between its edges too. Years in days have no round multiple of their step.
         double round = NiceBinEdges.Between(0, end, 4)[1];
         int shortest = 1 + (int)(end / grid.Step / 10);
-        var steps = Enumerable.Range(shortest, (3 * shortest / 2) + 1).Select(stride => TimeGrid.Multiples(stride * grid.Step, 1)[0]);
+        var strides = Enumerable.Range(shortest, (3 * shortest / 2) + 1);
+        var steps = strides.Select(stride => TimeGrid.Multiples(stride * grid.Step, 1)[0]);
         bool isInMonths = study.Labels.Of(outcome.Time).Contains("month", StringComparison.OrdinalIgnoreCase);
         double step = steps.Concat(IsExact && round > grid.Step ? [round] : []).MinBy(Oddness);
         return [0, .. TimeGrid.Multiples(step, (int)((end / step) + 1e-9))];
@@ -190,4 +212,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             return digits is "1" or "2" or "5" ? 0 : digits.Length;
         }
     }
+
+    /// <summary>A group's curve, with the group's name for programs and its label for people.</summary>
+    private sealed record NamedCurve(string Name, string Label, SurvivalCurve Curve);
 }

@@ -16,14 +16,25 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
     public IEnumerable<RowExpression> Variables => new[] { Time, Event, Start }.OfType<RowExpression>();
 
     /// <exception cref="ExpressionException">The response has another form.</exception>
-    public static SurvivalOutcome Of(ExpressionScope scope, Syntax response) =>
-        response.IsCall("Surv") && response.Operands is [.. var start, var time, var happened] && start.Length <= 1
-            ? new SurvivalOutcome(scope.Bind(time).RequireNumber(), BinaryOutcome.Require(scope.Bind(happened)))
-            {
-                Start = start is [var entry] ? scope.Bind(entry).RequireNumber() : null,
-                FollowUp = start is [] ? null : EmptyFollowUp.Bind(scope, start[0], time),
-            }
-            : throw response.Error("write the outcome as Surv(time, event), or for delayed entry Surv(start, time, event)");
+    public static SurvivalOutcome Of(ExpressionScope scope, Syntax response)
+    {
+        if (!response.IsCall("Surv") || response.Operands is not [.. var start, var time, var happened] || start.Length > 1)
+        {
+            throw response.Error("write the outcome as Surv(time, event), or for delayed entry Surv(start, time, event)");
+        }
+
+        var outcome = new SurvivalOutcome(scope.Bind(time).RequireNumber(), BinaryOutcome.Require(scope.Bind(happened)));
+        if (start is not [var entry])
+        {
+            return outcome;
+        }
+
+        return outcome with
+        {
+            Start = scope.Bind(entry).RequireNumber(),
+            FollowUp = EmptyFollowUp.Bind(scope, entry, time),
+        };
+    }
 
     /// <summary>A site's times of entry; null without delayed entry.</summary>
     /// <exception cref="NoAnswerException">A row ends before it begins.</exception>
@@ -37,10 +48,14 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         double[] starts = rows[Start];
         double[] times = rows[Time];
         return rows.Prepared("entries", [starts, times], () =>
-            starts.Zip(times).All(row => row.First < row.Second)
-                ? TiedTimes.OfEntries(starts, TiedTimes.OfExits(times))
-                : throw new NoAnswerException($"'{Start.Name}' is not always before '{Time.Name}'; exclude such rows with a filter")
-        );
+        {
+            if (!starts.Zip(times).All(row => row.First < row.Second))
+            {
+                throw new NoAnswerException($"'{Start.Name}' is not always before '{Time.Name}'; exclude such rows with a filter");
+            }
+
+            return TiedTimes.OfEntries(starts, TiedTimes.OfExits(times));
+        });
     }
 
     public bool HasEvent(StudyRows rows, int[] stratum)

@@ -26,12 +26,40 @@ internal sealed record TimeGrid(double Step, double[] Edges)
 
     private const int MaxIntervals = MaxExactIntervals / 2;
 
-    /// <summary>The units in which times are recorded, descending: visits, rounded numbers, and days as parts of longer units.</summary>
-    private static readonly double[] Units =
+    /// <summary>Visits and rounded numbers, descending.</summary>
+    private static readonly double[] LongUnits =
     [
-        .. new[] { 86_400, 3_600, 1_000, 365.25, 365, 180, 100, 90, 60, 30.4375, 30, 28, 24, 21, 14, 12, 10, 7, 6, 5, 4, 3, 2, 1 },
-        .. new[] { 2, 4, 7, 10, 12, 24, 30, 365 / 12.0, 30.4375, 30.44, 52, 60, 100, 365, 365.25, 1_000 }.Select(parts => 1 / parts),
+        86_400,
+        3_600,
+        1_000,
+        365.25,
+        365,
+        180,
+        100,
+        90,
+        60,
+        30.4375,
+        30,
+        28,
+        24,
+        21,
+        14,
+        12,
+        10,
+        7,
+        6,
+        5,
+        4,
+        3,
+        2,
+        1,
     ];
+
+    /// <summary>The numbers of parts into which a unit is divided, such as the days of a year, ascending.</summary>
+    private static readonly double[] Divisions = [2, 4, 7, 10, 12, 24, 30, 365 / 12.0, 30.4375, 30.44, 52, 60, 100, 365, 365.25, 1_000];
+
+    /// <summary>The units in which times are recorded, descending.</summary>
+    private static readonly double[] Units = [.. LongUnits, .. Divisions.Select(parts => 1 / parts)];
 
     /// <summary>Whether every time up to the last edge is known to be an edge.</summary>
     public bool HoldsAllTimes { get; init; }
@@ -67,7 +95,8 @@ internal sealed record TimeGrid(double Step, double[] Edges)
             ? CoarseIntervals(moments, step!.Value)
             : (int)Math.Clamp((last / step!.Value) + 2, 1, isExact ? mostExact : MaxIntervals);
         double[] edges = [0, .. Multiples(step.Value, intervals)];
-        var further = chosen.Where(t => Rounding.Search(edges, t, Error) < 0 && (t < edges[^1] || study.IsStrict));
+        var offGrid = chosen.Where(t => Rounding.Search(edges, t, Error) < 0);
+        var further = offGrid.Where(t => t < edges[^1] || study.IsStrict);
         return new TimeGrid(step.Value, [.. edges.Concat(further).Order()]) { HoldsAllTimes = isExact };
     }
 
@@ -85,7 +114,8 @@ internal sealed record TimeGrid(double Step, double[] Edges)
     public static double[] Multiples(double step, int count)
     {
         var invariant = CultureInfo.InvariantCulture;
-        return [.. Enumerable.Range(1, count).Select(i => double.Parse((i * step).ToString("G14", invariant), invariant))];
+        var texts = Enumerable.Range(1, count).Select(i => (i * step).ToString("G14", invariant));
+        return [.. texts.Select(text => double.Parse(text, invariant))];
     }
 
     private static double HorizonOf(GroupMoments time) => Math.Abs(time.Mean) + (2 * time.StandardDeviation);
@@ -93,19 +123,29 @@ internal sealed record TimeGrid(double Step, double[] Edges)
     /// <summary>The first unit of which all times are multiples, and whose grid is long enough. The counts are not kept.</summary>
     private static async Task<double?> UnitAsync(Study study, RowExpression time, double[] units, int intervals)
     {
-        var tests = units.SelectMany(unit =>
-            new (Tabulation, Func<long, bool>)[]
-            {
-                (
-                    Tabulation
-                        .Of()
-                        .Where(time, $"off {unit}", t => !Rounding.AreEqual(t, Math.Round(t / unit) * unit, TiedTimes.Tolerance / 4)),
-                    n => !study.SmallCells.IsSome(n)
-                ),
-                (Tabulation.Of().Where(time, $"beyond {unit}", t => t > unit * intervals), n => n < study.MinRows),
-            }
-        );
+        List<(Tabulation, Func<long, bool>)> tests = [];
+        foreach (double unit in units)
+        {
+            var offGrid = Tabulation.Of().Where(time, $"off {unit}", t => !IsMultiple(t, unit));
+            var beyondGrid = Tabulation.Of().Where(time, $"beyond {unit}", t => t > unit * intervals);
+            tests.Add((offGrid, n => !study.SmallCells.IsSome(n)));
+            tests.Add((beyondGrid, n => n < study.MinRows));
+        }
+
         bool[][] passed = await study.Cells.TestAsync([.. tests]);
-        return units.Where((_, i) => passed[2 * i][0] && passed[(2 * i) + 1][0]).Cast<double?>().FirstOrDefault();
+        foreach (var (i, unit) in units.Index())
+        {
+            bool holdsAllTimes = passed[2 * i][0];
+            bool isLongEnough = passed[(2 * i) + 1][0];
+            if (holdsAllTimes && isLongEnough)
+            {
+                return unit;
+            }
+        }
+
+        return null;
     }
+
+    private static bool IsMultiple(double time, double unit) =>
+        Rounding.AreEqual(time, Math.Round(time / unit) * unit, TiedTimes.Tolerance / 4);
 }

@@ -40,22 +40,29 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
         var group = Variable("risk group", groupOf);
         int count = groupOf.Max() + 1;
         double[] sums = await Summation.Pooled(study).SumAsync(3 * count, rows => SumsOf(rows, scored, rows[group], count));
-        return new RiskGroups(scored, groupOf, [.. sums.Chunk(3).Select(sum => (sum[0], sum[1], sum[2]))]);
+        var totals = sums.Chunk(3).Select(sum => (sum[0], sum[1], sum[2]));
+        return new RiskGroups(scored, groupOf, [.. totals]);
 
-        RowExpression Variable(string name, int[] ofBin) =>
-            study.SiteVariables.Define(name, rows => Array.ConvertAll(bins.Of(rows[scored.Score]), bin => (double)ofBin[bin]));
+        RowExpression Variable(string name, int[] ofBin) => study.SiteVariables.Define(name, rows =>
+            {
+                int[] binOf = bins.Of(rows[scored.Score]);
+                return Array.ConvertAll(binOf, bin => (double)ofBin[bin]);
+            });
     }
 
     public ResultTable Table()
     {
         bool hasEvents = Scored.Outcome.HasEvents;
         string[] events = hasEvents ? ["events"] : [];
-        var rows = Totals.Select(
-            (g, i) =>
-                (object?[])[i + 1, (long)g.Rows, .. events.Select(_ => (object)(long)g.Observed), g.Predicted / g.Rows, g.Observed / g.Rows]
-        );
+        List<object?[]> rows = [];
+        foreach (var (index, (size, observed, predicted)) in Totals.Index())
+        {
+            object?[] eventCount = hasEvents ? [(long)observed] : [];
+            rows.Add([index + 1, (long)size, .. eventCount, predicted / size, observed / size]);
+        }
+
         string[] columns = ["group", "n", .. events, Scored.IsCalibrated ? "predicted" : "mean score", "observed"];
-        return new ResultTable("calibration", "Groups by score", columns, [.. rows]);
+        return new ResultTable("calibration", "Groups by score", columns, rows);
     }
 
     /// <summary>The plots; none for a single group, whose ROC curve would be the diagonal.</summary>
@@ -90,30 +97,47 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
     }
 
     /// <summary>Each group's mean prediction and outcome.</summary>
-    private (double X, double Y)[] Points() => Array.ConvertAll(Totals, g => (g.Predicted / g.Rows, g.Observed / g.Rows));
+    private (double X, double Y)[] Points()
+    {
+        var means = Totals.Select(group => (group.Predicted / group.Rows, group.Observed / group.Rows));
+        return [.. means];
+    }
 
     /// <summary>The false and true positive rates at the groups' edges, from the highest threshold down.</summary>
     private (double X, double Y)[] RocPoints()
     {
         double events = Totals.Sum(g => g.Observed);
         double others = Totals.Sum(g => g.Rows - g.Observed);
-        var above = Enumerable.Range(0, Totals.Length + 1).Select(count => Totals[^count..]);
-        return [.. above.Select(groups => (groups.Sum(g => g.Rows - g.Observed) / others, groups.Sum(g => g.Observed) / events))];
+        var points = new (double X, double Y)[Totals.Length + 1];
+        for (int count = 0; count < points.Length; count++)
+        {
+            var above = Totals[^count..];
+            double falsePositives = above.Sum(g => g.Rows - g.Observed);
+            double truePositives = above.Sum(g => g.Observed);
+            points[count] = (falsePositives / others, truePositives / events);
+        }
+
+        return points;
     }
 
-    public ResultTable Roc() =>
-        new(
-            "roc",
-            "ROC curve",
-            ["from group", "false positive rate", "true positive rate"],
-            [.. RocPoints().Select((point, i) => (object?[])[i == 0 ? null : Totals.Length + 1 - i, point.X, point.Y])]
-        );
+    public ResultTable Roc()
+    {
+        List<object?[]> rows = [];
+        foreach (var (i, point) in RocPoints().Index())
+        {
+            int? fromGroup = i == 0 ? null : Totals.Length + 1 - i;
+            rows.Add([fromGroup, point.X, point.Y]);
+        }
+
+        return new ResultTable("roc", "ROC curve", ["from group", "false positive rate", "true positive rate"], rows);
+    }
 
     /// <summary>Replaces the counts by the group of each tenth.</summary>
     private static long[] Merge(SmallCellRules rules, long[] counts)
     {
         long[] fates = new long[counts.Length];
-        var tenths = new CategoryCounts(rules, [.. Enumerable.Range(0, Tenths).Select(i => new[] { counts[i], counts[Tenths + i] })]);
+        var byTenth = Enumerable.Range(0, Tenths).Select(i => new[] { counts[i], counts[Tenths + i] });
+        var tenths = new CategoryCounts(rules, [.. byTenth]);
         foreach (var (index, group) in tenths.JoinNeighbours().Index())
         {
             group.ForEach(tenth => fates[tenth] = index);
@@ -143,7 +167,7 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
         if (isExpected)
         {
             // The score of a group's indicator is its observed less its expected events, under each stratum's own baseline hazard.
-            double[][] indicators = [.. Enumerable.Range(0, count).Select(g => Array.ConvertAll(groups, own => own == g ? 1.0 : 0))];
+            double[][] indicators = [.. Enumerable.Range(0, count).Select(IndicatorOf)];
             var likelihood = ScoreMeasures.CoxSums(rows, scored.Outcome, [.. rows[scored.Score]], indicators);
             for (int g = 0; g < count; g++)
             {
@@ -152,5 +176,7 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
         }
 
         return sums;
+
+        double[] IndicatorOf(int group) => Array.ConvertAll(groups, own => own == group ? 1.0 : 0);
     }
 }

@@ -46,10 +46,13 @@ internal sealed class ScoreBins
     public double Deviation { get; }
 
     /// <summary>The rows of each bin, by ascending score.</summary>
-    public long[] Sizes => [.. _edges.Zip(_edges.Skip(1), (from, to) => to.Below - from.Below)];
+    public long[] Sizes => [.. Bins.Select(bin => bin.To.Below - bin.From.Below)];
 
     /// <summary>The mean rank of each bin's rows, counted from 1.</summary>
-    public double[] MidRanks => [.. _edges.Zip(_edges.Skip(1), (from, to) => (from.Below + to.Below + 1) / 2.0)];
+    public double[] MidRanks => [.. Bins.Select(bin => (bin.From.Below + bin.To.Below + 1) / 2.0)];
+
+    /// <summary>The two edges of each bin.</summary>
+    private IEnumerable<((int Point, long Below) From, (int Point, long Below) To)> Bins => _edges.Zip(_edges.Skip(1));
 
     /// <exception cref="StudyRefusal">The score is nearly constant, or nearly all of its variance is one person's.</exception>
     public static async Task<ScoreBins> OfAsync(Study study, RowExpression score)
@@ -59,11 +62,8 @@ internal sealed class ScoreBins
             throw new StudyRefusal($"too few rows differ from the rest in '{score.Name}' ({study.SmallCells.Minimum}); check the score");
         }
 
-        double mean = (await Summation.Pooled(study).SumAsync(1, rows => [rows[score].Sum()]))[0] / study.Counts.Rows;
-        double[] squares = await Dominance.SumAsync(study, [1], rows =>
-            RowWeights.Of(Array.ConvertAll(rows[score], s => (s - mean) * (s - mean)), rows.Persons) is var own ? [([own.Total], own)] : []
-        );
-        var bins = new ScoreBins(study, mean, squares is [] ? throw Dominance.RefusalOf(study) : Math.Sqrt(squares[0] / study.Counts.Rows));
+        var (mean, deviation) = await MomentsAsync(study, score);
+        var bins = new ScoreBins(study, mean, deviation);
         var sorted = study.SiteVariables.Define("sorted grid points", rows =>
         {
             double[] points = [.. CountedScores(study, rows, score).Select(s => (double)bins.PointOf(s))];
@@ -73,7 +73,7 @@ internal sealed class ScoreBins
         int[] crowded = [0];
         for (int step = GridPoints / Parts; step > 0 && crowded is not []; step /= Parts)
         {
-            int[] probes = [.. crowded.SelectMany(start => Enumerable.Range(0, Parts + 1).Select(part => start + (part * step)))];
+            int[] probes = [.. crowded.SelectMany(start => ProbesFrom(start, step))];
             var round = new StudyRound.Counts(probes.Length, IsExact: true, rows =>
                 probes.Select(point => (long)~Array.BinarySearch(rows[sorted], point - 0.5))
             )
@@ -81,7 +81,8 @@ internal sealed class ScoreBins
                 Redact = below => bins.Decide(probes, below),
             };
             long[] kept = Array.ConvertAll(await study.Sums.AskAsync(round), value => (long)value);
-            bins._edges.AddRange(probes.Zip(kept, (point, value) => (point, value / 2)).Where(edge => edge.Item2 > 0));
+            var probed = probes.Zip(kept, (point, value) => (Point: point, Below: value / 2));
+            bins._edges.AddRange(probed.Where(edge => edge.Below > 0));
             bins._edges.Sort();
             crowded = [.. probes.Where((_, i) => kept[i] % 2 == 1)];
         }
@@ -109,8 +110,10 @@ internal sealed class ScoreBins
     /// </summary>
     public double[] OffsetsOf(double[] scores)
     {
-        int[] tieOf = [.. _edges.Zip(_edges.Skip(1), (from, to) => _ties.FirstOrDefault(tie => tie >= from.Point && tie < to.Point, -1))];
+        int[] tieOf = [.. Bins.Select(bin => FirstTie(bin.From.Point, bin.To.Point))];
         return [.. Of(scores).Select((bin, row) => OffsetOf(PointOf(scores[row]), bin))];
+
+        int FirstTie(int from, int to) => _ties.FirstOrDefault(tie => tie >= from && tie < to, -1);
 
         double OffsetOf(int point, int bin)
         {
@@ -122,6 +125,34 @@ internal sealed class ScoreBins
             int from = _edges[bin].Point;
             int to = _edges[bin + 1].Point;
             return from == 0 || to == GridPoints ? 0 : ((point + 0.5 - from) / (to - from)) - 0.5;
+        }
+    }
+
+    /// <summary>The pooled mean and standard deviation of the scores.</summary>
+    private static async Task<(double Mean, double Deviation)> MomentsAsync(Study study, RowExpression score)
+    {
+        double[] total = await Summation.Pooled(study).SumAsync(1, rows => [rows[score].Sum()]);
+        double mean = total[0] / study.Counts.Rows;
+        double[] squares = await Dominance.SumAsync(study, [1], rows =>
+        {
+            double[] ofRows = Array.ConvertAll(rows[score], s => (s - mean) * (s - mean));
+            var own = RowWeights.Of(ofRows, rows.Persons);
+            return [([own.Total], own)];
+        });
+        if (squares is [])
+        {
+            throw Dominance.RefusalOf(study);
+        }
+
+        return (mean, Math.Sqrt(squares[0] / study.Counts.Rows));
+    }
+
+    /// <summary>The grid points that divide a crowded stretch into its parts, with both ends.</summary>
+    private static IEnumerable<int> ProbesFrom(int start, int step)
+    {
+        for (int part = 0; part <= Parts; part++)
+        {
+            yield return start + (part * step);
         }
     }
 
@@ -144,24 +175,32 @@ internal sealed class ScoreBins
             count = _edges.Count - 1;
             var round = new StudyRound.Counts(2 * Parts * count, IsExact: true, rows => PersonsAroundCuts(rows, score))
             {
-                Redact = persons =>
-                    [.. persons.Chunk(2 * Parts).SelectMany(ofBin => (long[])[BestCut(ofBin), .. new long[ofBin.Length - 1]])],
+                Redact = persons => [.. persons.Chunk(2 * Parts).SelectMany(OnlyBestCut)],
             };
-            var cuts = (await study.Sums.AskAsync(round)).Chunk(2 * Parts).Select((ofBin, bin) => CutOf(bin, (int)ofBin[0]));
+            double[] stored = await study.Sums.AskAsync(round);
+            var cuts = stored.Chunk(2 * Parts).Select((ofBin, bin) => CutOf(bin, (int)ofBin[0]));
             int[] added = [.. cuts.Except(_edges.Select(edge => edge.Point))];
             _edges.AddRange(added.Select(point => (point, 0L)));
             _edges.Sort();
         }
 
+        long[] OnlyBestCut(long[] persons) => [BestCut(persons), .. new long[persons.Length - 1]];
+
         // Cut 0 is the bin's own start.
         int BestCut(long[] persons)
         {
-            var (cut, fewer) = persons.Chunk(2).Select(sides => sides.Min()).Index().MaxBy(candidate => candidate.Item);
+            var smallerSides = persons.Chunk(2).Select(sides => sides.Min());
+            var (cut, fewer) = smallerSides.Index().MaxBy(candidate => candidate.Item);
             return fewer >= study.MinRows ? cut : 0;
         }
     }
 
-    private int CutOf(int bin, int cut) => _edges[bin].Point + ((_edges[bin + 1].Point - _edges[bin].Point) * Cuts[cut] / 128);
+    private int CutOf(int bin, int cut)
+    {
+        int start = _edges[bin].Point;
+        int width = _edges[bin + 1].Point - start;
+        return start + (width * Cuts[cut] / 128);
+    }
 
     /// <summary>For each bin and each of its cuts, the persons with a row below it, and those with a row from it on.</summary>
     private long[] PersonsAroundCuts(StudyRows rows, RowExpression score)
@@ -170,7 +209,7 @@ internal sealed class ScoreBins
         int[] binOf = Of(scores);
         long[] counts = new long[2 * Parts * (_edges.Count - 1)];
         var all = Enumerable.Range(0, rows.Count);
-        foreach (var own in all.GroupBy(row => (Person: rows.Persons?.PersonOf[row] ?? row, Bin: binOf[row]), row => PointOf(scores[row])))
+        foreach (var own in all.GroupBy(PersonAndBin, row => PointOf(scores[row])))
         {
             int lowest = own.Min();
             int highest = own.Max();
@@ -184,6 +223,8 @@ internal sealed class ScoreBins
         }
 
         return counts;
+
+        (int Person, int Bin) PersonAndBin(int row) => (rows.Persons?.PersonOf[row] ?? row, binOf[row]);
     }
 
     /// <summary>Replaces the counts of persons by those of rows, which the ranks refer to.</summary>
@@ -206,7 +247,8 @@ internal sealed class ScoreBins
     private int PointOf(double score)
     {
         double z = (score - Mean) / Deviation;
-        return (int)Math.Clamp(GridPoints * (0.5 + (0.5 * z / (1 + Math.Abs(z)))), 0, GridPoints - 1);
+        double share = 0.5 + (0.5 * z / (1 + Math.Abs(z)));
+        return (int)Math.Clamp(GridPoints * share, 0, GridPoints - 1);
     }
 
     /// <summary>For each probe, twice its count if it becomes an edge, plus 1 if the stretch after it is crowded.</summary>

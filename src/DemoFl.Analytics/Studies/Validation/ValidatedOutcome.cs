@@ -51,7 +51,7 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
     /// <exception cref="ExpressionException">It is not of that family.</exception>
     public static ValidatedOutcome Of(RowExpression outcome, string? family)
     {
-        var (chosen, value) = GlmAnalysis.OutcomeOf(outcome, family);
+        var (chosen, value) = GlmAnalysis.ChooseFamily(outcome, family);
         return new ValidatedOutcome($"{chosen}".ToLowerInvariant(), value);
     }
 
@@ -123,10 +123,12 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
     /// <summary>Survival times are compared within sites, so a site without events adds nothing to the measures.</summary>
     private async Task<bool> AreEventsAtOneSiteAsync(Study study)
     {
-        var round = new StudyRound.Counts(1, IsExact: true, rows => [Array.Exists(rows[Value], happened => happened != 0) ? 1 : 0])
+        var round = new StudyRound.Counts(1, IsExact: true, rows => [HasEvent(rows) ? 1 : 0])
         {
             Redact = sites => [sites[0] < Math.Min(2, study.State.Parties.Length) ? 1 : 0],
         };
         return await study.Sums.AskAsync(round) is [1];
+
+        bool HasEvent(StudyRows rows) => Array.Exists(rows[Value], happened => happened != 0);
     }
 }

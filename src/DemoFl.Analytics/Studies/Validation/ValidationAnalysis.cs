@@ -93,11 +93,7 @@ internal sealed class ValidationAnalysis : Analysis
         var bySite = BySite(study, scored, bins, measures);
         await study.Sums.AskAsync(StudyRound.DryRun with { OwnFigures = bySite });
         var table = new ResultTable("measures", "Measures", Measure.Columns, Array.ConvertAll(measures, measure => measure.Cells));
-        var printed = table with
-        {
-            Columns = ["measure", "estimate", "95 % CI"],
-            Rows = Array.ConvertAll(measures, m => (object?[])[m.Name, double.IsNaN(m.Value) ? "undefined" : m.Value, m.Interval]),
-        };
+        var printed = table with { Columns = ["measure", "estimate", "95 % CI"], Rows = Array.ConvertAll(measures, PrintedRow) };
         ResultTable[] roc = outcome.IsBinary ? [groups.Roc()] : [];
         string title = scored.Title + (events is null ? "" : $" (event: {outcome.Event})");
         var result = new TaskResult(title, [table, groups.Table(), .. roc])
@@ -118,6 +114,12 @@ internal sealed class ValidationAnalysis : Analysis
             Model = scored.Model,
         };
         return new StudyFindings(study, result) { BySite = bySite };
+    }
+
+    private static object?[] PrintedRow(Measure measure)
+    {
+        object estimate = double.IsNaN(measure.Value) ? "undefined" : measure.Value;
+        return [measure.Name, estimate, measure.Interval];
     }
 
     /// <summary>The same measures on each site's rows. They are one group, because each of them tells about the outcomes.</summary>

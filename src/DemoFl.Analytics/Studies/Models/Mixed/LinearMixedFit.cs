@@ -46,9 +46,7 @@ internal sealed class LinearMixedFit(Study study, double[] start, Func<StudyRows
             side = slope < 0 ? -1 : 1;
             below = side < 0 ? (at, slope) : Scaled(below, kept);
             above = side > 0 ? (at, slope) : Scaled(above, kept);
-            double next = (below, above) is ({ } a, { } b)
-                ? a.At - (a.Slope * (b.At - a.At) / (b.Slope - a.Slope))
-                : at - (side * Math.Log(10));
+            double next = (below, above) is ({ } a, { } b) ? SecantRoot(a, b) : at - (side * Math.Log(10));
             if (Math.Abs(next - at) < Tolerance || next < -25)
             {
                 return estimate;
@@ -65,6 +63,9 @@ internal sealed class LinearMixedFit(Study study, double[] start, Func<StudyRows
         static (double, double)? Scaled((double At, double Slope)? end, double factor) =>
             end is { } known ? (known.At, known.Slope * factor) : null;
     }
+
+    private static double SecantRoot((double At, double Slope) a, (double At, double Slope) b) =>
+        a.At - (a.Slope * (b.At - a.At) / (b.Slope - a.Slope));
 
     private async Task<(double Slope, MixedEstimate Estimate)> AtAsync(double ratio)
     {
@@ -84,16 +85,16 @@ internal sealed class LinearMixedFit(Study study, double[] start, Func<StudyRows
         long freedom = study.Counts.Rows - width;
         double squares = products.Deviance - Dot(shift, [.. products.Score]);
         double[][] changes = change.Information;
-        double squaresSlope =
-            change.Deviance - (2 * Dot(shift, [.. change.Score])) + Dot(shift, Array.ConvertAll(changes, row => Dot(row, shift)));
+        double linearTerm = 2 * Dot(shift, [.. change.Score]);
+        double quadraticTerm = Dot(shift, Array.ConvertAll(changes, row => Dot(row, shift)));
+        double squaresSlope = change.Deviance - linearTerm + quadraticTerm;
         double slope = sums[^1] + inverse.Zip(changes, Dot).Sum() + (freedom * squaresSlope / squares);
         double variance = squares / freedom;
         double criterion = sums[^2] + factor.LogDeterminant + (freedom * (1 + Math.Log(2 * Math.PI * variance)));
         double[][] covariance = Array.ConvertAll(inverse, row => Array.ConvertAll(row, value => variance * value));
-        return (
-            slope,
-            new([.. start.Zip(shift, (a, b) => a + b)], covariance, Math.Sqrt(ratio * variance), Math.Sqrt(variance), criterion)
-        );
+        double[] coefficients = [.. start.Zip(shift, (a, b) => a + b)];
+        double groupSd = Math.Sqrt(ratio * variance);
+        return (slope, new MixedEstimate(coefficients, covariance, groupSd, Math.Sqrt(variance), criterion));
     }
 
     private static double Dot(double[] a, double[] b) => a.Zip(b, (x, y) => x * y).Sum();

@@ -22,10 +22,16 @@ internal sealed class QuadratureFit(PooledSums pooled, double[] start, Func<Stud
     /// <summary>The rule for a standard normal density, from the eigenvectors of its Jacobi matrix (Golub and Welsch, 1969).</summary>
     private static readonly Lazy<(double Node, double Weight)[]> Rule = new(() =>
     {
-        var evd = CreateMatrix
-            .Dense(Points, Points, (i, j) => Math.Abs(i - j) == 1 ? Math.Sqrt(Math.Max(i, j)) : 0)
-            .Evd(Symmetricity.Symmetric);
-        return [.. evd.EigenValues.Select((node, k) => (node.Real, Math.Pow(evd.EigenVectors[0, k], 2)))];
+        var evd = CreateMatrix.Dense(Points, Points, JacobiEntry).Evd(Symmetricity.Symmetric);
+        var nodes = evd.EigenValues.Select(value => value.Real);
+        var weights = evd.EigenVectors.Row(0).Select(component => Math.Pow(component, 2));
+        return [.. nodes.Zip(weights)];
+
+        static double JacobiEntry(int i, int j)
+        {
+            bool isBesideDiagonal = Math.Abs(i - j) == 1;
+            return isBesideDiagonal ? Math.Sqrt(Math.Max(i, j)) : 0;
+        }
     });
 
     /// <exception cref="StudyRefusal">The fit does not converge.</exception>
@@ -74,9 +80,13 @@ internal sealed class QuadratureFit(PooledSums pooled, double[] start, Func<Stud
     {
         for (double damping = 0; damping < 1e9; damping = Math.Max(0.01, 4 * damping))
         {
-            var factor = new CholeskyFactor([
-                .. information.Select((row, i) => row.Select((x, j) => i == j ? x + (damping * Math.Abs(x)) : x).ToArray()),
-            ]);
+            double[][] damped = Array.ConvertAll(information, row => row.ToArray());
+            for (int i = 0; i < damped.Length; i++)
+            {
+                damped[i][i] += damping * Math.Abs(damped[i][i]);
+            }
+
+            var factor = new CholeskyFactor(damped);
             if (factor.Dependent is [])
             {
                 return (factor, damping > 0);
@@ -136,8 +146,13 @@ internal sealed class QuadratureFit(PooledSums pooled, double[] start, Func<Stud
             var (mode, curvature) = ModeOf(model, predictor, group, deviation);
             for (int k = 0; k < Points; k++)
             {
-                nodes[k] = mode + (rule[k].Node / Math.Sqrt(curvature));
-                shares[k] = Math.Log(rule[k].Weight) + (((rule[k].Node * rule[k].Node) - (nodes[k] * nodes[k]) - Math.Log(curvature)) / 2);
+                var (standardNode, ruleWeight) = rule[k];
+                double node = mode + (standardNode / Math.Sqrt(curvature));
+                nodes[k] = node;
+
+                // The ratio of the intercept's standard normal density to the normal density that the rule is adapted to.
+                double logRatio = ((standardNode * standardNode) - (node * node) - Math.Log(curvature)) / 2;
+                shares[k] = Math.Log(ruleWeight) + logRatio;
                 foreach (int row in group)
                 {
                     shares[k] -= model.Weights![row] * FitAt(row, k).Deviance / 2;
@@ -172,7 +187,11 @@ internal sealed class QuadratureFit(PooledSums pooled, double[] start, Func<Stud
 
         return sums;
 
-        RowFit FitAt(int row, int node) => RowFit.Of(model.Family, model.Outcome[row], predictor[row] + (deviation * nodes[node]));
+        RowFit FitAt(int row, int node)
+        {
+            double intercept = deviation * nodes[node];
+            return RowFit.Of(model.Family, model.Outcome[row], predictor[row] + intercept);
+        }
 
         // Adds the row's score at each node, and its expected information, which is that at the mean node plus the nodes' variance.
         void AddRow(int row)

@@ -18,16 +18,24 @@ internal static class RandomIntercept
     public static async Task RequireCommonSizesAsync(Study study, RowExpression group)
     {
         int cells = Math.Min(Sizes, study.Sums.MaxWords);
-        var round = new StudyRound.Counts(cells, IsExact: true, rows =>
-        {
-            var bySize = RowGroups.By(rows[group]).Rows.ToLookup(members => Math.Min(members.Length, cells));
-            return Enumerable.Range(1, cells).Select(size => (long)Math.Min(bySize[size].Count(), study.MinRows));
-        }) { Redact = n => [n[^1] > 0 || Array.Exists(n, count => count > 0 && count < study.MinRows) ? 1 : 0, .. new long[cells - 1]] };
+        var round = new StudyRound.Counts(cells, IsExact: true, CountBySize) { Redact = FlagRareSize };
         if (await study.Sums.AskAsync(round) is [1, ..])
         {
             await study.Sums.RequireApprovalAsync(
                 $"few groups of '{group.Name}' have some number of rows, and a random intercept would expose them; use cluster() instead"
             );
+        }
+
+        IEnumerable<long> CountBySize(StudyRows rows)
+        {
+            var bySize = RowGroups.By(rows[group]).Rows.ToLookup(members => Math.Min(members.Length, cells));
+            return Enumerable.Range(1, cells).Select(size => (long)Math.Min(bySize[size].Count(), study.MinRows));
+        }
+
+        long[] FlagRareSize(long[] counts)
+        {
+            bool hasRareSize = counts[^1] > 0 || Array.Exists(counts, count => count > 0 && count < study.MinRows);
+            return [hasRareSize ? 1 : 0, .. new long[cells - 1]];
         }
     }
 

@@ -44,7 +44,7 @@ internal static class Concordance
         int[] ranks = Array.ConvertAll(scores, score => Array.BinarySearch(distinct, score));
         var atRisk = new RankCounts(distinct.Length);
         var failed = new RankCounts(distinct.Length);
-        var result = new (double, double)[times.Length];
+        var result = new (double Balance, double Pairs)[times.Length];
         var all = Enumerable.Range(0, times.Length);
         var leaving = new Queue<int>(starts is null ? all : all.OrderByDescending(row => starts[row]));
         foreach (var (first, end) in SurvivalOutcome.Ties(times))
@@ -72,8 +72,11 @@ internal static class Concordance
             Add(row, failed.Around(ranks[row]), change, -change);
         }
 
-        void Add(int row, (int Lower, int Higher, int All) others, int toBalance, int toPairs) =>
-            result[row] = (result[row].Item1 + (toBalance * (others.Lower - others.Higher)), result[row].Item2 + (toPairs * others.All));
+        void Add(int row, (int Lower, int Higher, int All) others, int toBalance, int toPairs)
+        {
+            result[row].Balance += toBalance * (others.Lower - others.Higher);
+            result[row].Pairs += toPairs * others.All;
+        }
 
         static void Each(IEnumerable<int> rows, Action<int> act)
         {

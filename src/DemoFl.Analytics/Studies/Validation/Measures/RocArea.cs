@@ -13,9 +13,14 @@ internal static class RocArea
         double[] ranks = bins.MidRanks;
         double events = groups.Totals.Sum(group => group.Observed);
         double[] sum = await study.Sums.SumAsync(1, rows =>
-            [bins.Of(rows[scored.Score]).Zip(scored.Outcome.ValuesOf(rows), (bin, y) => y * ranks[bin]).Sum()]
-        );
-        double area = (sum[0] - (events * (events + 1) / 2)) / (events * (study.Counts.Rows - events));
+        {
+            int[] binOf = bins.Of(rows[scored.Score]);
+            double[] outcomes = scored.Outcome.ValuesOf(rows);
+            return [binOf.Zip(outcomes, (bin, y) => y * ranks[bin]).Sum()];
+        });
+        double mannWhitney = sum[0] - (events * (events + 1) / 2);
+        double pairs = events * (study.Counts.Rows - events);
+        double area = mannWhitney / pairs;
         var placements = PlacementsOf(Spread(area, bins, groups));
         double[] moments = await study.Sums.SumAsync(4, rows =>
             MomentsOf(bins.Of(rows[scored.Score]), scored.Outcome.ValuesOf(rows), placements)
@@ -35,10 +40,14 @@ internal static class RocArea
         {
             double[] outcomes = scored.Outcome.ValuesOf(rows);
             double[] offsets = bins.OffsetsOf(rows[scored.Score]);
-            return [bins.Of(rows[scored.Score]).Select((bin, row) => sizes[bin] * offsets[row] * (outcomes[row] - RiskIn(bin))).Sum()];
+            int[] binOf = bins.Of(rows[scored.Score]);
+            var terms = binOf.Select((bin, row) => sizes[bin] * offsets[row] * (outcomes[row] - RiskIn(bin)));
+            return [terms.Sum()];
         });
         double events = groups.Totals.Sum(group => group.Observed);
-        return Measure.OfShare(Name, Math.Clamp(area.Value + (sum[0] / (events * (study.Counts.Rows - events))), 0, 1), area.Error);
+        double pairs = events * (study.Counts.Rows - events);
+        double refined = Math.Clamp(area.Value + (sum[0] / pairs), 0, 1);
+        return Measure.OfShare(Name, refined, area.Error);
 
         double RiskIn(int bin) => expected[bin].Events / (expected[bin].Events + expected[bin].Others);
     }
@@ -113,9 +122,11 @@ internal static class RocArea
 
     private static double ErrorOf(double[] moments, double events, double others)
     {
-        return Math.Sqrt(Math.Max(0, OfMean(moments[0], moments[1], events) + OfMean(moments[2], moments[3], others)));
+        double ofEvents = VarianceOfMean(moments[0], moments[1], events);
+        double ofOthers = VarianceOfMean(moments[2], moments[3], others);
+        return Math.Sqrt(Math.Max(0, ofEvents + ofOthers));
 
-        static double OfMean(double sum, double squares, double n) => (squares - (sum * sum / n)) / (n * (n - 1));
+        static double VarianceOfMean(double sum, double squares, double n) => (squares - (sum * sum / n)) / (n * (n - 1));
     }
 
     /// <summary>
@@ -127,22 +138,19 @@ internal static class RocArea
         double rows = groups.Totals.Sum(group => group.Rows);
         double events = groups.Totals.Sum(group => group.Observed);
         double distance = Math.Sqrt(2) * Normal.InvCDF(0, 1, Math.Clamp(area, 1e-3, 1 - 1e-3));
-        double share = events / rows,
-            spread = Math.Sqrt(1 + (share * (1 - share) * distance * distance));
-        (int Group, double Events, double Others)[] shape =
-        [
-            .. bins
-                .MidRanks.Zip(bins.Sizes, groups.OfBin)
-                .Select(bin =>
-                {
-                    double score =
-                        (share * distance) + (spread * Normal.InvCDF(0, 1, Math.Clamp((bin.First - 0.5) / rows, 1e-9, 1 - 1e-9)));
-                    double odds = share / (1 - share) * Math.Exp(distance * (score - (distance / 2)));
-                    return (bin.Third, bin.Second * odds / (1 + odds), bin.Second / (1 + odds));
-                }),
-        ];
+        double share = events / rows;
+        double spread = Math.Sqrt(1 + (share * (1 - share) * distance * distance));
+        List<(int Group, double Events, double Others)> shape = [];
+        foreach (var (midRank, size, group) in bins.MidRanks.Zip(bins.Sizes, groups.OfBin))
+        {
+            double quantile = Math.Clamp((midRank - 0.5) / rows, 1e-9, 1 - 1e-9);
+            double score = (share * distance) + (spread * Normal.InvCDF(0, 1, quantile));
+            double odds = share / (1 - share) * Math.Exp(distance * (score - (distance / 2)));
+            shape.Add((group, size * odds / (1 + odds), size / (1 + odds)));
+        }
+
         var byGroup = shape.ToLookup(bin => bin.Group);
-        return Array.ConvertAll(shape, bin =>
+        return Array.ConvertAll(shape.ToArray(), bin =>
         {
             var known = groups.Totals[bin.Group];
             var all = byGroup[bin.Group];

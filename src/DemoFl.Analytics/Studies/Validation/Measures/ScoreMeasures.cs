@@ -21,7 +21,9 @@ internal sealed record Measure(string Name, double Value, double Error = double.
     {
         double odds = value / (1 - value);
         double factor = Math.Exp(Inference.Z * error / (value * (1 - value)));
-        return new Measure(name, value, error) { Low = 1 / (1 + (factor / odds)), High = 1 / (1 + (1 / (factor * odds))) };
+        double low = 1 / (1 + (factor / odds));
+        double high = 1 / (1 + (1 / (factor * odds)));
+        return new Measure(name, value, error) { Low = low, High = high };
     }
 }
 
@@ -81,7 +83,9 @@ internal static class ScoreMeasures
             double[] observed = outcome.ValuesOf(rows);
             double[] predicted = scored.PredictionsAt(rows);
             double[] errors = [.. observed.Zip(predicted, (y, p) => y - p)];
-            return [rows.Count, observed.Sum(), predicted.Sum(), errors.Sum(e => e * e), outcome.IsBinary ? 0 : errors.Sum(Math.Abs)];
+            double squaredErrors = errors.Sum(error => error * error);
+            double absoluteErrors = outcome.IsBinary ? 0 : errors.Sum(Math.Abs);
+            return [rows.Count, observed.Sum(), predicted.Sum(), squaredErrors, absoluteErrors];
         });
         double n = sums[0];
         double mean = sums[1] / sums[0];
@@ -93,10 +97,10 @@ internal static class ScoreMeasures
         {
             double[] z = Standardised(rows, scored, bins);
             var constant = DesignColumn.Of(rows[RowExpression.One]);
-            var model =
-                fit == slope
-                    ? new GlmRows(family, outcome.ValuesOf(rows), [constant, DesignColumn.Of(z)]) { Persons = rows.Persons }
-                    : new GlmRows(family, outcome.ValuesOf(rows), [constant], Offsets: rows[scored.Score]) { Persons = rows.Persons };
+            double[] observed = outcome.ValuesOf(rows);
+            DesignColumn[] columns = fit == slope ? [constant, DesignColumn.Of(z)] : [constant];
+            double[]? offsets = fit == slope ? null : rows[scored.Score];
+            var model = new GlmRows(family, observed, columns, Offsets: offsets) { Persons = rows.Persons };
             return model.SumsAt(fit.Coefficients, rows.Cancellation);
         });
         var calibration = LastOf(Slope, slope, bins.Deviation, family == RegressionFamily.Gaussian ? slope.Deviance / (n - 2) : 1);
@@ -106,7 +110,8 @@ internal static class ScoreMeasures
             return [new("Brier score", squares / n), calibration, LastOf("calibration intercept", level, 1), ratio];
         }
 
-        double spread = (await over.SumAsync(1, rows => [outcome.ValuesOf(rows).Sum(y => (y - mean) * (y - mean))]))[0];
+        double[] aboutMean = await over.SumAsync(1, rows => [outcome.ValuesOf(rows).Sum(SquaredDeviation)]);
+        double spread = aboutMean[0];
         return
         [
             new("RMSE", Math.Sqrt(squares / n)),
@@ -116,6 +121,8 @@ internal static class ScoreMeasures
             calibration,
             .. family == RegressionFamily.Poisson ? [ratio] : (Measure[])[],
         ];
+
+        double SquaredDeviation(double y) => (y - mean) * (y - mean);
     }
 
     private static double[] Standardised(StudyRows rows, ScoredRows scored, ScoreBins bins) =>
@@ -134,8 +141,14 @@ internal static class ScoreMeasures
     }
 
     /// <summary>A fit's last coefficient, for a column that was divided by a scale.</summary>
-    private static Measure LastOf(string name, NewtonFit fit, double scale, double dispersion = 1) =>
-        fit.Covariance is [.., [.., var variance]]
-            ? new Measure(name, fit.Coefficients[^1] / scale, Math.Sqrt(dispersion * variance) / scale)
-            : new Measure(name, double.NaN);
+    private static Measure LastOf(string name, NewtonFit fit, double scale, double dispersion = 1)
+    {
+        if (fit.Covariance is not [.., [.., var variance]])
+        {
+            return new Measure(name, double.NaN);
+        }
+
+        double error = Math.Sqrt(dispersion * variance);
+        return new Measure(name, fit.Coefficients[^1] / scale, error / scale);
+    }
 }

@@ -12,13 +12,7 @@ internal sealed record Summation(
     private const double Largest = 1e30;
 
     public static Summation Pooled(Study study) =>
-        new(
-            async (values, sum) =>
-                await study.Sums.TrySumAsync(values, rows =>
-                    sum(rows) is var own && own.All(value => Math.Abs(value) < Largest) ? own : null
-                ) ?? throw new StudyRefusal("the predictions are too large to sum; check the score and its score-type"),
-            (fits, sumsOf) => NewtonRounds.IterateAsync(study, fits, sumsOf)
-        );
+        new((values, sum) => SumPooledAsync(study, values, sum), (fits, sumsOf) => NewtonRounds.IterateAsync(study, fits, sumsOf));
 
     public static Summation At(StudyRows rows) =>
         new(
@@ -36,4 +30,14 @@ internal sealed record Summation(
                 return Task.CompletedTask;
             }
         );
+
+    private static async Task<double[]> SumPooledAsync(Study study, int values, Func<StudyRows, double[]> sum)
+    {
+        double[]? pooled = await study.Sums.TrySumAsync(values, rows =>
+        {
+            double[] own = sum(rows);
+            return own.All(value => Math.Abs(value) < Largest) ? own : null;
+        });
+        return pooled ?? throw new StudyRefusal("the predictions are too large to sum; check the score and its score-type");
+    }
 }

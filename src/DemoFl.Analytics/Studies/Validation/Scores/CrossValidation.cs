@@ -68,7 +68,7 @@ internal sealed class CrossValidation : ScoreSource
         var cells = outcome.CellsOf(Tabulation.Of(fold));
         string? thin = (await study.Cells.HaveEnoughAsync(outcome.Times is null ? cells : cells[1..])).Contains(false)
             ? outcome.Value.Name
-            : await whole.Design.ThinTermAsync(study, fold);
+            : await DesignSupport.ThinTermAsync(study, whole.Design, fold);
         if (thin is not null)
         {
             throw new StudyRefusal(
@@ -101,15 +101,23 @@ internal sealed class CrossValidation : ScoreSource
         double[] values = rows[outcome.Value];
         double[] times = rows[outcome.Times?.Time ?? outcome.Value];
         var folds = new double[rows.Count];
-        var dealt = groups is null
-            ? Enumerable.Range(0, rows.Count).OrderBy(row => (values[row], times[row], rows.Used[row])).Select(row => new[] { row })
-            : groups.Rows.OrderBy(group => group.Min(row => rows.Used[row]));
-        foreach (var (position, group) in dealt.Index())
+        foreach (var (position, group) in InDealingOrder().Index())
         {
             Array.ForEach(group, row => folds[row] = position % _folds);
         }
 
         return folds;
+
+        IEnumerable<int[]> InDealingOrder()
+        {
+            if (groups is not null)
+            {
+                return groups.Rows.OrderBy(group => group.Min(row => rows.Used[row]));
+            }
+
+            var byOutcome = Enumerable.Range(0, rows.Count).OrderBy(row => (values[row], times[row], rows.Used[row]));
+            return byOutcome.Select(row => new[] { row });
+        }
     }
 
     /// <summary>The smallest groups that divide no cluster and no person; null if there are no clusters, and nobody has two rows.</summary>
@@ -127,7 +135,7 @@ internal sealed class CrossValidation : ScoreSource
 
     private double[] ScoresOf(StudyRows rows, double[] folds, NewtonFit[] fits, Dictionary<string, double> centres)
     {
-        double[] scores = _model.OffsetsOf(rows);
+        double[] scores = _model.SumOffsets(rows);
         foreach (var (k, fit) in fits.Index())
         {
             foreach (var (column, coefficient) in fit.Columns.Zip(fit.Basis!.Original(fit.Coefficients)))

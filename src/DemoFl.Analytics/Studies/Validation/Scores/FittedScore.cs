@@ -30,7 +30,8 @@ internal sealed class FittedScore : ScoreSource
         _formula = file.Trained is null ? new FormulaPredictor(FormulaModel.Parse(file.Content)) : null;
         _schema = _formula?.Schema ?? file.Trained!.ParseSchema();
         _columns = new ModelColumns(_schema, analysis.Scope);
-        _inputs = [.. (_formula?.LinearPredictor.Fields ?? [.. _schema.Inputs]).Select(field => (field, _columns.InputOf(field)))];
+        var inputFields = _formula?.LinearPredictor.Fields ?? [.. _schema.Inputs];
+        _inputs = [.. inputFields.Select(field => (field, _columns.InputOf(field)))];
         _predictor = _formula is null ? null : _columns.Adapt(_formula.LinearPredictor) with { Name = "the model's prediction" };
         string family = _formula?.Model.Family ?? file.Trained!.Family;
         _modelled = _formula?.Outcome ?? new ExpressionScope(_schema).Bind(_schema.Fields[_schema.Target!.Value].Name);

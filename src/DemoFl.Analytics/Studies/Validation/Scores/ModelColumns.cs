@@ -13,13 +13,19 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
 {
     /// <summary>The question's column for a field of the model.</summary>
     /// <exception cref="ExpressionException">There is none.</exception>
-    public RowExpression ColumnOf(int field) =>
-        scope.Has(model.Fields[field].Name)
-            ? scope.Bind(new Syntax(SyntaxKind.Name, model.Fields[field].Name, model.Fields[field].Name))
-            : throw new ExpressionException(
-                model.Fields[field].Name,
+    public RowExpression ColumnOf(int field)
+    {
+        string name = model.Fields[field].Name;
+        if (!scope.Has(name))
+        {
+            throw new ExpressionException(
+                name,
                 "the model needs this column; add it to the schema or to derive, or set outcome if it is the outcome"
             );
+        }
+
+        return scope.Bind(new Syntax(SyntaxKind.Name, name, name));
+    }
 
     /// <summary>The same with the model's numbers of categories. A category that the model does not know is missing.</summary>
     /// <exception cref="ExpressionException">There is none, or it has another type.</exception>
@@ -61,24 +67,39 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
         );
 
     /// <summary>A warning for each field that has a unit in only one schema, unless its name gives the same.</summary>
-    public IEnumerable<Diagnostic> UnitWarningsFor(IEnumerable<int> fields) =>
-        from field in fields.Distinct()
-        let own = model.Fields[field]
-        let other = ColumnOf(field).Column
-        where own.IsNumeric && other is not null && (own.Unit is null) != (other.Unit is null)
-        let unit = own.Unit ?? other.Unit!
-        where !QuantityText.AreSame(unit, UnitName.Of(own.Name).Unit)
-        select StudyCodes.UnitInOneSchema.Of(
-            own.Name,
-            $"Only {(own.Unit is null ? "this job's" : "the model's")} schema gives '{own.Name}' a unit, '{unit}'. If the other means "
-                + "another unit, the predictions are wrong. Check that, and make the column's \"unit\" in this job's schema as in the "
-                + "model's."
-        );
+    public IEnumerable<Diagnostic> UnitWarningsFor(IEnumerable<int> fields)
+    {
+        foreach (int field in fields.Distinct())
+        {
+            var own = model.Fields[field];
+            var other = ColumnOf(field).Column;
+            if (!own.IsNumeric || other is null || (own.Unit is null) == (other.Unit is null))
+            {
+                continue;
+            }
+
+            string unit = own.Unit ?? other.Unit!;
+            if (QuantityText.AreSame(unit, UnitName.Of(own.Name).Unit))
+            {
+                continue;
+            }
+
+            string schema = own.Unit is null ? "this job's" : "the model's";
+            yield return StudyCodes.UnitInOneSchema.Of(
+                own.Name,
+                $"Only {schema} schema gives '{own.Name}' a unit, '{unit}'. If the other means "
+                    + "another unit, the predictions are wrong. Check that, and make the column's \"unit\" in this job's schema as in the "
+                    + "model's."
+            );
+        }
+    }
 
     /// <exception cref="ExpressionException">Both schemas give the column a unit, and those differ.</exception>
     public void RequireUnit(int field)
     {
-        if ((model.Fields[field].Unit, ColumnOf(field).Column?.Unit) is ({ } own, { } other) && !QuantityText.AreSame(own, other))
+        string? own = model.Fields[field].Unit;
+        string? other = ColumnOf(field).Column?.Unit;
+        if (own is not null && other is not null && !QuantityText.AreSame(own, other))
         {
             throw new ExpressionException(
                 model.Fields[field].Name,
@@ -126,10 +147,17 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
 
     private static string Quoted(IEnumerable<string> categories) => string.Join(", ", categories.Select(category => $"'{category}'"));
 
-    private string[] UnknownOf(int field) =>
-        (model.Fields[field], ColumnOf(field)) is var (own, column) && IsMatchedByName(own, column)
-            ? [.. column.Levels.Where(level => IndexOf(own, level) < 0)]
-            : [];
+    private string[] UnknownOf(int field)
+    {
+        var own = model.Fields[field];
+        var column = ColumnOf(field);
+        if (!IsMatchedByName(own, column))
+        {
+            return [];
+        }
+
+        return [.. column.Levels.Where(level => IndexOf(own, level) < 0)];
+    }
 
     private static bool IsMatchedByName(SchemaField field, RowExpression column) =>
         field.Type == FieldType.Category || (field.HasLevels && !column.IsIndicator);

@@ -64,10 +64,16 @@ internal sealed class PublishedScore : ScoreSource
         return new ScoredRows(title, score, Outcome.Oriented(study), IsCalibrated: _type != Points);
     }
 
-    private double[] Links(StudyRows rows) =>
-        Array.TrueForAll(rows[_score], value => value >= 0 && (value <= 1 || !Outcome.IsBinary))
-            ? Array.ConvertAll(rows[_score], value => LinkOf(Outcome.Regression, value))
-            : throw new NoAnswerException(
+    private double[] Links(StudyRows rows)
+    {
+        double[] predictions = rows[_score];
+        if (!Array.TrueForAll(predictions, value => value >= 0 && (value <= 1 || !Outcome.IsBinary)))
+        {
+            throw new NoAnswerException(
                 $"the score is not always {(Outcome.IsBinary ? "a probability" : "a count")}; set score-type to {Link} or {Points}"
             );
+        }
+
+        return Array.ConvertAll(predictions, value => LinkOf(Outcome.Regression, value));
+    }
 }
