@@ -43,7 +43,8 @@ internal static class Bounds
             return (0, 1);
         }
 
-        if (low >= 0 && high <= OldestPerson && words.Contains("age") && Unit.Find(name.Unit ?? "years") == Unit.Find("years"))
+        bool isAgeInYears = words.Contains("age") && Unit.Find(name.Unit ?? "years") == Unit.Find("years");
+        if (low >= 0 && high <= OldestPerson && isAgeInYears)
         {
             return (0, OldestPerson);
         }
@@ -59,14 +60,27 @@ internal static class Bounds
             return (0, Up(numbers.Distinct <= LongestScale ? high : 1.5 * high));
         }
 
-        return numbers.ExcludesZero
-            ? (Down(low / 3), Uncoded(Up(2 * high), high, from: 99))
-            : (0, high == 0 ? null : Uncoded(Up(5 * high), high, from: 99));
+        if (numbers.ExcludesZero)
+        {
+            return (Down(low / 3), Uncoded(Up(2 * high), high, from: 99));
+        }
+
+        return (0, high == 0 ? null : Uncoded(Up(5 * high), high, from: 99));
     }
 
     /// <summary>Lowers a bound below the first missing-value code that is well beyond the observed extreme.</summary>
-    private static double Uncoded(double bound, double extreme, double from) =>
-        Array.Find(Codes, c => c >= from && c >= 1.5 * extreme && c <= bound) is > 0 and var code ? 0.8 * (code + 1) : bound;
+    private static double Uncoded(double bound, double extreme, double from)
+    {
+        foreach (double code in Codes)
+        {
+            if (code >= from && code >= 1.5 * extreme && code <= bound)
+            {
+                return 0.8 * (code + 1);
+            }
+        }
+
+        return bound;
+    }
 
     /// <summary>Rounds up to 1, 2 or 5 times a power of ten.</summary>
     private static double Up(double number)

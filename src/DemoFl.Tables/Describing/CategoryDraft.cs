@@ -42,15 +42,22 @@ internal sealed class CategoryDraft
         _column = column;
         _isTarget = isTarget;
 
-        var cells = column.Cells.Select(c => new Category(Accents.Composed(c.Text), [c])).ToLookup(c => MissingCodes.IsWord(c.Text));
-        _categories = [.. cells[false].GroupBy(c => NameKey.Of(c.Text)).SelectMany(Merged)];
-        _errors = [.. cells[true].Select(c => c.Text).Where(MissingCodes.IsError).Order(StringComparer.Ordinal)];
-        string[] words =
-            [.. cells[true].Where(c => !_errors.Contains(c.Text)).GroupBy(c => NameKey.Of(c.Text), (_, g) => g.MaxBy(c => c.Count)!.Text)],
-            names = [.. _categories.Select(c => c.Text), .. words];
+        var cells = column.Cells.Select(cell => new Category(Accents.Composed(cell.Text), [cell]));
+        var byMissingWord = cells.ToLookup(cell => MissingCodes.IsWord(cell.Text));
+        var values = byMissingWord[false].GroupBy(cell => NameKey.Of(cell.Text));
+        _categories = [.. values.SelectMany(Merged)];
+
+        var missingWords = byMissingWord[true];
+        var errors = missingWords.Select(cell => cell.Text).Where(MissingCodes.IsError);
+        _errors = [.. errors.Order(StringComparer.Ordinal)];
 
         // These are common words, which identify nobody however rare they are.
-        _markers = [.. words, .. column.Markers.Keys.Where(m => (column.HasNulls && m != "NaN") || MissingCodes.CouldBeCategory(m, names))];
+        var wordCells = missingWords.Where(cell => !_errors.Contains(cell.Text));
+        string[] words = [.. wordCells.GroupBy(cell => NameKey.Of(cell.Text)).Select(UsualSpelling)];
+        string[] names = [.. _categories.Select(category => category.Text), .. words];
+        _markers = [.. words, .. column.Markers.Keys.Where(CouldBeCategory)];
+
+        bool CouldBeCategory(string marker) => (column.HasNulls && marker != "NaN") || MissingCodes.CouldBeCategory(marker, names);
     }
 
     public SchemaField Field()
@@ -68,8 +75,8 @@ internal sealed class CategoryDraft
     /// <summary>Merges rare spellings into the most frequent. Frequent ones stay apart: AA and Aa are genotypes.</summary>
     private Category[] Merged(IEnumerable<Category> cells)
     {
-        Category[] spellings = [.. cells.GroupBy(c => c.Text).Select(g => new Category(g.Key, [.. g.SelectMany(c => c.Cells)]))];
-        string name = spellings.MaxBy(s => s.Count)!.Text;
+        Category[] spellings = [.. cells.GroupBy(cell => cell.Text, Category.Union)];
+        string name = UsualSpelling(spellings);
         string[] frequent = [.. spellings.Where(s => s.IsFrequent).Select(s => s.Text)];
         if (frequent.Length > 1 && Synonyms.OfAnswer(name) is not ("yes" or "no"))
         {
@@ -79,8 +86,10 @@ internal sealed class CategoryDraft
             return spellings;
         }
 
-        return [new Category(name, [.. spellings.SelectMany(s => s.Cells)])];
+        return [Category.Union(name, spellings)];
     }
+
+    private static string UsualSpelling(IEnumerable<Category> spellings) => spellings.MaxBy(spelling => spelling.Count)!.Text;
 
     /// <summary>A question for a column that is not learned from, although it does not look like free text.</summary>
     private string? TextQuestion(long rows)
@@ -168,11 +177,14 @@ internal sealed class CategoryDraft
     /// </summary>
     private static (string No, string Yes)? AnswersOf(string[] categories)
     {
+        bool isLoneWord = categories is [{ Length: > 1 }];
         foreach (var (no, yes) in Answers)
         {
-            string? foundNo = Array.Find(categories, l => l.Equals(no, StringComparison.OrdinalIgnoreCase)),
-                foundYes = Array.Find(categories, l => l.Equals(yes, StringComparison.OrdinalIgnoreCase));
-            if ((foundNo is not null && foundYes is not null) || (categories is [{ Length: > 1 }] && (foundNo ?? foundYes) is not null))
+            string? foundNo = SpellingIn(categories, no);
+            string? foundYes = SpellingIn(categories, yes);
+            bool hasBoth = foundNo is not null && foundYes is not null;
+            bool hasEither = foundNo is not null || foundYes is not null;
+            if (hasBoth || (isLoneWord && hasEither))
             {
                 return (foundNo ?? Like(foundYes!, no), foundYes ?? Like(foundNo!, yes));
             }
@@ -180,6 +192,9 @@ internal sealed class CategoryDraft
 
         return null;
     }
+
+    private static string? SpellingIn(string[] categories, string word) =>
+        Array.Find(categories, category => category.Equals(word, StringComparison.OrdinalIgnoreCase));
 
     private static string Like(string spelt, string word)
     {
@@ -196,5 +211,8 @@ internal sealed class CategoryDraft
         public int Count => Cells.Sum(cell => cell.Count);
 
         public bool IsFrequent => TalliedCell.AreFrequent(Cells);
+
+        public static Category Union(string text, IEnumerable<Category> categories) =>
+            new(text, [.. categories.SelectMany(category => category.Cells)]);
     }
 }

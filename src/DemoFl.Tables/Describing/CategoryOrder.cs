@@ -48,13 +48,19 @@ internal static partial class CategoryOrder
     }
 
     /// <summary>Libraries sort undeclared categories alphabetically, so that order says nothing unless it is marked as binding.</summary>
-    public static string[]? InDeclaredOrder(IReadOnlyCollection<string> categories, DeclaredCategories? declared) =>
-        declared is { Values: var values }
-        && (declared.IsBinding || !values.SequenceEqual(values.Order(StringComparer.Ordinal)))
-        && values.Select(v => Accents.Composed(v.Trim())).Intersect(categories).ToArray() is var listed
-        && listed.Length == categories.Count
-            ? listed
-            : null;
+    public static string[]? InDeclaredOrder(IReadOnlyCollection<string> categories, DeclaredCategories? declared)
+    {
+        if (declared is null || (!declared.IsBinding && IsSorted(declared.Values)))
+        {
+            return null;
+        }
+
+        var order = declared.Values.Select(value => Accents.Composed(value.Trim()));
+        string[] listed = [.. order.Intersect(categories)];
+        return listed.Length == categories.Count ? listed : null;
+    }
+
+    private static bool IsSorted(string[] values) => values.SequenceEqual(values.Order(StringComparer.Ordinal));
 
     private static bool IsLast(string category) =>
         !MissingCodes.IsNone(category) && (MissingCodes.IsWord(category) || (MissingValue.Is(category) && category != "-"));

@@ -61,16 +61,16 @@ internal sealed class ColumnTally
     public bool HasTypedDurations { get; private set; }
 
     /// <summary>Whether all numbers are clock times within a day.</summary>
-    public bool IsTimeOfDay =>
-        Cells
-            .Where(c => !double.IsNaN(c.Number))
-            .All(c => c.Number is >= 0 and <= DurationCell.SecondsPerDay - 1 && c.Text is [_, ':', ..] or [_, _, ':', ..]);
+    public bool IsTimeOfDay => NumericCells.All(IsClockTime);
 
     /// <summary>Counts by type of the cells beyond the limit of distinct values.</summary>
     public TalliedKinds Others { get; private set; }
 
     /// <summary>The distinct values counted.</summary>
     public IReadOnlyCollection<TalliedCell> Cells => _cells.Values;
+
+    /// <summary>The distinct values counted that are numbers.</summary>
+    private IEnumerable<TalliedCell> NumericCells => Cells.Where(cell => cell.IsNumber);
 
     /// <summary>Whether no value is missing and all counted values are unique.</summary>
     public bool IsAllDifferent => Missing == 0 && _cells.Count > 1 && _cells.Values.All(c => c.Count == 1);
@@ -158,12 +158,18 @@ internal sealed class ColumnTally
     /// <summary>The numbers among the cells.</summary>
     public NumberSpread Numbers()
     {
-        var counted = _cells.Values.Where(c => !double.IsNaN(c.Number)).Select(c => (c.Number, (long)c.Count));
-        return new NumberSpread(_leastOther > _mostOther ? counted : counted.Append((_leastOther, 1)).Append((_mostOther, 1)));
+        var counted = NumericCells.Select(cell => (cell.Number, (long)cell.Count));
+        if (_leastOther > _mostOther)
+        {
+            return new NumberSpread(counted);
+        }
+
+        // Of the numbers beyond the limit of distinct values, only the extremes are known.
+        return new NumberSpread(counted.Append((_leastOther, 1)).Append((_mostOther, 1)));
     }
 
     /// <summary>Whether the target suggests that the numbers are category codes.</summary>
-    public bool HasCodes => TargetMeans.ShowCodes([.. _cells.Values.Where(c => !double.IsNaN(c.Number)).Select(c => (c.Number, c.Target))]);
+    public bool HasCodes => TargetMeans.ShowCodes([.. NumericCells.Select(cell => (cell.Number, cell.Target))]);
 
     /// <summary>Counts all columns of a file.</summary>
     /// <param name="path">The file.</param>
@@ -241,6 +247,12 @@ internal sealed class ColumnTally
         notes?.AddRange(rows.Notes());
         notes?.AddRange(persons.Notes());
         return (tallies, persons.Find()?.Column);
+    }
+
+    private static bool IsClockTime(TalliedCell cell)
+    {
+        bool isWithinDay = cell.Number is >= 0 and <= DurationCell.SecondsPerDay - 1;
+        return isWithinDay && cell.Text is [_, ':', ..] or [_, _, ':', ..];
     }
 
     /// <summary>Up to seven bytes, after a 1 that marks their number; 0 for more.</summary>

@@ -18,16 +18,20 @@ internal sealed class DateCodes
             .Select(c => c.Key)
             .Order(StringComparer.Ordinal);
 
-    public static bool IsCandidate(DateText date) =>
-        (date.Year, Math.Min(date.First, date.Second), Math.Max(date.First, date.Second))
-            is
-                (0 or 1 or 2999 or 3000 or 4712 or 8888 or 9998 or 9999, _, _)
-                or
-                (1753 or 1800 or 1900 or 1970, 1, 1)
-                or
-                (1899, 12, 30 or 31)
-                or
-                (2099, 12, 31);
+    public static bool IsCandidate(DateText date)
+    {
+        // The order of day and month is not known yet.
+        int smaller = Math.Min(date.First, date.Second);
+        int larger = Math.Max(date.First, date.Second);
+        return date.Year switch
+        {
+            0 or 1 or 2999 or 3000 or 4712 or 8888 or 9998 or 9999 => true,
+            1753 or 1800 or 1900 or 1970 => smaller == 1 && larger == 1,
+            1899 => smaller == 12 && larger is 30 or 31,
+            2099 => smaller == 12 && larger == 31,
+            _ => false,
+        };
+    }
 
     /// <summary>Whether text is a placeholder that the calendar lacks, such as 0000-00-00.</summary>
     public static bool IsUnreadable(string text) => DateText.Read(text) is { } date && IsCandidate(date) && date.Days(false) is null;

@@ -27,14 +27,19 @@ internal static class DateDraft
             };
         }
 
-        bool hasHours = column.Cells.Any(c => DateText.Read(c.Text) is { Time.Ticks: > 0 } date && !DateCodes.IsCandidate(date));
+        bool hasHours = column.Cells.Any(HasTime);
         DatePart[] ofEvents = hasHours ? [DatePart.Weekday, DatePart.Hour] : [DatePart.Weekday];
         var field = new SchemaField(column.Name, FieldType.Date)
         {
             Parts = NameWords.Of(column.Name).Intersect(Births).Any() ? [DatePart.Day] : [.. ofEvents],
         };
-        var text = column.Cells.Where(c => !c.IsDate || DateCodes.IsUnreadable(c.Text)).Select(c => (c.Text, TalliedCell.CountPersons(c)));
-        field = DoubtfulValues.WithText(DoubtfulValues.WithDates(field, codes.Found.Where(c => !DateCodes.IsUnreadable(c))), text);
+        var placeholders = codes.Found.Where(code => !DateCodes.IsUnreadable(code));
+        field = DoubtfulValues.WithDates(field, placeholders);
+        var unreadable = column.Cells.Where(cell => !cell.IsDate || DateCodes.IsUnreadable(cell.Text));
+        field = DoubtfulValues.WithText(field, unreadable.Select(cell => (cell.Text, TalliedCell.CountPersons(cell))));
         return column.Others.Words > 0 ? DoubtfulValues.WithRareText(field) : field;
     }
+
+    /// <summary>Whether the cell has a time after midnight. That of a placeholder does not count.</summary>
+    private static bool HasTime(TalliedCell cell) => DateText.Read(cell.Text) is { Time.Ticks: > 0 } date && !DateCodes.IsCandidate(date);
 }

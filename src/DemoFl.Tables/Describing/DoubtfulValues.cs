@@ -55,9 +55,8 @@ internal static class DoubtfulValues
     /// <param name="cells">The cells that are no number or date, with their numbers of persons.</param>
     public static SchemaField WithText(SchemaField field, IEnumerable<(string Text, long Count)> cells)
     {
-        var byPublic = cells
-            .OrderByDescending(c => c.Count)
-            .ToLookup(c => c.Count >= FieldDraft.LeastRows || MissingCodes.IsWord(c.Text) || DateCodes.IsUnreadable(c.Text), c => c.Text);
+        var mostFrequentFirst = cells.OrderByDescending(cell => cell.Count);
+        var byPublic = mostFrequentFirst.ToLookup(cell => IsPublic(cell.Text, cell.Count), cell => cell.Text);
         string type = field.IsNumeric ? "number" : "date";
         if (byPublic[true].Any())
         {
@@ -68,6 +67,10 @@ internal static class DoubtfulValues
         }
 
         return byPublic[false].Any() ? WithRareText(field) : field;
+
+        // Common words and placeholders identify nobody, however rare they are.
+        static bool IsPublic(string text, long persons) =>
+            persons >= FieldDraft.LeastRows || MissingCodes.IsWord(text) || DateCodes.IsUnreadable(text);
     }
 
     public static SchemaField WithRareText(SchemaField field) =>

@@ -24,7 +24,8 @@ internal static class FeatureDraft
         double seconds = DurationCell.SecondsIn(field.Unit) ?? 1;
         double ValueOf(TalliedCell cell) =>
             column.HasTypedDurations || cell.Quantity?.IsDuration == true ? cell.Number / seconds : cell.Number;
-        var numbers = new NumberSpread(cells.Where(c => !double.IsNaN(c.Number)).Select(c => (ValueOf(c), (long)c.Count)));
+        var numeric = cells.Where(cell => cell.IsNumber);
+        var numbers = new NumberSpread(numeric.Select(cell => (ValueOf(cell), (long)cell.Count)));
         if (numbers.Distinct < 2)
         {
             return field with { Indicator = hasBlanks };

@@ -47,8 +47,9 @@ internal static class FieldDraft
         }
 
         var kinds = column.Kinds;
-        double enough =
-            NearlyAll * Math.Max(1, column.Present - column.Cells.Where(c => MissingCodes.IsWord(c.Text)).Sum(c => (long)c.Count));
+        var missingWords = column.Cells.Where(cell => MissingCodes.IsWord(cell.Text));
+        long values = column.Present - missingWords.Sum(cell => (long)cell.Count);
+        double enough = NearlyAll * Math.Max(1, values);
         bool declaresGroups = column.Declared is { Values.Length: > 0 and <= MaxGroups };
         if (kinds.Dates >= enough && !isTarget && !declaresGroups)
         {
@@ -63,11 +64,19 @@ internal static class FieldDraft
         return new CategoryDraft(column, isTarget).Field();
     }
 
-    private static bool AreGroups(ColumnTally column) =>
-        column.Cells.Count <= MaxGroups
-        && column.Cells.Any(c =>
-            c.Count >= LeastRows
-            && c.Quantity is { } q
-            && (q.Censoring != 0 || !(q.IsMoney || q.Symbol == "%" || (q.IsDuration && c.Text.Count(l => l == ':') != 1)))
-        );
+    private static bool AreGroups(ColumnTally column) => column.Cells.Count <= MaxGroups && column.Cells.Any(IsGroup);
+
+    /// <summary>Whether the cell is a frequent limit or quantity with a unit. Money, percentages and durations are measurements.</summary>
+    private static bool IsGroup(TalliedCell cell)
+    {
+        if (cell.Count < LeastRows || cell.Quantity is not { } quantity)
+        {
+            return false;
+        }
+
+        // Text with one colon, such as 1:40, need not be a duration.
+        bool isDuration = quantity.IsDuration && cell.Text.Count(letter => letter == ':') != 1;
+        bool isMeasurement = quantity.IsMoney || quantity.Symbol == "%" || isDuration;
+        return quantity.Censoring != 0 || !isMeasurement;
+    }
 }

@@ -38,27 +38,47 @@ internal static class IdentifierFinder
         column.IdentifiesPersons || (IsNamedForPersons(column) && column.Cells.Any(c => c.Count > 1));
 
     /// <summary>Whether a column could identify persons, whichever other column is the key.</summary>
-    public static bool IsLikeOne(ColumnTally column, bool isFirst) =>
-        IsNamedForPersons(column)
-        || (
-            Find([column], target: null) is not null
-            && (isFirst || column.Kinds.Numbers == 0 || Names.Contains(NameWords.Of(column.Name).LastOrDefault("")))
-        );
+    public static bool IsLikeOne(ColumnTally column, bool isFirst)
+    {
+        if (IsNamedForPersons(column))
+        {
+            return true;
+        }
+
+        if (Find([column], target: null) is null)
+        {
+            return false;
+        }
+
+        return isFirst || column.Kinds.Numbers == 0 || IsNamedLikeKey(column);
+    }
 
     /// <summary>
     /// A column of unique values that is named like an identifier, or is first and holds text or row numbers; null if none.
     /// </summary>
     public static ColumnTally? Find(IReadOnlyList<ColumnTally> columns, string? target)
     {
-        ColumnTally[] apart =
-        [
-            .. columns.Where(c =>
-                c.Name != target && c.IsAllDifferent && c.Kinds is { Fractions: 0, Dates: 0 } && c.Cells.Any(cell => cell.Quantity is null)
-            ),
-        ];
-        return Array.Find(apart, c => Names.Contains(NameWords.Of(c.Name).LastOrDefault("")))
-            ?? Array.Find(apart, c => c == columns[0] && c.Present >= FewRows && NumbersOrNames(c));
+        ColumnTally[] unique = [.. columns.Where(column => column.Name != target && HasKeyValues(column))];
+        if (Array.Find(unique, IsNamedLikeKey) is { } named)
+        {
+            return named;
+        }
+
+        return Array.Find(unique, column => column == columns[0] && column.Present >= FewRows && NumbersOrNames(column));
     }
+
+    /// <summary>Whether the values are unique, and are not fractions, dates or all quantities.</summary>
+    private static bool HasKeyValues(ColumnTally column)
+    {
+        if (!column.IsAllDifferent)
+        {
+            return false;
+        }
+
+        return column.Kinds is { Fractions: 0, Dates: 0 } && column.Cells.Any(cell => cell.Quantity is null);
+    }
+
+    private static bool IsNamedLikeKey(ColumnTally column) => Names.Contains(NameWords.Of(column.Name).LastOrDefault(""));
 
     private static bool IsNamedForPersons(ColumnTally column) =>
         PersonNames.IsLikely(column.Name)

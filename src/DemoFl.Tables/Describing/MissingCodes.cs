@@ -128,25 +128,42 @@ internal static class MissingCodes
             return categories.Any(c => c.Any(char.IsLetter));
         }
 
-        bool isCode = marker.Length is 2 or 3 && marker != "NaN" && marker != "nan" && marker.All(char.IsLetter);
-        bool IsLike(string code) =>
-            code.Length > 1
-            && code.All(char.IsLetter)
-            && (code.Length == marker.Length || code is "APAC" or "EMEA" or "LATAM" or "EUR" or "ASIA")
-            && char.IsUpper(code[0]) == char.IsUpper(marker[0])
-            && char.IsUpper(code[1]) == char.IsUpper(marker[1])
-            && !(Synonyms.OfAnswer(code) == "no" && categories.Any(c => Synonyms.OfAnswer(c) == "yes"));
+        bool isAbbreviation = marker.Length is 2 or 3 && marker.All(char.IsLetter);
+        if (isAbbreviation && marker != "NaN" && marker != "nan")
+        {
+            return categories.Any(category => IsSpeltAlike(marker, category) && !IsNoBesideYes(category, categories));
+        }
+
         string key = NameKey.Of(marker);
-        return isCode ? categories.Any(IsLike) : categories.Select(NameKey.Of).Any(c => key == $"not {c}" || key == $"un{c}");
+        return categories.Select(NameKey.Of).Any(c => key == $"not {c}" || key == $"un{c}");
     }
 
+    /// <summary>Whether a category is an abbreviation in the marker's letter case: one of its length, or a region's.</summary>
+    private static bool IsSpeltAlike(string marker, string category)
+    {
+        if (category.Length < 2 || !category.All(char.IsLetter))
+        {
+            return false;
+        }
+
+        bool isRegion = category is "APAC" or "EMEA" or "LATAM" or "EUR" or "ASIA";
+        return (category.Length == marker.Length || isRegion) && HasSameCase(0) && HasSameCase(1);
+
+        bool HasSameCase(int index) => char.IsUpper(category[index]) == char.IsUpper(marker[index]);
+    }
+
+    /// <summary>NO beside YES is an answer, and not an abbreviation.</summary>
+    private static bool IsNoBesideYes(string category, IReadOnlyList<string> categories) =>
+        Synonyms.OfAnswer(category) == "no" && categories.Any(other => Synonyms.OfAnswer(other) == "yes");
+
     /// <summary>Values that may be sentinels: those far from the rest, and a code that is the only negative value.</summary>
-    public static IEnumerable<double> Suspects(NumberSpread numbers) =>
-        Among(numbers)
-            .Where(code => code != 0)
-            .Union(
-                numbers.Distinct > 2 && numbers.Values.TakeWhile(v => v < 0).ToArray() is [var only] && IsCode(only) ? new[] { only } : []
-            );
+    public static IEnumerable<double> Suspects(NumberSpread numbers)
+    {
+        var distant = Among(numbers).Where(code => code != 0);
+        double[] negatives = [.. numbers.Values.TakeWhile(value => value < 0)];
+        bool hasLoneCode = numbers.Distinct > 2 && negatives is [var only] && IsCode(only);
+        return hasLoneCode ? distant.Union(negatives) : distant;
+    }
 
     /// <summary>The sentinels in a column that lie far from its other values.</summary>
     public static double[] Among(NumberSpread numbers)
@@ -159,16 +176,22 @@ internal static class MissingCodes
             genuine = numbers.Without([.. suspects.Where(s => s != 0)]);
         }
 
-        return genuine.Distinct == 0
-            ? []
-            :
-            [
-                .. suspects.Where(s =>
-                    s == 0
-                        ? genuine.ExcludesZero && !numbers.IsMostlyZero
-                        : genuine.IsFar(s) || (IsNines(s) && genuine.Lowest >= 0 && genuine.IsBeyondMiddle(s))
-                ),
-            ];
+        return genuine.Distinct == 0 ? [] : Array.FindAll(suspects, IsSentinel);
+
+        bool IsSentinel(double value)
+        {
+            if (value == 0)
+            {
+                return genuine.ExcludesZero && !numbers.IsMostlyZero;
+            }
+
+            if (genuine.IsFar(value))
+            {
+                return true;
+            }
+
+            return IsNines(value) && genuine.Lowest >= 0 && genuine.IsBeyondMiddle(value);
+        }
     }
 
     /// <summary>-9, -99 and so on, which are codes in an otherwise non-negative column.</summary>

@@ -8,26 +8,33 @@ internal static class NotationDraft
     public static SchemaField AddTo(SchemaField field, ColumnTally column)
     {
         TalliedCell[] cells = [.. column.Cells.Where(c => !field.Missing.Contains(c.Text))];
-        List<string> Spellings(int category) => [.. cells.Select(c => c.Text).Where(t => CategoryCells.Meant(field, t) == category)];
+        var markers = column.Markers.Keys.Where(marker => !MissingCodes.CouldBeCategory(marker, field));
         return field with
         {
-            Markers =
-                field.Type == FieldType.Text
-                    ? []
-                    : [.. column.Markers.Keys.Where(m => !MissingCodes.CouldBeCategory(m, field)).Order(StringComparer.Ordinal)],
+            Markers = field.Type == FieldType.Text ? [] : [.. markers.Order(StringComparer.Ordinal)],
             Source = field.Type switch
             {
                 FieldType.YesNo => new() { FalseValues = Spellings(0), TrueValues = Spellings(1) },
-                FieldType.Date => new()
-                {
-                    Type = cells.Any(c => c.Text.Contains(':', StringComparison.Ordinal)) ? "datetime" : "date",
-                    Format = cells.All(c => c.Text is [_, _, _, _, '-', _, _, '-', _, _]) ? null : "any",
-                },
+                FieldType.Date => OfDates(cells),
                 FieldType.Number when column.IsTimeOfDay && field.Unit == QuantityText.Seconds => new() { Type = "time", Format = "any" },
-                FieldType.Number => OfNumbers([.. cells.Where(c => !double.IsNaN(c.Number))], column.Mark),
+                FieldType.Number => OfNumbers(Array.FindAll(cells, cell => cell.IsNumber), column.Mark),
                 _ => field.Source,
             },
         };
+
+        List<string> Spellings(int category)
+        {
+            var texts = cells.Select(cell => cell.Text);
+            return [.. texts.Where(text => CategoryCells.Meant(field, text) == category)];
+        }
+    }
+
+    private static FieldDocument OfDates(TalliedCell[] cells)
+    {
+        bool hasTimes = cells.Any(cell => cell.Text.Contains(':', StringComparison.Ordinal));
+        return new FieldDocument { Type = hasTimes ? "datetime" : "date", Format = cells.All(IsIsoDate) ? null : "any" };
+
+        static bool IsIsoDate(TalliedCell cell) => cell.Text is [_, _, _, _, '-', _, _, '-', _, _];
     }
 
     private static FieldDocument OfNumbers(TalliedCell[] cells, DecimalMark mark)

@@ -46,19 +46,10 @@ internal sealed class NumberDraft
         _column = column;
         _name = UnitName.Of(column.Name);
         _isTarget = isTarget;
-        _symbols =
-        [
-            .. column
-                .Cells.Where(c => c.Quantity is { Symbol.Length: > 0 })
-                .GroupBy(c => c.Quantity!.Symbol)
-                .OrderByDescending(g => g.Sum(c => c.Count))
-                .Select(g => g.Key),
-        ];
+        _symbols = SymbolsIn(column);
         var all = column.Numbers();
         _name = _name with { Unit = _name.Unit ?? column.Unit };
-        _hasDurations =
-            column.HasTypedDurations
-            || column.Cells.All(c => double.IsNaN(c.Number) || (c.Quantity is { IsDuration: true } && !DurationCell.IsAmbiguous(c.Text)));
+        _hasDurations = column.HasTypedDurations || column.Cells.All(cell => !cell.IsNumber || IsClearDuration(cell));
         if (_hasDurations && DurationCell.SecondsIn(_name.Unit) is null)
         {
             bool areDays = all.Highest > 0 && all.Values.All(v => v % DurationCell.SecondsPerDay == 0);
@@ -67,22 +58,8 @@ internal sealed class NumberDraft
 
         _name = _name with { Unit = _name.Unit ?? _symbols.FirstOrDefault() };
         _codes = _hasDurations || column.IsTimeOfDay ? [] : MissingCodes.Among(all);
-        _numbers = all.Without(_codes);
-        if (_hasDurations)
-        {
-            _numbers = _numbers.Converted(seconds => seconds / DurationCell.SecondsIn(_name.Unit)!.Value);
-        }
-        else if (
-            _symbols is [var symbol]
-            && column.Cells.All(c => c.Quantity is not null)
-            && Unit.Find(_name.Unit) is { } unit
-            && Unit.Find(symbol)?.To(unit, column.Name) is var (factor, offset)
-        )
-        {
-            _numbers = _numbers.Converted(value => (value * factor) + offset);
-        }
-
-        _text = [.. column.Cells.Where(c => double.IsNaN(c.Number) && c.Quantity is null)];
+        _numbers = InFieldUnit(all.Without(_codes));
+        _text = [.. column.Cells.Where(cell => !cell.IsNumber && cell.Quantity is null)];
     }
 
     private bool HasSeveralUnits => _symbols.Any(s => !QuantityText.AreSame(s, _symbols[0]));
@@ -107,6 +84,40 @@ internal sealed class NumberDraft
         return field with { Question = FieldDraft.Asked([.. Questions(), .. QuantityQuestions(), field.Question]) };
     }
 
+    /// <summary>The units and currencies in the cells, the most frequent first.</summary>
+    private static string[] SymbolsIn(ColumnTally column)
+    {
+        var withSymbol = column.Cells.Where(cell => cell.Quantity is { Symbol.Length: > 0 });
+        var bySymbol = withSymbol.GroupBy(cell => cell.Quantity!.Symbol);
+        var ranked = bySymbol.OrderByDescending(cells => cells.Sum(cell => cell.Count));
+        return [.. ranked.Select(cells => cells.Key)];
+    }
+
+    private static bool IsClearDuration(TalliedCell cell) => cell.Quantity is { IsDuration: true } && !DurationCell.IsAmbiguous(cell.Text);
+
+    /// <summary>Converts durations from seconds, and quantities from the unit that all cells have.</summary>
+    private NumberSpread InFieldUnit(NumberSpread numbers)
+    {
+        if (_hasDurations)
+        {
+            return numbers.Converted(seconds => seconds / DurationCell.SecondsIn(_name.Unit)!.Value);
+        }
+
+        if (_symbols is not [var symbol] || _column.Cells.Any(cell => cell.Quantity is null))
+        {
+            return numbers;
+        }
+
+        var unit = Unit.Find(_name.Unit);
+        var conversion = unit is null ? null : Unit.Find(symbol)?.To(unit, _column.Name);
+        if (conversion is not var (factor, offset))
+        {
+            return numbers;
+        }
+
+        return numbers.Converted(value => (value * factor) + offset);
+    }
+
     private SchemaField WithOtherValues(SchemaField field)
     {
         field = DoubtfulValues.WithCodes(field, _codes.Union(_hasDurations ? [] : MissingCodes.Suspects(_numbers)));
@@ -119,7 +130,8 @@ internal sealed class NumberDraft
     {
         string[] errors = [.. _text.Select(c => c.Text).Where(MissingCodes.IsError)];
         var words = _text.Where(c => TalliedCell.AreFrequent(c) || MissingCodes.IsWord(c.Text)).Select(c => c.Text);
-        string[] markers = [.. _codes.Order().Select(MissingCodes.Text).Concat(words).Except([.. field.Levels, .. errors])];
+        var codes = _codes.Order().Select(MissingCodes.Text);
+        string[] markers = [.. codes.Concat(words).Except([.. field.Levels, .. errors])];
         var suspects = MissingCodes.Suspects(_numbers).Select(MissingCodes.Text).Intersect(field.Levels);
         field = field with
         {
@@ -142,11 +154,7 @@ internal sealed class NumberDraft
     private SchemaField Kind()
     {
         string[] words = NameWords.Of(_name.Bare);
-        bool isInteger =
-            !_hasDurations
-            && _numbers.Values.All(v => v == Math.Floor(v))
-            && _column.Others.Fractions == 0
-            && _column.Cells.All(c => c.Quantity is null);
+        bool isInteger = HasOnlyIntegers();
         bool isZeroOrOne = isInteger && _numbers is { Lowest: 0 or 1, Highest: 0 or 1 };
         if (isZeroOrOne && (_numbers.Distinct == 2 || (_name.Unit is null && (_isTarget || _numbers.Highest == 1))))
         {
@@ -170,13 +178,15 @@ internal sealed class NumberDraft
             return new SchemaField(_column.Name, FieldType.Text);
         }
 
-        bool isCalledCode = words.Intersect(CodeNames).Any(),
-            isUneven = _numbers.Distinct <= MostCodes && !_numbers.IsScale && !_numbers.IsEven && _numbers.Highest < MostCodes;
+        bool isCalledCode = words.Intersect(CodeNames).Any();
+        bool hasUnevenSteps = _numbers.Distinct <= MostCodes && !_numbers.IsScale && !_numbers.IsEven;
+        bool isUneven = hasUnevenSteps && _numbers.Highest < MostCodes;
         ImmutableArray<string> levels = [.. FrequentNumbers().Select(MissingCodes.Text)];
 
         // Only a column's name justifies merging its rare numbers.
         var named = levels.ToHashSet();
-        long listed = _column.Cells.Where(c => named.Contains(MissingCodes.Text(c.Number))).Sum(c => (long)c.Count);
+        var listedCells = _column.Cells.Where(cell => named.Contains(MissingCodes.Text(cell.Number)));
+        long listed = listedCells.Sum(cell => (long)cell.Count);
         bool areCodes = levels.Length == _numbers.Distinct ? isCalledCode || isUneven : isCalledCode && 2 * listed >= _column.Present;
         if (isInteger && _name.Unit is null && levels.Length is > 0 and <= CategoryDraft.MaxCategories && areCodes)
         {
@@ -225,15 +235,27 @@ internal sealed class NumberDraft
         };
     }
 
+    private bool HasOnlyIntegers()
+    {
+        if (_hasDurations || _column.Others.Fractions != 0)
+        {
+            return false;
+        }
+
+        bool arePlain = _column.Cells.All(cell => cell.Quantity is null);
+        return arePlain && _numbers.Values.All(value => value == Math.Floor(value));
+    }
+
     private IEnumerable<string> Questions()
     {
-        if (
-            _name.Unit is null
-            && (
-                _numbers is { Lowest: >= FirstSerial, Highest: <= LastSerial }
-                || NameWords.Of(_name.Bare) is ["date" or "dob", ..] or [.., "date" or "timestamp"]
-            )
-        )
+        if (_name.Unit is not null)
+        {
+            yield break;
+        }
+
+        bool areSerials = _numbers is { Lowest: >= FirstSerial, Highest: <= LastSerial };
+        bool isCalledDate = NameWords.Of(_name.Bare) is ["date" or "dob", ..] or [.., "date" or "timestamp"];
+        if (areSerials || isCalledDate)
         {
             yield return "Numbers that may be serial dates: export them as 2026-12-31 if they are.";
         }
@@ -281,9 +303,14 @@ internal sealed class NumberDraft
     private ImmutableArray<string> Shown()
     {
         double[] ends = [.. FrequentNumbers()];
-        return ends.Length == 0
-            ? []
-            : [.. Enumerable.Range((int)ends[0], (int)(ends[^1] - ends[0]) + 1).Select(l => l.ToString(CultureInfo.InvariantCulture))];
+        if (ends.Length == 0)
+        {
+            return [];
+        }
+
+        int count = (int)(ends[^1] - ends[0]) + 1;
+        var points = Enumerable.Range((int)ends[0], count);
+        return [.. points.Select(point => point.ToString(CultureInfo.InvariantCulture))];
     }
 
     private string? QuestionFor(bool isScale)

@@ -45,10 +45,12 @@ internal static class NumberExtension
     }
 
     /// <summary>The common codes beyond one bound, if they are far from all other values or the only ones there.</summary>
-    private static IEnumerable<double> CodesAmong(NumberSpread numbers, Func<double, bool> isBeyond) =>
-        numbers.Values.Where(isBeyond).ToArray() is var beyond && beyond.All(v => v == 0 || MissingCodes.IsCode(v))
-            ? beyond
-            : beyond.Intersect(MissingCodes.Among(numbers));
+    private static IEnumerable<double> CodesAmong(NumberSpread numbers, Func<double, bool> isBeyond)
+    {
+        double[] beyond = [.. numbers.Values.Where(isBeyond)];
+        bool areAllCodes = beyond.All(value => value == 0 || MissingCodes.IsCode(value));
+        return areAllCodes ? beyond : beyond.Intersect(MissingCodes.Among(numbers));
+    }
 
     private static SchemaField Widened(SchemaField field, NumberSpread numbers)
     {
@@ -82,15 +84,22 @@ internal static class NumberExtension
             }
 
             var within = numbers.Without([.. numbers.Values.Where(v => field.IsBelow(v) || field.IsAbove(v))]);
-            return
-                beyond.Length < FieldDraft.LeastRows
-                && within.Distinct > 0
-                && beyond.All(v => within.IsFar(v) && !within.IsInTail(v, field.Maximum ?? double.PositiveInfinity))
-                ? widened.Asking(
-                    $"A few values lie far beyond {MissingCodes.Text(bound)}, and count as written. If they are errors, correct the table "
-                        + $"and set \"{key}\" back to {MissingCodes.Text(bound)}."
-                )
-                : widened;
+            if (beyond.Length >= FieldDraft.LeastRows || within.Distinct == 0)
+            {
+                return widened;
+            }
+
+            double upperBound = field.Maximum ?? double.PositiveInfinity;
+            bool areOutliers = beyond.All(value => within.IsFar(value) && !within.IsInTail(value, upperBound));
+            if (!areOutliers)
+            {
+                return widened;
+            }
+
+            return widened.Asking(
+                $"A few values lie far beyond {MissingCodes.Text(bound)}, and count as written. If they are errors, correct the table "
+                    + $"and set \"{key}\" back to {MissingCodes.Text(bound)}."
+            );
         }
     }
 }

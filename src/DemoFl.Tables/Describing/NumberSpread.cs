@@ -38,11 +38,27 @@ internal sealed class NumberSpread
     public IEnumerable<double> InRows(long atLeast) => _numbers.Where(n => n.Count >= atLeast).Select(n => n.Value);
 
     /// <summary>Whether the values are integers that cover at least 80 % of their range.</summary>
-    public bool IsScale =>
-        Distinct > 1 && Array.TrueForAll(_numbers, n => n.Value == Math.Floor(n.Value)) && Distinct >= 0.8 * (Highest - Lowest + 1);
+    public bool IsScale => Distinct > 1 && HasOnlyIntegers && Distinct >= 0.8 * (Highest - Lowest + 1);
 
     /// <summary>Whether the values are evenly spaced.</summary>
-    public bool IsEven => Distinct < 3 || Steps() is var steps && steps.All(s => Math.Abs(s - steps[0]) <= 1e-9 * Math.Abs(steps[0]));
+    public bool IsEven
+    {
+        get
+        {
+            if (Distinct < 3)
+            {
+                return true;
+            }
+
+            double[] steps = Steps();
+            double tolerance = 1e-9 * Math.Abs(steps[0]);
+            return steps.All(step => Math.Abs(step - steps[0]) <= tolerance);
+        }
+    }
+
+    private bool HasOnlyIntegers => Array.TrueForAll(_numbers, n => n.Value == Math.Floor(n.Value));
+
+    private long Rows => _numbers.Sum(n => n.Count);
 
     public NumberSpread Converted(Func<double, double> convert) => new(_numbers.Select(n => (convert(n.Value), n.Count)));
 
@@ -52,7 +68,11 @@ internal sealed class NumberSpread
     public bool IsFar(double value) => IsBeyondMiddle(value) && GapTo(value) >= FarSteps * Step();
 
     /// <summary>Whether a value is outside the range by at least the interquartile range.</summary>
-    public bool IsBeyondMiddle(double value) => GapTo(value) is > 0 and var gap && gap >= InterquartileRange();
+    public bool IsBeyondMiddle(double value)
+    {
+        double gap = GapTo(value);
+        return gap > 0 && gap >= InterquartileRange();
+    }
 
     /// <summary>Whether the quantity is strictly positive, so that zero would be an outlier.</summary>
     public bool ExcludesZero => Distinct >= FewNumbers && Lowest > 0 && IsFar(0);
@@ -64,22 +84,38 @@ internal sealed class NumberSpread
     public bool IsInTail(double value, double bound)
     {
         var positive = new NumberSpread(_numbers.Where(n => n.Value > 0));
-        return positive.Distinct >= FewNumbers
-            && Highest > 4 * positive.Quantile(0.5)
-            && value > bound
-            && value <= bound * Math.Pow(positive.Quantile(0.75) / positive.Quantile(0.25), 2);
+        bool hasLongTail = positive.Distinct >= FewNumbers && Highest > 4 * positive.Quantile(0.5);
+        if (!hasLongTail)
+        {
+            return false;
+        }
+
+        double quartileRatio = positive.Quantile(0.75) / positive.Quantile(0.25);
+        return value > bound && value <= bound * Math.Pow(quartileRatio, 2);
     }
 
     /// <summary>The mean and the population standard deviation.</summary>
     public (double Mean, double Deviation) Moments()
     {
-        double count = _numbers.Sum(n => n.Count),
-            mean = Lowest + _numbers.Sum(n => (n.Value - Lowest) * (n.Count / count));
-        return (mean, Math.Sqrt(_numbers.Sum(n => (n.Value - mean) * (n.Value - mean) * (n.Count / count))));
+        double rows = Rows;
+        double meanAboveLowest = 0;
+        foreach (var (value, count) in _numbers)
+        {
+            meanAboveLowest += (value - Lowest) * (count / rows);
+        }
+
+        double mean = Lowest + meanAboveLowest;
+        double variance = 0;
+        foreach (var (value, count) in _numbers)
+        {
+            variance += (value - mean) * (value - mean) * (count / rows);
+        }
+
+        return (mean, Math.Sqrt(variance));
     }
 
     /// <summary>Whether over half of the rows have zero, as in a column of costs or doses.</summary>
-    public bool IsMostlyZero => 2 * _numbers.Where(n => n.Value == 0).Sum(n => n.Count) > _numbers.Sum(n => n.Count);
+    public bool IsMostlyZero => 2 * _numbers.Where(n => n.Value == 0).Sum(n => n.Count) > Rows;
 
     private double GapTo(double value) => value < Lowest ? Lowest - value : value - Highest;
 
@@ -88,11 +124,11 @@ internal sealed class NumberSpread
     /// <summary>Median gap between consecutive values.</summary>
     private double Step() => Distinct < 2 ? 0 : Steps().Order().ElementAt((Distinct - 1) / 2);
 
-    private double[] Steps() => [.. _numbers.Zip(_numbers.Skip(1), (a, b) => b.Value - a.Value)];
+    private double[] Steps() => [.. Values.Zip(Values.Skip(1), (lower, higher) => higher - lower)];
 
     private double Quantile(double share)
     {
-        double wanted = share * _numbers.Sum(n => n.Count);
+        double wanted = share * Rows;
         long seen = 0;
         foreach (var number in _numbers)
         {

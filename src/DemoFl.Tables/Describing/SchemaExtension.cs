@@ -82,7 +82,8 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
     /// <summary>Accepts text and placeholders among numbers or dates. A column with much other text needs a mapping instead.</summary>
     private static SchemaField WithText(SchemaField field, FileSurvey survey, int index, ImmutableArray<string>.Builder changes)
     {
-        Misfit[] text = [.. survey.Misfits.All.Where(m => m.Field.Name == field.Name && MisfitList.IsPlainText(m.Kind, m.Cell))];
+        var misfits = survey.Misfits.All.Where(m => m.Field.Name == field.Name);
+        Misfit[] text = [.. misfits.Where(m => MisfitList.IsPlainText(m.Kind, m.Cell))];
         bool IsMarker(Misfit m) => MissingCodes.IsWord(m.Cell) || DateCodes.IsUnreadable(m.Cell);
         bool isLittle = text.Where(m => !IsMarker(m)).Sum(m => m.Count) <= MisfitList.RareText * survey.Rows;
         var wider = DoubtfulValues.WithText(

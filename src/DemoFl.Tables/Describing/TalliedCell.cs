@@ -16,6 +16,8 @@ internal sealed class TalliedCell(string text, double number)
 
     public double Number { get; } = number;
 
+    public bool IsNumber => !double.IsNaN(Number);
+
     /// <summary>The parts of a number that has more than digits; otherwise null.</summary>
     public QuantityText? Quantity { get; init; }
 
@@ -52,23 +54,42 @@ internal sealed class TalliedCell(string text, double number)
     }
 
     /// <summary>Whether the cell is a valid date. A number qualifies only in the form 20261231.</summary>
-    public static bool SaysDate(string text, double number) =>
-        (double.IsNaN(number) || number is (>= FirstDay and <= LastDay) or Never)
-        && (
-            DateText.Read(text) is { } date
-                ? DateCodes.IsCandidate(date) || (date.Days(monthFirst: false) ?? date.Days(monthFirst: true)) is not null
-                : DateText.HasShortYear(text)
-        );
+    public static bool SaysDate(string text, double number)
+    {
+        bool mayBeDate = double.IsNaN(number) || number is (>= FirstDay and <= LastDay) or Never;
+        if (!mayBeDate)
+        {
+            return false;
+        }
+
+        if (DateText.Read(text) is not { } date)
+        {
+            return DateText.HasShortYear(text);
+        }
+
+        if (DateCodes.IsCandidate(date))
+        {
+            return true;
+        }
+
+        return date.Days(monthFirst: false) is not null || date.Days(monthFirst: true) is not null;
+    }
 }
 
 /// <summary>Cell counts by type.</summary>
 internal readonly record struct TalliedKinds(long Numbers, long Fractions, long Dates, long Words)
 {
-    public TalliedKinds Add(double number, bool isDate, long count) =>
-        new(
-            Numbers + (double.IsNaN(number) ? 0 : count),
-            Fractions + (!double.IsNaN(number) && number != Math.Floor(number) ? count : 0),
-            Dates + (isDate ? count : 0),
-            Words + (double.IsNaN(number) && !isDate ? count : 0)
-        );
+    public TalliedKinds Add(double number, bool isDate, long count)
+    {
+        bool isNumber = !double.IsNaN(number);
+        bool isFraction = isNumber && number != Math.Floor(number);
+        bool isWord = !isNumber && !isDate;
+        return new TalliedKinds
+        {
+            Numbers = Numbers + (isNumber ? count : 0),
+            Fractions = Fractions + (isFraction ? count : 0),
+            Dates = Dates + (isDate ? count : 0),
+            Words = Words + (isWord ? count : 0),
+        };
+    }
 }
