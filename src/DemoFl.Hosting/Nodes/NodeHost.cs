@@ -7,7 +7,6 @@ using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -24,7 +23,14 @@ namespace DemoFl.Hosting.Nodes;
 /// <param name="Data">The datasets.</param>
 /// <param name="Trust">Authenticates other nodes.</param>
 /// <param name="Observer">Receives the parties' events.</param>
-internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, DataSettings Data, ITrustPolicy Trust, INodeObserver Observer)
+internal sealed partial record NodeHost(
+    Uri[] Servers,
+    string Name,
+    DataOwner Owner,
+    DataSettings Data,
+    ITrustPolicy Trust,
+    INodeObserver Observer
+)
 {
     /// <summary>The number of parties. They share the connections, and only the first can lead.</summary>
     public int Count { get; init; } = 1;
@@ -51,7 +57,11 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
 
     /// <summary>Whether a node that does not stay also waits for its server without a limit.</summary>
     public bool KeepsTrying { get; init; }
+
+    /// <summary>Whether each job waits for the owner's approval.</summary>
     public bool RequiresApproval { get; init; }
+
+    /// <summary>Whether the parties save the final model of each job.</summary>
     public bool KeepsModels { get; init; }
     public bool IsRepeatable { get; init; }
     public Learning.DitherSource Dither { get; init; }
@@ -100,7 +110,23 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public NodePolicy FloorsNow => Owner.Applied(Floors) with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain };
 
     /// <summary>Null if one person owns all parties' data.</summary>
-    public ConsentNotices? Notices => KeepsBook ? new(Owner, NameOf(0), Allowed) { ApprovesJobs = RequiresApproval } : null;
+    public ConsentNotices? Notices
+    {
+        get
+        {
+            if (!KeepsBook)
+            {
+                return null;
+            }
+
+            return new ConsentNotices(Owner, NameOf(0), Allowed) { ApprovesJobs = RequiresApproval };
+        }
+    }
+
+    private IEnumerable<string> PartyNames => Enumerable.Range(0, Count).Select(NameOf);
+
+    /// <summary>Null unless the node follows a signed roster, which may change while it runs.</summary>
+    private RosterTrust? SignedTrust => Trust is RosterTrust { Store: not null } signed ? signed : null;
 
     private bool WaitsForever => Stays || KeepsTrying;
 
@@ -127,37 +153,30 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             throw new CliException("The node knows no server. Give --server, or a signed --roster that has the servers' addresses.");
         }
 
-        // A signed roster may name further servers later.
-        bool mayFailOver = connections.Length > 1 || Trust is RosterTrust { Store: not null };
-        var group = mayFailOver ? new ServerGroup(connections, logging.CreateLogger<ServerGroup>()) { KeepsTrying = WaitsForever } : null;
-        var incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
-        using var datasets = new DatasetCatalog(Data, Owner, [.. Enumerable.Range(0, Count).Select(NameOf)])
-        {
-            OtherTrainers = [.. Beside.Select(party => party.Data)],
-            OwnTrainers = OwnTrainers,
-            AwaitsTrainers = Stays,
-            Clock = Clock,
-        };
+        var group = CreateServerGroup(connections, logging);
+        byte[] randomBits = RandomNumberGenerator.GetBytes(16);
+        var incarnation = new Incarnation(BitConverter.ToUInt128(randomBits));
+        using var datasets = CreateCatalog();
         var keys = new List<IdentityKey>();
-        PartyJobs[] owners = [.. Enumerable.Range(0, Count).Select(party => new PartyJobs(this, datasets, party, logging))];
+        var owners = new PartyJobs[Count];
+        for (int party = 0; party < Count; party++)
+        {
+            owners[party] = new PartyJobs(this, datasets, party, logging);
+        }
+
         try
         {
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
-            var parties = new List<(Node.Node Node, JobAttendance Jobs)>();
-            var boundaries = new JobBoundaries(Stays ? DiagnosticSink.Current : null);
-
-            // With a pool of its own, every party that was ever sampled would keep three vectors.
-            var spares = Beside.Count > 0 ? new Sharing.SpareVectors() : null;
+            var shared = new SharedByParties(connections, group, incarnation, datasets)
+            {
+                Boundaries = new JobBoundaries(Stays ? DiagnosticSink.Current : null),
+                Spares = Beside.Count > 0 ? new Sharing.SpareVectors() : null,
+            };
+            var parties = new List<RunningParty>();
             for (int party = 0; party < Count; party++)
             {
-                keys.Add(KeyOf(NameOf(party)));
-                var trainer = Data.IsEmpty ? SpareJobs.Trainer : datasets.First.TrainerFor(party, default, MinRows, log: null);
-                var options = WithState(OptionsOf(party, keys[party], trainer, connections[0].Address, group, incarnation));
-                options = options with { Spares = spares };
-                IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : owners[party];
-                var jobs = new JobAttendance(options, connections, owner, Stays) { Announced = boundaries.Announce };
-                var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
-                parties.Add((node, jobs));
+                keys.Add(LoadOrCreateKey(NameOf(party)));
+                parties.Add(CreateParty(party, keys[party], owners[party], shared, logging));
             }
 
             using var export = ExportsTelemetry ? new OtlpExport("demofl-node", Name) : null;
@@ -169,16 +188,16 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             await ServerContact.RequireCommonGroundAsync(connections, WaitsForever, stop);
             Started();
             Notices?.AtStart(Data.Specs.Keys);
-            var expiries = new ExpiryReminder(() => connections.SelectMany(c => c.LocalExpiries()), TimeProvider.System);
-            await using var reminders = expiries.Start();
+            await using var reminders = StartExpiryReminders(connections);
             if (!KeepsBook && !Data.IsEmpty)
             {
-                new ConsentNotices(Owner, NameOf(0), Allowed).WithoutLog(connections.Select(server => server.Address));
+                var notices = new ConsentNotices(Owner, NameOf(0), Allowed);
+                notices.WithoutLog(connections.Select(server => server.Address));
             }
 
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
             await using var files = FollowFiles(datasets, () => group?.Update(directory.Current));
-            return await Task.WhenAll(parties.Select(party => RunPartyAsync(party.Node, party.Jobs, ended)));
+            return await Task.WhenAll(parties.Select(party => RunPartyAsync(party, ended)));
         }
         catch (RpcException e)
         {
@@ -193,18 +212,62 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         }
     }
 
-    /// <summary>Whether an <see cref="ApprovalPlace"/> of this name concerns this process. Other nodes may share the state folder.</summary>
-    public bool Owns(string place) =>
-        Enumerable.Range(0, Count).Any(party => NameOf(party) == place)
-        || Data.Specs.Values.Any(spec => Learning.Datasets.PlaceOf(spec) is { } path && Path.GetFullPath(path) == place)
-        || Data.CodePaths.Contains(place)
-        || place == Path.Combine(Owner.State, RosterStore.FolderName);
+    /// <summary>
+    /// Whether an <see cref="ApprovalPlace"/> of this name concerns this process. Other nodes may share the state folder.
+    /// </summary>
+    public bool Owns(string place)
+    {
+        if (PartyNames.Contains(place))
+        {
+            return true;
+        }
+
+        var tables = Data.Specs.Values.Select(Learning.Datasets.PlaceOf).OfType<string>();
+        if (tables.Any(table => Path.GetFullPath(table) == place))
+        {
+            return true;
+        }
+
+        return Data.CodePaths.Contains(place) || place == Path.Combine(Owner.State, RosterStore.FolderName);
+    }
 
     /// <summary>Writes a message that may quote the server.</summary>
-    public void Tell(string message) => Messages.WriteLine(string.Join('\n', message.Split('\n').Select(TextTable.Printable)));
+    public void Tell(string message)
+    {
+        var lines = message.Split('\n').Select(TextTable.Printable);
+        Messages.WriteLine(string.Join('\n', lines));
+    }
 
     /// <summary>Omits the join token.</summary>
     public override string ToString() => Name;
+
+    private static ITimer StartExpiryReminders(ServerConnection[] connections)
+    {
+        return new ExpiryReminder(Expiries, TimeProvider.System).Start();
+
+        IEnumerable<CertificateExpiry> Expiries() => connections.SelectMany(server => server.LocalExpiries());
+    }
+
+    /// <summary>Null if the node can only ever have one server, and so cannot fail over.</summary>
+    private ServerGroup? CreateServerGroup(ServerConnection[] connections, ILoggerFactory logging)
+    {
+        // A signed roster may name further servers later.
+        if (connections.Length == 1 && SignedTrust is null)
+        {
+            return null;
+        }
+
+        return new ServerGroup(connections, logging.CreateLogger<ServerGroup>()) { KeepsTrying = WaitsForever };
+    }
+
+    private DatasetCatalog CreateCatalog() =>
+        new(Data, Owner, [.. PartyNames])
+        {
+            OtherTrainers = [.. Beside.Select(party => party.Data)],
+            OwnTrainers = OwnTrainers,
+            AwaitsTrainers = Stays,
+            Clock = Clock,
+        };
 
     private ServerDirectory OpenDirectory()
     {
@@ -221,11 +284,11 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     }
 
     /// <summary>Runs one party to its end. In a local run, its failure cancels <paramref name="ended"/>, and so ends the others.</summary>
-    private async Task<(bool Succeeded, string Reason)> RunPartyAsync(Node.Node node, JobAttendance jobs, CancellationTokenSource ended)
+    private async Task<(bool Succeeded, string Reason)> RunPartyAsync(RunningParty party, CancellationTokenSource ended)
     {
         try
         {
-            return await jobs.RunAsync(node, ended.Token);
+            return await party.Jobs.RunAsync(party.Node, ended.Token);
         }
         catch (Exception e) when (Beside.Count > 0 && e is not OperationCanceledException)
         {
@@ -235,15 +298,20 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         }
         finally
         {
-            await jobs.DisposeAsync();
+            await party.Jobs.DisposeAsync();
         }
     }
 
     /// <summary>Follows the policy file and the signed roster until disposed.</summary>
     private ITimer FollowFiles(DatasetCatalog datasets, Action updateServers)
     {
-        var policy = Owner.PolicyFile is { } path ? new PolicyWatch(path, Owner.PolicyWritten, datasets.Apply, Messages.WriteLine) : null;
-        var roster = Trust is RosterTrust { Store: not null } signed ? new RosterFollower(signed, Owner, Messages.WriteLine) : null;
+        PolicyWatch? policy = null;
+        if (Owner.PolicyFile is { } path)
+        {
+            policy = new PolicyWatch(path, Owner.PolicyWritten, datasets.Apply, Messages.WriteLine);
+        }
+
+        var roster = SignedTrust is { } signed ? new RosterFollower(signed, Owner, Messages.WriteLine) : null;
         var gate = new Lock();
         bool hasFiles = policy is not null || roster is not null;
         var interval = hasFiles ? TimeSpan.FromMilliseconds(250) : Timeout.InfiniteTimeSpan;
@@ -273,66 +341,6 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         }
     }
 
-    private NodeOptions OptionsOf(int party, IdentityKey key, ITrainer trainer, Uri server, ServerGroup? group, Incarnation incarnation)
-    {
-        string path = Path.Combine(Owner.Keys, $"{NameOf(party)}.crt");
-        var certificate = new NodeCertificate(path, key, FileWarnings.For(path));
-        var options = new NodeOptions
-        {
-            Server = server,
-            Servers = group,
-            Name = NameOf(party),
-            Key = key,
-            Trust = Trust,
-            Trainer = trainer,
-            Certificate = certificate.Current,
-            CertificateNow = () => certificate.Current,
-            Insecure = Insecure,
-            Token = Token,
-            CanLead = party == 0 && (Data.MayLead || Rehearsal is not null),
-            HasData = !Data.IsEmpty,
-            Incarnation = incarnation,
-            Policy = FloorsNow,
-            AllowedByName = Allowed,
-            IsRepeatable = IsRepeatable,
-            Dither = Dither,
-            Patience = Patience,
-        };
-        if (WaitsForever)
-        {
-            options = options with { Patience = TimeSpan.MaxValue, AbsencePatience = TimeSpan.MaxValue };
-        }
-
-        if (options.Errors() is { Count: > 0 } errors)
-        {
-            throw new CliException(string.Join(Environment.NewLine, errors));
-        }
-
-        return options;
-    }
-
-    /// <summary>Opens the party's state folder, and adds its logs and stores to the options.</summary>
-    private NodeOptions WithState(NodeOptions options)
-    {
-        var (rules, record, books) = Owner.Open(options.Name);
-        if (RequiresApproval)
-        {
-            Directory.CreateDirectory(new ApprovalPlaces(Owner.State).JobsFolder(options.Name));
-        }
-
-        bool remembersJobs = Stays || KeepsBook;
-        string folder = OwnerFolder.PathOf(Owner.State, options.Name);
-        return options with
-        {
-            Owner = rules,
-            Record = record,
-            Books = books,
-            SealedModels = (Owner.ModelsOf(options.Name), path => ModelSaved(options.Name, path)),
-            EpsilonLatch = remembersJobs ? EpsilonLatch.In(folder) : options.EpsilonLatch,
-            PartySets = remembersJobs ? new PartySetStore(folder) : options.PartySets,
-        };
-    }
-
     /// <summary>The TLS client certificate is the first party's, since the parties share their connections.</summary>
     private Func<OwnCertificate?> FollowCertificate()
     {
@@ -344,23 +352,10 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
 
         OwnCertificate Read(string certificate) => PemFiles.LoadOwnCertificate(certificate, $"{path}.key");
     }
-
-    private IdentityKey KeyOf(string name)
-    {
-        if (!NodeName.IsValid(name))
-        {
-            throw new CliException($"--name '{name}' is not valid; use {NodeName.Rule}.");
-        }
-
-        string path = Path.Combine(Owner.Keys, $"{name}.key");
-        if (!File.Exists(path))
-        {
-            RunPlace.Make(Owner.Keys, "--keys");
-        }
-
-        return IdentityKey.LoadOrCreate(path);
-    }
 }
 
 /// <summary>A host with its running parties, for the owner's page.</summary>
-internal sealed record RunningNode(NodeHost Host, IReadOnlyList<(Node.Node Node, JobAttendance Jobs)> Parties, DecisionLog Decisions);
+internal sealed record RunningNode(NodeHost Host, IReadOnlyList<RunningParty> Parties, DecisionLog Decisions);
+
+/// <summary>A party's node, and the attendance that takes it from job to job.</summary>
+internal sealed record RunningParty(Node.Node Node, JobAttendance Jobs);

@@ -18,6 +18,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     private JobConsent Consent { get; } = new(host, host.NameOf(party));
 
+    /// <summary>Supervises the code of the party's jobs. Created at first use, because it needs <see cref="Consent"/>.</summary>
     private PartyCode Code => LazyInitializer.EnsureInitialized(ref field, () => new PartyCode(host, Consent, datasets, party, logging));
 
     public IReadOnlyList<string> ListedDatasets => host.Data.Listed;
@@ -44,23 +45,24 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var dataset = datasets.Find(offer.Dataset) ?? throw MissingDataset(offer.Dataset);
         var lastWriteAtOpening = dataset.LastWrite();
         var budget = host.Owner.Budget;
-        var code = CodeOf(offer);
-        var view = ViewOf(dataset, offer) with { Calls = code as FunctionsJob };
+        var code = OpenCode(offer);
+        var view = CreateView(dataset, offer) with { Calls = code as FunctionsJob };
         if (TaskRegistry.Answering(offer.Declaration)?.RefusalOf(view) is { } refusal)
         {
             throw new Holdup(refusal.Cause).ToException(_name, refusal.Text);
         }
 
-        var log = LogOf(dataset, offer);
+        var log = CreateLog(dataset, offer);
         var keptLog = host.KeepsBook ? log : null;
         var trainer = code is CodeRun run ? run.Trainer : dataset.TrainerFor(party, offer.Run, host.MinRows, keptLog);
         var handlers = TaskRegistry.HandlersFor(AllowedTasks(offer, view), view);
+        var rules = host.Owner.RulesOf(_name);
         SpendingRule? spending = null;
-        return new JobData(host.Owner.RulesOf(_name), host.FloorsNow, trainer, handlers, Spending, HasChanged)
+        return new JobData(rules, host.FloorsNow, trainer, handlers, Spending, HasChanged)
         {
             BeforeAnswer = BeforeAnswer,
-            SitePlace = () => SitePlaceOf(dataset, offer, log),
-            HasCodeOf = later => CodeOf(later) == code,
+            SitePlace = () => OpenSitePlace(dataset, offer, log),
+            HasCodeOf = later => OpenCode(later) == code,
         };
 
         bool HasChanged() => dataset.LastWrite() != lastWriteAtOpening;
@@ -96,7 +98,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     public void RequireApproval(JobOffer offer)
     {
-        var code = CodeOf(offer);
+        var code = OpenCode(offer);
         if (code is FunctionsJob functions)
         {
             functions.Consent.RequireToJoin();
@@ -108,14 +110,15 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
         if (offer.IsRestricted)
         {
-            NotePrivate(offer);
+            RecordPrivateJob(offer);
         }
 
         // The parties of one process have one owner, who is told once.
         if (party == 0)
         {
-            host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon: offer.Terms.Noise is not null);
-            if (offer.Declaration.TrainsWeights && offer.Terms is { Table: not null, Noise: null })
+            bool hasEpsilon = offer.Terms.Noise is not null;
+            host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon);
+            if (offer.Declaration.TrainsWeights && offer.Terms.Table is not null && !hasEpsilon)
             {
                 host.Notices?.AtExactTraining(offer.Dataset);
             }
@@ -172,21 +175,22 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Consent.RequireCode(code);
         }
 
-        Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
+        Consent.Require(offer, CreateView(dataset, offer), dataset.LastWrite);
         code?.RequireStarted(offer);
     }
 
     /// <summary>The job's training code or site functions; null if it has neither.</summary>
-    private ISupervisedJob? CodeOf(JobOffer offer)
+    private ISupervisedJob? OpenCode(JobOffer offer)
     {
         var dataset = datasets.Find(offer.Dataset)!;
-        return Code.Open(offer, () => SitePlaceOf(dataset, offer, LogOf(dataset, offer)));
+        return Code.Open(offer, () => OpenSitePlace(dataset, offer, CreateLog(dataset, offer)));
     }
 
-    private PreparationLog LogOf(NodeDataset dataset, JobOffer offer)
+    private PreparationLog CreateLog(NodeDataset dataset, JobOffer offer)
     {
         var budget = host.Owner.Budget;
-        return new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author)
+        var openBook = () => dataset.SpendingOf(party, budget)!.Book;
+        return new PreparationLog(openBook, host.MinRows, offer.Brief.Author)
         {
             HasTwoSites = offer.HasTwoSites,
             HasPrivateJobs = HasPrivateJobs,
@@ -211,7 +215,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     private List<string> AllowedTasks(JobOffer offer, PartyDataset view)
     {
         List<string> allowed = [.. host.Owner.Subjects, .. host.Allowed];
-        allowed.AddRange(TaskRegistry.All.Where(task => task.HasOwnApproval(view)).Select(task => task.Name));
+        var withOwnApproval = TaskRegistry.All.Where(task => task.HasOwnApproval(view));
+        allowed.AddRange(withOwnApproval.Select(task => task.Name));
         if (offer.Declaration is { IsAllowedByDefault: true } or { NeedsApproval: true })
         {
             allowed.Add(offer.Declaration.Task);
@@ -221,7 +226,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     }
 
     /// <summary>The record of sites lies beside a table's disclosure log, or else in the state folder. A local run keeps none.</summary>
-    private OwnerTableSource? SitePlaceOf(NodeDataset dataset, JobOffer offer, PreparationLog job)
+    private OwnerTableSource? OpenSitePlace(NodeDataset dataset, JobOffer offer, PreparationLog job)
     {
         if (!host.KeepsBook && !host.Stays)
         {
@@ -235,16 +240,19 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             return PlaceAt(log.Book, request => host.Owner.Notifier?.Announce(request, log.Table));
         }
 
-        string book = host.Owner.TrainerBookOf(_name, offer.Dataset ?? DataSettings.Unnamed);
+        string book = TrainerBook(offer);
         return PlaceAt(book, request => host.Owner.Notifier?.AnnounceAt(_name, request));
 
         OwnerTableSource PlaceAt(string path, Action<OwnerRequest> announce) =>
             job.ForJob(OwnerTableSource.WithoutRows(path) with { OnRequest = announce });
     }
 
+    /// <summary>The path of the disclosure log that the state folder has for the job's dataset.</summary>
+    private string TrainerBook(JobOffer offer) => host.Owner.TrainerBookOf(_name, offer.Dataset ?? DataSettings.Unnamed);
+
     private bool HasPrivateJobs() => File.Exists(host.Owner.PrivateJobsMark);
 
-    private void NotePrivate(JobOffer offer)
+    private void RecordPrivateJob(JobOffer offer)
     {
         DiagnosticSink.Report(NodeCodes.PrivateJob.Of($"job {offer.Brief.Number}", JobRequests.RecipientsOf(offer)));
         using var oneParty = host.Owner.Gate.EnterScope();
@@ -260,11 +268,12 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         catch (Exception e) when (Refusals.IsExpected(e))
         {
             string failure = Refusals.Line(e);
-            throw new Holdup("it cannot write to its state folder") { MayPass = true }.ToException(_name, failure.TrimEnd('.'));
+            var unwritable = new Holdup("it cannot write to its state folder") { MayPass = true };
+            throw unwritable.ToException(_name, failure.TrimEnd('.'));
         }
     }
 
-    private PartyDataset ViewOf(NodeDataset dataset, JobOffer offer) =>
+    private PartyDataset CreateView(NodeDataset dataset, JobOffer offer) =>
         dataset.ViewFor(party, host.MinRows, host.KeepsBook) with
         {
             Author = offer.Brief.Author,
@@ -278,7 +287,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Owner = new SiteOwner(_name)
             {
                 Consents = Policy?.BySite,
-                Book = host.KeepsBook ? () => host.Owner.TrainerBookOf(_name, offer.Dataset ?? DataSettings.Unnamed) : null,
+                Book = host.KeepsBook ? () => TrainerBook(offer) : null,
                 Author = offer.Brief.Author,
                 Purpose = offer.Brief.Purpose,
                 OnRequest = request => host.Owner.Notifier?.AnnounceAt(_name, request),
