@@ -49,9 +49,11 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
         var first = Array.Find(holds, hold => hold.Holdup!.Kind == V1.HoldKind.Refused) ?? holds[0];
         throw new NodeRefusedException(string.Join('\n', holds.Select(hold => hold.Message)))
         {
-            Holdup = first.Holdup! with { IsLifted = () => Array.Exists(holds, hold => hold.Holdup!.IsLifted?.Invoke() == true) },
+            Holdup = first.Holdup! with { IsLifted = IsAnyLifted },
             OwnReason = first.OwnReason,
         };
+
+        bool IsAnyLifted() => Array.Exists(holds, hold => hold.Holdup!.IsLifted?.Invoke() == true);
     }
 
     public void RequireSites(RoundOrder order)

@@ -50,7 +50,9 @@ internal sealed record SiteComparison(string Summary, string[] Details)
 
         return new SiteComparison(Compare(named, NamesIn(earlier), NamesIn(released), job.Offer.Terms.KMin, releases), details);
 
-        string[][] NamesIn(string[][] sets) => Array.ConvertAll(sets, ids => Array.ConvertAll(ids, id => requests.NameOf(id)!));
+        string[][] NamesIn(string[][] sets) => Array.ConvertAll(sets, SiteNames);
+
+        string[] SiteNames(string[] ids) => Array.ConvertAll(ids, id => requests.NameOf(id)!);
     }
 
     /// <summary>Released figures can be subtracted from any earlier sum, so then every missing site counts, also in a known set.</summary>

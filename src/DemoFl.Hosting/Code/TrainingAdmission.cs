@@ -83,10 +83,11 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
     private CodePermit PermitOf(CodeRun run)
     {
         var terms = run.Terms;
-        return new CodePermit(
-            isApproved: () => terms.Store.Approves(terms.Request) && consent.Allows(run.Offer),
-            logStart: () => CodeAdmission.LogStart(host, run.Offer, terms.Code, terms.Store.Data)
-        );
+        return new CodePermit(IsApproved, LogStart);
+
+        bool IsApproved() => terms.Store.Approves(terms.Request) && consent.Allows(run.Offer);
+
+        void LogStart() => CodeAdmission.LogStart(host, run.Offer, terms.Code, terms.Store.Data);
     }
 
     /// <summary>Under the policy's <c>columns</c> there is none, because an earlier job may have stored a withheld column in it.</summary>

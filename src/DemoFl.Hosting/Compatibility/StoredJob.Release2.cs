@@ -11,7 +11,13 @@ internal static partial class StoredJob
     public static JobValues ForLedger(string folder, JobValues values)
     {
         var ledger = new LedgerFolder(Path.Combine(folder, LedgerRun.FolderName));
-        if (!values.HasSchema || !ledger.Exists || OrNull(() => ledger.States().First().Terms)?.Table is not { } stored)
+        if (!values.HasSchema || !ledger.Exists)
+        {
+            return values;
+        }
+
+        var terms = OrNull(() => ledger.States().First().Terms);
+        if (terms?.Table is not { } stored)
         {
             return values;
         }

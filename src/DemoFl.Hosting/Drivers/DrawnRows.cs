@@ -28,7 +28,12 @@ internal static class DrawnRows
         var schema = TableSchema.Parse(Encoding.UTF8.GetBytes(request.Schema!));
         int rows = Math.Max(MinRows, RowsPerCategory * schema.Fields.Max(field => field.Levels.Length));
         var random = new Random(Seed);
-        string[][] columns = [.. schema.Fields.Select((field, index) => Draw(field, rows, random, index == schema.Identifier))];
+        List<string[]> columns = [];
+        foreach (var (index, field) in schema.Fields.Index())
+        {
+            columns.Add(Draw(field, rows, random, index == schema.Identifier));
+        }
+
         using var file = new StreamWriter(path);
         file.WriteLine(Line(schema.Fields.Select(field => field.Name)));
         for (int row = 0; row < rows; row++)

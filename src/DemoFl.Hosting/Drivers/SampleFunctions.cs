@@ -180,8 +180,12 @@ internal sealed class SampleFunctions : IAsyncDisposable
         }
     }
 
-    private string Quote(string detail) =>
-        string.Join('\n', _output.Concat(detail.TrimEnd().Split('\n')).Select(line => TextTable.Printable(line.TrimEnd('\r'))));
+    private string Quote(string detail)
+    {
+        var lines = _output.Concat(detail.TrimEnd().Split('\n'));
+        var printable = lines.Select(line => TextTable.Printable(line.TrimEnd('\r')));
+        return string.Join('\n', printable);
+    }
 
     private SampleFailedException Failure(string function, CallFault fault, string detail)
     {

@@ -23,14 +23,12 @@ internal sealed class JobDesk : IJobDesk
     private static ParsedJob Parse(IReadOnlyDictionary<string, string> settings, Func<IReadOnlyDictionary<string, string>, JobValues> read)
     {
         var values = Refusing(settings, () => read(settings));
-        return new ParsedJob(
-            LaterKeys.WithoutUnused(values.Texts),
-            () => Refusing(settings, () => values.Task.ServerResources(values).ToArray()),
-            folder => Refusing(settings, () => StoredJob.Load(folder, values.WithInputsIn(folder), JobFactory.Make), folder)
-        )
-        {
-            ReleasedSettings = ReleasedKeys.TextsOf(values),
-        };
+        var used = LaterKeys.WithoutUnused(values.Texts);
+        return new ParsedJob(used, ServerResources, Make) { ReleasedSettings = ReleasedKeys.TextsOf(values) };
+
+        (string Key, string? Path)[] ServerResources() => Refusing(settings, () => values.Task.ServerResources(values).ToArray());
+
+        Job Make(string folder) => Refusing(settings, () => StoredJob.Load(folder, values.WithInputsIn(folder), JobFactory.Make), folder);
     }
 
     string IJobDesk.PathOf(string setting) => Tables.HomePath.Locate(setting);

@@ -47,10 +47,13 @@ internal sealed record ReadyServer(ServerSettings Settings, string? TokenFile, E
         }
 
         // Check the ports up front, by option name: Kestrel's bind error does not say which port failed.
-        PortCheck.Require(
-            settings.Address,
-            [(Flags.Port, settings.Port), .. settings.HttpPort is { } pages ? [(Flags.HttpPort, pages)] : Array.Empty<(string, int)>()]
-        );
+        List<(string Option, int Port)> ports = [(Flags.Port, settings.Port)];
+        if (settings.HttpPort is { } httpPort)
+        {
+            ports.Add((Flags.HttpPort, httpPort));
+        }
+
+        PortCheck.Require(settings.Address, ports);
     }
 
     /// <summary>Exports this process's telemetry until disposed.</summary>

@@ -7,11 +7,21 @@ namespace DemoFl.Hosting;
 internal static class TreeOutlines
 {
     /// <summary>The tree with this zero-based index, or null.</summary>
-    public static TreeOutline? Of(BoostedTrees model, int index) =>
-        index < model.Trees.Length
-            ? new TreeOutline(model.Trees.Length, model.Outputs, [.. model.Trees[index].Select(node => NodeOf(node, model.Inputs))])
-            : null;
+    public static TreeOutline? Of(BoostedTrees model, int index)
+    {
+        if (index >= model.Trees.Length)
+        {
+            return null;
+        }
 
-    private static OutlineNode NodeOf(TreeNode node, TreeInputs inputs) =>
-        new(node.Split is { } split ? SplitText.Of(split, inputs) : null, node.Split is { IsMissingLeft: true }, node.Left, node.Value);
+        var nodes = model.Trees[index].Select(node => NodeOf(node, model.Inputs));
+        return new TreeOutline(model.Trees.Length, model.Outputs, [.. nodes]);
+    }
+
+    private static OutlineNode NodeOf(TreeNode node, TreeInputs inputs)
+    {
+        string? condition = node.Split is { } split ? SplitText.Of(split, inputs) : null;
+        bool isMissingLeft = node.Split is { IsMissingLeft: true };
+        return new OutlineNode(condition, isMissingLeft, node.Left, node.Value);
+    }
 }

@@ -224,20 +224,29 @@ internal sealed class FederationFile
         Uri? UrlOf(string key, int preset)
         {
             string host = values.GetValueOrDefault(HostKey, "").ToLowerInvariant();
-            return
-                Uri.CheckHostName(host) != UriHostNameType.Unknown
-                && host.All(char.IsAscii)
-                && ushort.TryParse(
-                    values.GetValueOrDefault(key, $"{preset}"),
-                    NumberStyles.None,
-                    CultureInfo.InvariantCulture,
-                    out var port
-                )
-                && port > 0
-                && (IPAddress.TryParse(host, out var ip) ? $"{new IPEndPoint(ip, port)}" : $"{host}:{port}") is var address
-                && _addresses.Add(address)
-                ? new Uri($"https://{address}")
-                : null;
+            string port = values.GetValueOrDefault(key, $"{preset}");
+            if (ParseAddress(host, port) is not { } address || !_addresses.Add(address))
+            {
+                return null;
+            }
+
+            return new Uri($"https://{address}");
         }
+    }
+
+    /// <summary>HOST:PORT, with an IP address in its canonical form; null if either is invalid.</summary>
+    private static string? ParseAddress(string host, string portText)
+    {
+        if (Uri.CheckHostName(host) == UriHostNameType.Unknown || !host.All(char.IsAscii))
+        {
+            return null;
+        }
+
+        if (!ushort.TryParse(portText, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) || port == 0)
+        {
+            return null;
+        }
+
+        return IPAddress.TryParse(host, out var ip) ? $"{new IPEndPoint(ip, port)}" : $"{host}:{port}";
     }
 }

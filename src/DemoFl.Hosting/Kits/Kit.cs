@@ -51,10 +51,14 @@ internal sealed record Kit(int Format, string Name, string Roster, byte[] Author
     private bool IsValid()
     {
         using var authority = X509CertificateLoader.LoadCertificate(Authority);
-        return Format == KitFormat.Version
-            && TlsKey().Length is 0 or IdentityPublicKey.Size
-            && NodeName.IsValid(Name)
-            && Identity.Signature.Verify(SignedRoster.Parse(Roster).Organiser.Span, Domain, Statement(), Signature);
+        bool isWellFormed = Format == KitFormat.Version && TlsKey().Length is 0 or IdentityPublicKey.Size;
+        if (!isWellFormed || !NodeName.IsValid(Name))
+        {
+            return false;
+        }
+
+        var organiser = SignedRoster.Parse(Roster).Organiser;
+        return Identity.Signature.Verify(organiser.Span, Domain, Statement(), Signature);
     }
 
     private byte[] Statement() =>

@@ -101,6 +101,9 @@ internal static class KitTemplates
             line = ["/usr/bin/env", .. line];
         }
 
+        // systemd expands variables in ExecStart.
+        var words = line.Select(word => Quote(word).Replace("$", "$$", StringComparison.Ordinal));
+
         // The folder may be in a home folder, which ProtectHome=yes would hide.
         common = common[common.IndexOf(CommonPart, StringComparison.Ordinal)..]
             .Replace("ProtectHome=yes", "ProtectHome=read-only", StringComparison.Ordinal);
@@ -113,7 +116,7 @@ internal static class KitTemplates
 
             [Service]
             User={Environment.UserName}
-            ExecStart={string.Join(' ', line.Select(word => Quote(word).Replace("$", "$$", StringComparison.Ordinal)))}
+            ExecStart={string.Join(' ', words)}
             SyslogIdentifier=demofl
             ReadWritePaths={Quote(folder)}
 

@@ -28,14 +28,12 @@ internal sealed class Organiser
         _folder = Path.GetDirectoryName(path) ?? "";
         _requests = [.. _file.Participants.Select(participant => RequestOf(participant.Key, participant.Value))];
         var members = _requests.Where(r => r.Key is not null).Select(r => r.ToEntry());
+        var people = _requests.Where(r => r.TokenHash is not null);
         _content = new RosterContent(_file.Name, members.Aggregate(Roster.Empty, (roster, entry) => roster.With(entry)))
         {
             Servers = _file.Servers,
             Candidates = _file.Candidates,
-            People =
-            [
-                .. _requests.Where(r => r.TokenHash is not null).Select(r => new RosterPerson(r.Name, _file.People[r.Name], r.TokenHash!)),
-            ],
+            People = [.. people.Select(r => new RosterPerson(r.Name, _file.People[r.Name], r.TokenHash!))],
         };
         var own = File.Exists(RosterPath) ? SignedRoster.Load(RosterPath) : null;
         SignedRoster[] missed = [.. published.Where(roster => own?.Includes(roster) == false)];
@@ -60,11 +58,29 @@ internal sealed class Organiser
     public IReadOnlyList<MemberChange> Reversals { get; }
 
     /// <summary>Whether no server of the cluster would remain to pass on its jobs.</summary>
-    public bool ReplacesCluster =>
-        Previous?.Content is { Servers.Count: > 1 } old && !old.Members.Entries.Intersect(_content.Members.Entries).Any(e => e.IsServer);
+    public bool ReplacesCluster
+    {
+        get
+        {
+            if (Previous?.Content is not { Servers.Count: > 1 } old)
+            {
+                return false;
+            }
+
+            var remaining = old.Members.Entries.Intersect(_content.Members.Entries);
+            return !remaining.Any(member => member.IsServer);
+        }
+    }
 
     /// <summary>The addresses of the listed servers and of the previous ones.</summary>
-    public IEnumerable<Uri> Servers => _content.Servers.Concat(Previous?.Content.Servers ?? []).Select(server => server.Url).Distinct();
+    public IEnumerable<Uri> Servers
+    {
+        get
+        {
+            var servers = _content.Servers.Concat(Previous?.Content.Servers ?? []);
+            return servers.Select(server => server.Url).Distinct();
+        }
+    }
 
     public string KeyPath => Path.Combine(PrivatePath, "organiser.key");
 
@@ -115,18 +131,28 @@ internal sealed class Organiser
         return new FileStream(Path.Combine(folder.FullName, "lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
     }
 
-    private static Dictionary<(ParticipantKind Kind, string Name), (string Key, string Terms)> MembersOf(RosterContent? content) =>
-        content is null
-            ? []
-            : content
-                .Members.Entries.Select(e =>
-                    KeyValuePair.Create(
-                        (e.Kind(), e.Name),
-                        ($"{e}", $"{content.Servers.FirstOrDefault(server => server.Name == e.Name)} {content.Candidates.Contains(e.Name)}")
-                    )
-                )
-                .Concat(content.People.Select(p => KeyValuePair.Create((ParticipantKind.Person, p.Name), (p.TokenHash, $"{p.Role}"))))
-                .ToDictionary();
+    private static Dictionary<(ParticipantKind Kind, string Name), (string Key, string Terms)> MembersOf(RosterContent? content)
+    {
+        Dictionary<(ParticipantKind Kind, string Name), (string Key, string Terms)> members = [];
+        if (content is null)
+        {
+            return members;
+        }
+
+        foreach (var entry in content.Members.Entries)
+        {
+            var server = content.Servers.FirstOrDefault(listed => listed.Name == entry.Name);
+            bool isCandidate = content.Candidates.Contains(entry.Name);
+            members.Add((entry.Kind(), entry.Name), (Key: $"{entry}", Terms: $"{server} {isCandidate}"));
+        }
+
+        foreach (var person in content.People)
+        {
+            members.Add((ParticipantKind.Person, person.Name), (Key: person.TokenHash, Terms: $"{person.Role}"));
+        }
+
+        return members;
+    }
 
     private string KitOf(string name) => Path.Combine(KitsPath, $"{name}.kit");
 
@@ -188,11 +214,21 @@ internal sealed class Organiser
             var next = wanted.GetValueOrDefault(member);
             var stored = inFolder.GetValueOrDefault(member);
             var current = inForce.GetValueOrDefault(member);
-            return (next.Key == stored.Key && next.Key != current.Key) || (next.Terms == stored.Terms && next.Terms != current.Terms);
+            bool revertsKey = next.Key == stored.Key && next.Key != current.Key;
+            bool revertsTerms = next.Terms == stored.Terms && next.Terms != current.Terms;
+            return revertsKey || revertsTerms;
         }
     }
 
     /// <summary>The roster has no TLS keys, but a new one needs the organiser's attention as much as a new identity.</summary>
-    private bool HasNewTlsKey(KitRequest request) =>
-        request.TlsKey is { } key && File.Exists(KitOf(request.Name)) && !Kit.Load(KitOf(request.Name)).TlsKey().SequenceEqual(key);
+    private bool HasNewTlsKey(KitRequest request)
+    {
+        if (request.TlsKey is not { } requested || !File.Exists(KitOf(request.Name)))
+        {
+            return false;
+        }
+
+        byte[] issued = Kit.Load(KitOf(request.Name)).TlsKey();
+        return !issued.SequenceEqual(requested);
+    }
 }

@@ -28,13 +28,7 @@ internal sealed class LedgerBudget(DisclosureGate gate, LedgerTerms terms, long 
         }
 
         string account = $"{terms.Hash} {gate.LogPath}";
-        long used =
-            File.Exists(receipt)
-            && File.ReadAllText(receipt).Split(' ', 2) is [var last, var charged]
-            && charged == account
-            && long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out long number)
-                ? number
-                : 0;
+        long used = LastBlockUsed(account);
 
         // A second gradient for a block is not covered by the advance.
         double epsilon;
@@ -53,5 +47,22 @@ internal sealed class LedgerBudget(DisclosureGate gate, LedgerTerms terms, long 
 
         gate.ChargeBlock(epsilon, blocks: 1);
         DurableFile.Write(receipt, stream => stream.Write(Encoding.UTF8.GetBytes($"{Math.Max(used, block)} {account}")));
+    }
+
+    /// <summary>The last block that used the advance charge; 0 without a valid receipt for this ledger and disclosure log.</summary>
+    private long LastBlockUsed(string account)
+    {
+        if (!File.Exists(receipt))
+        {
+            return 0;
+        }
+
+        string[] fields = File.ReadAllText(receipt).Split(' ', 2);
+        if (fields is not [var last, var charged] || charged != account)
+        {
+            return 0;
+        }
+
+        return long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out long block) ? block : 0;
     }
 }

@@ -48,7 +48,8 @@ internal sealed record LedgerInstitution
     public async Task<int> RunAsync(TextWriter output, bool json, LogLevel level, CancellationToken stop)
     {
         // The privacy budget is checked block by block, because a resumed ledger has fewer blocks ahead.
-        var others = Peers.Members.Where(m => m.Name != Name).Select(m => (m.Name, Hash256.Of(m.PublicKey.Span)));
+        var peers = Peers.Members.Where(peer => peer.Name != Name);
+        var others = peers.Select(peer => (peer.Name, Hash256.Of(peer.PublicKey.Span)));
         Gate?.AdmitLedger(JobFileFacts.Of(Job) with { Cost = null }, others);
         var lines = new LedgerLines(output, json, Data.Test);
         string? announced = null;

@@ -70,14 +70,25 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
         string writer = state.Terms.Holders[block.Head.Writer].Name;
         double? error = ErrorOf(state);
         string[] omitted = [.. state.Omitted.Select(party => state.Terms.Holders[party].Name)];
-        Say(
-            new LedgerLine.AddedBlock(state.Height, writer, [.. state.LeftOut], omitted, error, state.Spent, state.Last.ToString()),
-            string.Create(CultureInfo.InvariantCulture, $"block {state.Height, 4}  by {writer}")
-                + (error is null ? "" : $"  error {NumberText.Percent(error.Value)}")
-                + (state.Spent is null ? "" : $"  epsilon spent {NumberText.Trimmed(state.Spent.Value)}")
-                + $"  excluded: {string.Join(' ', state.LeftOut.DefaultIfEmpty("nobody"))}"
-                + (omitted is [] ? "" : $"  omitted: {string.Join(' ', omitted)}")
-        );
+        var added = new LedgerLine.AddedBlock(state.Height, writer, [.. state.LeftOut], omitted, error, state.Spent, state.Last.ToString());
+        string text = string.Create(CultureInfo.InvariantCulture, $"block {state.Height, 4}  by {writer}");
+        if (error is not null)
+        {
+            text += $"  error {NumberText.Percent(error.Value)}";
+        }
+
+        if (state.Spent is not null)
+        {
+            text += $"  epsilon spent {NumberText.Trimmed(state.Spent.Value)}";
+        }
+
+        text += $"  excluded: {string.Join(' ', state.LeftOut.DefaultIfEmpty("nobody"))}";
+        if (omitted is not [])
+        {
+            text += $"  omitted: {string.Join(' ', omitted)}";
+        }
+
+        Say(added, text);
     }
 
     private void Say(LedgerLine line, string text) => output.WriteLine(json ? line.ToJson() : text);

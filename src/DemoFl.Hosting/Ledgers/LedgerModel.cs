@@ -47,8 +47,14 @@ internal sealed class LedgerModel
     public TableTask? Task { get; }
 
     /// <summary>Hash of everything that affects predictions and is not in the blocks.</summary>
-    public Hash256 Preprocessing =>
-        Hash256.Of([.. Encoding.UTF8.GetBytes(TableTask.HashedPartOf(Task?.Text ?? "")), .. MemoryMarshal.AsBytes(_fixed.AsSpan())]);
+    public Hash256 Preprocessing
+    {
+        get
+        {
+            byte[] table = Encoding.UTF8.GetBytes(TableTask.HashedPartOf(Task?.Text ?? ""));
+            return Hash256.Of([.. table, .. MemoryMarshal.AsBytes(_fixed.AsSpan())]);
+        }
+    }
 
     /// <param name="terms">The ledger's terms.</param>
     /// <param name="schema">The job's task; null without a schema.</param>
@@ -56,10 +62,14 @@ internal sealed class LedgerModel
     public static LedgerModel For(LedgerTerms terms, TableTask? schema, Dataset examples)
     {
         var task = schema ?? TableTask.Of(examples);
-        float[]? scaling =
-            task is null && examples.Scales is var (means, factors)
-                ? [.. means.Select(m => (float)m), .. factors.Select(f => f > 0 ? (float)(1 / f) : 0), .. means.Select(_ => 1f)]
-                : null;
+        if (task is not null || examples.Scales is not var (means, factors))
+        {
+            return new LedgerModel(terms, task, scaling: null);
+        }
+
+        var deviations = factors.Select(factor => factor > 0 ? (float)(1 / factor) : 0);
+        var ones = means.Select(_ => 1f);
+        float[] scaling = [.. means.Select(mean => (float)mean), .. deviations, .. ones];
         return new LedgerModel(terms, task, scaling);
     }
 
@@ -71,16 +81,30 @@ internal sealed class LedgerModel
         string spec = facts.GetValueOrDefault("model", "");
         string? table = facts.GetValueOrDefault(TableTask.Fact);
         var task = table is null ? null : TableTask.Parse(table);
-        var model = new LedgerModel(terms, task, task is null && Models.IsStandardized(spec) ? [.. values.Take(3 * terms.Columns)] : null);
-        return
-            spec == model._spec
-            && Shapes(layout).SequenceEqual(Shapes(model._model.Layout))
-            && (terms.Table is null ? task is not { IsAgreed: true } : terms.Table == TableTask.HashOf(table ?? ""))
-            && long.TryParse(facts.GetValueOrDefault("round"), NumberStyles.None, CultureInfo.InvariantCulture, out long block)
-            ? (model, block, values)
-            : null;
+        bool hasScaling = task is null && Models.IsStandardized(spec);
+        float[]? scaling = hasScaling ? [.. values.Take(3 * terms.Columns)] : null;
+        var model = new LedgerModel(terms, task, scaling);
+        if (spec != model._spec || !Shapes(layout).SequenceEqual(Shapes(model._model.Layout)))
+        {
+            return null;
+        }
 
-        static IEnumerable<(string, string)> Shapes(ParameterLayout of) => of.Tensors.Select(t => (t.Name, string.Join(',', t.Dimensions)));
+        bool hasSameSchema = terms.Table is null ? task is not { IsAgreed: true } : terms.Table == TableTask.HashOf(table ?? "");
+        string? round = facts.GetValueOrDefault("round");
+        if (!hasSameSchema || !long.TryParse(round, NumberStyles.None, CultureInfo.InvariantCulture, out long block))
+        {
+            return null;
+        }
+
+        return (model, block, values);
+
+        static IEnumerable<(string Name, string Dimensions)> Shapes(ParameterLayout layout)
+        {
+            foreach (var tensor in layout.Tensors)
+            {
+                yield return (tensor.Name, string.Join(',', tensor.Dimensions));
+            }
+        }
     }
 
     public float[] ValuesAt(LedgerState state)
@@ -109,7 +133,8 @@ internal sealed class LedgerModel
         }
 
         ScalingLayer.Split(_fixed, out var means, out var deviations, out _);
-        var scales = new TableScales([.. means.ToArray()], [.. deviations.ToArray().Select(d => d > 0 ? 1.0 / d : 0)]);
+        var factors = deviations.ToArray().Select(deviation => deviation > 0 ? 1.0 / deviation : 0);
+        var scales = new TableScales([.. means.ToArray()], [.. factors]);
         return rows.Unscaled is { } raw ? new ColumnScale(scales).Apply(raw, asked: true) : rows;
     }
 

@@ -34,9 +34,16 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
         var keys = Array.ConvertAll(names, KeyOf);
         try
         {
-            var terms = LedgerJob.TermsOf(job, data.Train, [.. names.Zip(keys, (n, key) => new LedgerHolder(n, [.. key.PublicKey.Span]))]);
+            var listed = names.Zip(keys, (name, key) => new LedgerHolder(name, [.. key.PublicKey.Span]));
+            var terms = LedgerJob.TermsOf(job, data.Train, [.. listed]);
             var parts = Partitioner.Split(data.Train, job.Partition, terms.DataHolders, job.Seed);
-            Holder[] holders = [.. keys.Select((key, i) => HolderOf(i, key, data.Train.Subset(terms.HasData(i) ? parts[i] : [])))];
+            var holders = new Holder[keys.Length];
+            for (int party = 0; party < keys.Length; party++)
+            {
+                var examples = data.Train.Subset(terms.HasData(party) ? parts[party] : []);
+                holders[party] = HolderOf(party, keys[party], examples);
+            }
+
             var start = options.Resume ? Resumed(terms) : Begun(terms);
             terms = start.State.Terms;
             var lines = new LedgerLines(output, json, data.Test);

@@ -24,14 +24,18 @@ internal sealed class ApprovalPlaces(string state)
     public IEnumerable<ApprovalPlace> All()
     {
         var datasets = new DatasetIndex(state).All.Select(log => PlaceOf(log.Table, log.Beside));
-        return Nodes(only: null).Concat(Trainers()).Concat(datasets).Concat(OfCode()).Append(new ApprovalPlace(RosterFolder, OfRosters()));
+        var nodes = Nodes(only: null).Concat(Trainers());
+        var data = datasets.Concat(OfCode());
+        var rosters = new ApprovalPlace(RosterFolder, OfRosters());
+        return nodes.Concat(data).Append(rosters);
     }
 
     /// <summary>The nodes that have run with <c>--require-approval</c>, or only the named one of them.</summary>
     public ApprovalPlace[] Nodes(string? only)
     {
         var root = new DirectoryInfo(JobsFolder(node: null));
-        var names = (root.Exists ? root.GetDirectories() : []).Select(folder => folder.Name).Where(name => name == (only ?? name));
+        var folders = root.Exists ? root.GetDirectories() : [];
+        var names = folders.Select(folder => folder.Name).Where(name => only is null || name == only);
         return [.. names.Order(StringComparer.Ordinal).Select(name => new ApprovalPlace(name, OfJobs(name)))];
     }
 
@@ -40,7 +44,8 @@ internal sealed class ApprovalPlaces(string state)
     public IEnumerable<ApprovalPlace> Dataset(string table)
     {
         var logs = new DatasetIndex(state).All.Where(log => log.Table == table).Select(log => log.Beside);
-        var places = logs.Prepend(OwnerTableSource.BookOf(table, parts: 1, part: 0)).Distinct().Select(beside => PlaceOf(table, beside));
+        string wholeLog = OwnerTableSource.BookOf(table, parts: 1, part: 0);
+        var places = logs.Prepend(wholeLog).Distinct().Select(beside => PlaceOf(table, beside));
         return places.Concat(OfCode().Where(place => place.Name == table));
     }
 

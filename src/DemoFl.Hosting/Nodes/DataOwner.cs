@@ -97,9 +97,14 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
         try
         {
             var rules = RulesOf(name);
-            return records || rules?.Budget is not null
-                ? (rules, records ? Opened(OwnerRecord.Open(FolderOf(name), name)) : null, Opened(OtherBooks.Open(FolderOf(name))))
-                : (rules, null, new OtherBooks());
+            if (!records && rules?.Budget is null)
+            {
+                return (rules, null, new OtherBooks());
+            }
+
+            var record = records ? Opened(OwnerRecord.Open(FolderOf(name), name)) : null;
+            var books = Opened(OtherBooks.Open(FolderOf(name)));
+            return (rules, record, books);
         }
         catch (RecordException e)
         {

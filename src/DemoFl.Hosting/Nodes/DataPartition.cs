@@ -31,11 +31,20 @@ internal sealed record DataPartition(string Scheme = "iid", int Parts = 1, int I
 
         var own = Partitioner.Split(set.Train, Scheme, Parts, Seed).Skip(Index).Take(count);
         var heldOut = Enumerable.Range(0, set.Test.Count);
-        return
-        [
-            .. own.Select((rows, party) => set with { Train = set.Train.Subset(rows), Test = set.Test.Subset(RowsOf(party, heldOut)) }),
-        ];
+        List<TrainTest> sets = [];
+        foreach (var (party, rows) in own.Index())
+        {
+            var train = set.Train.Subset(rows);
+            var test = set.Test.Subset(RowsOf(party, heldOut));
+            sets.Add(set with { Train = train, Test = test });
+        }
+
+        return [.. sets];
     }
 
-    public T[] RowsOf<T>(int party, IEnumerable<T> rows) => [.. rows.Where((_, row) => row % Parts == PartOf(party))];
+    public T[] RowsOf<T>(int party, IEnumerable<T> rows)
+    {
+        int part = PartOf(party);
+        return [.. rows.Where((_, row) => row % Parts == part)];
+    }
 }

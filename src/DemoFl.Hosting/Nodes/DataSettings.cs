@@ -64,8 +64,15 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         Path.Exists(path) ? path : throw new CliException($"There is no {path}. Name the file or folder that the job's code reads.");
 
     /// <summary>The names of the datasets that a job's code on this path can read, in whole or in part.</summary>
-    public IEnumerable<string> ExposedBy(string data) =>
-        Specs.Keys.Where(name => Code.Sandbox == SandboxKind.None || (PathOf(Specs[name]) is { } path && Encloses(path, data)));
+    public IEnumerable<string> ExposedBy(string data)
+    {
+        if (Code.Sandbox == SandboxKind.None)
+        {
+            return Specs.Keys;
+        }
+
+        return Specs.Keys.Where(name => PathOf(Specs[name]) is { } path && Encloses(path, data));
+    }
 
     private static string? PathOf(string spec) => CodePathOf(spec) ?? Datasets.PlaceOf(spec);
 
@@ -81,7 +88,8 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         // A key may be a link, and a table's log need not exist yet.
         string[] keys = Directory.Exists(owner.Keys) ? Directory.GetFiles(owner.Keys, "*.key") : [];
         var logs = Specs.Values.Select(Datasets.PlaceOf).Where(Path.Exists).Select(table => OwnerTableSource.BookOf(table!, 1, 0));
-        var sockets = Specs.Values.Where(IsTrainer).Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
+        var trainers = Specs.Values.Where(IsTrainer);
+        var sockets = trainers.Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
         var others = Specs.Values.Select(PathOf).Where(path => path is not null && !(showsData && Encloses(path, data)));
         string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others];
         return Code with { Hidden = [.. Code.Hidden, .. own.OfType<string>().Select(Tables.HomePath.Locate)] };
@@ -91,15 +99,21 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     public DataSource? SourceFor(DataOwner owner, string name = Unnamed) => SourceFor(owner, owner.Policy, name);
 
     /// <summary>A dataset under a given policy; null if a trainer holds it.</summary>
-    public DataSource? SourceFor(DataOwner owner, Node.Owner.OwnerPolicy? policy, string name) =>
-        IsTrainer(Specs[name]) || CodePathOf(Specs[name]) is not null
-            ? null
-            : new DataSource(Specs[name], Partition, new(policy?.Columns, policy?.DataShare ?? 1), owner.State)
-            {
-                IsAudited = policy?.LevelOf(name) == Privacy.ProtectionLevel.Audited,
-                Notifier = owner.Notifier,
-                Log = owner.Logs.GetValueOrDefault(name),
-            };
+    public DataSource? SourceFor(DataOwner owner, Node.Owner.OwnerPolicy? policy, string name)
+    {
+        string spec = Specs[name];
+        if (IsTrainer(spec) || CodePathOf(spec) is not null)
+        {
+            return null;
+        }
+
+        return new DataSource(spec, Partition, new(policy?.Columns, policy?.DataShare ?? 1), owner.State)
+        {
+            IsAudited = policy?.LevelOf(name) == Privacy.ProtectionLevel.Audited,
+            Notifier = owner.Notifier,
+            Log = owner.Logs.GetValueOrDefault(name),
+        };
+    }
 
     /// <summary>The disclosure logs of the datasets that have a path, by name.</summary>
     public Dictionary<string, DatasetLog> LogsOf(string node, string state, Action<string> tell)

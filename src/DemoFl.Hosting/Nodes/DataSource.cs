@@ -125,5 +125,9 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     }
 
     /// <summary>The path of a party's disclosure log. The data must have a <see cref="Place"/>.</summary>
-    public string BookOf(int party) => (Log ?? new DatasetLog(Place!, State, open: null)).Prepare(Partition.Parts, Partition.PartOf(party));
+    public string BookOf(int party)
+    {
+        var log = Log ?? new DatasetLog(Place!, State, open: null);
+        return log.Prepare(Partition.Parts, Partition.PartOf(party));
+    }
 }

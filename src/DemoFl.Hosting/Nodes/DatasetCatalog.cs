@@ -115,8 +115,11 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         return WithoutTrainer(name, File.Exists(path) ? () => LogBeside(path) : null);
     }
 
-    private TrainerDataset WithoutTrainer(string name, Func<TableLog>? findLog) =>
-        new([SpareJobs.Trainer], [owner.TrainerBookOf(parties[0], name)], line => owner.Notifier?.Say(line)) { FindTableLog = findLog };
+    private TrainerDataset WithoutTrainer(string name, Func<TableLog>? findLog)
+    {
+        string book = owner.TrainerBookOf(parties[0], name);
+        return new TrainerDataset([SpareJobs.Trainer], [book], line => owner.Notifier?.Say(line)) { FindTableLog = findLog };
+    }
 
     /// <summary>The log that studies on the same file use. The node does not read a file that it offers to code.</summary>
     private TableLog LogBeside(string table)

@@ -249,9 +249,21 @@ internal sealed class JobConsent(NodeHost host, string name)
     public string? NameOf(string party) =>
         (host.Trust as RosterTrust)?.Roster.Entries.FirstOrDefault(entry => $"{Hash256.Of(entry.PublicKey.Span)}" == party)?.Name;
 
-    private bool IsListed(string site, NodeId party) =>
-        host.Trust is not RosterTrust trust
-        || (trust.Roster.Find(site) is { } entry ? Hash256.Of(entry.PublicKey.Span) == party.Value : trust.Authority is not null);
+    private bool IsListed(string site, NodeId party)
+    {
+        if (host.Trust is not RosterTrust trust)
+        {
+            return true;
+        }
+
+        if (trust.Roster.Find(site) is not { } entry)
+        {
+            // A member with a certificate of the CA needs no entry.
+            return trust.Authority is not null;
+        }
+
+        return Hash256.Of(entry.PublicKey.Span) == party.Value;
+    }
 
     private NodeRefusedException Refusal(string reason) => new Holdup(reason).ToException(name, reason);
 

@@ -20,35 +20,17 @@ internal static class JobRequests
     public static JobRequest Of(JobOffer offer)
     {
         var brief = offer.Brief;
-        var texts = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (string[] pair in brief.Settings.Select(setting => setting.Split('=', 2)))
-        {
-            texts[pair[0]] = pair[^1];
-        }
-
-        // The filter that the node enforces, whatever the server's description says.
-        if (Code.TrainingTable.IsIn(offer))
-        {
-            texts[CohortKeys.Where] = CodeTable.Parse(offer.Terms.Plan).Where ?? QueryKey.None;
-        }
-        else if (offer.Terms.Filter is not null || offer.Declaration.TrainsWeights)
-        {
-            texts[CohortKeys.Where] = offer.Terms.Filter ?? QueryKey.None;
-        }
-
-        // Likewise the settings that the task reads from the announced plan.
-        foreach (var (key, text) in TaskRegistry.Answering(offer.Declaration)?.SettingsIn(offer.Terms.Plan) ?? [])
-        {
-            texts[key] = text;
-        }
-
-        var hidden = JobSettings.All.Where(s => s.IsDefaultIn(texts)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
+        var texts = EnforcedSettings(offer);
         string[] columns = [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []];
         const string Persons = "Up to all persons in the dataset, which is not read before you approve";
         var summary = new RequestSummary(WorstOf(offer), Persons, columns, AnswersOf(offer));
+        string id = IdOf(offer);
+        string run = offer.Run.ToString();
+        string[] settings = ShownSettings(texts);
+        string[] reveals = [.. DeclarationsOf(offer).Select(d => $"{d.Title}. {d.Consent(offer.Terms.Layout)}")];
         return new JobRequest(
-            IdOf(offer),
-            offer.Run.ToString(),
+            id,
+            run,
             brief.Number,
             brief.Name,
             brief.Task,
@@ -56,8 +38,8 @@ internal static class JobRequests
             brief.Purpose,
             brief.Dataset,
             columns,
-            [.. texts.Keys.Except(hidden).Select(key => $"{key}={texts[key]}")],
-            [.. DeclarationsOf(offer).Select(d => $"{d.Title}. {d.Consent(offer.Terms.Layout)}")]
+            settings,
+            reveals
         )
         {
             Summary = offer.HasTwoSites ? TwoSites.AddTo(summary, ReadersOfSum(offer)) : summary,
@@ -167,5 +149,41 @@ internal static class JobRequests
         }
 
         return Models.IsStandardized(offer.Terms.Model) ? [main, TrainingDeclarations.Standardisation] : [main];
+    }
+
+    /// <summary>The server's description of the job's settings, with the values that the node enforces.</summary>
+    private static SortedDictionary<string, string> EnforcedSettings(JobOffer offer)
+    {
+        var texts = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (string[] pair in offer.Brief.Settings.Select(setting => setting.Split('=', 2)))
+        {
+            texts[pair[0]] = pair[^1];
+        }
+
+        // The filter that the node enforces, whatever the server's description says.
+        if (Code.TrainingTable.IsIn(offer))
+        {
+            texts[CohortKeys.Where] = CodeTable.Parse(offer.Terms.Plan).Where ?? QueryKey.None;
+        }
+        else if (offer.Terms.Filter is not null || offer.Declaration.TrainsWeights)
+        {
+            texts[CohortKeys.Where] = offer.Terms.Filter ?? QueryKey.None;
+        }
+
+        // Likewise the settings that the task reads from the announced plan.
+        foreach (var (key, text) in TaskRegistry.Answering(offer.Declaration)?.SettingsIn(offer.Terms.Plan) ?? [])
+        {
+            texts[key] = text;
+        }
+
+        return texts;
+    }
+
+    /// <summary>KEY=VALUE for each setting that the request lists.</summary>
+    private static string[] ShownSettings(SortedDictionary<string, string> texts)
+    {
+        var atDefault = JobSettings.All.Where(setting => setting.IsDefaultIn(texts)).Select(setting => setting.Key);
+        var hidden = atDefault.Except(AlwaysShown).Concat(ShownElsewhere);
+        return [.. texts.Keys.Except(hidden).Select(key => $"{key}={texts[key]}")];
     }
 }

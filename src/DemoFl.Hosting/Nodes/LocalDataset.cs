@@ -38,7 +38,9 @@ internal sealed class LocalDataset : NodeDataset
     public static PartyDataset View(DataSource source, int party, int minRows, bool keepsBook)
     {
         var columns = new ConcurrentDictionary<string, double[]>();
-        return new(name => columns.GetOrAdd(name, n => source.ReadColumn(party, n)), () => source.TableOf(party), minRows, keepsBook);
+        return new PartyDataset(Column, () => source.TableOf(party), minRows, keepsBook);
+
+        double[] Column(string name) => columns.GetOrAdd(name, unread => source.ReadColumn(party, unread));
     }
 
     public override ITrainer TrainerFor(int party, RunId run, int minRows, PreparationLog? log) =>

@@ -42,13 +42,13 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
         }
     }
 
-    private static IEnumerable<string> Additions(SignedRoster before, SignedRoster after) =>
-        after
-            .Content.Members.Entries.Except(before.Content.Members.Entries)
-            .Select(Describe)
-            .Concat(
-                after.Content.Servers.ExceptBy(before.Content.Servers.Select(s => s.Url), s => s.Url).Select(s => $"the address {s.Url}")
-            );
+    private static IEnumerable<string> Additions(SignedRoster before, SignedRoster after)
+    {
+        var newMembers = after.Content.Members.Entries.Except(before.Content.Members.Entries);
+        var oldUrls = before.Content.Servers.Select(server => server.Url);
+        var newUrls = after.Content.Servers.Select(server => server.Url).Except(oldUrls);
+        return newMembers.Select(Describe).Concat(newUrls.Select(url => $"the address {url}"));
+    }
 
     private static IEnumerable<string> Removals(SignedRoster before, SignedRoster after) =>
         before.Content.Members.Entries.Except(after.Content.Members.Entries).Select(Describe);

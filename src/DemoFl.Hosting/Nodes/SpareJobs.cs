@@ -25,7 +25,8 @@ internal sealed class SpareJobs(NodeHost host) : IJobOwner
     {
         using var samePolicy = host.Owner.Gate.EnterScope();
         var handlers = new Dictionary<string, IPartySubject>();
-        return new JobData(host.Owner.RulesOf(host.Name), host.FloorsNow, Trainer, handlers, Spending: () => null, HasChanged: () => false);
+        var rules = host.Owner.RulesOf(host.Name);
+        return new JobData(rules, host.FloorsNow, Trainer, handlers, Spending: () => null, HasChanged: () => false);
     }
 
     public void RequireApproval(JobOffer offer) { }

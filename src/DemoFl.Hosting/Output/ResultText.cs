@@ -12,7 +12,9 @@ internal static class ResultText
         }
 
         string[] tags = [.. DiagnosticSink.Current?.Ignored.Select(Diagnostic.TagOf) ?? []];
-        var kept = text.Split('\n').Where(line => !tags.Any(tag => line.TrimEnd().EndsWith(tag, StringComparison.Ordinal)));
+        var kept = text.Split('\n').Where(line => !IsIgnored(line));
         return string.Join('\n', kept);
+
+        bool IsIgnored(string line) => tags.Any(tag => line.TrimEnd().EndsWith(tag, StringComparison.Ordinal));
     }
 }

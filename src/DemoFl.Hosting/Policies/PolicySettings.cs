@@ -37,7 +37,7 @@ internal static class PolicySettings
             "subjects",
             $"names: {string.Join(", ", TaskRegistry.Consents)}, training",
             "tasks allowed besides training; listing one consents to it, like --allow",
-            t => t.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'),
+            t => t.All(IsTaskNameCharacter),
             (p, v) => p with { Subjects = v }
         ),
         new(
@@ -159,6 +159,8 @@ internal static class PolicySettings
 
         return levels.Count > 0 ? policy with { Levels = levels } : null;
     }
+
+    private static bool IsTaskNameCharacter(char c) => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-';
 
     private static bool IsHex(string text, int length) =>
         text.Length == length && text.All(c => char.IsAsciiHexDigitLower(c) || char.IsAsciiDigit(c));

@@ -27,7 +27,10 @@ internal sealed class InProcessCommand : ChildCommand
         Completion = CompleteAsync(onLine, onDiagnostic);
 
         // A command blocks while it starts, which must not hold up the thread pool.
-        new Thread(() => _ = RunAsync(command, new StreamReader(input.Reader.AsStream()))) { IsBackground = true, Name = name }.Start();
+        var thread = new Thread(Run) { IsBackground = true, Name = name };
+        thread.Start();
+
+        void Run() => _ = RunAsync(command, new StreamReader(input.Reader.AsStream()));
     }
 
     protected override TextWriter Input { get; }

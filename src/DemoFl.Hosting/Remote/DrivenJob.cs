@@ -198,10 +198,9 @@ internal sealed class CallFailedException(string function, IDictionary<string, s
 
     private static string Describe(string function, IDictionary<string, string> faults)
     {
-        var sentences = faults
-            .OrderBy(site => site.Key, StringComparer.Ordinal)
-            .GroupBy(site => CallFault.Named(site.Value), site => TextTable.Printable(site.Key))
-            .Select(sites => $"At {string.Join(", ", sites)}, {sites.Key.Text}.");
+        var bySite = faults.OrderBy(site => site.Key, StringComparer.Ordinal);
+        var sitesByFault = bySite.GroupBy(site => CallFault.Named(site.Value), site => TextTable.Printable(site.Key));
+        var sentences = sitesByFault.Select(sites => $"At {string.Join(", ", sites)}, {sites.Key.Text}.");
         return $"The call of {function} failed, and no total was revealed. {string.Join(' ', sentences)}";
     }
 }

@@ -39,9 +39,10 @@ internal sealed class JobBundle
     public static string[] WithExternalModel(string? path, string[] set)
     {
         var given = JobFile.Peek(path, set);
+        bool namesData = given.ContainsKey(CommonKeys.Data.Key) || given.ContainsKey(TableKeys.Schema.Key);
         bool isExternal = given.TryGetValue(ModelKeys.Model.Key, out string? model)
             ? model == Protocol.TrainingPlan.ExternalModel
-            : !given.ContainsKey(CommonKeys.Data.Key) && !given.ContainsKey(TableKeys.Schema.Key) && HasOtherStart(given);
+            : !namesData && HasOtherStart(given);
         string evaluate = given.GetValueOrDefault(EvaluationKeys.Evaluate.Key, "false");
         return isExternal ? [.. set, $"model={Protocol.TrainingPlan.ExternalModel}", $"evaluate={evaluate}"] : set;
     }

@@ -81,35 +81,25 @@ internal sealed class OperatorConnection(Uri[] servers)
     /// A coordinator that joined the cluster after this list of its servers was written. Following it exposes nothing: the server that
     /// names it has seen the token already, and the same CA must certify it. The caller must not follow with the implicit local token.
     /// </summary>
-    public static Uri? NewCoordinator(Uri[] servers, FederationStatus status) =>
-        servers.Length > 1
-        && !IsCoordinators(status)
-        && Uri.TryCreate(status.CoordinatorUrl, UriKind.Absolute, out var url)
-        && url.Scheme == Uri.UriSchemeHttps
-        && !servers.Contains(url)
-            ? url
-            : null;
+    public static Uri? NewCoordinator(Uri[] servers, FederationStatus status)
+    {
+        if (servers.Length <= 1 || IsCoordinators(status))
+        {
+            return null;
+        }
+
+        if (!Uri.TryCreate(status.CoordinatorUrl, UriKind.Absolute, out var url) || url.Scheme != Uri.UriSchemeHttps)
+        {
+            return null;
+        }
+
+        return servers.Contains(url) ? null : url;
+    }
 
     private async Task<(Uri Server, FederationStatus Status)> StatusAsync(Uri[] asked, CancellationToken cancellation)
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var calls = asked
-            .Select(server =>
-                CallAsync(
-                    server,
-                    async (invoker, options) =>
-                        (
-                            server,
-                            await new V1.Coordinator.CoordinatorClient(invoker).GetStatusAsync(
-                                new StatusRequest(),
-                                options.WithDeadline(DateTime.UtcNow + StatusPatience)
-                            )
-                        ),
-                    enough.Token,
-                    (answer, connection) => AddLocalWarnings(answer.Item2, connection)
-                )
-            )
-            .ToArray();
+        var calls = Array.ConvertAll(asked, server => AskForStatusAsync(server, enough.Token));
         (Uri Server, FederationStatus Status)? first = null;
         await foreach (var ended in Task.WhenEach(calls))
         {
@@ -119,7 +109,7 @@ internal sealed class OperatorConnection(Uri[] servers)
             }
 
             first ??= await ended;
-            if (IsCoordinators((await ended).Item2))
+            if (IsCoordinators((await ended).Status))
             {
                 first = await ended;
                 break;
@@ -129,6 +119,18 @@ internal sealed class OperatorConnection(Uri[] servers)
         await enough.CancelAsync();
         await ((Task)Task.WhenAll(calls)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return first ?? await calls[0];
+    }
+
+    private async Task<(Uri Server, FederationStatus Status)> AskForStatusAsync(Uri server, CancellationToken cancellation)
+    {
+        var status = await CallAsync(server, GetStatusAsync, cancellation, answered: AddLocalWarnings);
+        return (server, status);
+
+        static async Task<FederationStatus> GetStatusAsync(CallInvoker invoker, CallOptions options)
+        {
+            var client = new V1.Coordinator.CoordinatorClient(invoker);
+            return await client.GetStatusAsync(new StatusRequest(), options.WithDeadline(DateTime.UtcNow + StatusPatience));
+        }
     }
 
     /// <summary>Repeats only calls that read, so no job is submitted twice. The call that follows reports any failure.</summary>

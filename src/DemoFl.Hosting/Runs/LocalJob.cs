@@ -25,7 +25,7 @@ internal static class LocalJob
     internal static JobValues Read(string? path, IReadOnlyList<string> overrides, int cores, params string[] names)
     {
         var job = JobFile.Read(path, overrides);
-        if (job.TextOf(QueueKeys.Sites) is not null && !(job.Task.AddressesSites && job.Task.SitesOf(job).All(names.Contains)))
+        if (job.TextOf(QueueKeys.Sites) is not null && !AddressesOnly(job, names))
         {
             // Local nodes stand in for the sites.
             return Read(path, [.. overrides, $"{QueueKeys.Sites}={QueryKey.None}", $"parties={job.Parties}"], cores, names);
@@ -55,6 +55,10 @@ internal static class LocalJob
             }
         );
     }
+
+    /// <summary>Whether the job's task addresses its sites by name, and all of them are among these parties.</summary>
+    private static bool AddressesOnly(JobValues job, string[] names) =>
+        job.Task.AddressesSites && job.Task.SitesOf(job).All(names.Contains);
 
     private static string Text(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{Math.Round(time.TotalMilliseconds)}ms");
 }

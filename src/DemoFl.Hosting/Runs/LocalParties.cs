@@ -18,12 +18,19 @@ internal sealed record LocalParty(string Name, string Data)
     public bool IsScript => Trainer is { } trainer && trainer.Split(':')[0] is not ("in-process" or "unix" or "http" or "https");
 
     /// <summary>NAME=DATA or DATA. An option such as <c>a.csv,sheet=May</c> is no name, because of its comma.</summary>
-    public static LocalParty Parse(string text, int index) =>
-        text.Split('=', 2) is [var name, var data]
-        && name.AsSpan().IndexOfAny(@",:/\") < 0
-        && !File.Exists(CommandContext.Current.PathOf(text))
-            ? new(name, data)
-            : new(LocalIdentities.ProcessName(index), text);
+    public static LocalParty Parse(string text, int index)
+    {
+        if (text.Split('=', 2) is [var name, var data])
+        {
+            bool isName = name.AsSpan().IndexOfAny(@",:/\") < 0;
+            if (isName && !File.Exists(CommandContext.Current.PathOf(text)))
+            {
+                return new LocalParty(name, data);
+            }
+        }
+
+        return new LocalParty(LocalIdentities.ProcessName(index), text);
+    }
 }
 
 /// <summary>Reads a job together with <c>--party</c> and <c>--trainer</c>, which decide some of its defaults.</summary>

@@ -32,10 +32,14 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
     /// <exception cref="CliException">Python is missing, or a trainer fails to load.</exception>
     public async Task<LocalParty[]> StartAsync(IReadOnlyList<LocalParty> parties, string? start, CancellationToken cancellation)
     {
-        var ready = Task.WhenAll(
-            parties.Select((party, i) => party.IsScript ? Start(party, i, parties.Count, i == 0 ? start : null) : Task.FromResult(party))
-        );
-        return await Task.WhenAny(ready, Failure).WaitAsync(cancellation) == ready ? await ready : throw await Failure;
+        List<Task<LocalParty>> starting = [];
+        foreach (var (index, party) in parties.Index())
+        {
+            string? startFile = index == 0 ? start : null;
+            starting.Add(party.IsScript ? Start(party, index, parties.Count, startFile) : Task.FromResult(party));
+        }
+
+        return await WaitForAllAsync(starting, cancellation);
     }
 
     /// <summary>The same for a job's own code, which trains every party.</summary>
@@ -45,8 +49,14 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
         var settings = await CodeRehearsal.CompleteAsync(options.Code with { Hidden = [options.Folder] }, cancellation);
         _states = new RehearsedStates(job, options, code);
         _table = CodeTable.Of(options.Resume ? job.WithInputsIn(options.Folder) : job);
-        var ready = Task.WhenAll(options.Parties.Select((party, i) => Start(party, code, settings, _states, i == 0 ? start : null)));
-        return await Task.WhenAny(ready, Failure).WaitAsync(cancellation) == ready ? await ready : throw await Failure;
+        List<Task<LocalParty>> starting = [];
+        foreach (var (index, party) in options.Parties.Index())
+        {
+            string? startFile = index == 0 ? start : null;
+            starting.Add(Start(party, code, settings, _states, startFile));
+        }
+
+        return await WaitForAllAsync(starting, cancellation);
     }
 
     /// <inheritdoc cref="RehearsedStates.NoteResult"/>
@@ -118,6 +128,18 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
         }
     }
 
+    /// <summary>Waits until all trainers listen, or throws the failure of the first that fails.</summary>
+    private async Task<LocalParty[]> WaitForAllAsync(List<Task<LocalParty>> starting, CancellationToken cancellation)
+    {
+        var ready = Task.WhenAll(starting);
+        if (await Task.WhenAny(ready, Failure).WaitAsync(cancellation) != ready)
+        {
+            throw await Failure;
+        }
+
+        return await ready;
+    }
+
     private Task<LocalParty> Start(LocalParty party, CodeArchive code, CodeSettings settings, RehearsedStates states, string? start)
     {
         var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -130,13 +152,18 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
             StatesOfModels = states.OfModels(party),
             Rehearsal = OnLine,
         };
-        _rehearsals.Add(new CodeRehearsal(code, site));
-        _rehearsals[^1]
-            .Start(
-                () => ready.SetResult(party with { Data = DataSettings.TrainerPrefix + site.Address }),
-                why => _failure.TrySetResult(FailureOf(party.Name, why, ready.Task.IsCompleted ? ExitCode.Failed : ExitCode.Usage))
-            );
+        var rehearsal = new CodeRehearsal(code, site);
+        _rehearsals.Add(rehearsal);
+        rehearsal.Start(OnListening, OnFailure);
         return ready.Task;
+
+        void OnListening() => ready.SetResult(party with { Data = DataSettings.TrainerPrefix + site.Address });
+
+        void OnFailure(string why)
+        {
+            int exitCode = ready.Task.IsCompleted ? ExitCode.Failed : ExitCode.Usage;
+            _failure.TrySetResult(FailureOf(party.Name, why, exitCode));
+        }
 
         void OnLine(string line)
         {

@@ -63,15 +63,18 @@ internal sealed class RehearsedStates(JobValues job, RunOptions options, CodeArc
 
     private string[] OriginOf(LocalParty party, string model) => [code.Hash, DataOf(party), HashOf(model)];
 
+    private bool HasOrigin(string folder, LocalParty party, string model) =>
+        File.ReadLines(Path.Combine(folder, OriginName)).SequenceEqual(OriginOf(party, model));
+
     private Dictionary<string, string> Of(IReadOnlyList<JobInput> inputs, LocalParty party)
     {
         Dictionary<string, string> states = [];
         foreach (var (_, model) in job.Inputs.Where(named => inputs.Contains(named.Input) && File.Exists(named.Path)))
         {
+            var matching = FoldersBeside(Path.GetFullPath(model)).Where(folder => HasOrigin(folder, party, model));
+
             // Parties may share one sample of data, and then only their names tell them apart.
-            string? maker = FoldersBeside(Path.GetFullPath(model))
-                .Where(folder => File.ReadLines(Path.Combine(folder, OriginName)).SequenceEqual(OriginOf(party, model)))
-                .MaxBy(folder => Path.GetFileName(folder) == party.Name);
+            string? maker = matching.MaxBy(folder => Path.GetFileName(folder) == party.Name);
             if (maker is not null)
             {
                 states[HashOf(model)] = Path.Combine(maker, CodeSite.StateName);

@@ -80,12 +80,14 @@ internal sealed record CallLog(string Folder)
     public static string FolderOf(string state, string node) => Path.Combine(state, Root, node);
 
     /// <summary>The logs of all nodes of a state folder.</summary>
-    public static IEnumerable<CallLog> AllIn(string state) =>
-        from node in Directory.Exists(Path.Combine(state, Root)) ? Directory.GetDirectories(Path.Combine(state, Root)) : []
-        from folder in Directory.GetDirectories(node)
-        let log = new CallLog(folder)
-        where File.Exists(log.JobPath)
-        select log;
+    public static IEnumerable<CallLog> AllIn(string state)
+    {
+        string root = Path.Combine(state, Root);
+        string[] nodes = Directory.Exists(root) ? Directory.GetDirectories(root) : [];
+        var folders = nodes.SelectMany(node => Directory.GetDirectories(node));
+        var logs = folders.Select(folder => new CallLog(folder));
+        return logs.Where(log => File.Exists(log.JobPath));
+    }
 
     public string TablePathOf(LoggedCall call) => Path.Combine(Folder, $"released-{call.Number}");
 

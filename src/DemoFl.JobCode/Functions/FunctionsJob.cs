@@ -275,7 +275,8 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         string[] detail = failure.Detail.TrimEnd().Split('\n');
         string heading = $"The call of {call.Function} failed ({failure.Fault.Code})";
         string text = $"the call of {call.Function} failed ({TextTable.Printable(detail[^1]).TrimEnd('.')})";
-        if (_job.Rehearsal is null && _account?.Job is not null && TryStore([heading, .. detail, .. _process?.Lines ?? []]))
+        bool keepsDetails = _job.Rehearsal is null && _account?.Job is not null;
+        if (keepsDetails && TryStore([heading, .. detail, .. _process?.Lines ?? []]))
         {
             text += $"; the details are on the owner's page and in {_job.Log.FailurePath}";
         }

@@ -63,8 +63,15 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
     public string Results => Path.Combine(ResultsOf(state, site), $"{Offer.Run}-{Offer.Brief.Number}-{IdOf(Offer)}");
 
     /// <summary>The runs of the state folder's jobs that may have released tables.</summary>
-    public IEnumerable<string> ReleasingRuns =>
-        CallLog.AllIn(state).Select(log => log.ReadJob()!).Where(job => job.Released is [_, ..]).Select(job => job.Run);
+    public IEnumerable<string> ReleasingRuns
+    {
+        get
+        {
+            var jobs = CallLog.AllIn(state).Select(log => log.ReadJob()!);
+            var releasing = jobs.Where(job => job.Released is [_, ..]);
+            return releasing.Select(job => job.Run);
+        }
+    }
 
     /// <summary>The job in one line, for the disclosure log.</summary>
     public string Text

@@ -143,13 +143,14 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     /// <summary>A released text has 68 bytes and counts as eight numbers. R returns labels as text, which can triple them.</summary>
     private static long ReplyBytesFor(long numbers, long callBytes) => (9 * numbers) + (4 * callBytes) + SpareBytes;
 
-    private static MarkedFunction[] FunctionsIn(MapValue reply) =>
-        [
-            .. from item in reply.List("functions")
-            let function = CallValue.As<MapValue>(item)
-            let maxRows = (int)function.Integer("maxRows", max: int.MaxValue)
-            select new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows),
-        ];
+    private static MarkedFunction[] FunctionsIn(MapValue reply) => [.. reply.List("functions").Select(ReadFunction)];
+
+    private static MarkedFunction ReadFunction(CallValue? item)
+    {
+        var function = CallValue.As<MapValue>(item);
+        int maxRows = (int)function.Integer("maxRows", max: int.MaxValue);
+        return new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows);
+    }
 
     private CallValue? ResultIn(MapValue reply)
     {

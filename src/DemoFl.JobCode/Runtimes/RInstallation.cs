@@ -76,8 +76,12 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
             }
         }
 
-        string[] ValuesOf(string key) =>
-            [.. lines.Where(line => line.StartsWith($"{key} ", StringComparison.Ordinal)).Select(line => line[(key.Length + 1)..])];
+        string[] ValuesOf(string key)
+        {
+            string prefix = $"{key} ";
+            var matching = lines.Where(line => line.StartsWith(prefix, StringComparison.Ordinal));
+            return [.. matching.Select(line => line[prefix.Length..])];
+        }
     }
 
     /// <summary>Starts the runner with empty code and no data, as a job would.</summary>

@@ -25,11 +25,12 @@ internal sealed record CodeStore(string State, string Data)
 
     private string Versions => Path.Combine(Folder, "versions");
 
-    public static IEnumerable<CodeStore> AllIn(string state) =>
-        FoldersIn(Path.Combine(state, Root))
-            .Select(folder => Path.Combine(folder, DataName))
-            .Where(File.Exists)
-            .Select(file => new CodeStore(state, File.ReadAllText(file)));
+    public static IEnumerable<CodeStore> AllIn(string state)
+    {
+        var folders = FoldersIn(Path.Combine(state, Root));
+        var dataFiles = folders.Select(folder => Path.Combine(folder, DataName)).Where(File.Exists);
+        return dataFiles.Select(file => new CodeStore(state, File.ReadAllText(file)));
+    }
 
     public string JobsOf(string node) => Path.Combine(Folder, "jobs", node);
 

@@ -36,7 +36,9 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
                 ["row"] = rows.Line,
                 ["identifier"] = KeyIn(rows).Select(rows.TextOf).SingleOrDefault(),
             };
-            Warn(facts, rows, undefined: double.IsNaN(numbers[1]) ? 1 : 0, rows.OutsideLines.FindAll(line => line == rows.Line));
+            int undefined = double.IsNaN(numbers[1]) ? 1 : 0;
+            var outside = rows.OutsideLines.FindAll(line => line == rows.Line);
+            Warn(facts, rows, undefined, outside);
             var known = Numbers.Zip(numbers).Where(n => !double.IsNaN(n.Second)).Select(n => $"{n.First} {ResultTable.TextOf(n.Second)}");
             string text =
                 $"example {index} of the rows of {data} (line {rows.Line}): {string.Join(", ", known.DefaultIfEmpty("undefined"))}";
