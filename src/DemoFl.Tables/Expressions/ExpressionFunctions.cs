@@ -45,7 +45,7 @@ internal static class ExpressionFunctions
             "fct_na_value_to_level" => FactorLevels.AddMissing(scope, call, arguments["f"], arguments.Text("level")),
             "interaction" => Factors.Interaction(scope, arguments),
             "ns" when arguments.Find("column") is { } column => SplineColumn(scope, arguments, scope.Constant(column)),
-            _ => null,
+            _ => CategoryLabels.Bind(scope, arguments),
         };
 
         RowExpression X() => scope.Bind(arguments["x"]);

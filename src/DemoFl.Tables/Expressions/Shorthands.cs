@@ -7,6 +7,7 @@ namespace DemoFl.Tables.Expressions;
 internal static class Shorthands
 {
     private static readonly Syntax Missing = Syntax.Keyword("NA");
+    private static readonly Syntax Zero = ExpressionParser.Parse("0");
     private static readonly Syntax Otherwise = Syntax.Keyword("TRUE");
 
     private static readonly Dictionary<string, Func<ExpressionScope, MatchedArguments, Syntax>> All = new()
@@ -22,6 +23,7 @@ internal static class Shorthands
         ["na_if"] = (_, call) => Replace(call["x"], Syntax.Binary(call["x"], "==", call["y"]), Missing),
         ["replace"] = (scope, call) => Replace(call["x"], call["list"], RequireOneValue(scope, call["values"])),
         ["complete.cases"] = (_, call) => AllKnown(call.RequireRest()),
+        ["rowSums"] = RowSum,
         ["difftime"] = (_, call) => TimeBetween(call),
     };
 
@@ -65,6 +67,19 @@ internal static class Shorthands
                 ? Replace(first, Syntax.Binary(IsMissing(first), "or", secondWins), second)
                 : Syntax.Call("ifelse", secondWins, second, first);
         }
+    }
+
+    private static Syntax RowSum(ExpressionScope scope, MatchedArguments arguments)
+    {
+        if (!arguments["x"].IsCall("cbind"))
+        {
+            throw arguments.Error("list the columns, as in rowSums(cbind(a, b))");
+        }
+
+        bool skipsMissing = scope.Flag(arguments.Find("na.rm"), preset: false);
+        var columns = arguments["x"].Operands.Select(column => column.Kind == SyntaxKind.Argument ? column.Operands[0] : column);
+        var terms = skipsMissing ? columns.Select(column => FirstKnown([column, Zero])) : columns;
+        return terms.Aggregate(Zero, (sum, term) => Syntax.Binary(sum, "+", term));
     }
 
     private static Syntax IfElse(Syntax condition, Syntax yes, Syntax no, Syntax? unknown) =>

@@ -11,7 +11,7 @@ internal static class UnsupportedNotation
         ("mean sd var weighted.mean", $"{Pooled}; ask Table 1 for the value and write the number, or use scale(x) in a formula"),
         ("median quantile IQR mad", $"{Pooled}; ask Table 1 for the value, and write the number"),
         ("min max range", $"{Pooled}; within a row, use pmin(a, b) or pmax(a, b)"),
-        ("sum rowSums rowMeans", $"{Pooled}; within a row, write a + b"),
+        ("sum rowMeans", $"{Pooled}; within a row, write a + b"),
         ("any all", $"{Pooled}; within a row, write a | b or a & b"),
         ("ntile cut_number cut_interval cut2 qcut", $"{Pooled}; ask Table 1 for the quantiles, and write cut(x, c(-Inf, 1, 5, Inf))"),
         ("rank percent_rank lag lead cumsum ave duplicated length unique table", $"{Pooled}; use a site function instead"),
@@ -21,7 +21,7 @@ internal static class UnsupportedNotation
     private static readonly (string Functions, string Problem)[] WithinOneRow =
     [
         ("bs rcs pspline s cr nsk lspline", $"is not supported; the only spline is a natural one with stated knots, as in {Spline}"),
-        ("grepl grep sub gsub substr substring str_detect startsWith endsWith", "works on text; list the categories with %in% instead"),
+        ("grep sub gsub str_ends str_extract str_replace", "is not supported; use grepl or substr, or list the categories with %in%"),
         ("tolower toupper trimws nchar", "works on text, and the schema has already made categories of it; name those instead"),
         ("paste paste0", "works on text; combine categories with interaction(a, b)"),
         ("recode recode_factor case_match switch fcase", "is not supported; write case_when(x == \"a\" ~ \"b\", ...)"),

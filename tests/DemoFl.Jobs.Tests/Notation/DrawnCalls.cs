@@ -65,7 +65,7 @@ internal sealed class DrawnCalls(DrawnArguments draw)
         };
 
     private string Number(int depth) =>
-        draw.Next(depth <= 0 ? 1 : 17) switch
+        draw.Next(depth <= 0 ? 1 : 18) switch
         {
             0 => draw.OneOf("x", "yes", "no", "n"),
             1 => draw.Call("log x base", $"abs({Number(depth - 1)}) + 1", draw.Maybe("2", "10", "base")),
@@ -85,6 +85,7 @@ internal sealed class DrawnCalls(DrawnArguments draw)
             13 => $"as.numeric({draw.Call("difftime time1 time2 tz units", "left", "day", null, draw.OneOf("'days'", "'weeks'"))})",
             14 => $"({Number(0)} {draw.OneOf("%%", "%/%")} {draw.OneOf("2", "0.5", "-1.5", "base")})",
             15 => draw.Call(Cut, Number(depth - 1), Breaks(), "FALSE", draw.Maybe("TRUE"), draw.Maybe("FALSE")),
+            16 => draw.Call("rowSums x na.rm", $"cbind({Condition(0)}, b = {Number(depth - 1)}, no)", Flag()),
             _ => $"as.numeric({draw.OneOf("stage", "arm", "factor(test)", "as.character(code)", "format(day, '%Y')", "cut(x, -1:2)")})",
         };
 
@@ -105,7 +106,7 @@ internal sealed class DrawnCalls(DrawnArguments draw)
     }
 
     private string Condition(int depth) =>
-        draw.Next(depth <= 0 ? 3 : 11) switch
+        draw.Next(depth <= 0 ? 3 : 14) switch
         {
             0 => draw.OneOf("test", "event", "x > 1", "arm == 'a'"),
             1 => $"stage {Order()} '{draw.OneOf("early", "middle", "late")}'",
@@ -117,6 +118,9 @@ internal sealed class DrawnCalls(DrawnArguments draw)
             7 => $"ordered(n, levels = c(2, 0, 1), labels = c('l', 'm', 'h')) {Order()} 'm'",
             8 => $"cut(x, c(-3, 0, 2, 5), labels = c('l', 'm', 'h'), ordered_result = TRUE) {Order()} 'm'",
             9 => $"{Texts(0)} == '<5'",
+            10 => draw.Call("grepl pattern x ignore.case perl", Pattern(), "word", null, null),
+            11 => draw.Call($"{draw.OneOf("str_detect", "str_starts")} string pattern", "word", Pattern()),
+            12 => draw.OneOf(draw.Call("startsWith x prefix", "word", "'So'"), draw.Call("endsWith x suffix", "word", "'th'")),
             _ => $"{Number(depth - 1)} {Order()} 1",
         };
 
@@ -145,12 +149,15 @@ internal sealed class DrawnCalls(DrawnArguments draw)
         };
 
     private string Texts(int depth) =>
-        draw.Next(depth <= 0 ? 1 : 5) switch
+        draw.Next(depth <= 0 ? 1 : 7) switch
         {
             0 => draw.Call("ifelse test yes no", Condition(0), "'<5'", Label()),
-            1 => draw.Call("ifelse test yes no", Condition(depth - 1), Label(), draw.OneOf("NA", "word", "0", "as.character(arm)")),
+            1 => draw.Call("ifelse test yes no", Condition(depth - 1), Label(), draw.OneOf("NA", "word", "as.character(arm)")),
             2 => draw.Call("ifelse test yes no", Condition(0), Texts(depth - 1), Label()),
             3 => $"case_when({Condition(0)} ~ {Label()}, {Condition(depth - 1)} ~ {Label()}{draw.Maybe(", TRUE ~ word", ", T ~ 'z'")})",
+            4 => draw.Call(draw.OneOf("substr x start stop", "str_sub string start end"), "word", draw.OneOf("1", "4"), "5"),
+            // R's result is a text only if some row takes one, so this condition is not drawn.
+            5 => draw.Call("ifelse test yes no", "test", Label(), "0"),
             _ => $"coalesce(word, {Label()})",
         };
 
@@ -168,7 +175,9 @@ internal sealed class DrawnCalls(DrawnArguments draw)
             ("as.numeric(code)", "as.character"),
             ("arm > 'a'", "no order"),
             ("x == NA", "is.na"),
-            ("grepl('o', word)", "%in%"),
+            ("grepl('o+', word)", "%in%"),
+            ("grepl('^x', word)", "matches none"),
+            ("gsub('o', '', word)", "%in%"),
             ("if (test) 1 else 0", "ifelse"),
             ("difftime(left, day)", "units"),
             ("ifelse(test, x)", "argument"),
@@ -176,6 +185,8 @@ internal sealed class DrawnCalls(DrawnArguments draw)
         var (text, cause) = draw.OneOf(all);
         return draw.Refused(text, cause);
     }
+
+    private string Pattern() => draw.OneOf("'^n'", "'.o'", "'w|th$'", "'^(s|w)e'", "'[A-Z]'", "'[^n]'", @"'north|\\.|\\d'");
 
     private string Order() => draw.OneOf("<", "<=", ">", ">=");
 

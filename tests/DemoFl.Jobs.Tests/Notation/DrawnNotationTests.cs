@@ -22,7 +22,7 @@ public sealed class DrawnNotationTests(ITestOutputHelper output) : InMemoryFolde
             ? int.Parse(given, CultureInfo.InvariantCulture)
             : Effort.Of(200, 3_000);
 
-    [RPackagesFact("dplyr", "forcats", "lubridate", "jsonlite")]
+    [RPackagesFact("dplyr", "forcats", "lubridate", "stringr", "jsonlite")]
     public async Task Derive_DrawnCalls_EqualROrAreRefused()
     {
         string[][] tables = TablesOf(rows: 25, blanks: 0.15);
@@ -41,7 +41,7 @@ public sealed class DrawnNotationTests(ITestOutputHelper output) : InMemoryFolde
         }
     }
 
-    [RPackagesFact("dplyr", "forcats", "lubridate", "jsonlite")]
+    [RPackagesFact("dplyr", "forcats", "lubridate", "stringr", "jsonlite")]
     public async Task Fit_DrawnFormulas_EqualROrAreRefused()
     {
         string[][] tables = TablesOf(rows: 120, blanks: 0.02);

@@ -7,6 +7,7 @@ suppressMessages({
 for (name in c("between", "case_when", "coalesce", "if_else", "na_if", "ntile")) assign(name, getExportedValue("dplyr", name))
 for (name in c("fct_collapse", "fct_explicit_na", "fct_recode", "fct_relevel")) assign(name, getExportedValue("forcats", name))
 for (name in c("year", "month")) assign(name, getExportedValue("lubridate", name))
+for (name in c("str_detect", "str_starts", "str_sub")) assign(name, getExportedValue("stringr", name))
 icuSetCollate(locale = "en_US")
 options(contrasts = c("contr.treatment", "contr.treatment"))
 

@@ -13,12 +13,13 @@ public sealed class RNotationTests
         {"fields": [
           {"name": "age", "type": "number", "constraints": {"minimum": 0, "maximum": 120}}, {"name": "gap", "type": "number"},
           {"name": "size", "type": "string", "categories": ["small", "large"]}, {"name": "born", "type": "date"},
-          {"name": "event", "type": "boolean"}, {"name": "grade", "type": "string", "categories": ["1", "2", "3"]}]}
+          {"name": "event", "type": "boolean"}, {"name": "grade", "type": "string", "categories": ["1", "2", "3"]},
+          {"name": "icd", "type": "string", "categories": ["C50", "(other)"]}]}
         """u8.ToArray()
         )
     );
 
-    private static double[] Row => [50.5, Missing, 1, 10.75, 0, 1];
+    private static double[] Row => [50.5, Missing, 1, 10.75, 0, 1, 0];
 
     [Theory]
     [InlineData("Surv(time, event = event) ~ arm", "Surv(time, event) ~ arm")]
@@ -109,6 +110,12 @@ public sealed class RNotationTests
     [InlineData("replace(age, event, gap)", "use ifelse")]
     [InlineData("y ~ (poly(age, 2, raw = TRUE) + gap)^2", "with * or :")]
     [InlineData("age %in% seq(0, 1e9)", "at most 1,000 values")]
+    [InlineData("grepl('^C', icd)", "have lost their codes")]
+    [InlineData("grepl('(s|l)(m|a)(a|r)', size)", "two groups")]
+    [InlineData("grepl('(s', size)", "without its partner")]
+    [InlineData("grepl('S', size, ignore.case = TRUE)", "needs no option")]
+    [InlineData("substr(cut(age, c(0, 50, 99)), 1, 3)", "a column of categories")]
+    [InlineData("str_sub(size, -2, -1)", "count from 1")]
     public void Bind_WhatIsNotSupported_NamesTheTrueCause(string text, string cause)
     {
         string message = Assert.Throws<ExpressionException>(() => Bind(text)).Message;
