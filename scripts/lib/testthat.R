@@ -19,4 +19,10 @@ writeLines(con = arguments[3], c(
   sprintf('  <testcase name="%s" time="%.3f">%s</testcase>', titles, seconds, outcomes),
   "</testsuite>"
 ))
+cpu_folder <- Sys.getenv("DEMOFL_CPU_FOLDER")
+if (nzchar(cpu_folder)) {
+  # For scripts/lib/cpu_seconds.py. The summary adds the time of child processes to R's own.
+  spent <- summary(proc.time())
+  writeLines(sprintf("(all files)\t%.3f\t%.3f", spent[[1]], spent[[2]]), file.path(cpu_folder, "testthat.tsv"))
+}
 quit(status = any(failed))

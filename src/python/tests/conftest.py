@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import random
 import sys
+from pathlib import Path
 
 import grpc
 import numpy as np
@@ -12,6 +13,7 @@ import pytest
 
 import demofl
 from command_host import CommandHost
+from cpu_meter import CpuMeter
 from demofl import _messages as wire
 from demofl._service import HEALTH, TRAINER
 from demofl._warnings import JobWarnings, sent_to
@@ -69,6 +71,12 @@ def wire_header(shapes, round, length, plan):
     values.update(plan)
     return type(wire.TrainRequest().header)(
         party="ada", model="external", round=round, plan=type(wire.TrainRequest().header.plan)(**values), tensors=tensors(shapes), byte_length=length)
+
+
+def pytest_configure(config):
+    # The variable is removed, because a run of pytest that a test starts belongs to that test.
+    if folder := os.environ.pop("DEMOFL_CPU_FOLDER", None):
+        config.pluginmanager.register(CpuMeter(Path(folder, "pytest.tsv")))
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -79,6 +79,7 @@ internal sealed class Started : RunningProgram
     {
         if (!_process.HasExited)
         {
+            CpuTime.CountDescendants(Id);
             _process.Kill(entireProcessTree: true);
             _process.WaitForExit();
         }
