@@ -30,6 +30,7 @@ internal static class JobAnnouncement
         };
     }
 
+    /// <summary>The job on the wire. coordinator.proto explains each field.</summary>
     public static V1.Job Of(Job job, bool withBrief, bool withSettings)
     {
         var announced = new V1.Job

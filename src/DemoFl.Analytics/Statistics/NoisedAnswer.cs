@@ -71,7 +71,7 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         return [.. Enumerable.Range(0, lacks.Length).Where(row => !lacks[row])];
     }
 
-    /// <summary>The rows in each cell; -1 is no cell.</summary>
+    /// <summary>Tallies the rows in each cell, with their hashes, so that the same rows get the same noise. -1 is no cell.</summary>
     private CellTally[] RowsIn(int cells, Func<int, int> cellOf)
     {
         var tallies = new CellTally[cells];

@@ -66,7 +66,7 @@ public static class ServiceBackup
         RunBackup.RequireFree(file);
         using var partial = new PartialFolder(file);
         string scratch = Directory.CreateDirectory(Path.Combine(partial.Path, Jobs)).FullName;
-        var facts = jobs.Select(job => CreateOf(job, scratch)).OfType<JobBackup>().ToArray();
+        var facts = jobs.Select(job => BackUpJob(job, scratch)).OfType<JobBackup>().ToArray();
         if (JobFolder.LastNumberIn(Path.Combine(folder, Jobs)) is > 0 and var last && !facts.Any(job => job.Name == $"{last:0000}"))
         {
             File.WriteAllText(Path.Combine(scratch, $"{last:0000}{NumberExtension}"), $"{last}\n");
@@ -164,7 +164,7 @@ public static class ServiceBackup
     }
 
     /// <summary>Returns null for a job that is deleted meanwhile.</summary>
-    private static JobBackup? CreateOf(string job, string scratch)
+    private static JobBackup? BackUpJob(string job, string scratch)
     {
         string name = Path.GetFileName(job);
         string target = Path.Combine(scratch, name);
@@ -190,14 +190,14 @@ public static class ServiceBackup
 
             return new JobBackup(name, null);
         }
-        catch (Exception e) when (e is IOException or InvalidDataException && !Directory.Exists(job))
+        catch (Exception e) when (e is (IOException or InvalidDataException) && !Directory.Exists(job))
         {
             return null;
         }
         catch (InvalidDataException) when (recorded != File.GetLastWriteTimeUtc(Path.Combine(job, Record)))
         {
-            // The files were compared with a record that the server has replaced.
-            return CreateOf(job, scratch);
+            // The files were compared with a record that the server has replaced. Only a further change repeats this again.
+            return BackUpJob(job, scratch);
         }
     }
 

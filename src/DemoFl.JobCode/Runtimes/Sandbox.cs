@@ -209,14 +209,18 @@ internal sealed class Sandbox : ICodeRuntime
         string real = Links.RealPath(path);
         bool isFolder = Directory.Exists(real);
         string folder = isFolder ? real : Path.GetDirectoryName(real)!;
+
+        // Links are skipped, because the code can follow one only to what the sandbox shows anyway.
         var options = new EnumerationOptions { RecurseSubdirectories = isFolder, AttributesToSkip = FileAttributes.ReparsePoint };
         var entries = Directory.Exists(folder) ? Directory.EnumerateFileSystemEntries(folder, "*", options) : [];
         _hidden.UnionWith(entries.Where(entry => entry != real && Path.GetExtension(entry) is ".book" or ".key" or ".sock" or ".requests"));
-        string[] left = [.. _hidden.Where(hidden => IsInside(hidden, real) && Path.Exists(hidden)).Order(StringComparer.Ordinal)];
-        if (left is not [])
+        string[] hiddenInside = [.. _hidden.Where(hidden => IsInside(hidden, real) && Path.Exists(hidden)).Order(StringComparer.Ordinal)];
+        if (hiddenInside is not [])
         {
-            string names = string.Join(", ", left.Take(NamesShown).Select(hidden => Path.GetRelativePath(real, hidden)));
-            DiagnosticSink.Report(NodeCodes.CodeFilesHidden.Of(path, $"The sandbox hides {left.Length} of the entries in {path}: {names}"));
+            string names = string.Join(", ", hiddenInside.Take(NamesShown).Select(hidden => Path.GetRelativePath(real, hidden)));
+            DiagnosticSink.Report(
+                NodeCodes.CodeFilesHidden.Of(path, $"The sandbox hides {hiddenInside.Length} of the entries in {path}: {names}")
+            );
         }
     }
 

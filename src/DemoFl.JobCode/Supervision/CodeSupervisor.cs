@@ -15,7 +15,7 @@ internal delegate ISupervisedJob JobMaker(Task idle);
 /// <param name="clock">Paces the watch for revoked approvals.</param>
 internal sealed class CodeSupervisor(TimeProvider clock) : IAsyncDisposable
 {
-    /// <summary>Bounds the processes, archives and tables of each kind that a server can make a party hold.</summary>
+    /// <summary>The open jobs of each kind. It bounds the processes, archives and tables that a server can make a party hold.</summary>
     public const int MaxOpen = 8;
 
     public static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(250);

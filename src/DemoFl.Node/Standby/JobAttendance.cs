@@ -290,7 +290,11 @@ internal sealed class JobAttendance : IAsyncDisposable
         }
     }
 
-    /// <summary>Lifts holds, and applies each notice to the jobs that have ended, also while the node is in another.</summary>
+    /// <summary>
+    /// Follows the server's notices about its queue, also while the node is in a job. A job that has ended loses its processes, and one
+    /// that the server has deleted or lost also its state. A hold, which is the node's reason for sitting a job out, is dropped once that
+    /// reason has passed.
+    /// </summary>
     private async Task FollowQueueAsync(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(LiftInterval);
@@ -299,6 +303,8 @@ internal sealed class JobAttendance : IAsyncDisposable
         while (await timer.WaitForNextTickAsync(stop))
         {
             _holds.RemoveLifted();
+
+            // A deleted job's state stays for some days, so its removal can fall due without a new notice.
             bool isDue = TimeProvider.System.GetElapsedTime(swept) >= SweepInterval;
             if (_link.Now is { } now && (isDue || !ReferenceEquals(now, applied)))
             {

@@ -68,7 +68,7 @@ internal static partial class SchemaText
     {
         try
         {
-            var document = JsonSerializer.Deserialize(Unmarked(json), Readable.SchemaDocument);
+            var document = JsonSerializer.Deserialize(WithoutBom(json), Readable.SchemaDocument);
             if (document?.Fields is null)
             {
                 throw new InvalidDataException(
@@ -89,7 +89,7 @@ internal static partial class SchemaText
         }
     }
 
-    public static ReadOnlySpan<byte> Unmarked(ReadOnlySpan<byte> json) => json.StartsWith("\uFEFF"u8) ? json[3..] : json;
+    public static ReadOnlySpan<byte> WithoutBom(ReadOnlySpan<byte> json) => json.StartsWith("\uFEFF"u8) ? json[3..] : json;
 
     private static string Write(SchemaDocument schema) => JsonSerializer.Serialize(schema, Readable.SchemaDocument) + "\n";
 

@@ -40,7 +40,7 @@ public sealed record TableMapping(ImmutableSortedDictionary<string, FieldMapping
     {
         try
         {
-            var document = JsonSerializer.Deserialize(SchemaText.Unmarked(File.ReadAllBytes(path)), TablesJson.Default.MappingDocument);
+            var document = JsonSerializer.Deserialize(SchemaText.WithoutBom(File.ReadAllBytes(path)), TablesJson.Default.MappingDocument);
             var fields = document?.Fields ?? throw new JsonException("it has no 'fields'");
             return new TableMapping(fields.ToImmutableSortedDictionary(f => f.Key, f => MappingOf(f.Value), StringComparer.Ordinal))
             {

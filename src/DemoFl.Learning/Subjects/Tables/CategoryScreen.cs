@@ -108,7 +108,7 @@ internal sealed class CategoryScreen
         {
             var counts = new PooledCounts(sum[..factor.Words].ToArray(), factor.Cells, least, isRaised: raised > 0);
             sum = sum[factor.Words..];
-            var note = factor.Coding == Coding.OneHot ? Merge(factor, counts, scales) : ScreenInput(factor, counts, scales, fills);
+            var note = factor.Coding == Coding.OneHot ? Merge(factor, counts, scales) : ScreenBinary(factor, counts, scales, fills);
             if (note is not null)
             {
                 notes.Add(note);
@@ -175,8 +175,8 @@ internal sealed class CategoryScreen
         return Note(factor, $"too few persons have {rare} in '{factor.Name}', so the model treats these rows {outcome}");
     }
 
-    /// <summary>One input tells the values apart, so it is left out if either is rare.</summary>
-    private static Diagnostic? ScreenInput(Factor factor, PooledCounts counts, Span<float> scales, Span<float> fills)
+    /// <summary>Screens a yes-or-no column or an indicator of blanks. Its one input is left out if either value is rare.</summary>
+    private static Diagnostic? ScreenBinary(Factor factor, PooledCounts counts, Span<float> scales, Span<float> fills)
     {
         if (counts.IsRare(0) || counts.IsRare(1))
         {
