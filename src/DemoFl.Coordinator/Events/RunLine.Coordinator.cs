@@ -10,11 +10,11 @@ internal abstract partial record RunLine
     /// <summary>Null for an event that is not printed.</summary>
     public static RunLine? Of(CoordinatorEvent happened)
     {
-        var line = RecordOfWait(happened) ?? RecordOfLeaders(happened) ?? RecordOfRound(happened) ?? RecordOfFinding(happened);
+        var line = RecordOf(happened);
         return line is Finding finding ? finding with { Diagnostic = DiagnosticOf(finding) } : line;
     }
 
-    private static RunLine? RecordOfWait(CoordinatorEvent happened) =>
+    private static RunLine? RecordOf(CoordinatorEvent happened) =>
         happened switch
         {
             CoordinatorEvent.WaitingForNodes m => new WaitingForNodes(m.Present, m.Needed),
@@ -26,12 +26,6 @@ internal abstract partial record RunLine
                 m.AttemptsLeft
             ),
             CoordinatorEvent.Held m => new Held(m.CommittedRounds),
-            _ => null,
-        };
-
-    private static RunLine? RecordOfLeaders(CoordinatorEvent happened) =>
-        happened switch
-        {
             CoordinatorEvent.ElectionStarted m => new ElectionStarted(m.Term.Value),
             CoordinatorEvent.LeadersSeated m => new LeadersSeated(
                 m.Leaders.Term.Value,
@@ -44,12 +38,6 @@ internal abstract partial record RunLine
             CoordinatorEvent.Replaced m => new Replaced(m.Round.Value, m.Term.Value, m.Slot.Index, $"{m.Holder}", m.Took.TotalSeconds),
             CoordinatorEvent.Resumed m => new Resumed(m.Round.Value, m.Term.Value, m.Resealed, m.Took.TotalSeconds),
             CoordinatorEvent.TenureOver m => new TenureOver(m.Term.Value, m.Slot.Index, $"{m.Holder}"),
-            _ => null,
-        };
-
-    private static RunLine? RecordOfRound(CoordinatorEvent happened) =>
-        happened switch
-        {
             CoordinatorEvent.RoundStarted m => new RoundStarted(m.Spec.Round.Value, m.Spec.Participants.Length),
             CoordinatorEvent.StageReached m => new StageReached(m.Round.Value, m.Stage.ToString(), m.Parties),
             CoordinatorEvent.Evaluated m => new Evaluated(EvaluationRow.Of(m)),
@@ -61,12 +49,6 @@ internal abstract partial record RunLine
             CoordinatorEvent.Calibrated m => new Calibrated(m.Round.Value, m.Parties, m.Took.TotalSeconds) { Counted = m.IsCount },
             CoordinatorEvent.GroupsLost m => new GroupsLost(Ids(m.Parties), m.Left),
             CoordinatorEvent.RoundTakenUp m => new RoundTakenUp(m.Round.Value, m.Leaders),
-            _ => null,
-        };
-
-    private static RunLine? RecordOfFinding(CoordinatorEvent happened) =>
-        happened switch
-        {
             CoordinatorEvent.ClassicalKeys m => new ClassicalKeys($"{m.Node}", m.Name),
             CoordinatorEvent.LegacyNodes m => new LegacyNodes([.. m.Names]),
             CoordinatorEvent.PreparationLimited m => new PreparationLimited(m.Reason) { Diagnostic = m.Diagnostic },

@@ -62,7 +62,7 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
         );
         var servers = OptionValues.Servers(options.Server);
         var lines = new NodeLines(new LineWriter(Report));
-        var connecting = new NodeHost(servers, party.Name, owner, data, trust, lines)
+        return new NodeHost(servers, party.Name, owner, data, trust, lines)
         {
             Proxy = OptionValues.Proxy(options.Proxy),
             TlsAuthority = OptionValues.FullPath(options.TlsCaFile) is { } authority
@@ -70,9 +70,6 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
                 : null,
             Insecure = options.Insecure,
             Token = options.Token ?? "",
-        };
-        return connecting with
-        {
             Floors = new NodePolicy(options.MinLeaders, options.MinK, options.AllowPlain),
             Allowed = OwnerSettings.KnownTasks([.. options.Allow]),
             MinRows = OptionValues.InRange("--min-rows", options.MinRows, 1, int.MaxValue),

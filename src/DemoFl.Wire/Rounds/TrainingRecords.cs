@@ -55,7 +55,7 @@ public static class TrainingRecords
             return null;
         }
 
-        var history = new TrainingHistory(value.Exact)
+        return new TrainingHistory(value.Exact)
         {
             Limits = Limits(value.Limits, "history.limits"),
             ModelRound = Field.Round(value.ModelRound, "history.model_round"),
@@ -71,11 +71,6 @@ public static class TrainingRecords
             ValidatesInPart = value.ValidatesInPart,
             Validators = Field.Int(value.Validators, "history.validators", WireLimits.MaxParties),
             NonValidators = Field.Int(value.NonValidators, "history.non_validators", WireLimits.MaxParties),
-        };
-
-        // The measurements, and the best model among them.
-        return history with
-        {
             Measured = value.Measured is { } measured ? Records.FromWire(measured) : null,
             MeasuredRound = Field.Round(value.MeasuredRound, "history.measured_round"),
             Best = value.Best is { } best ? Records.FromWire(best) : null,
