@@ -45,13 +45,15 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var dataset = datasets.Find(offer.Dataset) ?? throw MissingDataset(offer.Dataset);
         var lastWriteAtOpening = dataset.LastWrite();
         var budget = host.Owner.Budget;
-        var code = OpenCode(offer);
-        var view = CreateView(dataset, offer) with { Calls = code as FunctionsJob };
+        var calls = offer.Declaration.CallsFunctions() ? OpenCode(offer) as FunctionsJob : null;
+        var view = CreateView(dataset, offer) with { Calls = calls };
         if (TaskRegistry.Answering(offer.Declaration)?.RefusalOf(view) is { } refusal)
         {
             throw new Holdup(refusal.Cause).ToException(_name, refusal.Text);
         }
 
+        // Training code comes after the task's refusal, or its owner would be told to opt in to a job that cannot run here.
+        var code = calls ?? OpenCode(offer);
         var log = CreateLog(dataset, offer);
         var keptLog = host.KeepsBook ? log : null;
         var trainer = code is CodeRun run ? run.Trainer : dataset.TrainerFor(party, offer.Run, host.MinRows, keptLog);

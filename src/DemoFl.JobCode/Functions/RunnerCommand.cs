@@ -35,7 +35,7 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
         string files = Path.Combine(folder, "code");
         code.Unpack(files);
         Directory.CreateDirectory(Exchange);
-        ShownData = Data is null ? null : runtime.Show(Data, CodeRuntimes.TargetOfData(Data));
+        ShownData = runtime.Data;
         string shownExchange = runtime.Share(Exchange, "/job/out");
         string shownFiles = runtime.Show(files, "/job/code");
         return (runtime, command with { Arguments = [.. command.Arguments, shownFiles, shownExchange] });

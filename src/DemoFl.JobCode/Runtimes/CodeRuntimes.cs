@@ -12,22 +12,26 @@ internal static class CodeRuntimes
     /// <exception cref="CodeException">The runtime cannot start, or cannot hide a secret.</exception>
     public static async Task<ICodeRuntime> OpenAsync(CodeSettings settings, RuntimeNeeds needs, CancellationToken cancellation)
     {
+        string? shownData = needs.HidesData ? null : needs.Data;
         if (settings.Sandbox == SandboxKind.None)
         {
-            return new Unconfined(settings.Variables);
+            return new Unconfined(shownData, settings.Variables);
         }
 
         string[] searched = needs.Data is null ? [.. settings.Folders] : [needs.Data, .. settings.Folders];
         string[] shown = [.. needs.InterpreterFolders, .. settings.Folders];
-        var sandbox = new Sandbox(settings.Hidden, searched, shown) { Variables = settings.Variables };
+        string[] hidden = needs.HidesData ? [.. settings.Hidden, needs.Data!] : [.. settings.Hidden];
+        var sandbox = new Sandbox(hidden, searched, shown) { Variables = settings.Variables };
         sandbox.AddNames(needs.Scratch);
         sandbox.AddDevices(NvidiaGpu.WithDriver(settings.Devices));
+        if (shownData is not null)
+        {
+            sandbox.AddData(shownData);
+        }
+
         await sandbox.RequireAsync(needs.TrialProgram, cancellation);
         return sandbox;
     }
-
-    /// <summary>The path that a dataset should have for the code. A file keeps its extension, by which readers choose a format.</summary>
-    public static string TargetOfData(string data) => Directory.Exists(data) ? "/job/data" : $"/job/data{Path.GetExtension(data)}";
 
     /// <summary>Completes a process's description with a command's arguments and variables, and starts it.</summary>
     public static CodeProcess Start(ProcessStartInfo start, CodeCommand command, IReadOnlyDictionary<string, string> ownersVariables)
@@ -47,9 +51,11 @@ internal static class CodeRuntimes
     }
 
     /// <summary>The runtime of <c>sandbox: none</c>, in which the code has the node's own rights, paths and environment.</summary>
-    private sealed class Unconfined(IReadOnlyDictionary<string, string> ownersVariables) : ICodeRuntime
+    private sealed class Unconfined(string? data, IReadOnlyDictionary<string, string> ownersVariables) : ICodeRuntime
     {
         public bool IsConfined => false;
+
+        public string? Data => data;
 
         public string Show(string path, string target) => path;
 
@@ -64,4 +70,8 @@ internal static class CodeRuntimes
 /// <param name="Data">The dataset's full path, in and beside which nodes may have left secrets; null if there is none.</param>
 /// <param name="Scratch">A private folder that lasts as long as the process.</param>
 /// <param name="TrialProgram">A program that succeeds with the argument <c>-cpass</c>.</param>
-internal sealed record RuntimeNeeds(string[] InterpreterFolders, string? Data, string Scratch, string TrialProgram);
+internal sealed record RuntimeNeeds(string[] InterpreterFolders, string? Data, string Scratch, string TrialProgram)
+{
+    /// <summary>Whether the code gets a table in place of the dataset, which it must then not see.</summary>
+    public bool HidesData { get; init; }
+}

@@ -9,6 +9,9 @@ internal interface ICodeRuntime
     /// <summary>Whether the code sees only the paths that it is given, and its children end with it.</summary>
     bool IsConfined { get; }
 
+    /// <summary>The dataset's path as the code sees it; null if it has none, or gets a table in its place.</summary>
+    string? Data { get; }
+
     /// <summary>Lets the code read a file or folder.</summary>
     /// <param name="path">The path at the node.</param>
     /// <param name="target">The path that it should have for the code.</param>

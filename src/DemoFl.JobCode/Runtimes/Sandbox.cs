@@ -52,6 +52,8 @@ internal sealed class Sandbox : ICodeRuntime
 
     public bool IsConfined => true;
 
+    public string? Data { get; private set; }
+
     /// <summary>What to do if bubblewrap cannot start on the machine with this root folder.</summary>
     public static string Remedy(string root = "/")
     {
@@ -145,6 +147,13 @@ internal sealed class Sandbox : ICodeRuntime
                 Bind(entry.FullName, Path.Combine(target, entry.Name));
             }
         }
+    }
+
+    /// <summary>Shows the dataset. A file keeps its extension, by which readers choose a format.</summary>
+    public void AddData(string path)
+    {
+        string target = Directory.Exists(path) ? "/job/data" : $"/job/data{Path.GetExtension(path)}";
+        Data = Show(path, target);
     }
 
     /// <summary>Shows devices, and for a GPU also the parts of /sys that CUDA reads.</summary>

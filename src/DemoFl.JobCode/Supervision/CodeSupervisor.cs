@@ -4,7 +4,7 @@ using DemoFl.Node.Standby;
 namespace DemoFl.JobCode;
 
 /// <summary>Makes a job that has been admitted.</summary>
-/// <param name="idle">Completes when the jobs that were closed before no longer write their files.</param>
+/// <param name="idle">Completes when the jobs of its kind that were closed before no longer write their files.</param>
 internal delegate ISupervisedJob JobMaker(Task idle);
 
 /// <summary>
@@ -25,11 +25,13 @@ internal sealed class CodeSupervisor(TimeProvider clock) : IAsyncDisposable
     /// <summary>Least recently announced first.</summary>
     private readonly List<ISupervisedJob> _open = [];
 
-    /// <summary>The disposals that may still be under way.</summary>
-    private readonly List<Task> _closing = [];
+    /// <summary>Each open job has its own watch, so that an approval that is slow to read delays no other job's halt.</summary>
+    private readonly Dictionary<ISupervisedJob, ITimer> _watches = [];
 
-    /// <summary>Null until the first job is opened, because a simulation has thousands of parties without code.</summary>
-    private ITimer? _watch;
+    /// <summary>The disposals that may still be under way.</summary>
+    private readonly List<Closing> _closing = [];
+
+    private bool _isDisposed;
 
     public ISupervisedJob[] OpenJobs
     {
@@ -47,6 +49,7 @@ internal sealed class CodeSupervisor(TimeProvider clock) : IAsyncDisposable
     public ISupervisedJob? Open(JobOffer offer, Func<JobMaker?> admit)
     {
         using var scope = _gate.EnterScope();
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         var known = _open.Find(job => IsSameJob(job.Offer, offer));
         CloseAll(job => job != known && Replaces(offer, job.Offer));
 
@@ -65,11 +68,17 @@ internal sealed class CodeSupervisor(TimeProvider clock) : IAsyncDisposable
             return null;
         }
 
-        var opened = known ?? make(Task.WhenAll(_closing));
-        _open.Remove(opened);
+        if (known is not null)
+        {
+            _open.Remove(known);
+            _open.Add(known);
+            return known;
+        }
+
         MakeRoomFor(offer);
+        var opened = make(ClosedAlikeAsync(offer));
         _open.Add(opened);
-        _watch ??= clock.CreateTimer(_ => HaltRevoked(), null, WatchInterval, WatchInterval);
+        _watches[opened] = clock.CreateTimer(_ => HaltIfRevoked(opened), null, WatchInterval, WatchInterval);
         return opened;
     }
 
@@ -84,9 +93,9 @@ internal sealed class CodeSupervisor(TimeProvider clock) : IAsyncDisposable
     public ValueTask DisposeAsync()
     {
         using var scope = _gate.EnterScope();
-        _watch?.Dispose();
+        _isDisposed = true;
         CloseAll(_ => true);
-        return new ValueTask(Task.WhenAll(_closing));
+        return new ValueTask(Task.WhenAll(_closing.Select(closing => closing.Done)));
     }
 
     private static bool Replaces(JobOffer later, JobOffer earlier) =>
@@ -116,23 +125,31 @@ internal sealed class CodeSupervisor(TimeProvider clock) : IAsyncDisposable
 
     private void CloseAll(Predicate<ISupervisedJob> isToClose)
     {
-        _closing.RemoveAll(closing => closing.IsCompleted);
+        _closing.RemoveAll(closing => closing.Done.IsCompleted);
         foreach (var job in _open.FindAll(isToClose))
         {
             _open.Remove(job);
-            _closing.Add(job.DisposeAsync().AsTask());
+            _watches.Remove(job, out var watch);
+            var done = Task.WhenAll(job.DisposeAsync().AsTask(), watch!.DisposeAsync().AsTask());
+            _closing.Add(new Closing(job.Offer, done));
         }
     }
 
-    /// <summary>Reads the approvals outside the lock, so that a slow disk holds up no announcement.</summary>
-    private void HaltRevoked()
+    /// <summary>Waits for the closing jobs of the same kind, since only those share files. Their failures are not the new job's.</summary>
+    private async Task ClosedAlikeAsync(JobOffer offer)
     {
-        foreach (var job in OpenJobs)
+        var alike = _closing.Where(closing => IsSameKind(closing.Offer, offer));
+        await Task.WhenAll(alike.Select(closing => closing.Done)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Reads the approvals outside the lock, so that a slow disk holds up no announcement.</summary>
+    private static void HaltIfRevoked(ISupervisedJob job)
+    {
+        if (job.IsRunning && !job.Permit.Holds())
         {
-            if (job.IsRunning && !job.Permit.Holds())
-            {
-                job.Halt();
-            }
+            job.Halt();
         }
     }
+
+    private sealed record Closing(JobOffer Offer, Task Done);
 }

@@ -60,7 +60,6 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     {
         var python = await PythonInstallation.RequireAsync(settings.Python!, [], cancellation);
         var runtime = await OpenRuntimeAsync(python, cancellation);
-        runtime.Show(data, CodeRuntimes.TargetOfData(data));
         return await ProbeDevicesAsync(runtime, python, cancellation);
     }
 
@@ -132,7 +131,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
         string state = Directory.CreateDirectory(Path.Combine(folder, StateName)).FullName;
         if (Table is null)
         {
-            variables["DEMOFL_DATA"] = runtime.Show(data, CodeRuntimes.TargetOfData(data));
+            variables["DEMOFL_DATA"] = runtime.Data!;
         }
         else
         {
@@ -203,9 +202,8 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
 
     private async Task<ICodeRuntime> OpenRuntimeAsync(PythonInstallation python, CancellationToken cancellation)
     {
-        var own = Table is null ? settings : settings with { Hidden = [.. settings.Hidden, data] };
-        var needs = new RuntimeNeeds(python.Folders, data, _private, TrialProgram: python.Executable);
-        var runtime = await CodeRuntimes.OpenAsync(own, needs, cancellation);
+        var needs = new RuntimeNeeds(python.Folders, data, _private, TrialProgram: python.Executable) { HidesData = Table is not null };
+        var runtime = await CodeRuntimes.OpenAsync(settings, needs, cancellation);
         bool needsWindows = runtime.IsConfined && Rehearsal is null && !Directory.Exists(WindowFolder);
         if (OperatingSystem.IsLinux() && needsWindows && Directory.Exists(SharedMemory))
         {

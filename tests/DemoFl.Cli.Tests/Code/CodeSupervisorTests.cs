@@ -56,7 +56,27 @@ public sealed class CodeSupervisorTests
         Assert.False(other.IsClosed);
     }
 
-    private static Job Open(CodeSupervisor supervisor, JobOffer offer) => (Job)supervisor.Open(offer, () => _ => new Job(offer))!;
+    [Fact]
+    public async Task Open_WhileOthersClose_WaitsOnlyForItsOwnKindAndIgnoresTheirFailure()
+    {
+        var supervisor = new CodeSupervisor(TimeProvider.System);
+        TaskCompletionSource ofTraining = new();
+        TaskCompletionSource ofFunctions = new();
+        Open(supervisor, OfferOf(1, isTraining: true)).Closed = ofTraining.Task;
+        Open(supervisor, OfferOf(2, isTraining: false)).Closed = ofFunctions.Task;
+        supervisor.Close((_, _) => true);
+
+        var idle = Open(supervisor, OfferOf(3, isTraining: false)).Idle;
+        Assert.False(idle.IsCompleted);
+        ofFunctions.SetException(new IOException());
+        await idle.WaitAsync(Timeouts.Hang);
+
+        ofTraining.SetResult();
+        await supervisor.DisposeAsync();
+        Assert.Throws<ObjectDisposedException>(() => Open(supervisor, OfferOf(4, isTraining: true)));
+    }
+
+    private static Job Open(CodeSupervisor supervisor, JobOffer offer) => (Job)supervisor.Open(offer, () => idle => new Job(offer, idle))!;
 
     private static JobOffer OfferOf(int number, bool isTraining)
     {
@@ -65,11 +85,16 @@ public sealed class CodeSupervisorTests
         return new JobOffer(new RunId((ulong)number), terms, new V1.JobBrief { Number = (uint)number }, default);
     }
 
-    private sealed class Job(JobOffer offer) : ISupervisedJob
+    private sealed class Job(JobOffer offer, Task idle) : ISupervisedJob
     {
         public JobOffer Offer => offer;
 
         public CodePermit Permit { get; } = new(isApproved: () => true, logStart: () => { });
+
+        public Task Idle => idle;
+
+        /// <summary>The end of its disposal.</summary>
+        public Task Closed { get; set; } = Task.CompletedTask;
 
         public bool IsRunning { get; set; }
 
@@ -80,7 +105,7 @@ public sealed class CodeSupervisorTests
         public ValueTask DisposeAsync()
         {
             IsClosed = true;
-            return ValueTask.CompletedTask;
+            return new ValueTask(Closed);
         }
     }
 }

@@ -51,6 +51,16 @@ public sealed class SandboxTests : CodeFolderTests
         Assert.Contains("--sandbox-device", refusal.Message, StringComparison.Ordinal);
     }
 
+    [SandboxFact]
+    public async Task Sandbox_DataThatCannotBeShown_IsNotTakenForAFaultOfTheCode()
+    {
+        using var site = new CodeSite(Settings, Folder["unmounted.csv"], Folder["job"]);
+
+        var refusal = await Assert.ThrowsAsync<CodeException>(() => site.CheckAsync(default));
+
+        Assert.Contains("unmounted.csv", refusal.Message, StringComparison.Ordinal);
+    }
+
     /// <summary>The folder <c>usr</c> stands for a folder of the system, which a test cannot write to.</summary>
     [SandboxFact]
     public async Task Sandbox_DataInsideAShownFolder_HidesItsSecretsThereToo()
