@@ -18,7 +18,8 @@ from time_install import CHECKOUT, commit_of
 
 
 def measure(suite: Suite, build: Build, data: Path) -> Figures:
-    with tempfile.TemporaryDirectory(prefix="demofl-") as folder, Meter() as meter, Trial(build, Path(folder), data) as trial:
+    with tempfile.TemporaryDirectory(prefix="demofl-") as folder, Meter() as meter:
+        trial = Trial(build, Path(folder), data)
         figures = suite.measure(trial)
     figures["CPU (s)"] = meter.cpu_seconds
     if suite.has_memory:

@@ -1,9 +1,7 @@
 """The suites of scripts/compare. Each uses a build as its users do, and only in ways that release 0.5.0 already had."""
 
-import contextlib
 import json
 import statistics
-import subprocess
 import sys
 import time
 from collections.abc import Callable
@@ -13,6 +11,8 @@ from pathlib import Path
 
 from compare_builds import Build
 from compare_meter import megabytes
+from harness.processes import run
+from harness.service import Service
 from linked_run import LinkedRun
 from site_link import SiteLink
 from study_speed import MODELS, write_sites
@@ -22,17 +22,15 @@ FEW_ROWS = 500
 MANY_ROWS = 100_000
 """At each of three sites."""
 
-PATIENCE_SECONDS = 600
 SCRIPTS = Path(__file__).with_name("compare_scripts.py")
 
 Figures = dict[str, float]
 
 
-class Trial(contextlib.ExitStack):
+class Trial:
     """One run of a suite with one build, in an empty folder. The trials share the tables in ``data``."""
 
     def __init__(self, build: Build, folder: Path, data: Path) -> None:
-        super().__init__()
         self.build = build
         self.folder = folder
         self._data = data
@@ -50,13 +48,7 @@ class Trial(contextlib.ExitStack):
         return sorted(folder.glob("*.csv"))
 
     def call(self, *command: str | Path) -> str:
-        ended = subprocess.run(
-            command, cwd=self.folder, env=self.build.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-            timeout=PATIENCE_SECONDS)
-        if ended.returncode != 0:
-            output = (ended.stdout + ended.stderr)[-2000:]
-            raise RuntimeError(f"`{' '.join(map(str, command))}` ended with the exit code {ended.returncode}:\n{output}")
-        return ended.stdout
+        return run(command, self.folder, self.build.environment)
 
     def seconds_of(self, *arguments: str | Path) -> float:
         began = time.monotonic()
@@ -71,40 +63,6 @@ class Trial(contextlib.ExitStack):
         printed = self.call(sys.executable, SCRIPTS, *arguments)
         return {"time (s)": time.monotonic() - began, step: float(printed.splitlines()[-1])}
 
-    def start(self, name: str, *arguments: str) -> subprocess.Popen[bytes]:
-        with open(self.folder / f"{name}.log", "wb") as log:
-            process = subprocess.Popen(
-                [*self.build.command, *arguments], cwd=self.folder, env=self.build.environment, stdin=subprocess.DEVNULL, stdout=log,
-                stderr=log)
-        self.callback(process.wait)
-        self.callback(process.kill)
-        return process
-
-
-class Service:
-    """A server with a job queue, and nodes that stay."""
-
-    def __init__(self, trial: Trial, nodes: int) -> None:
-        self._trial = trial
-        self.server = trial.start("server", "server", "--service", "--port=0", "--folder=server", "--json")
-        self._address = f"--server={self._await_address()}"
-        names = [f"site-{site}" for site in range(nodes)]
-        self.nodes = [trial.start(name, "node", self._address, f"--name={name}", f"--keys={name}", "--stay") for name in names]
-
-    def seconds_of_job(self, rounds: int) -> float:
-        job = [f"--set=rounds={rounds}", f"--set=parties={len(self.nodes)}"]
-        return self._trial.seconds_of("job", "submit", "--wait", self._address, "--token-file=server/admin.token", *job)
-
-    def _await_address(self) -> str:
-        log = self._trial.folder / "server.log"
-        deadline = time.monotonic() + PATIENCE_SECONDS
-        while self.server.poll() is None and time.monotonic() < deadline:
-            for line in log.read_text().splitlines(keepends=True):
-                if '"listening"' in line and line.endswith("\n"):
-                    return json.loads(line)["address"]
-            time.sleep(0.02)
-        raise RuntimeError(f"The server does not listen:\n{log.read_text()[-2000:]}")
-
 
 def start(trial: Trial) -> Figures:
     return {"time (s)": statistics.median(trial.seconds_of("--version") for _ in range(5))}
@@ -117,8 +75,8 @@ def python_run(trial: Trial) -> Figures:
 def rounds(trial: Trial, parameters: int, count: int = 3, settings: tuple[str, ...] = (), is_distant: bool = False) -> Figures:
     """Three sites with Python trainers that only add a step. The first round includes their start, so it does not count."""
     links = [SiteLink(0.04, up=50, down=200) if is_distant else None for _ in range(3)]
-    run = LinkedRun("secure", links, program=str(trial.build.program), package=trial.build.package)
-    return {"round (s)": statistics.median(run.train(parameters, 1 + count, *settings).seconds())}
+    linked = LinkedRun("secure", links, program=str(trial.build.program), package=trial.build.package)
+    return {"round (s)": statistics.median(linked.train(parameters, 1 + count, *settings).seconds())}
 
 
 def many_parties(trial: Trial) -> Figures:
@@ -128,13 +86,17 @@ def many_parties(trial: Trial) -> Figures:
 
 def service_jobs(trial: Trial) -> Figures:
     """The first job waits for the nodes to start. Resident memory includes the program's own pages, as an operator's tools show it."""
-    service = Service(trial, nodes=5)
-    return {
-        "first job (s)": service.seconds_of_job(rounds=20),
-        "server footprint (MB)": megabytes(service.server.pid, "VmHWM"),
-        "node footprint (MB)": max(megabytes(node.pid, "VmHWM") for node in service.nodes),
-        "second job (s)": service.seconds_of_job(rounds=1),
-    }
+    with Service(trial.folder, trial.build.command, trial.build.environment) as service:
+        service.start_server()
+        nodes = [service.start_node(f"site-{site}") for site in range(5)]
+        submit = ["job", "submit", "--wait", f"--server={service.address}", f"--token-file={service.token_file}", "--set=parties=5"]
+        figures = {
+            "first job (s)": trial.seconds_of(*submit, "--set=rounds=20"),
+            "server footprint (MB)": megabytes(service.processes["server"].pid, "VmHWM"),
+            "node footprint (MB)": max(megabytes(node.pid, "VmHWM") for node in nodes),
+            "second job (s)": trial.seconds_of(*submit, "--set=rounds=1"),
+        }
+    return figures
 
 
 def local_job(trial: Trial, keys: dict[str, str], rows: int = MANY_ROWS, schema: str = "schema.json") -> Figures:

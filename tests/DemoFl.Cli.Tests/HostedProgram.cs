@@ -9,7 +9,7 @@ internal static class HostedProgram
 
     /// <summary>The words that start it.</summary>
     public static string Line =>
-        $"{Interpreter.Path} -IS -Xutf8 {Path.Combine(Interpreter.Package, "tests", "differential", "hosted_program.py")} {Address.Value}";
+        $"{Interpreter.Path} -IS -Xutf8 {Path.Combine(Interpreter.Tools, "harness", "hosted_program.py")} {Address.Value}";
 
     /// <summary>Makes the Python package start it, as long as a change of the <see cref="TestContext"/> holds.</summary>
     public static void Use() => TestContext.Set("DEMOFL", Line);

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import List
 
 from catalogue import METHODS, missing_packages
+from harness.waiting import Violation
 from trial import HEADER, Failure, Trial
 
 SCAN_SPEED = "scan-speed"
@@ -66,7 +67,7 @@ def main() -> int:
             print(f"\n== {name}", flush=True)
             try:
                 rows.append(run(name, root / name, options))
-            except (Failure, subprocess.CalledProcessError) as failure:
+            except (Failure, Violation, subprocess.CalledProcessError) as failure:
                 print(f"{name} failed: {failure}", file=sys.stderr)
                 failed.append(name)
     print("", *HEADER, *rows, sep="\n")

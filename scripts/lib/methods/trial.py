@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import List
 
 from catalogue import MAX_SITE_LINES, Method
-from service import Service
 
 HEADER = [
     "| Method | Sites | Calls | Up | Down | In calls | In all | Reference | Its time | Largest difference |",
@@ -56,9 +55,10 @@ class Trial:
             began = time.monotonic()
             subprocess.run(driver, cwd=self.folder, check=True)
             return self._cost(self.folder / "results" / "rehearsal", time.monotonic() - began)
-        with Service(self.method, self.folder, driver) as service:
-            service.start()
-            seconds = service.drive()
+        import on_service  # needs NumPy, which --requirements may yet have to name
+        with on_service.open_service(self.folder) as service:
+            on_service.start_members(service, self.method, driver)
+            seconds = on_service.drive(service, self.method, driver)
         return self._cost(service.server_folder, seconds)
 
     def row(self, title: str, cost: Cost) -> str:

@@ -12,11 +12,11 @@ import numpy as np
 import pytest
 
 import demofl
-from command_host import CommandHost
 from cpu_meter import CpuMeter
 from demofl import _messages as wire
 from demofl._service import HEALTH, TRAINER
 from demofl._warnings import JobWarnings, sent_to
+from harness.command_host import CommandHost
 
 PIECE = 64 * 1024
 

@@ -11,6 +11,9 @@ internal static class Interpreter
     /// <summary>The package with its tests and examples.</summary>
     public static readonly string Package = System.IO.Path.Combine(Repository.Root, "src", "python");
 
+    /// <summary>The harness, and the checks that use it.</summary>
+    public static readonly string Tools = System.IO.Path.Combine(Repository.Root, "tools");
+
     /// <summary>Finds a module without loading it: test discovery calls this, and PyTorch takes seconds to load.</summary>
     public static bool Imports(string module) => Imports(Path, module);
 
@@ -36,7 +39,7 @@ internal static class Interpreter
             arguments,
             new Dictionary<string, string>
             {
-                ["PYTHONPATH"] = $"{Package}:{System.IO.Path.Combine(Package, "examples")}",
+                ["PYTHONPATH"] = $"{Package}:{System.IO.Path.Combine(Package, "examples")}:{Tools}",
                 ["PYTHONDONTWRITEBYTECODE"] = "1",
                 ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1",
                 ["OMP_NUM_THREADS"] = "1",

@@ -8,20 +8,22 @@ import pandas as pd
 import pytest
 
 import demofl
-from demofl._command.program import Process, ask
+from demofl._command.program import ask
+from harness.service import Service
 from parties import STEP, Stepper, leaves_nothing, patient_jobs  # noqa: F401
 
 
 @pytest.fixture
 def server():
-    with Process(["server", "--service", "--port=0", "--folder=service", "--exit-with-input"]) as process:
-        yield next(event["address"] for event in process.events() if event["event"] == "listening")
+    with Service() as service:
+        service.start_server()
+        yield service.address
 
 
 def test_connect_uses_a_profile_but_gives_its_token_to_no_explicit_server(server, monkeypatch):
     monkeypatch.setenv("XDG_CONFIG_HOME", str(Path("config").resolve()))
     monkeypatch.delenv("DEMOFL_PROFILE", raising=False)
-    ask("profile", "set", "study", f"--server={server}", "--token-file=service/admin.token")
+    ask("profile", "set", "study", f"--server={server}", "--token-file=server/admin.token")
     service = demofl.connect()
     ask("profile", "use", "none")
     assert repr(service) == "<demofl.Service study>" and len(service.jobs()) == 0
@@ -34,7 +36,7 @@ def test_owners_join_and_an_analyst_runs_jobs(server, capsys):
     with pytest.raises(demofl.Error) as caught:
         demofl.connect(server, token="x" * 43)
     assert caught.value.exit_code == 3 and "xxx" not in str(caught.value)
-    service = demofl.connect(server, token=Path("service/admin.token").read_text())
+    service = demofl.connect(server, token=Path("server/admin.token").read_text())
     job = service.submit(start=Stepper(0), sites=["a", "b", "c"], rounds=2, name="steps")
     with pytest.raises(TimeoutError):
         job.wait(timeout=0)

@@ -1,7 +1,6 @@
 """demofl.open and service.open with the real program: totals beside pandas, and every mistake that a driver can meet."""
 
 import _thread
-import contextlib
 import shutil
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -13,7 +12,7 @@ import pytest
 
 import demofl
 from demofl._command.history import Watcher
-from demofl._command.program import Process, ask
+from harness.service import Service
 
 NAMES = ["north", "east", "south"]
 ARMS = ["control", "drug", "unused"]
@@ -152,29 +151,27 @@ def test_a_rehearsal_refuses_a_site_without_rows(code):
 def service(code, tmp_path, monkeypatch):
     """A service with three nodes, whose files are in the working folder."""
     monkeypatch.chdir(tmp_path)
-    with contextlib.ExitStack() as stack:
-        server = stack.enter_context(Process(["server", "--service", "--port=0", "--folder=service", "--exit-with-input"]))
-        address = next(event["address"] for event in server.events() if event["event"] == "listening")
+    with Service() as service:
+        service.start_server()
         for name, table in TABLES.items():
             table.to_csv(f"{name}.csv", index=False)
-            node = demofl.join(address, f"{name}.csv", name=name, keys=name, code_python=sys.executable, stay=True, wait=False)
-            stack.enter_context(node)
-        yield demofl.connect(address, token_file="service/admin.token")
+            node = demofl.join(service.address, f"{name}.csv", name=name, keys=name, code_python=sys.executable, stay=True, wait=False)
+            service.enter_context(node)
+        yield service
 
 
-def approve(name):
+def approve(service, name):
     """Approves the code, and then the job."""
-    for request in "12":
-        ask("approve", request, "--show", "--wait=2m", f"--keys={name}")
-        ask("approve", request, f"--keys={name}")
+    for request in (1, 2):
+        service.approve(name, request)
 
 
 @pytest.mark.filterwarnings("ignore:.*the details are on the owner's page:demofl.RunWarning")
 def test_a_job_on_a_service_keeps_its_limits_and_its_sites_secrets(service, code, capsys):
     job = {**JOB, "sites": NAMES, "sample": table_of(0), "max_calls": 7, "call_deadline": "2s"}
-    with pytest.raises(ZeroDivisionError), service.open(code, **job) as sites:
+    with pytest.raises(ZeroDivisionError), service.analyst.open(code, **job) as sites:
         with ThreadPoolExecutor() as owners:
-            list(owners.map(approve, NAMES))
+            list(owners.map(lambda name: approve(service, name), NAMES))
         drawn = sites.noise()
         with pytest.raises(demofl.SiteFunctionError) as caught:
             sites.slip(mistake="exception")
@@ -185,9 +182,9 @@ def test_a_job_on_a_service_keeps_its_limits_and_its_sites_secrets(service, code
     printed = capsys.readouterr().err
     assert "add job=1." in printed and "CANARY" not in printed + str(caught.value)
 
-    with pytest.raises(demofl.Error, match="(?i)another driver"), service.open(code, job=1, **job) as first:
+    with pytest.raises(demofl.Error, match="(?i)another driver"), service.analyst.open(code, job=1, **job) as first:
         assert first.noise() == drawn and first.noise() != drawn
-        second = service.open(code, job=1, **job)
+        second = service.analyst.open(code, job=1, **job)
         assert second.slip(mistake="none")["n"] == 3
         first.noise()
     with second:
@@ -197,6 +194,6 @@ def test_a_job_on_a_service_keeps_its_limits_and_its_sites_secrets(service, code
         second.noise()  # the failed call again, for which no site is charged twice
         assert dict(faults_of(second.noise)) == dict.fromkeys(NAMES, "limit")
 
-    assert service.job(1).state == "succeeded"
-    holders = [file for file in Path("service").rglob("*") if file.is_file() and b"CANARY-2" in file.read_bytes()]
+    assert service.analyst.job(1).state == "succeeded"
+    holders = [file for file in service.server_folder.rglob("*") if file.is_file() and b"CANARY-2" in file.read_bytes()]
     assert holders == []

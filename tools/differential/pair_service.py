@@ -1,0 +1,60 @@
+"""The service that all draws of `scripts/differential pairs` share. Each draw has nodes of its own."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+from pathlib import Path
+from typing import Any, Iterable, List
+
+from harness.command_host import CommandHost
+from harness.service import Service
+
+import demofl
+
+PATIENT = {"heartbeat": "30s", "key-deadline": "10m", "close-deadline": "10m", "election-window": "0ms"}
+"""Job keys with which a busy machine loses no leader."""
+
+_OF_THE_SETUP = ["trust-on-first-use"]
+
+
+class SharedService(Service):
+    """Its commands run in the open command host."""
+
+    def __init__(self, host: CommandHost, folder: Path) -> None:
+        super().__init__(folder)
+        self.host = host
+        self._numbers = itertools.count(1)
+
+    def new_names(self, count: int) -> List[str]:
+        """In alphabetical order. No earlier draw has used them."""
+        number = next(self._numbers)
+        return [f"site-{number}-{site}" for site in range(count)]
+
+    def submit(self, stack: contextlib.ExitStack, **keys: Any) -> demofl.RemoteJob:
+        """A failed draw's job is stopped with the stack, so that it does not hold up the next draw."""
+        job = self.analyst.submit(**keys, **PATIENT)
+        stack.push(lambda failure, *_: failure and _stop(job))
+        return job
+
+    def join(self, stack: contextlib.ExitStack, name: str, data: Any, **options: Any) -> demofl.Node:
+        """A node at the default level, strict, whose owner consents to figures by site."""
+        policy = Path(f"{name}.yaml")
+        policy.write_text("by-site: true\n")
+        node = demofl.join(
+            self.address, data, name=name, keys=name, policy=policy, stay=True, wait=False, ignore_warnings=_OF_THE_SETUP, **options)
+        return stack.enter_context(node)
+
+    def approve_all(self, names: Iterable[str], request: int) -> None:
+        """A draw's nodes have their keys in its working directory."""
+        for name in names:
+            self.approve(Path(name).absolute(), request)
+
+
+def warnings_in(diagnostics: Iterable[demofl.Diagnostic]) -> List[demofl.Diagnostic]:
+    return [found for found in diagnostics if found.severity == "warning" and not found.ignored]
+
+
+def _stop(job: demofl.RemoteJob) -> None:
+    with contextlib.suppress(demofl.Error):  # it has ended
+        job.stop()

@@ -1,0 +1,1 @@
+"""Starts real servers and nodes for the Python checks. See README.md."""
