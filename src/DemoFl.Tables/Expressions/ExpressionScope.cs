@@ -188,6 +188,7 @@ internal sealed class ExpressionScope(TableSchema schema)
             Fields = [index],
             Column = field,
             Levels = field.HasLevels ? field.Levels : [],
+            LacksRareLevels = field is { Type: FieldType.Category, RareAs: not null },
         };
         return field is { IsNumeric: true, Minimum: { } low, Maximum: { } high } ? column with { Range = new(low, high) } : column;
     }

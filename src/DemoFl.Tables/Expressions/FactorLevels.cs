@@ -31,7 +31,7 @@ internal static class FactorLevels
     {
         var indices = levels.Index().ToDictionary(level => level.Item, level => (double)level.Index);
         double[] codes = [.. labels.Select(label => label is null ? RowExpression.StatedMissing : indices[label])];
-        return new RowExpression(FieldType.Category, Recode) { Levels = levels };
+        return new RowExpression(FieldType.Category, Recode) { Levels = levels, LacksRareLevels = factor.LacksRareLevels };
 
         double Recode(double[] row)
         {
@@ -85,6 +85,7 @@ internal static class FactorLevels
         {
             Levels = levels,
             Origin = factor.Origin,
+            LacksRareLevels = factor.LacksRareLevels,
             IsOrdered = false,
         };
 

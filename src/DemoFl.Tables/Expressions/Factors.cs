@@ -64,7 +64,9 @@ internal static class Factors
         }
         else
         {
-            factor = AsFactor(Of(arguments.Call, x));
+            // as.factor and as.ordered leave a factor as it is, but a column may be a text in R.
+            bool keepsLevels = arguments.Call.Value is "as.factor" or "as.ordered" && x.Origin != LevelOrigin.Column;
+            factor = AsFactor(Of(arguments.Call, x)) with { DropsEmptyLevels = x.DropsEmptyLevels || !keepsLevels };
             factor = keepsMissing ? FactorLevels.WithMissingAs(factor, FactorLevels.MissingLabel) : factor;
         }
 
@@ -74,12 +76,19 @@ internal static class Factors
         }
 
         bool isOrdered = scope.Flag(arguments.Find("ordered"), preset: arguments.Call.Value is "ordered" or "as.ordered");
-        return isOrdered ? factor with { IsOrdered = true } : factor;
+
+        // The rare categories belong somewhere among the others, so only the schema or listed levels can order such a column.
+        return isOrdered && !HidesPositions(factor) ? factor with { IsOrdered = true } : factor;
     }
 
     /// <summary>Whether the categories have this order in R, whether it holds their column as a factor or as text.</summary>
     public static bool HasPositions(RowExpression factor)
     {
+        if (HidesPositions(factor))
+        {
+            return false;
+        }
+
         bool areSortedNumbers = Conversions.NumbersIn(factor) is { } numbers && numbers.SequenceEqual(numbers.Order());
         return factor.Origin != LevelOrigin.Factor
             || areSortedNumbers
@@ -89,6 +98,12 @@ internal static class Factors
     /// <exception cref="ExpressionException">They may have another.</exception>
     public static void RequirePositions(RowExpression factor, Syntax call)
     {
+        if (HidesPositions(factor))
+        {
+            const string Remedy = "name the categories instead, or list them with factor(x, levels = c(...))";
+            throw call.Error($"the schema leaves out rare categories, so the positions of the others are not those in R; {Remedy}");
+        }
+
         if (!HasPositions(factor))
         {
             throw call.Error($"R may sort the categories otherwise than the schema; state their order with levels = c({Listed(factor)})");
@@ -134,6 +149,9 @@ internal static class Factors
             _ => x,
         };
 
+    /// <summary>Texts have no positions, because their values are their labels.</summary>
+    private static bool HidesPositions(RowExpression factor) => factor.LacksRareLevels && factor.Origin != LevelOrigin.Texts;
+
     private static bool KeepsMissing(ExpressionScope scope, MatchedArguments arguments)
     {
         if (arguments.Find("exclude") is not { } excluded)
@@ -166,7 +184,8 @@ internal static class Factors
         RequireDistinct(levels, x);
         var factor = FactorLevels.Relabel(x, [.. x.Levels.Select(level => levels.Contains(level) ? level : null)], levels);
         bool isOfColumn = x.Origin is LevelOrigin.Column or LevelOrigin.Factor or LevelOrigin.Listed;
-        return factor with { Origin = isOfColumn ? LevelOrigin.Listed : LevelOrigin.Labels, IsOrdered = false };
+        var origin = isOfColumn ? LevelOrigin.Listed : LevelOrigin.Labels;
+        return factor with { Origin = origin, IsOrdered = false, LacksRareLevels = false };
 
         // A yes-or-no column in words also equals 0 and 1, or FALSE and TRUE.
         int LevelOf(Syntax item)

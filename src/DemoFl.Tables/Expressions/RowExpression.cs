@@ -72,6 +72,12 @@ internal sealed record RowExpression(FieldType Type, Func<double[], double> Eval
 
     public LevelOrigin Origin { get; init; }
 
+    /// <summary>Whether the schema leaves out rare categories, which in R have positions among the others.</summary>
+    public bool LacksRareLevels { get; init; }
+
+    /// <summary>Whether R has only those of the levels that occur, as after <c>factor(x)</c>.</summary>
+    public bool DropsEmptyLevels { get; init; }
+
     /// <summary>Whether the categories form a scale; null if the schema says so, or if they are those of a condition.</summary>
     public bool? IsOrdered { get; init; }
 

@@ -36,6 +36,9 @@ public sealed class NotationStudyTests : InMemoryFolderTests
     [InlineData("relevel(code, ref = 2)", "none", false, "code = 4", false)]
     [InlineData("relevel(code, ref = 6)", "none", false, "code = 6", true)]
     [InlineData("C(code, Treatment(2))", "none", false, "code = 2", false)]
+    [InlineData("relevel(cut(n, -2:2), ref = 3)", "none", false, "cut(n, -2:2) = (0, 1]", false)]
+    [InlineData("relevel(factor(cut(n, -2:2)), ref = 3)", "none", false, "factor(cut(n, -2:2)) = (1, 2]", false)]
+    [InlineData("relevel(factor(code), ref = 2)", "code != '2'", false, "factor(code) = 4", false)]
     public async Task Ask_NumberAsReference_IsAPositionOrWarns(string term, string where, bool isStored, string reference, bool warns)
     {
         string job = $"regression | level=audited | formula=time ~ {term} | where={where}";
@@ -45,6 +48,28 @@ public sealed class NotationStudyTests : InMemoryFolderTests
 
         Assert.Contains($"Reference categories: {reference}.", result.Notes);
         Assert.Equal(warns, CodesOf(result).Contains(Misread));
+    }
+
+    [Fact]
+    public async Task Ask_PositionInAFactorOfAColumn_SkipsACategoryWithoutRows()
+    {
+        Sites.Rows.ForEach(rows => rows.RemoveAll(row => row.Contains(",north,", StringComparison.Ordinal)));
+
+        var result = await Sites.AskAsync("regression | level=audited | formula=time ~ relevel(factor(word), ref = 2)");
+
+        Assert.Contains("Reference categories: factor(word) = west.", result.Notes);
+    }
+
+    [Fact]
+    public void Make_ComparisonOfCategoriesWithOther_IsRefused()
+    {
+        const string Field = """{"name": "stage", "type": "string", "categories": ["I", "III", "(other)"], "rareAs": "(other)"}""";
+        Folder.Write("rare.json", $$"""{"fields": [{{Field}}, {"name": "x", "type": "number"}]}""");
+        string[] keys = ["task=table-one", "level=audited", $"schema={Folder["rare.json"]}", "where=ordered(stage) >= 'III'"];
+
+        var refusal = Assert.ThrowsAny<FormatException>(() => JobFactory.Make(JobFile.Read(null, keys)));
+
+        Assert.Contains("have no order", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

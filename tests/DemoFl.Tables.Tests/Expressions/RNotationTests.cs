@@ -14,7 +14,7 @@ public sealed class RNotationTests
           {"name": "age", "type": "number", "constraints": {"minimum": 0, "maximum": 120}}, {"name": "gap", "type": "number"},
           {"name": "size", "type": "string", "categories": ["small", "large"]}, {"name": "born", "type": "date"},
           {"name": "event", "type": "boolean"}, {"name": "grade", "type": "string", "categories": ["1", "2", "3"]},
-          {"name": "icd", "type": "string", "categories": ["C50", "(other)"]}]}
+          {"name": "icd", "type": "string", "categories": ["C50", "(other)"], "rareAs": "(other)"}]}
         """u8.ToArray()
         )
     );
@@ -70,6 +70,7 @@ public sealed class RNotationTests
     [InlineData("cut(age, c(0, 50, Inf)) == '(50,Inf]'", 1)]
     [InlineData("not ifelse(is.na(gap), FALSE, gap > 3)", 1)]
     [InlineData("grade >= 1.5", 1)]
+    [InlineData("as.numeric(factor(icd, levels = c('(other)', 'C50')))", 2)]
     [InlineData("as_date(born) - as.Date('1970-01-01')", 10)]
     [InlineData("floor(log(1000, 10))", 3)]
     public void Evaluate_OneRow_GivesThisValue(string text, double expected) => Assert.Equal(expected, Bind(text).Evaluate(Row));
@@ -107,6 +108,9 @@ public sealed class RNotationTests
     [InlineData("size == c('small', 'large')", "compare with %in%")]
     [InlineData("factor(size, labels = c('S', 'L'))", "levels = c(\"small\", \"large\")")]
     [InlineData("relevel(factor(age), 2)", "write the category in quotes")]
+    [InlineData("as.numeric(icd)", "leaves out rare categories")]
+    [InlineData("relevel(icd, 2)", "leaves out rare categories")]
+    [InlineData("as.integer(fct_recode(icd, breast = 'C50'))", "leaves out rare categories")]
     [InlineData("replace(age, event, gap)", "use ifelse")]
     [InlineData("y ~ (poly(age, 2, raw = TRUE) + gap)^2", "with * or :")]
     [InlineData("age %in% seq(0, 1e9)", "at most 1,000 values")]

@@ -65,7 +65,8 @@ internal sealed record FactorReference(string? Category, int? Number = null, boo
         }
 
         string inR = $"in R, the reference {number} of '{factor.Name}' is a position among the levels";
-        string outcome = ofPosition is null ? "which the question's rows do not show" : $"which gives {ofPosition}";
+        string unknown = factor.LacksRareLevels ? "of which the schema leaves out rare ones" : "which the question's rows do not show";
+        string outcome = ofPosition is null ? unknown : $"which gives {ofPosition}";
         if (Category is null)
         {
             throw new StudyRefusal($"{inR}, {outcome}; write the category in quotes");
@@ -88,18 +89,25 @@ internal sealed record FactorReference(string? Category, int? Number = null, boo
     /// <summary>Null if there are fewer categories, or if a filter or the noise of level strict hides which ones occur.</summary>
     private static string? CategoryAt(int position, Study study, RowExpression factor, RowExpression merged)
     {
-        if (factor.Origin is not (LevelOrigin.Range or LevelOrigin.Texts))
-        {
-            return Factors.HasPositions(factor) ? factor.Levels.ElementAtOrDefault(position - 1) : null;
-        }
-
-        // R counts the levels before it takes a subset.
-        if (study.Cohort.Filter is { } filter && filter.Fields.Overlaps(factor.Fields))
+        bool isListed = factor.Origin is not (LevelOrigin.Range or LevelOrigin.Texts);
+        if (isListed && !Factors.HasPositions(factor))
         {
             return null;
         }
 
-        var occurring = factor.Levels.Where((_, level) => merged.Codes![level] >= 0);
+        // R counts the levels before it takes a subset.
+        bool isFiltered = study.Cohort.Filter is { } filter && filter.Fields.Overlaps(factor.Fields);
+        if (isListed && (isFiltered || !factor.DropsEmptyLevels))
+        {
+            return factor.Levels.ElementAtOrDefault(position - 1);
+        }
+
+        if (isFiltered)
+        {
+            return null;
+        }
+
+        var occurring = factor.Levels.Where((_, level) => merged.Codes is null || merged.Codes[level] >= 0);
         string[] first = [.. occurring.Take(Math.Max(0, position))];
 
         // With noise, an empty category is merged like a rare one.
