@@ -76,7 +76,7 @@ internal sealed class DisclosurePreview
         [
             .. After(earlier),
             .. includesKnown && earlier is not [] ? After([]) : [],
-            .. new FlowFindings(log, _table, _cancellation).Find(log.ApprovedOf(earlier), _questions),
+            .. new FlowFindings(log, _table, _cancellation).Find(log.ApprovedOf(earlier), _questions, asked),
             .. _questions.SelectMany(question =>
                 new ExpressionFindings(question.Name, question.Study, _table).Find(RowsOf(question.Study).Used)
             ),

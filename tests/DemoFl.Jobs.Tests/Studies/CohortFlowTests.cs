@@ -23,6 +23,10 @@ public sealed class CohortFlowTests : InMemoryFolderTests
     private const string Plain = "  plain: {task: regression, formula: y ~ sex, where: job != 'nurse' and age < 70}\n";
     private const string Aimed = "  aimed: {task: regression, formula: y ~ sex, where: age != 99 and job != 'nurse' and age < 70}\n";
 
+    /// <summary>The first step of the flow and a group of the table differ by a man who is 50.0002.</summary>
+    private const string Steps = "  steps: {task: regression, formula: y ~ 1, where: age < 50.0001 and sex == 'f'}\n";
+    private const string Groups = "  groups: {task: table-one, by: age < 50.0003, columns: y}\n";
+
     /// <summary>The persons 0 to 599, dealt to three sites. The last 30 lack an arm, and the first three the column gap.</summary>
     private Hospitals Sites => field ??= new(Folder, Schema, [TableOf(0), TableOf(1), TableOf(2)]) { IsAudited = true };
 
@@ -129,6 +133,18 @@ public sealed class CohortFlowTests : InMemoryFolderTests
     }
 
     [Fact]
+    public void Run_AtStrictWithManyEmptySteps_GivesTheServerFewCountsToAverage()
+    {
+        string where = string.Join(" and ", Enumerable.Range(1, 60).Select(step => $"n > -{step}"));
+        var question = QuestionOf(where, isStrict: true) with { Formula = "y ~ band", Derive = "band = cut(n, seq(-1, 599, 30))" };
+
+        var state = StudyEngine.Run(question, NumbersAtSites()).State;
+
+        // A flag, all persons, and those after each of ten steps.
+        Assert.Equal(12, state.Sums[^1].Length);
+    }
+
+    [Fact]
     public async Task Ask_TwoOrdersOfAFilterDifferByOnePerson_TheLogFlagsThem()
     {
         // Only person 300 fails both conditions.
@@ -148,6 +164,24 @@ public sealed class CohortFlowTests : InMemoryFolderTests
     public void Request_FlowsThatTogetherCountOnePerson_TellsTheOwner(string questions, bool isTold)
     {
         Planned.Hospitals.Rows[0].Add("99,,cook,f,50");
+
+        Assert.Equal(isTold, HasFinding(Planned.Request(Head + questions, 0)));
+        Assert.False(HasFinding(Planned.Request(Head + questions, 1)));
+    }
+
+    [Theory]
+    [InlineData(null, Steps + Groups, true)]
+    [InlineData(Steps, Groups, true)]
+    [InlineData(Groups, Steps, true)]
+    [InlineData(null, Steps + "  same: {task: table-one, by: age < 50.0001, columns: [y, job, sex]}\n", false)]
+    public async Task Request_StepThatDiffersFromAGroupByOnePerson_TellsTheOwner(string? answered, string questions, bool isTold)
+    {
+        Planned.Hospitals.Rows[0].Add("50.0002,,cook,m,50");
+        if (answered is not null)
+        {
+            Planned.Decide(Head + answered);
+            await Planned.RunAsync(Head + answered);
+        }
 
         Assert.Equal(isTold, HasFinding(Planned.Request(Head + questions, 0)));
         Assert.False(HasFinding(Planned.Request(Head + questions, 1)));

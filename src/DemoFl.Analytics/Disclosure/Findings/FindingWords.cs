@@ -97,8 +97,8 @@ internal static class FindingWords
             ),
             FindingKind.CloseFlows => new(
                 Risk.Medium,
-                $"Together, the counts of the filters' conditions set apart {singles} of your persons. That can show whether they meet "
-                    + $"the conditions on {columns} {ToWhom}.",
+                $"Together with other counts, those of a filter's conditions set apart {singles} of your persons. That can show whether "
+                    + $"they meet the conditions on {columns} {ToWhom}.",
                 "Approve if the purpose explains every condition. Otherwise deny, and ask why it is needed."
             ),
             FindingKind.DoubtfulReading => new(

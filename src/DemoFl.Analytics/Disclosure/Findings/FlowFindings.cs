@@ -9,7 +9,8 @@ namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// The linear test for the exact counts of cohort flows. The coordinator merges the small steps of one flow, but the counts of two filters
-/// can differ by a few persons. If a combination of counts covers g persons, one of them has a leverage of at least 1 / g.
+/// can differ by a few persons. If a combination of counts covers g persons, one of them has a leverage of at least 1 / g. A count can also
+/// differ by a few persons from that of a category in another question.
 /// </summary>
 /// <param name="log">The dataset's weight log.</param>
 /// <param name="table">The snapshot that the new questions read.</param>
@@ -21,28 +22,35 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
     /// <summary>One finding for each person who is set apart, so that an approval covers exactly those persons.</summary>
     /// <param name="approved">The earlier answers in plans, whose flows were exact.</param>
     /// <param name="asked">The new questions.</param>
-    public IEnumerable<DisclosureFinding> Find(QuestionWeights[] approved, (string Name, Study Study)[] asked)
+    /// <param name="weights">Their entries for the weight log.</param>
+    public IEnumerable<DisclosureFinding> Find(QuestionWeights[] approved, (string Name, Study Study)[] asked, QuestionWeights[] weights)
     {
         Filter[] added = [.. asked.Where(question => question.Study.State.Question.Where is not null).Select(FilterOf)];
-        Filter[] filters = added is [] ? [] : [.. EarlierFilters(approved), .. added];
-        Filter[] distinct = [.. filters.DistinctBy(filter => filter.Text)];
-        if (distinct.Length < 2 || !Array.Exists(filters, filter => filter.HasFlow))
-        {
-            return [];
-        }
-
-        // At level strict, only the count after the whole filter can be exact.
-        BitArray[] sets = [.. filters.SelectMany(filter => filter.HasFlow ? filter.Stages : filter.Stages[^1..])];
+        Filter[] earlier = [.. EarlierFilters(approved)];
         int minRows = asked.Max(question => question.Study.MinRows);
-        string[] sources = [.. distinct.Select(filter => filter.Source)];
-        string[] columns = [.. distinct.SelectMany(filter => filter.Columns).Distinct()];
-        return Exposed(sets, minRows).Select(FindingOf);
+        DisclosureFinding[] findings =
+        [
+            .. added is [] ? [] : BetweenFilters([.. earlier, .. added], minRows),
+            .. BesideGroups(added, [.. approved, .. weights], minRows),
+            .. BesideGroups(earlier, weights, minRows),
+        ];
+        return findings.DistinctBy(found => found.Key);
+    }
 
-        DisclosureFinding FindingOf(int person)
-        {
-            int row = table.ByPerson is null ? person : Array.IndexOf(table.ByPerson.PersonOf, person);
-            return new(FindingKind.CloseFlows, sources, columns, Persons: 1) { Rows = [row], Key = DisclosureKeys.CloseFlows(row) };
-        }
+    /// <summary>The persons in whom a group differs from a stage that only a flow counts, if they are fewer than m.</summary>
+    private static IEnumerable<int> BetweenStagesAnd(BitArray group, Filter filter, int minRows)
+    {
+        // If a group of the filter's own rows is close to a stage, the later steps are small, and the flow merges them.
+        bool hasOtherPersons = new BitArray(filter.Stages[^1]).Not().And(group).HasAnySet();
+        var stages = hasOtherPersons ? filter.Stages[1..^1] : [];
+        var differences = stages.Select(stage => FirstIn(new BitArray(stage).Xor(group), minRows));
+        return differences.Where(persons => persons.Length < minRows).SelectMany(persons => persons);
+    }
+
+    private static int[] FirstIn(BitArray persons, int count)
+    {
+        var members = Enumerable.Range(0, persons.Length).Where(persons.Get);
+        return [.. members.Take(count)];
     }
 
     private static double[][] GramOf(List<int>[] atoms, BitArray[] sets)
@@ -61,6 +69,50 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
     }
 
     private static double[] MembershipsOf(int person, BitArray[] sets) => Array.ConvertAll(sets, set => set[person] ? 1.0 : 0);
+
+    private IEnumerable<DisclosureFinding> BetweenFilters(Filter[] filters, int minRows)
+    {
+        Filter[] distinct = [.. filters.DistinctBy(filter => filter.Text)];
+        if (distinct.Length < 2 || !Array.Exists(filters, filter => filter.HasFlow))
+        {
+            return [];
+        }
+
+        // At level strict, only the count after the whole filter can be exact.
+        BitArray[] sets = [.. filters.SelectMany(filter => filter.HasFlow ? filter.Stages : filter.Stages[^1..])];
+        return Exposed(sets, minRows).Select(person => FindingOf(person, distinct));
+    }
+
+    /// <summary>Compares pairs, because the many categories of a plan give every person of a small site a high leverage.</summary>
+    private IEnumerable<DisclosureFinding> BesideGroups(Filter[] filters, QuestionWeights[] questions, int minRows)
+    {
+        var withSteps = filters.Where(filter => filter is { HasFlow: true, Stages.Length: > 2 });
+        Filter[] distinct = [.. withSteps.DistinctBy(filter => filter.Text)];
+        if (distinct is [])
+        {
+            yield break;
+        }
+
+        foreach (var group in log.VectorsOf(questions, table, cancellation).Groups().Select(PersonsOf))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            foreach (var filter in distinct)
+            {
+                foreach (int person in BetweenStagesAnd(group, filter, minRows))
+                {
+                    yield return FindingOf(person, [filter]);
+                }
+            }
+        }
+    }
+
+    private DisclosureFinding FindingOf(int person, Filter[] filters)
+    {
+        string[] sources = [.. filters.Select(filter => filter.Source)];
+        string[] columns = [.. filters.SelectMany(filter => filter.Columns).Distinct()];
+        int row = table.ByPerson is null ? person : Array.IndexOf(table.ByPerson.PersonOf, person);
+        return new(FindingKind.CloseFlows, sources, columns, Persons: 1) { Rows = [row], Key = DisclosureKeys.CloseFlows(row) };
+    }
 
     /// <summary>The persons whose leverage in these sets is that of a group of fewer than m.</summary>
     private IEnumerable<int> Exposed(BitArray[] sets, int minRows)

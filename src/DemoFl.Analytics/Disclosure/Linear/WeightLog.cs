@@ -42,9 +42,22 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
     {
         var columns = asked.SelectMany(question => question.Columns.Values).ToHashSet();
         QuestionWeights[] all = [.. earlier.Where(question => columns.Overlaps(question.Columns.Values)), .. asked];
-        var vectors = new WeightVectors(all, table.Rows, (schema, fields) =>
+        var vectors = VectorsOf(all, table, cancellation, change);
+        int firstNew = all.Length - asked.Length;
+        return (vectors.Count > LinearTest.MaxVectors ? null : new LinearTest(vectors, firstNew, table.ByPerson, cancellation), all);
+    }
+
+    /// <summary>The vectors of questions, of which the last has the snapshot's schema. See <see cref="Test"/> for the parameters.</summary>
+    public WeightVectors VectorsOf(
+        QuestionWeights[] questions,
+        OwnerTable table,
+        CancellationToken cancellation,
+        Func<string, double[], double[]>? change = null
+    )
+    {
+        return new WeightVectors(questions, table.Rows, (schema, fields) =>
         {
-            bool isOwn = schema.ToJson() == asked[0].Schema;
+            bool isOwn = schema.ToJson() == questions[^1].Schema;
             var others = ReadFurther(schema, [.. fields.Where(field => !isOwn || !table.Has(field))], cancellation);
             if (others is not null && others.Rows != table.Rows)
             {
@@ -62,8 +75,6 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
 
             return field => values.GetValueOrDefault(field);
         });
-        int firstNew = all.Length - asked.Length;
-        return (vectors.Count > LinearTest.MaxVectors ? null : new LinearTest(vectors, firstNew, table.ByPerson, cancellation), all);
     }
 
     /// <summary>

@@ -72,6 +72,13 @@ internal sealed class WeightVectors
     /// <summary>Whether a vector is the indicator of all rows of a set.</summary>
     public bool IsWhole(int vector) => _vectors.GetAt(vector).Value.Factors is [];
 
+    /// <summary>The rows of each category and cell, whose numbers the questions reveal.</summary>
+    public IEnumerable<int[]> Groups()
+    {
+        var indicators = Enumerable.Range(0, Count).Where(vector => IsIndicator(vector) && !IsWhole(vector));
+        return indicators.Select(RowsOf).Select(rows => Enumerable.Range(0, _rows).Where(rows.Get).ToArray());
+    }
+
     /// <summary>The rows in which two indicators differ.</summary>
     public IEnumerable<int> RowsBetween(int one, int other)
     {

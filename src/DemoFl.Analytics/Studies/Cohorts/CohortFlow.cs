@@ -18,6 +18,9 @@ internal sealed class CohortFlow
     /// <summary>The words of a round besides one for each condition: the flag, all persons, and the complete ones.</summary>
     private const int OtherWords = 3;
 
+    /// <summary>Conditions that remove nobody give the server one count again with other noise, so many would average the noise out.</summary>
+    private const int MaxNoisyConditions = 10;
+
     private readonly Study _study;
     private readonly FilterStep[] _conditions;
 
@@ -30,7 +33,8 @@ internal sealed class CohortFlow
         _conditions = FilterSteps.Of(study.Analysis.Scope, filter);
 
         // The question's other rounds have fixed the longest answer.
-        int last = study.Sums.MaxWords - OtherWords - 1;
+        int room = study.Sums.MaxWords - OtherWords;
+        int last = (study.IsStrict ? Math.Min(room, MaxNoisyConditions) : room) - 1;
         if (last < _conditions.Length)
         {
             _conditions = [.. _conditions[..last], FilterSteps.Join(_conditions[last..])];
