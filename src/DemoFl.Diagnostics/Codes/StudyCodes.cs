@@ -245,6 +245,13 @@ internal static class StudyCodes
         "Give the factor the schema's order, or draft the schema from the data frames."
     );
 
+    public static readonly DiagnosticCode WeightsNotRobust = new(
+        "weights-not-robust",
+        Analyst,
+        "A weighted Cox model that was asked from R has the usual standard errors, whereas `coxph` has robust ones for fractional weights.",
+        "Give `robust = TRUE`, or `robust = FALSE` if the weights count persons."
+    );
+
     public static readonly DiagnosticCode WeightsNotRounded = new(
         "weights-not-rounded",
         Analyst,

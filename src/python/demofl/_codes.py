@@ -358,6 +358,7 @@ CODES = {
     "values-undefined": ("warning", "analyst"),
     "weaker-rounds-answered": ("warning", "owner"),
     "weight-decay-kept": ("warning", "owner"),
+    "weights-not-robust": ("warning", "analyst"),
     "weights-not-rounded": ("warning", "analyst"),
     "weights-unchanged": ("warning", "owner"),
 }

@@ -75,15 +75,34 @@ log_likelihood <- function(fit) {
 }
 
 warn_of_unrounded_weights <- function(fit) {
-  weights <- key_of(fit, "weights")
-  is_weighted <- !is.null(c(weights, key_of(fit, "propensity")))
-  are_integers <- !is.null(weights) && identical(stored_model(fit)$fields[[weights]][["type"]], "integer")
-  if (identical(fit$json[["family"]], "binomial") && is_weighted && !are_integers) {
+  is_weighted <- !is.null(c(key_of(fit, "weights"), key_of(fit, "propensity")))
+  if (identical(fit$json[["family"]], "binomial") && is_weighted && !has_integer_weights(fit)) {
     warn_now(
       code = "weights-not-rounded",
       "R's glm() rounds the weights of a logistic model in its log-likelihood, and DemoFl does not. ",
       "Unless they are integers, the log-likelihood, AIC and BIC differ from R's."
     )
+  }
+}
+
+has_integer_weights <- function(fit) {
+  weights <- key_of(fit, "weights")
+  !is.null(weights) && identical(stored_model(fit)$fields[[weights]][["type"]], "integer")
+}
+
+# coxph() turns to robust errors by itself. The analyst who has given robust has chosen.
+warn_of_naive_errors <- function(result, diagnostics) {
+  for (fit in Filter(function(fit) has_model(fit) && is_cox(fit), c(list(result), result$questions))) {
+    written <- written_keys(fit)
+    is_open <- !is.null(written[["weights"]]) && is.null(written[["robust"]]) && !isTRUE(fit$json[["robust"]])
+    if (is_open && !has_integer_weights(fit)) {
+      weights <- key_of(fit, "weights")
+      text <- paste0(
+        "The Cox model with the weights ", weights, " has the usual standard errors. Unless those are integers, R's coxph() gives ",
+        "robust ones. Add robust = TRUE, or robust = FALSE if the weights count persons."
+      )
+      add_diagnostic(diagnostics, list(code = "weights-not-robust", severity = "warning", subject = weights, text = text))
+    }
   }
 }
 
@@ -132,14 +151,19 @@ formula.demofl_result <- function(x, question = NULL, ...) {
   eval(formula, globalenv())
 }
 
-# The formula as it was typed, or else as the program has stored it, with a dot written out. NULL if R cannot parse it.
-formula_call <- function(answer) {
+# The job keys of one question that the analyst has given in R.
+written_keys <- function(answer) {
   keys <- attr(answer, "request")$keys
   question <- attr(answer, "question")
-  if (!is.null(question)) {
-    keys <- if (is.list(keys[["questions"]])) keys[["questions"]][[question]]
+  if (is.null(question)) {
+    return(keys)
   }
-  formula <- keys[["formula"]]
+  if (is.list(keys[["questions"]])) keys[["questions"]][[question]]
+}
+
+# The formula as it was typed, or else as the program has stored it, with a dot written out. NULL if R cannot parse it.
+formula_call <- function(answer) {
+  formula <- written_keys(answer)[["formula"]]
   if (!is_call(formula, "~")) {
     formula <- parsed_text(if (is_text(formula)) as_utf8(formula) else answer$json[["formula"]])
   }

@@ -8,6 +8,9 @@ warn_of_orders <- function(result, frames, diagnostics) {
     for (name in intersect(names(model$fields), names(columns))) {
       factors <- lapply(Filter(is.factor, columns[[name]]), plain_column)
       categories <- categories_of(model$fields[[name]])
+      if (!has_positions(name, columns[[name]], categories, model)) {
+        warn_of_positions(name, categories, diagnostics)
+      }
       is_ranked <- any(vapply(factors, is.ordered, NA)) && is_compared_by_rank(name, model)
       if (is_ranked && !has_order(factors, categories, identity)) {
         warn_of_order(name, factors, categories, "Comparisons follow", diagnostics)
@@ -34,7 +37,38 @@ variables_by_reference <- function(fit) {
 is_compared_by_rank <- function(name, model) {
   column <- paste0("`?", literal_pattern(name), "`?")
   pattern <- paste0("(?<![\\w.])", column, "\\s*[<>]|[<>]=?\\s*", column, "(?![\\w.])")
+  is_written(pattern, model)
+}
+
+is_written <- function(pattern, model) {
   any(grepl(pattern, c(model[["formula"]], model[["where"]], model[["derive"]]), perl = TRUE))
+}
+
+# Whether the positions that a model counts are R's. A factor counts its unused levels too, unless factor() has dropped them.
+has_positions <- function(name, columns, categories, model) {
+  column <- paste0("`?", literal_pattern(name), "`?")
+  number <- "as\\.(?:numeric|integer|double)"
+  counts_all <- is_written(paste0(number, "\\(", column, "\\)|relevel\\(", column, ", ref = \\d+L\\)"), model)
+  counts_used <- is_written(paste0(number, "\\((?:factor|droplevels)\\(", column, "\\)\\)"), model)
+  factors <- Filter(is.factor, lapply(columns, function(cells) if (is.character(cells) && counts_used) factor(cells) else cells))
+  if (length(factors) == 0 || !(counts_all || counts_used)) {
+    return(TRUE)
+  }
+  levels <- tolower(pooled_levels(factors))
+  used <- intersect(levels, tolower(pooled_levels(lapply(factors, droplevels))))
+  known <- intersect(used, tolower(categories))
+  positions <- sort(match(known, tolower(categories)))
+  is_as_in <- function(counted) identical(positions, sort(match(known, counted)))
+  is_in_order <- has_order(Filter(is.factor, columns), categories, identity)
+  is_in_order && (!counts_all || is_as_in(levels)) && (!counts_used || is_as_in(used))
+}
+
+warn_of_positions <- function(name, categories, diagnostics) {
+  text <- paste0(
+    "The model counts the positions of '", name, "' among the schema's categories ", toString(categories), ", and R counts other levels ",
+    "in these data frames. Name the category in quotes, or list the levels with factor(", name, ", levels = c(...))."
+  )
+  add_diagnostic(diagnostics, list(code = "factor-order-differs", severity = "warning", subject = name, text = text))
 }
 
 # Each site's factor may lack levels, so the schema is also right if it agrees with every one of them.

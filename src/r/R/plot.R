@@ -2,16 +2,22 @@
 
 # nolint start: object_name_linter. The argument has the name that it has in the package survival.
 plot.demofl_result <- function(x, question = NULL, conf.int = NULL, col = NULL, lty = 1, lwd = 1, legend = TRUE,
-                               names = getOption("demofl.names", "demofl"), ...) {
+                               fun = NULL, names = getOption("demofl.names", "demofl"), ...) {
   # nolint end
   answer <- answer_of(x, question)
   has_curves <- any(c("survival", "incidence") %in% names(answer$tables))
   if (!has_curves && is.null(answer$tables[["coefficients"]])) {
     fail("plot() draws survival curves, cumulative incidence and a model's coefficients. This result has none; see its $tables.")
   }
+  if (!is.null(fun) && !(identical(fun, "event") && has_curves)) {
+    fail("fun is \"event\", which turns survival curves into the probability of the event. For other scales, plot the result's $tables.")
+  }
+  if ("xscale" %in% base::names(list(...))) {
+    fail("plot() has no argument xscale. Divide the time in the formula, as in Surv(days / 365.25, died).")
+  }
   style <- list(col = col, lty = lty, lwd = lwd)
   drawn <- in_utf8(
-    if (has_curves) plot_curves(answer, conf.int, style, legend, list(...)) else plot_forest(answer, names, style, list(...))
+    if (has_curves) plot_curves(answer, fun, conf.int, style, legend, list(...)) else plot_forest(answer, names, style, list(...))
   )
   invisible(drawn)
 }
@@ -32,14 +38,18 @@ curve_points <- function(answer) {
   data.frame(curve, time = table$time, estimate = table[[kind]], low = table$low, high = table$high)
 }
 
-plot_curves <- function(answer, has_intervals, style, has_legend, arguments) {
+plot_curves <- function(answer, fun, has_intervals, style, has_legend, arguments) {
   points <- curve_points(answer)
+  is_survival <- !is.null(answer$tables[["survival"]])
+  if (is_survival && identical(fun, "event")) {
+    points[c("estimate", "low", "high")] <- 1 - points[c("estimate", "high", "low")]
+    is_survival <- FALSE
+  }
   curves <- unique(points$curve)
   # As in plot.survfit(), only a single curve shows its interval by default.
   has_intervals <- if (is.null(has_intervals)) length(curves) == 1 else has_intervals
   style$col <- if (is.null(style$col)) seq_along(curves) else style$col
   style <- lapply(style, rep_len, length(curves))
-  is_survival <- !is.null(answer$tables[["survival"]])
   label <- if (is_survival) "Survival" else "Cumulative incidence"
   open_plot(list(xlim = range(0, points$time), ylim = c(0, 1), xlab = "Time", ylab = label), arguments)
   for (i in seq_along(curves)) {

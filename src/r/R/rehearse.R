@@ -43,6 +43,8 @@ run_rehearsal <- function(parties, request, folder, resume, progress, options) {
     }
     result <- with_request(result, request)
     warn_of_orders(result, frames, diagnostics)
+    warn_of_naive_errors(result, diagnostics)
+    warn_of_own_functions(request, diagnostics)
     result$diagnostics <- diagnostics_frame(diagnostics$found)
     result
   })

@@ -9,9 +9,27 @@ captured_keys <- function(caller, ...) {
     name <- c(names(written)[i], "")[1]
     expression <- written[[i]]
     is_rewritten <- name %in% c("subset", "weights") || (name == "questions" && has_unquoted_keys(expression))
+    require_job_keys(name, expression)
     keys[i] <- list(if (is_rewritten) unquoted_value(name, expression, writer_of(name, caller)) else ...elt(i))
   }
   keys
+}
+
+# Arguments of glm() and coxph() that are no job keys. R would look for their columns in the session.
+model_arguments <- c(
+  offset = "Write it as a term of the formula, as in + offset(log(years)).",
+  cluster = "Write it as a term of the formula, as in + cluster(patient).",
+  ties = "A Cox model always uses Efron's method, as coxph() does by default.",
+  na.action = "A model always leaves out the rows that lack one of its variables.",
+  contrasts = "A model always has treatment contrasts. Choose their reference with relevel()."
+)
+
+require_job_keys <- function(name, expression) {
+  questions <- if (name == "questions" && is_call(expression, "list")) as.list(expression)[-1]
+  of_questions <- lapply(questions, function(question) if (is_call(question, "list")) names(question))
+  for (argument in intersect(c(name, unlist(of_questions)), names(model_arguments))) {
+    fail("There is no job key ", argument, ". ", model_arguments[[argument]])
+  }
 }
 
 # A function that passes its dots on is not where they were written.
@@ -58,6 +76,7 @@ filled_request <- function(request, env, parties) {
   scope <- list(env = env, tables = known_tables(request, parties), derived = character(), record = record)
   request$keys <- filled_keys(request$keys, scope)
   request[c("values", "spellings")] <- list(record$values, record$spellings)
+  request$own_functions <- record$own_functions
   request
 }
 

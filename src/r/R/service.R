@@ -186,7 +186,11 @@ fetch_result <- function(job, folder) {
     on.exit(if (length(dir(folder, all.files = TRUE, no.. = TRUE)) == 0) unlink(folder, recursive = TRUE))
   }
   downloaded <- ask_about(job, "download", paste0("--out=", path.expand(folder)))
-  with_request(load_result(downloaded[["folder"]], job$diagnostics), job[["request"]])
+  result <- with_request(load_result(downloaded[["folder"]], job$diagnostics), job[["request"]])
+  warn_of_naive_errors(result, job$diagnostics)
+  warn_of_own_functions(job[["request"]], job$diagnostics)
+  result$diagnostics <- diagnostics_frame(job$diagnostics$found)
+  result
 }
 
 resume <- function(job) {

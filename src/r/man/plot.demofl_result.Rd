@@ -6,7 +6,7 @@ Draws survival curves, curves of cumulative incidence, or a model's ratios or co
 }
 \usage{
 \method{plot}{demofl_result}(x, question = NULL, conf.int = NULL, col = NULL,
-     lty = 1, lwd = 1, legend = TRUE,
+     lty = 1, lwd = 1, legend = TRUE, fun = NULL,
      names = getOption("demofl.names", "demofl"), ...)
 }
 \arguments{
@@ -15,6 +15,7 @@ Draws survival curves, curves of cumulative incidence, or a model's ratios or co
 \item{conf.int}{Whether curves show their log-log confidence intervals. By default only a single curve does.}
 \item{col, lty, lwd}{The colour, line type and width of each curve or interval.}
 \item{legend}{Whether several curves get a legend.}
+\item{fun}{With \code{"event"}, survival curves show the probability of the event, as for \code{survfit}.}
 \item{names}{The names of the coefficients, as for \code{\link{coef.demofl_result}}.}
 \item{\dots}{Arguments of \code{plot.default}, such as \code{xlim}, \code{xlab} and \code{main}.}
 }

@@ -15,6 +15,7 @@ sites <- withr::with_seed(3, lapply(trial_sites(), function(rows) {
 pooled <- pooled_rows(sites)
 schema <- suppressWarnings(draft_schema(sites, target = "died"))
 edges <- c(0, 55, 65, Inf)
+ceiling <- eval(quote(function(x) trunc(x) + 1), globalenv())
 newdata <- transform(pooled[c(1:20, 300:310), c("age", "arm", "stage", "days", "site")], age = replace(age, 3, NA))
 
 model_of_formula <- function(formula, ...) list(task = "regression", formula = formula, ...)
@@ -29,6 +30,9 @@ study <- suppressWarnings(rehearse(sites, task = "study", schema = schema, folde
   cox_small = list(task = "cox", formula = Surv(days, died) ~ arm, subset = age > 45),
   stratified = model_of_formula(died ~ age + strata(site), weights = ~ age / 60),
   robust = list(task = "cox", formula = Surv(days, died) ~ arm + offset(age / 50), robust = TRUE),
+  weighted = list(task = "cox", formula = Surv(days, died) ~ arm, weights = age / 60),
+  counted = list(task = "cox", formula = Surv(days, died) ~ arm, weights = copies),
+  chosen = list(task = "cox", formula = Surv(days, died) ~ arm, weights = ceiling(age), robust = FALSE),
   random = model_of_formula(score ~ age + (1 | id)),
   powers = model_of_formula(score ~ poly(age, 2, raw = TRUE) * stage),
   curves = list(task = "survival", formula = Surv(days, died) ~ arm)
@@ -147,6 +151,14 @@ test_that("parameters that are no coefficients count, and unrounded weights have
   expect_error(deviance(fits$random), "random intercept")
 })
 
+test_that("a Cox model has a warning if coxph() would turn to robust errors", {
+  expect_equal(study$diagnostics$subject[study$diagnostics$code == "weights-not-robust"], "age/60")
+})
+
+test_that("a function of the session that hides a usual one has a warning", {
+  expect_equal(study$diagnostics$subject[study$diagnostics$code == "notation-read-otherwise"], "ceiling")
+})
+
 test_that("anova refuses fits that are not nested, or may be of different rows", {
   changed <- function(fit, field, value) replace(fit, "json", list(replace(fit$json, field, value)))
   with_key <- function(fit, ...) structure(fit, keys = utils::modifyList(attr(fit, "keys"), list(...)))
@@ -198,6 +210,11 @@ test_that("plots draw the curves and the ratios", {
   curve <- survival::survfit(Surv(days, died) ~ 1, pooled, subset = arm == "drug")
   expect_same(drug$estimate, summary(curve, drug$time)$surv)
   expect_gt(graphics::par("usr")[2], max(drawn$time))
+
+  events <- plot(fits$curves, fun = "event")
+  expect_equal(events[c("estimate", "low")], 1 - drawn[c("estimate", "high")], ignore_attr = TRUE)
+  expect_error(plot(fits$curves, fun = "cloglog"), "fun is")
+  expect_error(plot(fits$curves, xscale = 365.25), "Divide the time")
 
   drawn <- plot(study, "cox")
   expect_same(as.matrix(drawn[c("low", "high")]), exp(confint(references$cox)))

@@ -68,6 +68,7 @@ test_that("in the C locale, models of such columns equal R's, and a frame with a
   reordered <- lapply(sites, function(frame) {
     frame$usual <- factor(frame$usual, c("yes", "no"))
     frame$state <- factor(frame$state, c("alive", "dead"))
+    frame$group <- factor(frame$group, c("unused", "case", "control"))
     frame
   })
   formula_of <- function(text) suppressWarnings(as.formula(text))
@@ -77,10 +78,10 @@ test_that("in the C locale, models of such columns equal R's, and a frame with a
       task = "regression", formula = formula_of("mass ~ `gr\u00f6\u00dfe` + ville + `\u00e9lev\u00e9`"),
       derive = stats::setNames(list(formula_of("~ `gr\u00f6\u00dfe` > 170")), "\u00e9lev\u00e9")
     ),
-    other = list(task = "regression", formula = mass ~ usual + I(state == "dead"))
+    other = list(task = "regression", formula = mass ~ usual + I(state == "dead") + relevel(group, 2) + as.numeric(rank))
   )))
   expect_equal(coef(study, "logistic", names = "R"), coef(logistic), tolerance = 1e-7)
-  expect_equal(study$diagnostics$subject[study$diagnostics$code == "factor-order-differs"], "usual")
+  expect_equal(study$diagnostics$subject[study$diagnostics$code == "factor-order-differs"], c("group", "usual"))
 
   fit <- study$questions$linear
   expect_identical(names(coef(fit, names = "R")), c("(Intercept)", "gr\u00f6\u00dfe", "villel'\u00eele", "\u00e9lev\u00e9TRUE"))
@@ -101,4 +102,15 @@ test_that("an order is compared as rbind() pools it, and in full only where rank
   expect_false(has_order(lacking[2], c("I", "III", "II"), identity))
   expect_true(is_compared_by_rank("rank", list(where = 'rank >= "c"')))
   expect_false(is_compared_by_rank("rank", list(where = 'rank == "c" & old_rank > 1')))
+})
+
+test_that("positions differ if R counts a level that the schema lacks, or the schema a category that factor() drops", {
+  are_alike <- function(formula, column, categories) has_positions("x", list(column), categories, list(formula = formula))
+  unused <- factor(c("a", "c"), c("a", "b", "c"))
+  expect_false(are_alike("y ~ as.numeric(x)", unused, c("a", "c")))
+  expect_true(are_alike("y ~ as.numeric(x)", unused, c("a", "b", "c")))
+  expect_false(are_alike("y ~ as.numeric(x)", factor(c("a", "b")), c("b", "a")))
+  expect_false(are_alike("y ~ as.integer(factor(x))", c("a", "c"), c("a", "b", "c")))
+  expect_true(are_alike("y ~ as.integer(factor(x))", unused, c("a", "c")))
+  expect_true(are_alike("y ~ relevel(x, ref = \"c\")", unused, c("a", "c")))
 })

@@ -32,6 +32,11 @@ test_that("columns, derived columns, functions, arguments and constants are not 
   expect_error(sent_by(where = ~ days > T), "hides R's constant") # nolint
 })
 
+test_that("the other arguments of R's models are refused with their spelling", {
+  expect_error(sent_by(formula = died ~ age, offset = log(days)), "term of the formula")
+  expect_error(sent_by(questions = list(a = list(ties = "breslow"))), "Efron")
+})
+
 test_that("a value for each patient is never sent", {
   rows <- trial_sites()$north
   few <- rows[1:20, ]
