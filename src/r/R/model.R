@@ -144,7 +144,8 @@ formula.demofl_result <- function(x, question = NULL, ...) {
     fail("This result has no formula.")
   }
   formula <- formula_call(answer)
-  if (is.null(formula)) {
+  # A server has written the text, and R would run any call but a tilde.
+  if (!is.call(formula) || !identical(formula[[1]], quote(`~`))) {
     fail("The formula ", text, " has a notation that R lacks. Its text is the result's $json$formula.")
   }
   # A job's formula has no variable of this session, so it needs no other environment.

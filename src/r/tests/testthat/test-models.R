@@ -203,6 +203,13 @@ test_that("a result that is read again has all methods but update", {
   expect_error(update(stored$cox, . ~ . - age), "read later")
 })
 
+test_that("a stored formula is never run as code", {
+  stored <- suppressWarnings(read_result("plan"))$questions$cox
+  stored$json$formula <- 'file.create("ran")'
+  expect_error(formula(stored), "notation that R lacks")
+  expect_false(file.exists("ran"))
+})
+
 test_that("plots draw the curves and the ratios", {
   withr::local_pdf(NULL)
   drawn <- plot(fits$curves, xlab = "Days", conf.int = TRUE)
