@@ -168,7 +168,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["ExactQuartileSearch"] = ("table-one", "between points of a grid"),
             ["CohortFlow"] = ($"{All} validate", "after each condition"),
             ["TargetRegression"] = ("regression", "X'WX"),
-            ["DesignMatrix"] = ("glm cox", "cell sizes"),
+            ["DesignSupport"] = ("glm cox", "cell sizes"),
             ["GlmAnalysis"] = ("glm", "totals"),
             ["ModelAnalysis"] = ("glm cox", "at each step"),
             ["NewtonRounds"] = ("glm cox", "at each step"),
