@@ -130,7 +130,9 @@ def check_r_package(release: Path, program: Path) -> None:
 
 
 def run_slow_checks(source: Path, built: Path) -> None:
-    """The checks that CI leaves out. They get the released files, and do not publish their own."""
+    """The checks that CI leaves out. Those of packaging and compatibility get the released files, and do not publish their own."""
+    with step("the second tier's tests"):
+        run_check([source / "scripts" / "test", "--second-tier"], source, {})
     with step("the tests of packaging, installs and deployment"):
         # Git ignores what scripts/test-deps has installed, so the clone lacks it.
         if (CHECKOUT / KUBERNETES_SCHEMAS).is_dir() and not (source / KUBERNETES_SCHEMAS).exists():

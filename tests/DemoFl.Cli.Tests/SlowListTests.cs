@@ -6,18 +6,26 @@ namespace DemoFl.Cli.Tests;
 /// <summary>A slow test that is renamed must not slip into an earlier tier unnoticed.</summary>
 public sealed class SlowListTests
 {
-    [Theory]
-    [InlineData("slow.txt")]
-    [InlineData("packaging.txt")]
-    [InlineData("weekly.txt")]
-    public void List_EveryPrefix_MatchesATest(string list)
+    private const string Input = "input: ";
+
+    private static readonly string Folder = Path.Combine(Repository.Root, "tests");
+
+    /// <summary>An input that has moved would never make its check run again.</summary>
+    [Fact]
+    public void Lists_EveryLine_NamesATestOrAnInput()
     {
-        string folder = Path.Combine(Repository.Root, "tests");
-        string[] tests = [.. Directory.EnumerateFiles(folder, "*Tests*.cs", SearchOption.AllDirectories).SelectMany(NamesIn)];
-        var prefixes = File.ReadLines(Path.Combine(folder, list))
-            .Where(line => line.Length > 0 && line[0] != '#' && !File.Exists(Path.Combine(Repository.Root, line)));
-        string[] stale = [.. prefixes.Where(prefix => !tests.Any(test => test.StartsWith(prefix, StringComparison.Ordinal)))];
-        Assert.True(stale.Length == 0, $"No test matches these lines of tests/{list}:\n{string.Join('\n', stale)}");
+        string[] tests = [.. Directory.EnumerateFiles(Folder, "*Tests*.cs", SearchOption.AllDirectories).SelectMany(NamesIn)];
+        string[] secondTier = Directory.GetFiles(Path.Combine(Folder, "second-tier"));
+        string[] lists = [Path.Combine(Folder, "slow.txt"), Path.Combine(Folder, "weekly.txt"), .. secondTier];
+
+        var entries = lists.SelectMany(File.ReadLines).Where(line => line.Length > 0 && line[0] != '#');
+
+        Assert.All(entries, entry => Assert.True(Exists(entry), $"Nothing matches the line '{entry}'."));
+
+        bool Exists(string entry) =>
+            entry.StartsWith("DemoFl.", StringComparison.Ordinal)
+                ? tests.Any(test => test.StartsWith(entry, StringComparison.Ordinal))
+                : Path.Exists(Path.Combine(Repository.Root, entry.Replace(Input, "", StringComparison.Ordinal)));
     }
 
     [Fact]
