@@ -1,5 +1,6 @@
 """Guarantee P1 for site functions: a site's summed array is nowhere but at its own node."""
 
+import mmap
 import pathlib
 import re
 
@@ -9,6 +10,8 @@ from function_hospitals import Hospitals
 SIZE = 100_000
 WORD_BITS = 61
 FRACTION_BITS = 72
+# The bits of a page's entry in /proc/PID/pagemap that say that it is in memory or swapped out.
+HAS_CONTENT = np.uint64(0b11 << 62)
 
 
 def needles_of(array):
@@ -19,16 +22,28 @@ def needles_of(array):
     return {"floats": numbers.tobytes(), "words": np.array(words, "<i8").tobytes(), "text": repr(float(numbers[0]))[:15].encode()}
 
 
+def used_ranges(pagemap, begin, end):
+    """The runs of pages in a private region that the process has touched. Most of what a runtime reserves is never used."""
+    pagemap.seek(begin // mmap.PAGESIZE * 8)
+    entries = np.frombuffer(pagemap.read((end - begin) // mmap.PAGESIZE * 8), np.uint64)
+    is_used = (entries & HAS_CONTENT) != 0
+    edges = np.flatnonzero(np.diff(is_used, prepend=False, append=False))
+    return (begin + edges.reshape(-1, 2) * mmap.PAGESIZE).tolist()
+
+
 def memory_of(process):
-    """The process's writable regions."""
-    regions = re.findall(r"^([0-9a-f]+)-([0-9a-f]+) rw", pathlib.Path(f"/proc/{process.pid}/maps").read_text(), re.MULTILINE)
-    with open(f"/proc/{process.pid}/mem", "rb", buffering=0) as memory:
-        for begin, end in regions:
-            try:
-                memory.seek(int(begin, 16))
-                yield memory.read(int(end, 16) - int(begin, 16))
-            except OSError:
-                continue  # it was unmapped meanwhile
+    """The process's writable memory."""
+    folder = pathlib.Path(f"/proc/{process.pid}")
+    regions = re.findall(r"^([0-9a-f]+)-([0-9a-f]+) rw.([ps])", (folder / "maps").read_text(), re.MULTILINE)
+    with open(folder / "mem", "rb", buffering=0) as memory, open(folder / "pagemap", "rb", buffering=0) as pagemap:
+        for first, last, sharing in regions:
+            region = int(first, 16), int(last, 16)
+            for begin, end in used_ranges(pagemap, *region) if sharing == "p" else [region]:
+                try:
+                    memory.seek(begin)
+                    yield memory.read(end - begin)
+                except OSError:
+                    continue  # it was unmapped meanwhile
 
 
 def files_of(name):
