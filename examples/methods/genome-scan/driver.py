@@ -20,7 +20,7 @@ TERMS = len(COVARIATES) + 2
 
 
 def open_biobanks(profile: List[str], variants: int) -> demofl.Sites:
-    numbers = MAX_STEPS * variants * (1 + TERMS + TERMS * (TERMS + 1) // 2)
+    numbers = MAX_STEPS * (1 + variants * (1 + TERMS + TERMS * (TERMS + 1) // 2))
     job: Dict[str, Any] = {"sample": "data/sample", "purpose": "Variants of the disease", "max_calls": MAX_STEPS, "max_numbers": numbers}
     if profile:
         return demofl.connect(profile=profile[0]).open("sites", sites=BIOBANKS, **job)
@@ -41,9 +41,11 @@ def scan(sites: Any, variants: pd.DataFrame) -> pd.DataFrame:
     errors = np.full(len(variants), np.nan)
     persons = np.zeros(len(variants), int)
     active = np.arange(len(variants))
-    for _ in range(MAX_STEPS):
+    for steps in range(MAX_STEPS):
         asked = variants.iloc[active][["id", "effect", "other"]].reset_index(drop=True)
         total = sites.newton(variants=asked, covariates=COVARIATES, beta=beta[active])
+        if steps == 0 and total["sites_without_variants"] > 0:
+            sys.exit("A biobank has none of the listed variants. Does its data.bim name them and their alleles as the list does?")
         persons[active] = total["persons"][:, 0]
         information = symmetric(total["information"])
         eigenvalues = np.linalg.eigvalsh(information)

@@ -13,6 +13,7 @@ import pandas as pd
 import pytest
 
 METHODS = Path(__file__).resolve().parents[3] / "examples" / "methods"
+VARIANTS = pd.DataFrame({"id": ["rs1"], "effect": "A", "other": "G"})
 needs_r = pytest.mark.skipif(shutil.which("Rscript") is None, reason="R is not installed.")
 
 
@@ -22,15 +23,36 @@ def run_r(script, folder):
     return subprocess.run(["Rscript", "--vanilla", "test.R"], cwd=folder, capture_output=True, text=True)
 
 
-def scan(folder, ages, first_allele="A", persons=4):
+def newton_at(folder, ages, first_allele="A", persons=4, header="FID IID", person="f p{}", variant="rs1"):
     """Every person has two copies of G, which is the second allele."""
     (folder / "data.fam").write_text("".join(f"f p{row} 0 0 1 {1 + row % 2}\n" for row in range(persons)))
-    (folder / "data.cov").write_text("FID IID age\n" + "".join(f"f p{row} {age}\n" for row, age in enumerate(ages)))
-    (folder / "data.bim").write_text(f"1 rs1 0 1 {first_allele} G\n")
+    (folder / "data.cov").write_text(f"{header} age\n" + "".join(f"{person.format(row)} {age}\n" for row, age in enumerate(ages)))
+    (folder / "data.bim").write_text(f"1 {variant} 0 1 {first_allele} G\n")
     (folder / "data.bed").write_bytes(b"\x6c\x1b\x01" + b"\xff" * ((persons + 3) // 4))
-    newton = runpy.run_path(str(METHODS / "genome-scan/sites/sites.py"))["newton"]
-    total = newton(str(folder), pd.DataFrame({"id": ["rs1"], "effect": "A", "other": "G"}), ["age"], np.zeros((1, 3)))
-    return total["persons"].item()
+    return functools.partial(runpy.run_path(str(METHODS / "genome-scan/sites/sites.py"))["newton"], str(folder))
+
+
+def scan(folder, ages, **files):
+    return newton_at(folder, ages, **files)(VARIANTS, ["age"], np.zeros((1, 3)))["persons"].item()
+
+
+@pytest.mark.parametrize("header, person", [("#FID\tIID", "f p{}"), ("#IID", "p{}")])
+def test_the_scan_reads_the_headers_of_plink_2(tmp_path, header, person):
+    assert scan(tmp_path, [50, 55, 60], header=header, person=person) == 3
+
+
+def test_the_scan_fails_at_a_site_whose_persons_have_other_identifiers(tmp_path):
+    with pytest.raises(ValueError, match="the same identifiers"):
+        scan(tmp_path, [50, 55, 60, 70], person="0 p{}")
+
+
+@pytest.mark.parametrize("variant, outcome", [("rs1", contextlib.nullcontext()), ("1:1:A:G", pytest.raises(SystemExit, match="none of"))])
+def test_the_scan_stops_if_a_site_has_none_of_the_variants(tmp_path, variant, outcome):
+    pytest.importorskip("matplotlib")
+    scan_all = runpy.run_path(str(METHODS / "genome-scan/driver.py"))["scan"]
+    scan_all.__globals__["COVARIATES"] = ["age"]
+    with outcome:
+        scan_all(types.SimpleNamespace(newton=newton_at(tmp_path, [50, 55, 60, 70], variant=variant)), VARIANTS)
 
 
 def test_the_scan_leaves_out_a_covariate_of_minus_nine(tmp_path):

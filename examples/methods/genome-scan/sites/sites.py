@@ -13,9 +13,14 @@ COPIES_IN_BYTE = COPIES[:, np.arange(256)[:, None] >> [0, 2, 4, 6] & 3]
 def newton(folder: str, variants: pd.DataFrame, covariates: list, beta: np.ndarray) -> dict:
     """``variants`` has the columns id, effect and other. ``beta`` has a row for each: the intercept, the covariates, the variant."""
     persons = pd.read_csv(f"{folder}/data.fam", sep=r"\s+", names=["FID", "IID", "father", "mother", "sex", "status"], dtype=str)
-    recorded = pd.read_csv(f"{folder}/data.cov", sep=r"\s+", dtype={"FID": str, "IID": str}).set_index(["FID", "IID"]).replace(-9, np.nan)
-    x = np.c_[np.ones(len(persons)), recorded[covariates].reindex(pd.MultiIndex.from_frame(persons[["FID", "IID"]]))]
+    recorded = pd.read_csv(f"{folder}/data.cov", sep=r"\s+", dtype=dict.fromkeys(["FID", "IID", "#FID", "#IID"], str))
+    recorded = recorded.rename(columns={"#FID": "FID", "#IID": "IID"})  # PLINK 2's header, which may lack the family
+    keys = [key for key in ("FID", "IID") if key in recorded]
+    matched = persons[keys].merge(recorded, how="left", on=keys, validate="one_to_one")
+    x = np.c_[np.ones(len(persons)), matched[covariates].replace(-9, np.nan)]
     is_complete = persons["status"].isin(["1", "2"]).to_numpy() & ~np.isnan(x).any(axis=1)
+    if not is_complete.any():
+        raise ValueError("Nobody in data.fam has a status of 1 or 2 and covariates in data.cov. Do both files have the same identifiers?")
     y = (persons["status"] == "2").to_numpy()
     x = np.nan_to_num(x)
     products = np.column_stack([x[:, i] * x[:, j] for i, j in zip(*np.tril_indices(x.shape[1]))])
@@ -37,4 +42,5 @@ def newton(folder: str, variants: pd.DataFrame, covariates: list, beta: np.ndarr
         r = is_used * (y - p)
         w = is_used * p * (1 - p)
         sums.append(np.c_[is_used.sum(axis=1), r @ x, (r * g).sum(axis=1), w @ products, (w * g) @ x, (w * g * g).sum(axis=1)])
-    return dict(zip(["persons", "score", "information"], np.hsplit(np.vstack(sums), [1, 1 + beta.shape[1]])))
+    totals = dict(zip(["persons", "score", "information"], np.hsplit(np.vstack(sums), [1, 1 + beta.shape[1]])))
+    return {**totals, "sites_without_variants": int((coding == 2).all())}
