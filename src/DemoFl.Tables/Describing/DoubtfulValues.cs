@@ -12,18 +12,23 @@ internal static class DoubtfulValues
     public static SchemaField WithCodes(SchemaField field, IEnumerable<double> codes)
     {
         var wider = field;
-        foreach (double code in codes.Order())
+        double[] ascending = [.. codes.Order()];
+        foreach (double code in ascending)
         {
             string text = MissingCodes.Text(code),
                 bound = "";
+
+            // A doubtful value that lies nearer to the bound may be genuine, so the advised bound still admits it.
             if (field.IsBelow(code))
             {
-                bound = $" and set \"minimum\" to {MissingCodes.Text(field.Minimum!.Value)}";
+                double minimum = ascending.Where(other => other > code).Append(field.Minimum!.Value).Min();
+                bound = $" and set \"minimum\" to {MissingCodes.Text(minimum)}";
                 wider = wider with { Minimum = Math.Min(wider.Minimum!.Value, code), ExcludesMinimum = false };
             }
             else if (field.IsAbove(code))
             {
-                bound = $" and set \"maximum\" to {MissingCodes.Text(field.Maximum!.Value)}";
+                double maximum = ascending.Where(other => other < code).Append(field.Maximum!.Value).Max();
+                bound = $" and set \"maximum\" to {MissingCodes.Text(maximum)}";
                 wider = wider with { Maximum = code, ExcludesMaximum = false };
             }
 

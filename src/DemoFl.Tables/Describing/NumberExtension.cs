@@ -27,6 +27,7 @@ internal static class NumberExtension
 
         var wider = DoubtfulValues.WithCodes(Widened(field, all.Without(codes)), codes);
         wider = ScaleQuestion.Revised(wider, all.Without(codes));
+        wider = BoundAdvice.Revised(wider, all);
         if (wider.Minimum != field.Minimum || wider.ExcludesMinimum != field.ExcludesMinimum)
         {
             changes.Add(Change("less", field.Minimum, wider.Minimum));
@@ -52,7 +53,8 @@ internal static class NumberExtension
         return areAllCodes ? beyond : beyond.Intersect(MissingCodes.Among(numbers));
     }
 
-    private static SchemaField Widened(SchemaField field, NumberSpread numbers)
+    /// <summary>Widens the bounds that the numbers exceed, and asks about outliers.</summary>
+    public static SchemaField Widened(SchemaField field, NumberSpread numbers)
     {
         if (numbers.Distinct == 0)
         {

@@ -1,3 +1,6 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
 namespace DemoFl.Tables.Tests.Describing;
 
 /// <summary>Extension of a schema by further owners' files.</summary>
@@ -108,6 +111,28 @@ public sealed class SchemaExtensionTests : FolderTests
         var extended = SchemaExtension.Of(Folder.Write("second.csv", Rows.Of("grade,y", 90, i => $"{i % 5},{i}")), draft).Schema;
 
         Assert.Equal("A few integers: a quantity, or category codes? Codes need 'categories'.", extended.Fields[0].Question);
+    }
+
+    /// <summary>Each table has 90 values from its first number in steps of its second, and then the others.</summary>
+    [Theory]
+    [InlineData("150 2 0 0|8 3", "0", "minimum")]
+    [InlineData("150 2 -9 -9|8 3 -9", "-9", "minimum")]
+    [InlineData("150 2 -9 0 0", "-9", "minimum")]
+    [InlineData("150 2 9999|150 30 9999", "9999", "maximum")]
+    [InlineData("150 2 150 150 150|150 2 90000|150 30", "90000", "maximum")]
+    public void Of_SeveralTables_AdvisesABoundThatAllTheirOtherValuesKeep(string tables, string doubtful, string key)
+    {
+        int[][] values = [.. tables.Split('|').Select(table => ValuesOf([.. table.Split(' ').Select(int.Parse)]))];
+        string[] paths = [.. values.Select((own, site) => Folder.Write($"{site}.csv", Rows.Of("ldl,y", own.Length, i => $"{own[i]},{i}")))];
+
+        var schema = paths[1..].Aggregate(TableDescription.Of(paths[0], "y"), (draft, path) => SchemaExtension.Of(path, draft).Schema);
+
+        string advice = Regex.Match(schema.Fields[0].Question!, $"set \"{key}\" (?:back )?to (-?[0-9]+)").Groups[1].Value;
+        int bound = int.Parse(advice, CultureInfo.InvariantCulture);
+        var beyond = values.SelectMany(own => own).Where(value => key == "minimum" ? value < bound : value > bound);
+        Assert.All(beyond, value => Assert.Equal(doubtful, $"{value}"));
+
+        static int[] ValuesOf(int[] table) => [.. Enumerable.Range(0, 90).Select(i => table[0] + (i * table[1])), .. table[2..]];
     }
 
     private SchemaExtension Extend(string heading, int count, Func<int, FormattableString> row) =>

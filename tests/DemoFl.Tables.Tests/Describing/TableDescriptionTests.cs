@@ -78,7 +78,7 @@ public sealed class TableDescriptionTests : FolderTests
         Assert.Equal(-9, schema.Fields[0].Minimum);
         Assert.Equal(
             "Is -9 a value, or a missing-value code? It counts as a value. For a code, add \"-9\" to \"missingValues\" and set \"minimum\" "
-                + "to 50. Is 0 a value, or a missing-value code? It counts as a value. For a code, add \"0\" to \"missingValues\" and set "
+                + "to 0. Is 0 a value, or a missing-value code? It counts as a value. For a code, add \"0\" to \"missingValues\" and set "
                 + "\"minimum\" to 50.",
             schema.Fields[0].Question
         );
