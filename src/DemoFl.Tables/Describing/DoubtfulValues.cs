@@ -8,6 +8,10 @@ internal static class DoubtfulValues
     /// <summary>The drafted category of the values that are too rare to publish.</summary>
     public const string Other = "(other)";
 
+    private const string RareQuestion =
+        $"Categories with fewer than 10 rows or persons are not published, and count as '{Other}'. Add those that may be public "
+        + $"to \"categories\"; if none remains, remove '{Other}' and \"rareAs\".";
+
     /// <summary>Widens the bounds just enough for possible missing-value codes.</summary>
     public static SchemaField WithCodes(SchemaField field, IEnumerable<double> codes)
     {
@@ -50,10 +54,19 @@ internal static class DoubtfulValues
     public static SchemaField WithRareCategories(SchemaField field) =>
         field.RareAs is not null
             ? field
-            : (field with { Type = FieldType.Category, Levels = [.. field.Levels.Union([Other])], RareAs = Other }).Asking(
-                $"Categories with fewer than 10 rows or persons are not published, and count as '{Other}'. Add those that may be public "
-                    + $"to \"categories\"; if none remains, remove '{Other}' and \"rareAs\"."
-            );
+            : (field with { Type = FieldType.Category, Levels = [.. field.Levels.Union([Other])], RareAs = Other }).Asking(RareQuestion);
+
+    /// <summary>Undoes <see cref="WithRareCategories"/>.</summary>
+    public static SchemaField WithoutRareCategories(SchemaField field)
+    {
+        if (field.RareAs != Other)
+        {
+            return field;
+        }
+
+        string[] others = field.Question?.Split(RareQuestion, StringSplitOptions.TrimEntries) ?? [];
+        return field with { Levels = field.Levels.Remove(Other), RareAs = null, Question = FieldDraft.Asked(others) };
+    }
 
     /// <summary>Declares the text in a column of numbers or dates missing, because it has no value of that type.</summary>
     /// <param name="field">The field.</param>

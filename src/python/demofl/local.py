@@ -173,13 +173,19 @@ def describe(
     issued = JobWarnings(fail_on_warning, ignore_warnings)
     with Host(warnings=issued) as host:
         out = host.folder / "schema.json"
-        for name, table in _labelled(tables):
-            spec = host.table(table, name)
-            options: Dict[str, Any] = {"with": out} if out.exists() else {"target": target}
-            options["person"] = person
-            with sent_to(lambda notice: host.receive(_of_table(name, spec, notice))):
-                ask("data", "describe", spec, f"--out={out}", *flags(options))
-        schema = json.loads(out.read_text(encoding="utf-8"))
+        specs = [(name, host.table(table, name)) for name, table in _labelled(tables)]
+
+        def draft(first_options: Dict[str, Any]) -> Dict[str, Any]:
+            for index, (name, spec) in enumerate(specs):
+                options = first_options if index == 0 else {"with": out}
+                with sent_to(lambda notice: host.receive(_of_table(name, spec, notice))):
+                    ask("data", "describe", spec, f"--out={out}", *flags({**options, "person": person}))
+            return json.loads(out.read_text(encoding="utf-8"))
+
+        schema = draft({"target": target})
+        # A later table may have added all categories that were rare in an earlier one.
+        if len(specs) > 1 and any(field.get("rareAs") == "(other)" for field in schema["fields"]):
+            schema = draft({"with": out, "reset_other": True})
     for field in schema["fields"]:
         if "question" in field:
             text = f"Column {field['name']!r} has an open question in the schema: {field['question']}"

@@ -16,13 +16,21 @@ draft_schema <- function(tables, target = NULL, person = NULL, file = NULL, publ
   labels <- if (is_named(tables)) names(tables) else paste0("table-", seq_along(tables))
   diagnostics <- new_diagnostics()
   with_diagnostics(diagnostics, {
-    for (i in seq_along(tables)) {
-      options <- if (i == 1) list(target = target) else list(with = draft)
-      options <- c(options, list(person = person, out = draft, no_accept = is.data.frame(tables[[i]])))
-      source <- table_source(with_coded_factors(tables[[i]], declared), labels[i], scratch)
-      ask_program(c("data", "describe", source, flags_of(options)), diagnostics)
+    sources <- Map(function(table, label) table_source(with_coded_factors(table, declared), label, scratch), tables, labels)
+    describe_all <- function(first_options) {
+      for (i in seq_along(tables)) {
+        options <- if (i == 1) first_options else list(with = draft)
+        options <- c(options, list(person = person, out = draft, no_accept = is.data.frame(tables[[i]])))
+        ask_program(c("data", "describe", sources[[i]], flags_of(options)), diagnostics)
+      }
+      jsonlite::read_json(draft)
     }
-    drafted <- jsonlite::read_json(draft)
+    drafted <- describe_all(list(target = target))
+    # A later table may have added all categories that were rare in an earlier one.
+    has_other <- vapply(drafted$fields, function(field) identical(field[["rareAs"]], "(other)"), NA)
+    if (length(tables) > 1 && any(has_other)) {
+      drafted <- describe_all(list(with = draft, reset_other = TRUE))
+    }
     schema <- drafted
     schema$fields <- lapply(schema$fields, function(field) declared_field(field, declared[[field[["name"]]]], field[["name"]] %in% public))
     if (!identical(schema, drafted)) {

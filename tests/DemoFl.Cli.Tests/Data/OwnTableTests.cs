@@ -12,6 +12,23 @@ public sealed class OwnTableTests : FolderTests
     private string MappingPath => Folder["mapping.json"];
 
     [Fact]
+    public async Task Describe_CategoryThatALaterTableAdds_SaysHowToRemoveTheEmptyOther()
+    {
+        string first = Table("first.csv", "ward,sick", i => $"{(i < 3 ? "icu" : "general")},{i % 2}");
+        string second = Table("second.csv", "ward,sick", i => $"{(i % 4 < 2 ? "icu" : "general")},{i % 2}");
+        await ConsoleRun.InvokeAsync("data", "describe", first, "--target", "sick", "--out", SchemaPath);
+
+        Assert.DoesNotContain("--reset-other", await ExtendAsync(first), StringComparison.Ordinal);
+        Assert.Contains("--reset-other", await ExtendAsync(second), StringComparison.Ordinal);
+        await ExtendAsync(first, "--reset-other");
+
+        Assert.DoesNotContain("other", await File.ReadAllTextAsync(SchemaPath), StringComparison.Ordinal);
+
+        async Task<string> ExtendAsync(string table, params string[] flags) =>
+            (await ConsoleRun.InvokeAsync(["data", "describe", table, "--with", SchemaPath, "--out", SchemaPath, .. flags])).Output;
+    }
+
+    [Fact]
     public async Task DescribeAndCheck_ThreeClinics_FitWithWhatIsProposed()
     {
         string[] wards = ["North", "South", "East"];

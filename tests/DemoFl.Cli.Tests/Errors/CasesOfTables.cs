@@ -14,6 +14,7 @@ internal static class CasesOfTables
             ["data", "describe", f.Write("table.csv", "1,2.5,0\n3,4,1\n")],
         ["--mapping requires the schema that it maps to. Pass the schema with --with."] = f =>
             ["data", "describe", Table(f), "--mapping", f["m.json"]],
+        ["--reset-other applies to an existing schema. Pass it with --with."] = f => ["data", "describe", Table(f), "--reset-other"],
         ["--target applies only to a new schema and cannot be combined with --with. Remove one of them."] = f =>
             ["data", "describe", Table(f), "--target", "sick", "--with", f.Write("s.json", Schema)],
         ["{file}: there is no such schema; `demofl data describe` writes one. Check the path."] = f =>

@@ -9,6 +9,10 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl data describe</c>: infers a draft schema from a table, for the owners to extend in turn.</summary>
 internal sealed class DataDescribe
 {
+    private const string ResetAdvice =
+        "The category '(other)' may now be empty. To remove it if so, let every owner extend the schema again, the first with "
+        + "--reset-other.";
+
     private readonly Argument<string> _file = OwnTable.Argument();
     private readonly Option<string?> _target = new("--target")
     {
@@ -24,6 +28,12 @@ internal sealed class DataDescribe
     {
         Description = "With --with: mapping from this table to that schema, as written by `data check --out`.",
         HelpName = "MAPPING",
+    };
+    private readonly Option<bool> _resetOther = new("--reset-other")
+    {
+        Description =
+            "With --with: first remove each category \"(other)\", whose values later tables may have added. It returns if this "
+            + "table needs it; then let every other owner extend the schema again.",
     };
     private readonly Option<string?> _out = new PathOption<string?>("--out")
     {
@@ -56,6 +66,7 @@ internal sealed class DataDescribe
             _target,
             _with,
             _mapping,
+            _resetOther,
             _out,
             _json,
         };
@@ -82,6 +93,11 @@ internal sealed class DataDescribe
         }
 
         var agreed = with is null ? null : TableSchema.Read(with);
+        if (parsed.GetValue(_resetOther))
+        {
+            agreed = WithoutOther(agreed ?? throw new CliException("--reset-other applies to an existing schema. Pass it with --with."));
+        }
+
         var extension = agreed is null
             ? null
             : SchemaExtension.Of(table.Path, agreed, mapping is null ? null : TableMapping.Read(mapping), table.Options);
@@ -120,11 +136,22 @@ internal sealed class DataDescribe
             {
                 people.WriteLine($"  {TextTable.Printable(change)}");
             }
+
+            if (agreed!.Fields.Zip(schema.Fields).Any(pair => MayEmptyOther(pair.First, pair.Second)))
+            {
+                people.WriteLine(ResetAdvice);
+            }
         }
 
         var newFields = schema.Fields.Where(field => agreed?.Fields.Contains(field) != true);
         WriteQuestions(people, [.. newFields.Where(field => field.Question is not null)]);
     }
+
+    private static bool MayEmptyOther(SchemaField before, SchemaField after) =>
+        before.RareAs == DoubtfulValues.Other && after.Levels.Length > before.Levels.Length;
+
+    private static TableSchema WithoutOther(TableSchema schema) =>
+        schema.WithFields(schema.Fields.Select(DoubtfulValues.WithoutRareCategories));
 
     private static JsonObject FactsOf(TableSchema schema, IEnumerable<Diagnostic> notes, IEnumerable<string> added) =>
         new()

@@ -90,6 +90,16 @@ def test_a_drafts_warnings_name_their_table_once(tmp_path, monkeypatch):
             assert text.startswith(f"{name}: ") and "north.csv" not in text.removeprefix(name)
 
 
+def test_a_draft_has_the_category_other_only_if_a_table_needs_it():
+    north = pd.DataFrame({"ward": ["a"] * 37 + ["b"] * 3, "stage": ["x"] * 20 + ["y"] * 20, "y": [0, 1] * 20})
+    south = pd.DataFrame({"ward": ["a"] * 20 + ["b"] * 20, "stage": ["x"] * 37 + ["z"] * 3, "y": [0, 1] * 20})
+    with pytest.warns(UserWarning, match="'stage' has an open question") as caught:
+        ward, stage, _ = demofl.describe([north, south], target="y")["fields"]
+
+    assert (ward["categories"], stage["categories"], len(caught)) == (["a", "b"], ["x", "y", "(other)"], 1)
+    assert "rareAs" not in ward
+
+
 def test_a_copy_is_named_after_its_party():
     with Host() as host:
         assert Path(host.table(typed_frame(), "node-002").partition(",")[0]).match("dataframe-*/node-002.parquet")

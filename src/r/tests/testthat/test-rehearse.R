@@ -14,6 +14,8 @@ test_that("a schema keeps the order of levels that the first table lacks, and ra
   draft_schema(tables, "age", public = "stage", file = "public.json")
   expect_equal(unlist(jsonlite::read_json("public.json")$fields[[1]]$categories), c("I", "II", "III", "IV"))
   expect_error(draft_schema(tables, public = "age"), "'age' is none")
+  expect_silent(complete <- draft_schema(list(tables[[1]], site_of(c(15, 15, 15, 15))), "age"))
+  expect_equal(unlist(complete$fields[[1]]$categories), stages)
 })
 
 rehearse_plan <- function(...) {
