@@ -69,6 +69,14 @@ internal static class TrainerCodes
         "Load the same base model at every party, or turn the check of frozen weights off."
     );
 
+    public static readonly DiagnosticCode OpacusOptimizerMissing = new(
+        "opacus-optimizer-missing",
+        Owner,
+        "A module is prepared for Opacus, but is trained by an optimiser that is not Opacus' own, and so without its clipping and noise. "
+            + "The check needs PyTorch 2.",
+        "Step with the optimiser that `make_private()` returns, and wrap each new one in a `DPOptimizer`."
+    );
+
     public static readonly DiagnosticCode ClassesDiffer = new(
         "classes-differ",
         Owner,

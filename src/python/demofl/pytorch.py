@@ -24,6 +24,7 @@ from ._torch.local import LocalState
 from ._torch.loop import Loop
 from ._torch.modes import Modes
 from ._torch.objective import Metric, Objective, right_answers
+from ._torch.opacus import require_private_optimizer, watch_steps
 from ._torch.optimizers import OptimizerFactory as OptimizerFactory
 from ._torch.optimizers import factory_of
 from ._torch.private import ClippedGradients, poisson_sample, require_separable
@@ -72,7 +73,8 @@ class PyTorchTrainer:
     optimizer
         Makes a round's optimizer from the parameters and the plan; :func:`sgd` by default. Its state does not outlive the round.
         A class such as ``torch.optim.Adam``, or a ``functools.partial`` of one, gets the job's ``lr``, and its ``momentum`` and
-        ``weight-decay`` if they are above 0. The keywords of a ``partial`` take precedence.
+        ``weight-decay`` if they are above 0. The keywords of a ``partial`` take precedence. A module of Opacus is refused with one of
+        PyTorch's own optimizers, so give it a function that makes a ``DPOptimizer``.
     holdout
         Validation data. With it the figures are those of the model *as received*, and the trainer answers evaluation rounds. Without it
         they are those of the last training epoch. With class weights or ``ignore_index`` in PyTorch's cross-entropy or NLL, a party's
@@ -218,7 +220,7 @@ class PyTorchTrainer:
             selection, own = self._load(parameters)
             validation = None if self._holdout is None else self._validate(self._holdout, plan)
             shared = [parameter for name, parameter in selection.state.parameters.items() if name not in selection.local]
-            with selection.guard_absent(own):
+            with selection.guard_absent(own), watch_steps(self.model):
                 seen, count = self._fit(shared, plan, measure=validation is None)
             state = ModuleState(self.model)
             arrays = [array.copy() if name in selection.local else state.trained(name, array) for name, array in own.items()]
@@ -268,7 +270,8 @@ class PyTorchTrainer:
 
         The file also has a fingerprint of the frozen weights: four random projections of a sample from each, which tolerate rounding to 16
         bits. A trainer with other weights refuses the job, or under an epsilon only warns its owner. Buffers, local tensors, and tensors
-        with fewer than 32 values are not compared. Of a frozen layer that is quantised, as in QLoRA, the codes and scales are compared.
+        with fewer than 32 values are not compared, nor is the unused original of a layer that PEFT trains as a copy, such as a
+        classifier's head. Of a frozen layer that is quantised, as in QLoRA, the codes and scales are compared.
         """
         with self._modes.training():
             selection = self._selection()
@@ -358,7 +361,9 @@ class PyTorchTrainer:
             return dataclasses.replace(self._measure(holdout, plan), untrained_local=self._local.is_untrained)
 
     def _fit(self, shared: Iterable[torch.Tensor], plan: Plan, measure: bool) -> Tuple[Evaluation, int]:
-        return self._loop.train(self._dataset, self._optimizer(self.model.parameters(), plan), shared, plan, self._steps, measure)
+        optimizer = self._optimizer(self.model.parameters(), plan)
+        require_private_optimizer(optimizer)
+        return self._loop.train(self._dataset, optimizer, shared, plan, self._steps, measure)
 
     def _measure(self, holdout: Source, plan: Plan) -> Evaluation:
         return self._loop.evaluate(holdout, plan)

@@ -1,11 +1,14 @@
 """Data-parallel wrappers, quantised bases and Accelerate's mixed precision."""
 
+import copy
+
 import pytest
 from test_pytorch_classes import outcome
 from torch_reference import assert_matches, nn, normed, plain_loop, plan, pytorch, start_of, torch, train, trainer_of
 
 from demofl import safetensors
 from demofl._torch.exchange import ModuleExchange
+from demofl._warnings import sent_to
 
 
 @pytest.mark.parametrize("writer, reader", [(nn.DataParallel, lambda model: model), (lambda model: model, nn.DataParallel)])
@@ -24,6 +27,93 @@ class GradSampleModule(nn.Module):
     def __init__(self, inner):
         super().__init__()
         self._module = inner
+        for parameter in inner.parameters():
+            parameter.grad_sample = None
+
+    def forward(self, rows):
+        return self._module(rows)
+
+
+class DPOptimizer(torch.optim.Optimizer):
+    """Like that of Opacus, without clipping and noise."""
+
+    def __init__(self, parameters, plan):
+        self._inner = torch.optim.SGD(parameters, lr=plan.learning_rate)
+        self.param_groups = self._inner.param_groups
+
+    def zero_grad(self):
+        self._inner.zero_grad()
+
+    def step(self):
+        for parameter in self.param_groups[0]["params"]:
+            parameter.summed_grad = parameter.grad
+        self._inner.step()
+
+
+@pytest.mark.parametrize("given", [lambda model: model, lambda model: model._module])
+@pytest.mark.parametrize("options", [{}, {"optimizer": torch.optim.Adam}])
+def test_a_module_of_opacus_is_refused_without_its_optimiser(given, options):
+    with pytest.raises(ValueError, match="without Opacus' differential privacy"):
+        train(trainer_of(given(GradSampleModule(nn.Linear(3, 2))), **options))
+
+
+@pytest.mark.filterwarnings("error::demofl.RunWarning")
+def test_a_module_of_opacus_trains_with_its_optimiser():
+    model = nn.Linear(3, 2)
+    expected = plain_loop(model)
+
+    update = train(trainer_of(GradSampleModule(model), optimizer=DPOptimizer))
+
+    assert_matches({name.removeprefix("_module."): array for name, array in update.parameters.items()}, expected)
+
+
+@pytest.mark.skipif(torch.__version__ < "2", reason="needs the step hooks of PyTorch 2")
+@pytest.mark.parametrize("make, codes", [(DPOptimizer, []), (pytorch.sgd, ["opacus-optimizer-missing"])])
+def test_a_script_that_steps_without_the_optimiser_of_opacus_is_warned(make, codes):
+    model = GradSampleModule(nn.Linear(3, 2))
+    notices = []
+    with sent_to(notices.append), ModuleExchange(model, (), None, (), True).training(pytorch.tensors_of(model), plan()):
+        optimizer = make(model.parameters(), plan())
+        model(torch.ones(1, 3)).sum().backward()
+        optimizer.step()
+        model.zero_grad()
+
+    assert [notice.diagnostic.code for notice in notices] == codes
+
+
+class SavedModule(nn.Module):
+    """Like PEFT's wrapper of the modules_to_save."""
+
+    def __init__(self, original, active="default"):
+        super().__init__()
+        self.modules_to_save = nn.ModuleDict({"default": copy.deepcopy(original)})
+        self.original_module = original.requires_grad_(False)
+        self.active_adapters = [active]
+
+
+def classifier(base_seed=1, head_seed=1, is_tied=False, **options):
+    torch.manual_seed(base_seed)
+    base = nn.Linear(8, 8).requires_grad_(False)
+    torch.manual_seed(head_seed)
+    head = SavedModule(nn.Linear(8, 8), **options)
+    if is_tied:
+        head.original_module.weight = base.weight
+    return trainer_of(nn.Sequential(head, base))
+
+
+@pytest.mark.parametrize("reader, is_refused", [
+    ({"head_seed": 2}, False), ({"base_seed": 2}, True), ({"base_seed": 2, "is_tied": True}, True)])
+def test_the_unused_original_of_a_head_may_differ_but_not_the_base(reader, is_refused, tmp_path):
+    said = outcome(classifier(is_tied=reader.get("is_tied", False)), classifier(**reader), tmp_path)
+
+    assert "differ from those" in said if is_refused else said == ""
+
+
+@pytest.mark.parametrize("active, is_refused", [("default", False), ("another", True)])
+def test_an_original_in_the_start_file_is_compared_only_where_it_is_used(active, is_refused, tmp_path):
+    said = outcome(classifier(active="another"), classifier(head_seed=2, active=active), tmp_path)
+
+    assert "differ from those" in said if is_refused else said == ""
 
 
 @pytest.mark.parametrize("wrap", [

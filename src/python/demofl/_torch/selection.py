@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
-from typing import Collection, Dict, Iterator, List, Mapping, NamedTuple, Sequence, Set, Union
+from typing import Collection, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence, Set, Union
 
 import torch
 
@@ -66,7 +66,7 @@ class Selection:
         """The fingerprint of the parameters that a start file with these tensors leaves out."""
         values = self._owners_values()
         codes = self._codes(names)
-        frozen = {name: values[name] for name in self.absent(names) if name in self.state.parameters and name not in codes}
+        frozen = {name: values[name] for name in self._used(self.absent(names)) if name in self.state.parameters and name not in codes}
         text = fingerprint.text_of(frozen, codes)
         return {"frozen_fingerprint": text} if text else {}
 
@@ -124,7 +124,7 @@ class Selection:
         state = self.state
         known = set(state.parameters.values())
         hidden = [name for name, parameter in state.model.named_parameters() if parameter.requires_grad and parameter not in known]
-        unchecked = [name for name in self.absent(names) if of_frozen and not name.endswith("num_batches_tracked")]
+        unchecked = [name for name in self._used(self.absent(names)) if of_frozen and not name.endswith("num_batches_tracked")]
         if unchecked:
             warn_without_raising(
                 "frozen-weights-unchecked", unchecked[0],
@@ -163,14 +163,19 @@ class Selection:
     def _codes(self, names: Collection[str]) -> Dict[str, torch.Tensor]:
         """The comparable tensors of quantised layers that a job with these tensors leaves out."""
         return {
-            name: tensor for name, tensor in self.state.quantised.items()
-            if name not in names and name not in self.local and fingerprint.is_comparable_code(name, tensor)}
+            name: self.state.quantised[name] for name in self._used(self.state.quantised)
+            if name not in names and name not in self.local and fingerprint.is_comparable_code(name, self.state.quantised[name])}
+
+    def _used(self, names: Iterable[str]) -> List[str]:
+        """Leaves out the originals of the layers that PEFT has replaced by copies. A new head's original is random at each party."""
+        replaced = tuple(f"{path}.original_module.".lstrip(".") for path, layer in self.state.modules.items() if _runs_a_copy(layer))
+        return [name for name in names if not all(alias.startswith(replaced) for alias in self.state.aliases.get(name, [name]))]
 
     def _different(self, sketches: Mapping[str, fingerprint.Sketch], names: Collection[str]) -> List[str]:
-        """Leaves out short, local and quantised tensors, whatever the start file says."""
+        """Leaves out short, local, unused and quantised tensors, whatever the start file says."""
         values = self._owners_values()
         different = []
-        for name, sketch in sketches.items():
+        for name in self._used(sketches):
             if name in names or name in self.local:
                 continue
             if name not in values:
@@ -178,7 +183,7 @@ class Selection:
                 layer = self.state.owner_path(name)
                 if not any(own.startswith(f"{layer}.") for own in self.local):
                     different.append(name)
-            elif name in self.state.parameters and fingerprint.is_comparable(values[name]) and not sketch.matches(values[name]):
+            elif name in self.state.parameters and fingerprint.is_comparable(values[name]) and not sketches[name].matches(values[name]):
                 different.append(name)
         return different
 
@@ -226,3 +231,13 @@ class Selection:
                 raise ValueError(f"{option}={pattern!r} matches no tensor; the module has {listed(names)}")
             matched.update([alias for name in found for alias in state.aliases.get(name, [name])])
         return matched
+
+
+def _runs_a_copy(layer: torch.nn.Module) -> bool:
+    """Whether the layer is one of PEFT's ``modules_to_save``, and its active adapter has a copy of it."""
+    children = dict(layer.named_children())
+    copies = children.get("modules_to_save")
+    if "original_module" not in children or not isinstance(copies, torch.nn.ModuleDict) or getattr(layer, "disable_adapters", False):
+        return False
+    adapters = getattr(layer, "active_adapters", None) or [getattr(layer, "active_adapter", None)]
+    return all(isinstance(adapter, str) and adapter in copies for adapter in adapters)
