@@ -25,6 +25,7 @@ internal static class JobAnnouncement
             KeepAlive = session.Has(Capabilities.KeepAlive),
             Prefetch = true,
             SiteSets = true,
+            HeldOutSeen = true,
             WithoutData = !session.HasData,
             Availability = job.Rules.Backoff is { WaitsForOutages: true },
         };

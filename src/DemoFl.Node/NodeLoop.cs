@@ -43,9 +43,11 @@ internal sealed class NodeLoop : IDisposable
     private readonly TimeProvider _clock;
     private RosterStanding? _reported;
     private ImmutableArray<NodeId> _parties = [];
+    private readonly List<Hash256> _committedModels = [];
     private V1.RunHead? _head;
     private (bool Succeeded, string Reason)? _outcome;
     private bool _suspended;
+    private bool _hasToldOfSeenRows;
 
     public NodeLoop(
         NodeOptions options, ServerSession session, Recollection earlier, KeptTraining kept, INodeObserver observer, TimeProvider clock,
@@ -235,6 +237,7 @@ internal sealed class NodeLoop : IDisposable
         if (message is ServerMessage.RoundCommitted commit && _session.Job.HasWeights)
         {
             (_options.Trainer as Trainers.ExternalTrainer)?.Committed(_session.Run, commit.ModelHash);
+            _committedModels.Add(commit.ModelHash);
         }
 
         if (message is ServerMessage.RoundOpened { Spec.Participants: var parties })
@@ -286,6 +289,24 @@ internal sealed class NodeLoop : IDisposable
 
     private bool VerifyServer(string domain, byte[] statement, ReadOnlyMemory<byte> signature) =>
         Signature.Verify(_session.ServerKey.Span, domain, statement, signature.Span);
+
+    /// <summary>Once on every connection, because the last one or its coordinator may have lost the message.</summary>
+    private async Task TellOfSeenRowsAsync()
+    {
+        if (!_hasToldOfSeenRows && _session.TakesSeenRows && _rounds.HasSeenHeldOutRows)
+        {
+            _hasToldOfSeenRows = true;
+            await _session.TellAsync(new NodeMessage.HeldOutSeen());
+        }
+    }
+
+    private void LogCommittedModels()
+    {
+        if (_committedModels is not [] && _options.Trainer is TableTrainer table)
+        {
+            table.Draws?.AddModels(_session.Run, _committedModels);
+        }
+    }
 
     private async Task CarryAsync(NodeEffect effect, CancellationToken cancellation)
     {
@@ -343,6 +364,7 @@ internal sealed class NodeLoop : IDisposable
                 _rounds.Mask(m);
                 break;
             case NodeEffect.SubmitVector m:
+                await TellOfSeenRowsAsync();
                 _rounds.Submit(m);
                 break;
             case NodeEffect.Reseal m:
@@ -375,8 +397,10 @@ internal sealed class NodeLoop : IDisposable
                 break;
             case NodeEffect.Finish m:
                 _outcome = (m.Succeeded, m.Reason);
+                LogCommittedModels();
                 break;
             case NodeEffect.Rejoin:
+                LogCommittedModels();
                 _suspended = true;
                 break;
         }

@@ -49,6 +49,12 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     /// </summary>
     internal Func<OwnerTableSource>? Source { get; init; }
 
+    /// <summary>The log in which the table's reader has entered the run; null if this party does not keep it.</summary>
+    internal DrawLog? Draws { get; init; }
+
+    /// <summary>Whether the job's model may have been trained on the rows that are now held out.</summary>
+    internal bool HasSeenHeldOutRows => _table is { HasSeenHeldOutRows: true };
+
     /// <summary>The fewest rows that a filter may keep or leave out.</summary>
     internal int MinRows { get; set; } = SmallestCount.Usual;
 
@@ -79,7 +85,12 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         var auxiliary = CreateAuxiliarySubjects(job, rows, sites);
         var trainer = new EmbeddedTrainer(name, rows.Train, turns) { Validation = rows.Test };
         var terms = ReadingTerms.Of(job);
-        _table = new LoadedTable(trainer, terms, auxiliary) { Sites = sites, TrainsWithAll = !job.SamplesParties };
+        _table = new LoadedTable(trainer, terms, auxiliary)
+        {
+            Sites = sites,
+            TrainsWithAll = !job.SamplesParties,
+            HasSeenHeldOutRows = rows.HasSeenTest,
+        };
     }
 
     /// <inheritdoc/>
@@ -215,6 +226,9 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 
         /// <summary>Whether every training round has all of the job's sites, and not a sample.</summary>
         public required bool TrainsWithAll { get; init; }
+
+        /// <inheritdoc cref="TableTrainer.HasSeenHeldOutRows"/>
+        public required bool HasSeenHeldOutRows { get; init; }
 
         /// <summary>The trainer's own handlers, which it has for a job with noise, or else the auxiliary ones.</summary>
         public IReadOnlyDictionary<string, IPartySubject> Subjects => Trainer.Subjects.Count > 0 ? Trainer.Subjects : Auxiliary;

@@ -47,6 +47,9 @@ public abstract class PartyAnswer
     /// <summary>The reason why the answer needs no entry, although its round is logged.</summary>
     internal LogExemption Exemption { get; init; }
 
+    /// <summary>Whether the answer measures a model on held-out rows on which it may have been trained.</summary>
+    internal bool HasSeenHeldOutRows { get; init; }
+
     /// <summary>Writes the answer. Call only once: a second stochastic rounding would leak information about it.</summary>
     /// <param name="vector">Zeroed, of the requested length. In the aggregation mode without leaders it may take raw float32 bytes.</param>
     /// <param name="lanes">The aggregated counters, zeroed.</param>

@@ -102,10 +102,10 @@ public sealed class ArchitectureTests
     {
         string[] shared =
         [
-            "Capabilities", "CapabilitySets", "ComparedJob", "CoordinatorWait", "ISiteRecord", "JobComparison", "QuestionPosed",
-            "QuestionWithdrawn", "RecordSites", "SiteExposure", "SiteSet", "SiteSetKind", "SitesChanged", "SitesInvited", "StoredDigest",
-            "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_AwaitsQuestion", "set_Capabilities", "set_DescribeChangedSites",
-            "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited", "set_Sites",
+            "Capabilities", "CapabilitySets", "ComparedJob", "CoordinatorWait", "HeldOutSeen", "ISiteRecord", "JobComparison",
+            "QuestionPosed", "QuestionWithdrawn", "RecordSites", "SiteExposure", "SiteSet", "SiteSetKind", "SitesChanged", "SitesInvited",
+            "StoredDigest", "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_AwaitsQuestion", "set_Capabilities",
+            "set_DescribeChangedSites", "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited", "set_Sites",
         ];
         var protocol = typeof(Protocol.CoordinatorMachine).Assembly;
 

@@ -40,6 +40,9 @@ public sealed class ErrorTableTests
         // A node's own output about a job's code or its record of calls; the node goes on.
         "The reply is no regular file", "The job's table is malformed", "is missing. Stop the node, and restore the file",
 
+        // Of a file that only a node writes: tested with that node's reader.
+        "held-out split",
+
         // Needs a runner of another release.
         "The reply has an unknown warning",
 

@@ -189,6 +189,42 @@ public sealed class SecondJobTests : FolderTests
             danFails && name == "dan" ? throw new InvalidOperationException("no disk") : Step(weights, plan, 2);
     }
 
+    [Fact]
+    public async Task ContinuedModel_AfterATableWithoutIdentifiersHasChanged_WarnsTheAnalystWithoutNamingTheSite()
+    {
+        await using var service = await Service.StartAsync(Folder);
+        using var log = new LogBook(LogLevel.Warning);
+        using var nodes = await StartAsync(service, log, name => Party.FromTable(name, TableOf(name)));
+        var before = await RunAsync(service, TableJob("sgd"), Three);
+        await File.AppendAllTextAsync(Folder["bob.csv"], "1.5,99.5\n");
+        var after = await RunAsync(service, TableJob("sgd"), Three);
+
+        Assert.Empty(await SeenRowsAsync(after));
+        Assert.DoesNotContain("bob", $"{Assert.Single(await SeenRowsAsync(before))}", StringComparison.Ordinal);
+        await nodes.StopAsync();
+
+        async Task<IEnumerable<Diagnostic>> SeenRowsAsync(FederationResult earlier)
+        {
+            var job = TableJob("sgd");
+            job.Start = earlier.Model;
+            return (await RunAsync(service, job, Three)).Diagnostics.Where(found => found.Is(TrainingCodes.HeldOutRowsSeen));
+        }
+    }
+
+    [Fact]
+    public async Task ContinuedModel_InALocalRun_WarnsTheAnalystToo()
+    {
+        Party[] parties = [.. Three.Split(',').Select(name => Party.FromTable(name, TableOf(name)))];
+        var job = TableJob("sgd");
+        await Federation.RunAsync(parties, job, new LocalRunOptions { Folder = Folder["first"] }, null, InTime);
+        await File.AppendAllTextAsync(Folder["bob.csv"], "1.5,99.5\n");
+        job["start"] = Directory.GetFiles(Folder["first", "checkpoints"], "*.safetensors").Max();
+
+        var second = await Federation.RunAsync(parties, job, null, null, InTime);
+
+        Assert.Contains(second.Diagnostics, found => found.Is(TrainingCodes.HeldOutRowsSeen));
+    }
+
     /// <summary>The slice ends during the calibration. A turn at that point would shift the round numbers, and so the seeds.</summary>
     [Theory]
     [InlineData(true, "its turn comes after the current round", "1/3 1/1 2/3 3/3")]

@@ -105,6 +105,7 @@ internal static class Samples
         new NodeMessage.Availability(null),
         new NodeMessage.Ready(new Round(42)),
         new NodeMessage.SitesChanged(),
+        new NodeMessage.HeldOutSeen(),
         new NodeMessage.HolderSilent(new Round(42), new Slot(2)),
     ];
 

@@ -121,9 +121,18 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode HeldOutRowsChanged = new(
         "held-out-rows-changed",
         Owner,
-        "A table's rows, order or persons have changed since the run began, or since the last run if the job has a start model. The "
-            + "model may thus be evaluated on rows that it was trained on.",
-        "Restore the table, or train a new model. A query keeps its order only with `ORDER BY`."
+        "A table's held-out rows have changed since the run began, or since a run that may have trained the start model. The model may "
+            + "thus be evaluated on rows that it was trained on.",
+        "Restore the table, or train a new model. Name a column of identifiers with `demofl data check --person`. Without one, a query "
+            + "needs `ORDER BY`."
+    );
+
+    public static readonly DiagnosticCode HeldOutRowsSeen = new(
+        "held-out-rows-seen",
+        Analyst,
+        "A site holds out other rows than when the model was trained, so its metrics can be too good. The cause is a changed table "
+            + "without stable identifiers, another filter or target, or another `test` or `seed` at that site.",
+        "Train a new model, without `start`. Ask the owners to keep a column of identifiers in their tables."
     );
 
     public static readonly DiagnosticCode HeldOutIgnoresPersons = new(

@@ -105,9 +105,10 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     {
         var table = (this with { Limits = Limits with { TrainingShare = 1 } }).TableOf(0);
         bool usesBook = keepsBook && job.Table is { IsAgreed: true };
-        return new TrainingRead(table with { KeepsBook = usesBook }, job.Run, job.Classes, HasStart: job.StartSha256 is not "")
+        return new TrainingRead(table with { KeepsBook = usesBook }, job.Run, job.Classes, job.StartSha256)
         {
             Model = job.Model,
+            HasEpsilon = job.Noise is not null,
         };
     }
 
@@ -118,10 +119,11 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
         return Path.Exists(Place) ? new DisclosureLogPlace(DatasetUse.Of(Place).Target + suffix, State) : null;
     }
 
-    private DrawLog DrawsOf(int party)
+    /// <summary>A party's log of its draws. Training splits the table once for all parties, and logs that with the first.</summary>
+    public DrawLog DrawsOf(int party)
     {
         string name = Parties.Count > 0 ? Parties[party] : $"{Hash256.Of(Encoding.UTF8.GetBytes($"{Spec} {Partition.PartOf(party)}"))}";
-        return new DrawLog(Path.Combine(State, $"{name}.draws"));
+        return new DrawLog(Path.Combine(State, name + DrawLog.Extension));
     }
 
     /// <summary>The path of a party's disclosure log. The data must have a <see cref="Place"/>.</summary>

@@ -71,6 +71,7 @@ internal sealed class LocalDataset : NodeDataset
                 Spending = spending,
                 MinRows = minRows,
                 Log = log,
+                Draws = party == 0 ? _source.DrawsOf(party) : null,
                 Source = _source.IsTable
                     ? () => (_source with { Limits = _source.Limits with { TrainingShare = 1 } }).TableOf(party)
                     : null,

@@ -1,5 +1,7 @@
 using DemoFl.Coordinator.Reports;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Jobs;
+using DemoFl.Learning;
 using DemoFl.Protocol;
 
 namespace DemoFl.Hosting.Runs;
@@ -24,6 +26,7 @@ internal sealed class LocalPlan
         IsRepeatable = RepeatableRun.Decide(Job, options);
         Identities = new LocalIdentities(Job, options.Folder, ServerName) { Parties = options.Parties, Spares = Leaders.Spares };
         Names = Identities.Prepare();
+        InheritDraws();
 
         var floors = new NodePolicy(options.MinLeaders, Job.LocalFloor(options.MinKMin), options.AllowPlain);
         var processes = Enumerable.Range(0, Job.Processes).Where(process => Identities.PartiesOf(process).Count > 0);
@@ -62,5 +65,36 @@ internal sealed class LocalPlan
 
         // A script writes its start file only when the run begins.
         return options.Parties is [{ IsScript: true }, ..] ? job : StartDefaults.Apply(job);
+    }
+
+    /// <summary>
+    /// Each run has new nodes. If the start file lies in a run's folder or among its checkpoints, they take over that run's logs of
+    /// held-out rows, and so notice a changed split as a node that stays would.
+    /// </summary>
+    private void InheritDraws()
+    {
+        if (!File.Exists(Job.Start))
+        {
+            return;
+        }
+
+        var folder = new FileInfo(Job.Start).Directory!;
+        var runFolder = folder.Name == RunFiles.Checkpoints ? folder.Parent! : folder;
+        string earlierKeys = new LocalIdentities(Job, runFolder.FullName).KeyFolder;
+        try
+        {
+            foreach (string log in Directory.GetFiles(earlierKeys, $"*{DrawLog.Extension}"))
+            {
+                string inherited = Path.Combine(Identities.KeyFolder, Path.GetFileName(log));
+                if (!File.Exists(inherited))
+                {
+                    File.Copy(log, inherited);
+                }
+            }
+        }
+        catch (Exception e) when (e is DirectoryNotFoundException or UnauthorizedAccessException)
+        {
+            // The folder is no run's, or its keys are private to the user who has shared the model.
+        }
     }
 }

@@ -102,13 +102,13 @@ internal sealed class CsvSet
     {
         limits.Job?.CheckClasses(all);
         var (train, test) = Split(all.Count, all.Persons);
-        limits.Job?.CheckDraws(all, test, task: null);
+        bool hasSeenTest = limits.Job?.CheckDraws(all, new RowSplit(train, test), task: null) ?? false;
         var heldOut = TestsAllRows ? all : all.View(test);
-        var parts = limits.Apply(new TrainTest(all.View(train), heldOut));
+        var parts = limits.Apply(new TrainTest(all.View(train), heldOut) { HasSeenTest = hasSeenTest });
         if (_scaling == Scaling.None)
             return parts;
         var scale = new ColumnScale(parts.Train);
-        return new TrainTest(Scaled(parts.Train, scale), Scaled(parts.Test, scale));
+        return new TrainTest(Scaled(parts.Train, scale), Scaled(parts.Test, scale)) { HasSeenTest = hasSeenTest };
     }
 
     /// <summary>
@@ -122,11 +122,18 @@ internal sealed class CsvSet
         if (BarredColumn(task.Schema, inputsAndTarget, mapping, limits) is { } barred)
             throw new InvalidDataException($"{_path}: the job uses the column '{barred}', which its owner does not allow.");
         var person = limits.Job?.Source.Person ?? PersonForReading(task);
-        var (all, filtered) = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy, person);
-        var (train, test) = Split(all.Count, task.DrawsByPerson ? all.Persons : null);
-        limits.Job?.CheckDraws(all, limits.ForPrivacy ? [] : test, task);
-        var heldOut = TestsAllRows ? all : all.View(test);
-        var split = new TrainTest(all.View(train), heldOut) { Filtered = filtered, Persons = all.Persons };
+        var (all, filtered, identified) = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy, person);
+        var rows = identified is null
+            ? DrawnSplit(all.Count, persons: null)
+            : StableSplit(task, identified, RowSplit.HashesOf(all), limits.Job?.SplitsBook);
+        bool hasSeenTest = limits.Job?.CheckDraws(all, rows, task) ?? false;
+        var heldOut = TestsAllRows ? all : all.View(rows.Test);
+        var split = new TrainTest(all.View(rows.Train), heldOut)
+        {
+            Filtered = filtered,
+            Persons = all.Persons,
+            HasSeenTest = hasSeenTest,
+        };
         var parts = limits.Apply(split);
         bool nobodyAsksForScaling = task.Scales is null && _scaling == Scaling.Default;
         if (task.IsAgreed || _scaling == Scaling.None || nobodyAsksForScaling)
@@ -135,15 +142,48 @@ internal sealed class CsvSet
             limits.Job?.CheckUnits(all, task);
         var jobScales = _scaling == Scaling.Standard ? null : task.Scales;
         var scale = jobScales is null ? new ColumnScale(parts.Train) : new ColumnScale(jobScales);
-        return new TrainTest(Scaled(parts.Train, scale), Scaled(parts.Test, scale));
+        return new TrainTest(Scaled(parts.Train, scale), Scaled(parts.Test, scale)) { HasSeenTest = hasSeenTest };
     }
 
     /// <summary>The train/test split of this many labelled rows, as indices. A person's rows stay together.</summary>
-    public (int[] Train, int[] Test) Split(int rows, Persons? persons)
+    private (int[] Train, int[] Test) Split(int rows, Persons? persons)
     {
         if (persons is null)
             return HoldOut.Deal(rows, _testShare, _seed);
         return HoldOut.Deal(persons, _testShare, _seed);
+    }
+
+    /// <summary>The split of a task's labelled rows outside a node, which is the node's if it keeps its files beside the table.</summary>
+    public RowSplit Split(TableTask task, int rows, Persons? identified) =>
+        identified is null ? DrawnSplit(rows, persons: null) : StableSplit(task, identified, values: [], ownBook: null);
+
+    private RowSplit DrawnSplit(int rows, Persons? persons)
+    {
+        var (train, test) = Split(rows, persons?.Count < rows ? persons : null);
+        return new RowSplit(train, test);
+    }
+
+    /// <summary>The split that keeps each person on the side where a node has first put that person.</summary>
+    /// <param name="task">Selects the rows.</param>
+    /// <param name="persons">The person of each row.</param>
+    /// <param name="values">A hash of each row's values; empty if they are not known.</param>
+    /// <param name="ownBook">The disclosure log of the node that reads, beside which it stores a new split; null for other readers.</param>
+    private RowSplit StableSplit(TableTask task, Persons persons, ulong[] values, string? ownBook)
+    {
+        string book = ownBook ?? OwnerTableSource.BookOf(_path, parts: 1, part: 0);
+        string terms = FormattableString.Invariant($"{_testShare}\n{_seed}\n{persons.Column}\n{task.Target.Name}\n{task.FilterText}");
+        var file = new SplitFile(book, terms);
+        if (file.Read()?.Apply(persons, values, _testShare, _seed) is { } known)
+        {
+            if (ownBook is not null)
+                file.MarkUsed();
+            return known;
+        }
+
+        var drawn = DrawnSplit(persons.Rows, persons);
+        if (ownBook is not null && drawn.Test is not [])
+            file.Write(StoredSplit.Of(drawn, persons, values));
+        return drawn;
     }
 
     /// <summary>The column by which a task's split is drawn outside a node.</summary>

@@ -101,8 +101,9 @@ public static class Datasets
     /// <inheritdoc cref="CsvSet.Copy"/>
     internal static (TableCopy Rows, TrainTest Labels)? Copy(string spec, bool keepsOrder) => Table(spec).Copy(keepsOrder);
 
-    /// <inheritdoc cref="CsvSet.Split"/>
-    internal static (int[] Train, int[] Test) SplitOf(string spec, int rows, Persons? persons) => Table(spec).Split(rows, persons);
+    /// <inheritdoc cref="CsvSet.Split(TableTask, int, Persons)"/>
+    internal static RowSplit SplitOf(string spec, TableTask task, int rows, Persons? identified) =>
+        Table(spec).Split(task, rows, identified);
 
     /// <inheritdoc cref="CsvSet.PersonFor"/>
     internal static PersonChoice PersonFor(string spec, TableTask task) => Table(spec).PersonFor(task);

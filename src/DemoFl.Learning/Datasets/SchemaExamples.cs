@@ -11,8 +11,9 @@ internal static class SchemaExamples
     /// <summary>The key in an exception's data that marks a table without a row that passes the filter.</summary>
     public const string NoRowPasses = nameof(NoRowPasses);
 
+    /// <returns>The examples, the filter's effect, and the examples' identifiers if the task draws by them.</returns>
     /// <exception cref="InvalidDataException">The file violates the schema; the message lists all violations.</exception>
-    public static (Dataset Examples, FilterCounts? Filtered) Read(
+    public static (Dataset Examples, FilterCounts? Filtered, Persons? Identified) Read(
         string path,
         TableTask task,
         TableMapping? mapping,
@@ -112,7 +113,13 @@ internal static class SchemaExamples
             PublicBounds.WarnOfLooseBounds(path, task, examples);
         }
 
-        return (examples, task.Filter is null ? null : labelled.CountsAmong(everyone));
+        var filtered = task.Filter is null ? (FilterCounts?)null : labelled.CountsAmong(everyone);
+        if (!task.DrawsByPerson || forPrivacy)
+        {
+            return (examples, filtered, Identified: null);
+        }
+
+        return (examples, filtered, persons ?? rows.IdentifyPersons()?.Among(labelled.Kept));
     }
 
     /// <summary>Reports missing values, which are imputed only under an explicit shared schema.</summary>

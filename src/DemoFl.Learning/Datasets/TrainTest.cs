@@ -10,4 +10,7 @@ public sealed record TrainTest(Dataset Train, Dataset Test)
 
     /// <summary>The persons of both parts, in the table's order; null if each example is a different person.</summary>
     internal Tables.Persons? Persons { get; init; }
+
+    /// <summary>Whether the job's model may have been trained on rows of <see cref="Test"/>.</summary>
+    internal bool HasSeenTest { get; init; }
 }

@@ -74,6 +74,9 @@ internal sealed class ServerSession : IDisposable
     /// <summary>Whether the server takes <see cref="NodeMessage.SitesChanged"/>.</summary>
     public bool TakesSiteChanges { get; private init; }
 
+    /// <summary>Whether the server takes <see cref="NodeMessage.HeldOutSeen"/>.</summary>
+    public bool TakesSeenRows { get; private init; }
+
     public required RosterExchange Roster { get; init; }
 
     /// <summary>The coordinator's name and key.</summary>
@@ -162,7 +165,7 @@ internal sealed class ServerSession : IDisposable
             return new ServerSession(
                 control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options, connection.Parties)
             {
-                OffersPrefetch = accepted.Prefetch, TakesAvailability = accepted.Availability,
+                OffersPrefetch = accepted.Prefetch, TakesAvailability = accepted.Availability, TakesSeenRows = accepted.HeldOutSeen,
                 TakesRosterStanding = accepted.RosterStanding, TakesSiteChanges = accepted.SiteSets, Roster = roster, Server = server,
             };
         }

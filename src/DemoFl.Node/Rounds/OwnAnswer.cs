@@ -17,6 +17,9 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
     /// <summary>Whether the answer is independent of the data.</summary>
     public bool IsBlank => answer is BlankAnswer;
 
+    /// <inheritdoc cref="PartyAnswer.HasSeenHeldOutRows"/>
+    public bool HasSeenHeldOutRows => answer.HasSeenHeldOutRows;
+
     /// <summary>nonce_i, unless the round uses the standing one.</summary>
     public Nonce Nonce { get; } = new(new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size)));
 

@@ -45,6 +45,10 @@ internal sealed class RoundTasks(
     /// <inheritdoc cref="OwnAnswer.Book"/>
     public BookHead? Book => _open?.Answer?.Book;
 
+    /// <summary>Whether the job's model may have been trained on rows that this party holds out.</summary>
+    public bool HasSeenHeldOutRows =>
+        _open?.Answer is { HasSeenHeldOutRows: true } || options.Trainer is TableTrainer { HasSeenHeldOutRows: true };
+
     /// <inheritdoc cref="OwnAnswer.RefusalAfter"/>
     public string? RefusalAfter(BookHead seen) => _open?.Answer?.RefusalAfter(seen);
 

@@ -248,6 +248,9 @@ public sealed class CoordinatorMachine
             case NodeMessage.SitesChanged when _members.Find(node)!.HasData:
                 _parties.OnSitesChanged(effects);
                 break;
+            case NodeMessage.HeldOutSeen when _members.Find(node)!.HasData:
+                _parties.OnHeldOutSeen(effects);
+                break;
             case NodeMessage.BeatAnswered m when _leaders.HeldBy(node) is { } seat:
                 _heartbeats.OnAnswer(seat, m.Number);
                 break;

@@ -60,6 +60,9 @@ public abstract record NodeMessage
     /// <summary>For the analyst: the job's sites are within k_min of those of another job on the party's data. It names none.</summary>
     internal sealed record SitesChanged : NodeMessage;
 
+    /// <summary>For the analyst: the model may have been trained on rows that the party holds out. It says nothing about them.</summary>
+    internal sealed record HeldOutSeen : NodeMessage;
+
     /// <summary>A party gets no answer from the holder of a slot. Removes nobody; the coordinator probes.</summary>
     public sealed record HolderSilent(Round Round, Slot Slot) : NodeMessage;
 

@@ -54,7 +54,7 @@ internal sealed class PersonReader
 
         // A unique column named patient shows that rows are persons, whereas one named id may number visits.
         Diagnostic[] proposals = [.. _survey?.Notes().Where(note => !_choice.Denied.Contains(note.Subject)) ?? []];
-        return proposals is not [] && Choose() is { } unique && PersonNames.IsCertainForSerials(unique.Column) ? [] : proposals;
+        return proposals is not [] && Identify() is { } unique && PersonNames.IsCertainForSerials(unique.Column) ? [] : proposals;
     }
 
     /// <summary>Makes <see cref="Notes"/> consider the values of every column too. Call it before the first row.</summary>
@@ -81,11 +81,14 @@ internal sealed class PersonReader
     }
 
     /// <summary>The persons of the rows taken; null if each row is a different person.</summary>
-    public Persons? Find()
+    public Persons? Find() => Identify() is { } persons && persons.Count < persons.Rows ? persons : null;
+
+    /// <summary>The persons of the rows taken, even if each has one row; null if no column identifies them.</summary>
+    public Persons? Identify()
     {
         if (_found.Rows != Rows)
         {
-            _found = (Rows, Choose() is { } persons && persons.Count < persons.Rows ? persons : null);
+            _found = (Rows, Choose());
         }
 
         return _found.Persons;

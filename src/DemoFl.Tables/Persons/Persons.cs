@@ -41,6 +41,9 @@ internal sealed class Persons
     /// <summary>An unsalted hash of a row's identifier, which does not depend on the order of the rows.</summary>
     public ulong KeyOf(int row) => _keys[_ofRow[row]];
 
+    /// <summary>Whether a row has an identifier. The key of any other is its position in the file.</summary>
+    public bool HasIdentifier(int row) => KeyOf(row) > int.MaxValue;
+
     /// <summary>The persons of a table that has only these rows, in this order.</summary>
     public Persons Among(IEnumerable<int> rows) => new(Column, rows.Select(KeyOf).ToArray());
 

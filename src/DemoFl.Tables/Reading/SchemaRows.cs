@@ -194,6 +194,9 @@ public sealed class SchemaRows : IDisposable
     /// </summary>
     internal Persons? FindPersons() => Misfits.Persons?.FindForJob(hasEpsilon: Clamps);
 
+    /// <inheritdoc cref="PersonReader.Identify"/>
+    internal Persons? IdentifyPersons() => Misfits.Persons?.Identify();
+
     /// <summary>Reads these fields too, where the file has their columns. Call it before reading a row.</summary>
     internal void ReadIfPresent(IEnumerable<int> fields)
     {

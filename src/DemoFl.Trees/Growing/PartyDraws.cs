@@ -10,6 +10,9 @@ namespace DemoFl.Trees;
 /// <param name="run">The run.</param>
 internal sealed class PartyDraws(OwnerTableSource source, RunId run)
 {
+    /// <summary>Whether the last call of <see cref="Of"/> has found that the run may hold out rows on which it has trained.</summary>
+    public bool HasChanged { get; private set; }
+
     /// <summary>The numbers of a new run: one for all rows of a person.</summary>
     public static ulong[] New(Persons? persons, ulong[] byRow) =>
         persons is null ? byRow : [.. Enumerable.Range(0, persons.Rows).Select(row => Mixing.Of(persons.KeyOf(row)))];
@@ -41,6 +44,7 @@ internal sealed class PartyDraws(OwnerTableSource source, RunId run)
         if (progress.Settings.HeldOut > 0 && WarningFor(begun, persons, byRow) is { } warning)
         {
             TableRead.Warn(source.Path, warning);
+            HasChanged = warning.Is(TrainingCodes.HeldOutRowsChanged);
         }
 
         return byRow;

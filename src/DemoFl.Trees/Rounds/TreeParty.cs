@@ -23,6 +23,9 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
     /// <summary>Holds the binned rows. The raw values are released once it exists.</summary>
     private TreeGrower? _grower;
 
+    /// <summary>The draws of <see cref="_grower"/>.</summary>
+    private PartyDraws? _draws;
+
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) => VectorObjection(order);
 
@@ -86,8 +89,8 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         {
             if (_grower is null)
             {
-                var draws = new PartyDraws(source(), order.Run);
-                _grower = new TreeGrower(progress, table, Workers.All, draws);
+                _draws = new PartyDraws(source(), order.Run);
+                _grower = new TreeGrower(progress, table, Workers.All, _draws);
                 _read = (table with { Values = new FloatRows(1) }, disclosureLog);
             }
 
@@ -103,7 +106,12 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
             }
         }
 
-        return new ExactAnswer(answer) { Book = disclosureLog, Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog };
+        return new ExactAnswer(answer)
+        {
+            Book = disclosureLog,
+            Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog,
+            HasSeenHeldOutRows = _grower is not null && _draws!.HasChanged,
+        };
     }
 
     /// <summary>Parses new log records, or starts over if the log is of another run or an earlier backup.</summary>

@@ -49,6 +49,7 @@ public static class NodeFrames
         },
         NodeMessage.Ready m => new Frame { Ready = new V1.RollCallStep { Round = m.Round.Value } },
         NodeMessage.SitesChanged => new Frame { SitesChanged = true },
+        NodeMessage.HeldOutSeen => new Frame { HeldOutSeen = true },
         NodeMessage.Resealed m => new Frame { Resealed = new V1.Resealed { Round = m.Round.Value, Term = m.Term.Value } },
         NodeMessage.HolderSilent m => new Frame { HolderSilent = new V1.HolderSilent { Round = m.Round.Value, Slot = (uint)m.Slot.Index } },
         _ => throw new ArgumentException($"No frame for {message.GetType().Name}.", nameof(message)),
@@ -80,6 +81,7 @@ public static class NodeFrames
             new Round(frame.ReplacementAgreed.Round), Records.FromWire(frame.ReplacementAgreed.Replacement)),
         Frame.FrameOneofCase.Ready => new NodeMessage.Ready(new Round(frame.Ready.Round)),
         Frame.FrameOneofCase.SitesChanged => new NodeMessage.SitesChanged(),
+        Frame.FrameOneofCase.HeldOutSeen => new NodeMessage.HeldOutSeen(),
         Frame.FrameOneofCase.Resealed => new NodeMessage.Resealed(new Round(frame.Resealed.Round), new Term(frame.Resealed.Term)),
         Frame.FrameOneofCase.HolderSilent => new NodeMessage.HolderSilent(
             new Round(frame.HolderSilent.Round), Field.Slot(frame.HolderSilent.Slot, "holder_silent.slot")),

@@ -6,6 +6,8 @@ namespace DemoFl.Cli.Tests.Nodes;
 /// <summary>Trees hold out persons, and their minimum counts count them.</summary>
 public sealed class TreePersonsTests : VisitsTests
 {
+    private PartyAnswer? _lastAnswer;
+
     [Fact]
     public async Task Leaves_OfVisits_HaveTenPatientsEach()
     {
@@ -109,6 +111,7 @@ public sealed class TreePersonsTests : VisitsTests
         await RunAsync(JobOf("task=trees", "rounds=2", "max-depth=1"), state);
 
         Assert.Equal(warns, warnings.Has("since this run began"));
+        Assert.Equal(warns, _lastAnswer!.HasSeenHeldOutRows);
     }
 
     private async Task<SubjectState> RunAsync(Relay.Job job, SubjectState? state = null, int rounds = int.MaxValue, bool keepsBook = false)
@@ -118,8 +121,8 @@ public sealed class TreePersonsTests : VisitsTests
         for (; rounds > 0 && job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question }; rounds--)
         {
             var order = new SubjectOrder(default, new Round(1), question.Terms, Layout.Masked, [default], 1, default, default);
-            var answer = await party.AnswerAsync(order, new FilterGuardTests.Broadcast(state.Content), default);
-            state = job.About.Take(state, order, SumOf(order, answer)).State;
+            _lastAnswer = await party.AnswerAsync(order, new FilterGuardTests.Broadcast(state.Content), default);
+            state = job.About.Take(state, order, SumOf(order, _lastAnswer)).State;
         }
 
         return state;

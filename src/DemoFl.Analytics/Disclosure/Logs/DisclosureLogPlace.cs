@@ -16,6 +16,9 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
 {
     public const string FolderName = "disclosure-logs";
 
+    /// <summary>The beginning of the extension of a stored held-out split.</summary>
+    public const string SplitExtension = ".split-";
+
     /// <summary>The files beside a log that only grow.</summary>
     private static readonly Func<string, string>[] Growing =
     [
@@ -41,6 +44,15 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
 
     /// <summary>The line for the owner after <see cref="Rescue"/>.</summary>
     public string RescueNotice => $"The disclosure log {Beside} has gone with its data. Its entries are kept in {InState}.";
+
+    /// <summary>The paths of the held-out splits beside a log, the one that was used last first.</summary>
+    public static string[] SplitsBeside(string log)
+    {
+        string prefix = Path.GetFileName(log) + SplitExtension;
+        var files = new FileInfo(log).Directory!.EnumerateFiles();
+        var splits = files.Where(file => file.Name.StartsWith(prefix, StringComparison.Ordinal));
+        return [.. splits.OrderByDescending(file => file.LastWriteTimeUtc).Select(file => file.FullName)];
+    }
 
     /// <summary>Reads a log and the files beside it, so that <see cref="SharedLogs"/> notices their loss between jobs, too.</summary>
     public static void Check(string log)
@@ -193,6 +205,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         if (Newest() is { } newest && newest != target)
         {
             Array.ForEach([.. Growing, ReadingPins.PinnedOf, OwnValidation.PathOf], pathOf => Copy(pathOf(newest), pathOf(target)));
+            CopyMissingSplits(newest, target);
             Copy(newest, target);
         }
 
@@ -230,6 +243,18 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         {
             using var source = File.OpenRead(from);
             DurableFile.Write(to, source.CopyTo, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+    }
+
+    private static void CopyMissingSplits(string from, string to)
+    {
+        foreach (string split in SplitsBeside(from))
+        {
+            string copy = to + Path.GetExtension(split);
+            if (!File.Exists(copy))
+            {
+                Copy(split, copy);
+            }
         }
     }
 

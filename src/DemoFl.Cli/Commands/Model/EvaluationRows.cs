@@ -67,8 +67,8 @@ internal static class EvaluationRows
         }
 
         var labelledRows = Enumerable.Range(0, read.Length).Where(row => !double.IsNaN(read[row].Target));
-        var persons = rows.FindPersons()?.Among(labelledRows);
-        var (train, test) = Datasets.SplitOf(spec, labelled.Length, persons?.Count < labelled.Length ? persons : null);
+        var persons = rows.FindPersons() ?? rows.IdentifyPersons();
+        var (train, test) = Datasets.SplitOf(spec, model.Task, labelled.Length, persons?.Among(labelledRows));
         TableAnswer[] chosen = [.. (split == Train ? train : test).Select(row => labelled[row])];
         warnings.InsertRange(0, chosen.Length < labelled.Length ? [SplitWarning(chosen.Length, labelled.Length, split)] : []);
         return chosen.Length > 0 ? (chosen, warnings) : throw NoSplit(spec, split ?? Test);

@@ -62,6 +62,15 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
         Warn(rules.DescribeChangedSites?.Invoke() ?? TrainingCodes.JobsExposeSite.Of("an earlier job", Text), effects);
     }
 
+    /// <summary>Passes on a party's warning, and tells neither which parties have sent it nor how many.</summary>
+    public void OfSeenRows(List<CoordinatorEffect> effects)
+    {
+        const string Text =
+            "the held-out rows of at least one site have changed, so the model may be measured on rows that it was trained on, and its "
+            + "metrics can be too good. The cause is a changed table, or another filter or target. Train a new model, without start";
+        Warn(TrainingCodes.HeldOutRowsSeen.Of(Text), effects);
+    }
+
     /// <summary>Reports the nodes for whose sake the request does not state the fixed parties.</summary>
     public void OfEarlierNodes(string[] names, List<CoordinatorEffect> effects)
     {

@@ -196,6 +196,9 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
     /// <inheritdoc cref="PartyNotices.OfChangedSites"/>
     public void OnSitesChanged(List<CoordinatorEffect> effects) => _notices.OfChangedSites(effects);
 
+    /// <inheritdoc cref="PartyNotices.OfSeenRows"/>
+    public void OnHeldOutSeen(List<CoordinatorEffect> effects) => _notices.OfSeenRows(effects);
+
     private PartyRecord RecordAfter(RoundOrder round, HashSet<NodeId> summed) =>
         _record.Including(summed.Select(Named)).AfterSum(summed, isEvaluation: round.EvaluatesModel);
 
