@@ -9,7 +9,7 @@ persons <- with(subject.support, data.frame(id = rownames(subject.support), stat
 write_site <- function(name, genotypes, persons, variants) {
   dir.create(file.path("data", name), recursive = TRUE, showWarnings = FALSE)
   base <- file.path("data", name, "data")
-  capture.output(write.plink(base, snps = genotypes))
+  capture.output(snpStats::write.plink(base, snps = genotypes))
   write <- function(table, ending, header) {
     write.table(table, paste0(base, ending), quote = FALSE, row.names = FALSE, col.names = header)
   }
