@@ -104,7 +104,7 @@ public sealed class ArchitectureTests
         [
             "Capabilities", "CapabilitySets", "ComparedJob", "CoordinatorWait", "HeldOutSeen", "ISiteRecord", "JobComparison",
             "QuestionPosed", "QuestionWithdrawn", "RecordSites", "SiteExposure", "SiteSet", "SiteSetKind", "SitesChanged", "SitesInvited",
-            "StoredDigest", "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_AwaitsQuestion", "set_Capabilities",
+            "StoredDigest", "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_AwaitsQuestion", "get_EndsCall", "set_Capabilities",
             "set_DescribeChangedSites", "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited", "set_Sites",
         ];
         var protocol = typeof(Protocol.CoordinatorMachine).Assembly;

@@ -184,6 +184,9 @@ public abstract partial record CoordinatorEvent
     {
         /// <summary>Whether an update exceeded a limit. That is no fault: the round is repeated with wider limits.</summary>
         public bool IsOverflow { get; init; }
+
+        /// <summary>Whether a site function has failed, or its driver has cancelled the call. That is no fault of the federation.</summary>
+        internal bool EndsCall { get; init; }
     }
 
     /// <summary>A calibration round has set the limit of each tensor.</summary>

@@ -225,7 +225,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             var skip = IfSkipped;
             var idle = round.FinalRefusals.All(refusal => refusal.Cause == DeclineCause.CallFailed) ? WithoutQuestion : null;
             var lost = LostFixedParties(round);
-            Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!),
+
+            // A call that its driver has withdrawn is no longer the run's question.
+            bool endsCall = AwaitsQuestion || (idle is not null && round.FinalRefusals.Count > 0);
+            Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!) { EndsCall = endsCall },
                 counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted && lost is [], round.QuotedRefusals, effects);
             if (skip is not null && isLastAttempt)
             {

@@ -113,6 +113,9 @@ internal sealed class RunSignals : IRunObserver
             case CoordinatorEvent.Aborted { IsOverflow: true }:
                 _round.End("repeated");
                 break;
+            case CoordinatorEvent.Aborted { EndsCall: true }:
+                _round.End("unanswered");
+                break;
             case CoordinatorEvent.Aborted:
                 _round.End(RoundWatch.Aborted);
                 break;

@@ -20,7 +20,7 @@ internal static class MetricsPage
 
         """;
 
-    private const string Outcome = "`demofl.outcome`: committed, aborted, calibrated, evaluated, repeated";
+    private const string Outcome = "`demofl.outcome`: committed, aborted, calibrated, evaluated, repeated, unanswered";
     private const string Cause = "`demofl.cause`: disconnected, rejoined, silent, distrusted";
 
     /// <summary>Instruments do not declare their attributes; <see cref="EmittedTests"/> compares these with measurements.</summary>

@@ -371,6 +371,7 @@ public sealed class SubjectTests
         }
 
         Assert.Equal(staysOpen, machine.AwaitsQuestion);
+        Assert.Equal(staysOpen, Reported<CoordinatorEvent.Aborted>().EndsCall);
         Assert.Equal(staysOpen, !_effects.Exists(e => e is CoordinatorEffect.Report { Event: CoordinatorEvent.Dropped }));
     }
 
@@ -383,6 +384,7 @@ public sealed class SubjectTests
         Step(machine, new CoordinatorInput.QuestionWithdrawn());
 
         Assert.Equal("the call was cancelled", Reported<CoordinatorEvent.Aborted>().Reason);
+        Assert.True(Reported<CoordinatorEvent.Aborted>().EndsCall);
         Pose(machine, "next", hasPlaces: true);
         Assert.Equal(("next", 4 * 5, 4), (Opened().Terms.Subject, Opened().Length, Opened().KMin));
     }
