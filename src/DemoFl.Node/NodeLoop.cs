@@ -315,6 +315,11 @@ internal sealed class NodeLoop : IDisposable
         {
             case NodeEffect.Tell { Message: NodeMessage.SitesChanged } when !_session.TakesSiteChanges:
                 break;
+            case NodeEffect.Tell { Message: NodeMessage.VectorDelivered delivered }:
+                var frame = NodeFrames.ToWire(delivered);
+                frame.VectorDelivered.Versions = _rounds.Versions;
+                await _session.SendAsync(frame);
+                break;
             case NodeEffect.Tell m:
                 if (m.Message is NodeMessage.Declined declined)
                 {

@@ -50,6 +50,9 @@ public abstract class PartyAnswer
     /// <summary>Whether the answer measures a model on held-out rows on which it may have been trained.</summary>
     internal bool HasSeenHeldOutRows { get; init; }
 
+    /// <summary>The software with which a site function has computed the answer. The server gets it beside the vector.</summary>
+    internal Functions.SiteVersions Versions { get; init; } = Functions.SiteVersions.None;
+
     /// <summary>Writes the answer. Call only once: a second stochastic rounding would leak information about it.</summary>
     /// <param name="vector">Zeroed, of the requested length. In the aggregation mode without leaders it may take raw float32 bytes.</param>
     /// <param name="lanes">The aggregated counters, zeroed.</param>

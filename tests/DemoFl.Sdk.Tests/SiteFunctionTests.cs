@@ -88,6 +88,43 @@ public sealed class SiteFunctionTests : FolderTests
     }
 
     [Fact]
+    public async Task Rehearse_FunctionsWithSlips_WarnAndEachSiteHasItsOwnDraws()
+    {
+        var functions = new SiteFunctions()
+            .Summed("means", (table, _) => new() { ["own"] = Mean(table), ["pooled"] = Mean(table) })
+            .BySite("means", "own")
+            .Summed("alike", (table, arguments) => Resampled(table, new Random((int)arguments.Get<long>("seed"))))
+            .Summed("apart", (table, arguments) => Resampled(table, SiteFunctions.CreateRandom(arguments.Get<long>("seed"))))
+            .Released("draw", 1, arguments => new() { ["x"] = SiteFunctions.CreateRandom(arguments.Get<long>("seed")).NextDouble() });
+        var job = TableJob;
+        job["close-deadline"] = "10m";
+        job["layout"] = "rotating";
+        var parties = Names.Select(name => functions.ToParty(name, TableOf(name)));
+        await using var sites = await Sites.RehearseAsync(parties, job, null, null, InTime);
+
+        foreach (string function in (string[])["means", "alike", "apart"])
+        {
+            await sites.SumAsync(function, new() { ["seed"] = 7 }, null, InTime);
+        }
+
+        double[] draws = await DrawAsync(seed: 7);
+        Assert.Equal(draws, await DrawAsync(seed: 7));
+        Assert.Equal(6, draws.Union(await DrawAsync(seed: 8)).Count());
+        var warnings = sites.Diagnostics.Where(found => found.IsWarning).Select(found => $"{found.Code} {found.Subject}");
+        Assert.Equal(["not-a-sum means: pooled", "same-seed alike"], warnings);
+        Assert.All(Names, name => Assert.Equal($"{Environment.Version}", sites.SiteVersions[name]["dotnet"]));
+        Assert.Throws<ArgumentException>(() => functions.BySite("draw"));
+
+        static double Mean(SiteTable table) => table.Numbers("x").Average();
+
+        static NamedValues Resampled(SiteTable table, Random random) =>
+            new() { ["sum"] = random.GetItems(table.Numbers("x"), table.Rows).Sum() };
+
+        async Task<double[]> DrawAsync(int seed) =>
+            (await sites.ReleaseAsync("draw", new() { ["seed"] = seed }, cancellationToken: InTime)).Numbers("x");
+    }
+
+    [Fact]
     public async Task Rehearse_TwoSitesInAKeptFolder_CancelAndResume()
     {
         using var release = new ManualResetEventSlim();

@@ -24,11 +24,14 @@ internal sealed class CallFeed(CallDesk desk, JobDescription job, SessionTable s
     private volatile ModelSnapshot? _content;
     private volatile AskedCall? _asked;
 
+    /// <summary>The participants' sessions as the round began, which keep their versions after a connection has ended.</summary>
+    private volatile Session[] _participants = [];
+
     /// <summary>The posed call as parties fetch it, or null. Any thread may read it.</summary>
     public ModelSnapshot? Content => _content;
 
-    /// <summary>The call of the newest round, or null. Any thread may read it.</summary>
-    public AskedCall? Asked => _asked;
+    /// <summary>The call of the newest round, with the versions that its sites have stated, or null. Any thread may read it.</summary>
+    public AskedCall? Asked => _asked is { } asked ? asked with { Versions = StatedVersions() } : null;
 
     public void Begin(ModelSnapshot state, Func<CoordinatorInput, ValueTask> post)
     {
@@ -76,6 +79,7 @@ internal sealed class CallFeed(CallDesk desk, JobDescription job, SessionTable s
         {
             case CoordinatorEvent.RoundStarted { Spec.Participants: var parties }:
                 _sites = new(parties.Select(party => KeyValuePair.Create(party, sessions.Find(party)?.Credentials.Name ?? NameOf(party))));
+                _participants = [.. parties.Select(party => sessions.Find(party)).OfType<Session>()];
                 _asked = new AskedCall(_posed!.Call, _posed.Previous?.Link, [.. _sites.Values]);
                 _posed.Computing = _asked.Sites;
                 break;
@@ -87,6 +91,17 @@ internal sealed class CallFeed(CallDesk desk, JobDescription job, SessionTable s
 
     /// <summary>Answers the posed call. The round's work calls it once the state is durable.</summary>
     public void Committed(ModelSnapshot state) => desk.Committed(StoredCall.In(state.Blob));
+
+    private SortedDictionary<string, SiteVersions> StatedVersions()
+    {
+        var versions = new SortedDictionary<string, SiteVersions>(StringComparer.Ordinal);
+        foreach (var site in _participants.Where(site => site.Versions.Packages.Count > 0))
+        {
+            versions[site.Credentials.Name] = site.Versions;
+        }
+
+        return versions;
+    }
 
     private string NameOf(NodeId party) => _sites.GetValueOrDefault(party) ?? $"{party}";
 

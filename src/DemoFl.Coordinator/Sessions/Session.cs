@@ -94,6 +94,9 @@ public sealed partial class Session
     /// <summary>Its latest report on its roster, or null.</summary>
     internal RosterStanding? Roster { get; set; }
 
+    /// <summary>Those that it has stated with its latest answer.</summary>
+    internal Functions.SiteVersions Versions { get; set; } = Functions.SiteVersions.None;
+
     /// <summary>How far the run has come by the word of this server that the node has, or null.</summary>
     public Protocol.RunHead? Head { get; set; }
 

@@ -42,6 +42,9 @@ internal sealed class DriverSession : IAsyncDisposable
     /// <inheritdoc cref="SampleFunctions.Marks"/>
     public IReadOnlyList<MarkedFunction>? Functions => _sample.Marks;
 
+    /// <summary>For each site, the versions by name with which it has computed the last result.</summary>
+    public Dictionary<string, IReadOnlyDictionary<string, string>> Versions { get; private set; } = [];
+
     /// <summary>Opens a job on a service, or attaches to the one that the options name.</summary>
     /// <param name="options">The job.</param>
     /// <param name="connect">Makes a client whose calls end with the token.</param>
@@ -104,7 +107,9 @@ internal sealed class DriverSession : IAsyncDisposable
         cancel.ThrowIfCancellationRequested();
         progress.Set(WaitsForSites);
         _job!.OnProgress = progress.Set;
-        var result = await SendAsync(call, cancel);
+        var result = await SendAsync(call, request.Returns is null ? _sample.Name : "the example in `returns`", cancel);
+        Versions = result.Record.Versions.ToDictionary(site => site.Key, site => site.Value.Packages);
+        DiagnosticSink.Report(VersionCheck.WarningsFor(result.Record.Versions));
         DiagnosticSink.Report(result.Record.Imprecise.Select(name => ImpreciseTotal(request.Function, name)));
         if (!result.IsStored && _following.IsCompleted)
         {
@@ -174,6 +179,13 @@ internal sealed class DriverSession : IAsyncDisposable
             $"In the result of {function}, {TextTable.Printable(SummedLayout.Quote(name))} has totals so close to zero that rounding at "
                 + "the sites may have changed them by more than 1e-9 of their value. Scale them up in the function."
         );
+
+    /// <summary>The sites may all agree with each other, which the driver cannot know.</summary>
+    private static string UnfitLayout(CallRequest call, string source) =>
+        $"The call of {call.Function} failed, and no total was revealed. No site's result has the layout that was taken from {source}: "
+        + $"{TextTable.Printable(call.Layout.Description)}. Since all sites differ from it, the cause may be that layout, and not the "
+        + "sites. Give the schema the categories or bounds of the column that you group by, give rows like a site's as `sample`, or state "
+        + "the right layout as `returns`. Names and labels that depend on a site's rows cannot be summed.";
 
     private async Task StartAsync(Func<Task> start)
     {
@@ -272,7 +284,7 @@ internal sealed class DriverSession : IAsyncDisposable
         };
     }
 
-    private async Task<CallResult> SendAsync(CallRequest call, CancellationToken cancel)
+    private async Task<CallResult> SendAsync(CallRequest call, string sourceOfLayout, CancellationToken cancel)
     {
         _calls++;
         _numbers += call.Layout.Numbers;
@@ -281,6 +293,10 @@ internal sealed class DriverSession : IAsyncDisposable
             var calling = _job!.CallAsync(call, cancel);
             await UnlessFailedAsync(calling);
             return await calling;
+        }
+        catch (CallFailedException e) when (e.Faults.Values.Count(fault => fault == CallFault.Layout) >= Job.Parties)
+        {
+            throw new CallFailedException(e.Faults, UnfitLayout(call, sourceOfLayout));
         }
         catch (CliException e) when (_rehearsal is not null && Job.State == JobState.Failed)
         {

@@ -17,7 +17,9 @@ internal sealed class SampleFunctions : IAsyncDisposable
 
     /// <summary>The code's last lines in the current call. They are shown only with a failure, because the rows are not real.</summary>
     private readonly ConcurrentQueue<string> _output = new();
-    private ISiteFunctions? _functions;
+    private ISampleSite? _functions;
+    private SampleChecks? _checks;
+    private int _runs;
     private string? _folder;
     private bool _hasRows;
     private string[] _withheld = [];
@@ -28,6 +30,9 @@ internal sealed class SampleFunctions : IAsyncDisposable
 
     /// <summary>The reason for which there are no <see cref="Marks"/>, without a full stop.</summary>
     public string Obstacle { get; private set; } = "neither the job's code nor its functions were given";
+
+    /// <summary>The sample in words.</summary>
+    public string Name => _folder is null ? "the sample" : "rows drawn from the schema";
 
     /// <summary>Loads the functions. A missing interpreter or package only leaves an <see cref="Obstacle"/>.</summary>
     /// <param name="values">The job. If there are functions, its schema is a file of this machine.</param>
@@ -65,7 +70,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs a function on the sample, and returns the layout of its result.</summary>
+    /// <summary>Runs a function on the sample, warns of its mistakes, and returns the layout of its result.</summary>
     /// <exception cref="SampleFailedException">The function fails.</exception>
     /// <exception cref="InvalidDataException">It cannot run here, or no site function can have its result.</exception>
     public async Task<ResultLayout> LayoutAsync(DriverRequest request, bool isReleased, int maxRows, CancellationToken cancel)
@@ -84,22 +89,14 @@ internal sealed class SampleFunctions : IAsyncDisposable
             );
         }
 
-        _output.Clear();
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(_deadline);
-        try
-        {
-            var result = await _functions.CallAsync(request.Function, isReleased, ArgumentsOf(request), labels: null, deadline.Token);
-            return ResultLayout.Of(result, maxRows);
-        }
-        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
-        {
-            throw Failure(request.Function, CallFault.Timeout, CallFault.Timeout.Text);
-        }
-        catch (CallFaultException e)
-        {
-            throw Failure(request.Function, e.Fault, e.Detail);
-        }
+        var run = new SampleRun(request.Function, isReleased, ArgumentsOf(request));
+        var result = await RunAsync(run, cancel);
+        var layout = ResultLayout.Of(result.Value, maxRows);
+
+        var mark = Marks!.First(known => known.Name == request.Function);
+        var facts = new CallFacts(mark, FollowsOthers: _runs > 1, HasSiteArguments: request.SiteArguments is not null);
+        await _checks!.RunAsync(run with { Labels = (layout as SummedLayout)?.Labels }, result, facts, cancel);
+        return layout;
     }
 
     public async ValueTask DisposeAsync()
@@ -128,36 +125,85 @@ internal sealed class SampleFunctions : IAsyncDisposable
         return arguments;
     }
 
+    /// <summary>Findings about drawn rows, such as a number that repeats like an identifier, say nothing about any table.</summary>
+    private static HandedTable Draw(FunctionsRequest request, string path)
+    {
+        var sink = DiagnosticSink.Current;
+        DiagnosticSink.Current = null;
+        try
+        {
+            return TableHandover.ReadSample(DrawnRows.Write(request, path), path);
+        }
+        finally
+        {
+            DiagnosticSink.Current = sink;
+        }
+    }
+
+    private async Task<SampleResult> RunAsync(SampleRun run, CancellationToken cancel)
+    {
+        _output.Clear();
+        _runs++;
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(_deadline);
+        try
+        {
+            return await _functions!.RunAsync(run, deadline.Token);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw Failure(run.Function, CallFault.Timeout, CallFault.Timeout.Text);
+        }
+        catch (CallFaultException e)
+        {
+            throw Failure(run.Function, e.Fault, e.Detail);
+        }
+    }
+
+    /// <summary>Null if the job has no schema.</summary>
+    private HandedTable? ReadTable(FunctionsRequest request, string? path)
+    {
+        if (request.Schema is null)
+        {
+            return null;
+        }
+
+        if (path is not null)
+        {
+            return TableHandover.ReadSample(request, path);
+        }
+
+        _folder = Directory.CreateTempSubdirectory("demofl.").FullName;
+        return Draw(request, Path.Combine(_folder, "sample.csv"));
+    }
+
     private async Task LoadAsync(FunctionsRequest request, CodeArchive? code, DriverOptions options, CancellationToken cancellation)
     {
         _deadline = request.CallDeadline;
         _withheld = request.Schema is null ? [] : new TableHandover(request).WithheldNames;
-        string? path = options.Sample;
-        if (path is null && request.Schema is not null)
-        {
-            _folder = Directory.CreateTempSubdirectory("demofl.").FullName;
-            path = Path.Combine(_folder, "sample.csv");
-            request = DrawnRows.Write(request, path);
-        }
-
+        var table = ReadTable(request, options.Sample);
+        string? path = table is null ? options.Sample : null;
+        var splits = table is null ? [] : SampleSplit.Of(table, request);
         if (options.Functions is { } own)
         {
-            if (request.Schema is null && path is not null)
+            if (path is not null)
             {
                 throw new CliException("--sample is a table for C# functions, and the job has no schema to read it by. Set schema.");
             }
 
-            _functions = own.For(path is null ? null : TableHandover.ReadSample(request, path));
+            _functions = new OwnSampleSite(own, table?.Value);
+            _checks = new SampleChecks(_functions, splits) { HasFreshTrials = false };
             _hasRows = true;
             Marks = own.Marks;
             return;
         }
 
-        _hasRows = path is not null;
+        _hasRows = table is not null || path is not null;
         try
         {
-            var site = await SampleSite.StartAsync(code!, options.Code, request, path, Note, cancellation);
+            var site = await SampleSite.StartAsync(code!, options.Code, table?.Value, path, Note, cancellation);
             _functions = site;
+            _checks = new SampleChecks(site, splits) { HasFreshTrials = true };
             Marks = site.Functions;
         }
         catch (CodeException e) when (options.Sample is null)
@@ -189,7 +235,6 @@ internal sealed class SampleFunctions : IAsyncDisposable
 
     private SampleFailedException Failure(string function, CallFault fault, string detail)
     {
-        string rows = _folder is null ? "the sample" : "rows drawn from the schema";
         string advice = "Correct the function or its arguments.";
         if (fault == CallFault.Exception && _folder is not null)
         {
@@ -202,7 +247,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
             advice += $" Keys and free text are not in the table: {names}. To use one, give it categories or name it in text-columns.";
         }
 
-        return new SampleFailedException(fault, $"{function} failed on {rows}, so nothing was sent or charged.\n{Quote(detail)}\n{advice}");
+        return new SampleFailedException(fault, $"{function} failed on {Name}, so nothing was sent or charged.\n{Quote(detail)}\n{advice}");
     }
 }
 

@@ -190,11 +190,13 @@ internal sealed class DrivenJob : IAsyncDisposable
 internal sealed record CallResult(CallValue Value, CallRecord Record, bool IsStored);
 
 /// <summary>Some sites gave no result for a call, so no total was revealed.</summary>
-internal sealed class CallFailedException(string function, IDictionary<string, string> faults) : Exception(Describe(function, faults))
+internal sealed class CallFailedException(IDictionary<string, CallFault> faults, string message) : Exception(message)
 {
+    public CallFailedException(string function, IDictionary<string, string> faults)
+        : this(faults.ToDictionary(site => site.Key, site => CallFault.Named(site.Value)), Describe(function, faults)) { }
+
     /// <summary>By the sites' names, in order.</summary>
-    public SortedDictionary<string, CallFault> Faults { get; } =
-        new(faults.ToDictionary(site => site.Key, site => CallFault.Named(site.Value)), StringComparer.Ordinal);
+    public SortedDictionary<string, CallFault> Faults { get; } = new(faults, StringComparer.Ordinal);
 
     private static string Describe(string function, IDictionary<string, string> faults)
     {

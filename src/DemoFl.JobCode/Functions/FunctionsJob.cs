@@ -42,6 +42,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         {
             _process = new FunctionsProcess(code, job.Settings)
             {
+                Site = job.Site,
                 Data = job.Data.Offered,
                 Threads = job.Threads,
                 Output = job.Rehearsal,
@@ -64,6 +65,8 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     public bool IsRunning => _running.IsBusy || _process is { IsRunning: true };
 
     public Hash256 Terms => CallBroadcast.TermsOf(_job.Offer.Terms.CodeSha256, _job.Offer.Terms.Plan, _job.Offer.Brief.Dataset);
+
+    public SiteVersions Versions => _process?.Versions ?? InProcessFunctions.Versions;
 
     private FunctionsRequest Request => _job.Request;
 
@@ -183,7 +186,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         var table = _job.Data.Table?.Value;
         if (_process is null)
         {
-            return _own ??= new InProcessFunctions(() => _job.OwnFunctions!(table));
+            return _own ??= new InProcessFunctions(_job.Site, () => _job.OwnFunctions!(table));
         }
 
         _process.Table = table;

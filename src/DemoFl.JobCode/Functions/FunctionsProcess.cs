@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using DemoFl.Functions;
 using DemoFl.Storage;
 
@@ -12,8 +13,6 @@ namespace DemoFl.JobCode;
 internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) : ISiteFunctions, IAsyncDisposable
 {
     private const string ReplyLine = "demofl-reply";
-    private const string Summed = "summed";
-    private const string Released = "released";
 
     /// <summary>Room for names, a traceback or the list of functions.</summary>
     private const long SpareBytes = 1 << 20;
@@ -24,9 +23,8 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         CallFault.UnknownFunction,
         CallFault.BadArguments,
         CallFault.BadResult,
+        CallFault.ChainedAssignment,
     ];
-
-    private static readonly DiagnosticCode[] RunnerWarnings = [FunctionCodes.NeverEqual, FunctionCodes.OrderBySite];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("demofl.").FullName;
 
@@ -34,6 +32,9 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     private volatile TaskCompletionSource _replied = new();
     private string _exchange = "";
     private long _maxReplyBytes = ReplyBytesFor(ResultLayout.MaxNumbers, FunctionCall.MaxBytes);
+
+    /// <summary>The site's name, from which its random numbers follow.</summary>
+    public string Site { get; init; } = "";
 
     /// <summary>The table that the functions get from the next start on, or null.</summary>
     public TableValue? Table { get; set; }
@@ -50,14 +51,14 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     /// <summary>Called after all checks, just before the code starts. An exception prevents that.</summary>
     public Action Starting { get; init; } = () => { };
 
-    /// <summary>
-    /// Whether the data is the analyst's own sample. The runner then looks for mistakes that raise no error, and a released table is not
-    /// held to its mark's max_rows, since only its columns matter.
-    /// </summary>
+    /// <summary>Whether the data is the analyst's own sample, on which the runner looks for mistakes that raise no error.</summary>
     public bool IsSample { get; init; }
 
     /// <summary>The marked functions, once the code has been loaded.</summary>
     public IReadOnlyList<MarkedFunction> Functions { get; private set; } = [];
+
+    /// <summary>Those of the last start. They come from the installation, and the code has no say in them.</summary>
+    public SiteVersions Versions { get; private set; } = SiteVersions.None;
 
     /// <summary>Whether a process lives, and has not been asked to end.</summary>
     public bool IsRunning => _process is { IsStopped: false, Exit.IsCompleted: false };
@@ -81,22 +82,21 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         await EndAsync();
         Array.ForEach(Directory.GetDirectories(_folder), CodeFolders.Remove);
         string own = Directory.CreateDirectory(Path.Combine(_folder, Path.GetRandomFileName())).FullName;
-        var runner = new RunnerCommand(settings, own) { Data = Data, Threads = Threads };
+        var runner = new RunnerCommand(settings, own)
+        {
+            Data = Data,
+            HasTable = Table is not null,
+            Threads = Threads,
+        };
         var (runtime, command) = await runner.PrepareAsync(code, cancellation);
         _exchange = runner.Exchange;
+        Versions = runner.Versions;
         Starting();
         _process = runtime.Start(command with { OnLine = OnLine });
         try
         {
-            var path = runner.ShownData is null ? null : new TextValue(runner.ShownData);
-            var request = new MapValue
-            {
-                ["op"] = new TextValue("load"),
-                ["table"] = Table,
-                ["path"] = path,
-                ["isSample"] = ArrayValue.Of(IsSample ? 1L : 0L),
-            };
-            Functions = await AskAsync(request, SpareBytes, FunctionsIn, cancellation);
+            var request = RunnerMessages.Load(Site, Table, runner.ShownData, IsSample);
+            Functions = await AskAsync(request, SpareBytes, RunnerMessages.FunctionsIn, cancellation);
         }
         catch
         {
@@ -114,21 +114,29 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     )
     {
         await StartAsync(cancellation);
-        var request = new MapValue
-        {
-            ["op"] = new TextValue("call"),
-            ["function"] = new TextValue(function),
-            ["kind"] = new TextValue(isReleased ? Released : Summed),
-            ["arguments"] = arguments,
-            ["layout"] = labels,
-        };
-        var result = await AskAsync(request, _maxReplyBytes, ResultIn, cancellation);
+        var request = RunnerMessages.Call(Site, function, isReleased, arguments, labels);
+        var result = await AskAsync(request, _maxReplyBytes, reply => reply["result"], cancellation);
 
         // The owner has reviewed the mark's max_rows, and a call's layout may state more.
         int maxRows = Functions.FirstOrDefault(marked => marked.Name == function)?.MaxRows ?? 0;
-        return !IsSample && result is TableValue table && table.Rows > maxRows
+        return result is TableValue table && table.Rows > maxRows
             ? throw new CallFaultException(CallFault.TooManyRows, $"the table has {table.Rows} rows, and max_rows is {maxRows}")
             : result;
+    }
+
+    /// <summary>Runs a function on the sample, and reports the runner's warnings unless it is a trial.</summary>
+    /// <inheritdoc cref="ISampleSite.RunAsync" path="/exception"/>
+    public async Task<SampleResult> RunAsync(SampleRun run, CancellationToken cancellation)
+    {
+        await StartAsync(cancellation);
+        var watch = Stopwatch.StartNew();
+        return await AskAsync(RunnerMessages.Run(run), _maxReplyBytes, Read, cancellation);
+
+        SampleResult Read(MapValue reply)
+        {
+            DiagnosticSink.Report(run.IsTrial ? [] : RunnerMessages.WarningsIn(reply));
+            return RunnerMessages.SampleResultIn(reply, watch.Elapsed);
+        }
     }
 
     /// <summary>Ends the process without waiting for it. A call that is under way fails.</summary>
@@ -142,32 +150,6 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
 
     /// <summary>A released text has 68 bytes and counts as eight numbers. R returns labels as text, which can triple them.</summary>
     private static long ReplyBytesFor(long numbers, long callBytes) => (9 * numbers) + (4 * callBytes) + SpareBytes;
-
-    private static MarkedFunction[] FunctionsIn(MapValue reply) => [.. reply.List("functions").Select(ReadFunction)];
-
-    private static MarkedFunction ReadFunction(CallValue? item)
-    {
-        var function = CallValue.As<MapValue>(item);
-        int maxRows = (int)function.Integer("maxRows", max: int.MaxValue);
-        return new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows);
-    }
-
-    private CallValue? ResultIn(MapValue reply)
-    {
-        if (IsSample && reply["warnings"] is ListValue warnings)
-        {
-            DiagnosticSink.Report(warnings.Items.Select(item => WarningOf(CallValue.As<MapValue>(item))));
-        }
-
-        return reply["result"];
-    }
-
-    private static Diagnostic WarningOf(MapValue warning)
-    {
-        var code = Array.Find(RunnerWarnings, known => known.Name == warning.Text("code"));
-        return code?.Of(TextTable.Printable(warning.Text("subject")), TextTable.Printable(warning.Text("text")))
-            ?? throw new InvalidDataException("The reply has an unknown warning. Install this release's package demofl.");
-    }
 
     private async Task EndAsync()
     {
@@ -196,7 +178,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         try
         {
             await ExchangeAsync(request, cancellation);
-            var reply = TakeReply(maxBytes, isReleased: request["kind"] is TextValue { Text: Released });
+            var reply = TakeReply(maxBytes, isReleased: request["kind"] is TextValue { Text: RunnerMessages.Released });
             if (reply["fault"] is not TextValue kind)
             {
                 return read(reply);

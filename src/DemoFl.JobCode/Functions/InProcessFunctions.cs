@@ -6,8 +6,10 @@ namespace DemoFl.JobCode;
 /// A C# party's functions, with the faults of a process. A thread cannot be ended, so a function that ignores its cancellation is left to
 /// itself, and the next call gets a new instance.
 /// </summary>
-internal sealed class InProcessFunctions(Func<ISiteFunctions> create) : ISiteFunctions
+internal sealed class InProcessFunctions(string site, Func<ISiteFunctions> create) : ISiteFunctions
 {
+    public static readonly SiteVersions Versions = SiteVersions.Parse($"dotnet {Environment.Version}");
+
     private Lazy<ISiteFunctions> _functions = new(create);
 
     public async Task<CallValue?> CallAsync(
@@ -19,6 +21,7 @@ internal sealed class InProcessFunctions(Func<ISiteFunctions> create) : ISiteFun
     )
     {
         var functions = _functions;
+        SiteRandom.Current = new SiteRandom(site);
         var call = Task.Run(() => functions.Value.CallAsync(function, isReleased, arguments, labels, cancellation), cancellation);
         try
         {

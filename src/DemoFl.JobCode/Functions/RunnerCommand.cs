@@ -1,3 +1,4 @@
+using DemoFl.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;
@@ -14,6 +15,12 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
 
     /// <summary>The file or folder that the code reads itself, or null.</summary>
     public string? Data { get; init; }
+
+    /// <summary>Whether the code gets a table.</summary>
+    public bool HasTable { get; init; }
+
+    /// <summary>Those of the interpreter and of the packages that the code uses, once the command is prepared.</summary>
+    public SiteVersions Versions { get; private set; } = SiteVersions.None;
 
     /// <summary>The cores for numerical libraries.</summary>
     public int Threads { get; init; }
@@ -43,7 +50,13 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
 
     private async Task<(ICodeRuntime, CodeCommand)> ForPythonAsync(CodeArchive code, CancellationToken cancellation)
     {
-        var python = await PythonInstallation.ForFunctionsAsync(settings.Python!, code.Requirements, cancellation);
+        var python = await PythonInstallation.ForFunctionsAsync(
+            settings.Python!,
+            code.Requirements,
+            UsedPackages.In(code, HasTable),
+            cancellation
+        );
+        Versions = new SiteVersions(python.Versions ?? []);
         var runtime = await OpenRuntimeAsync(python.Folders, cancellation);
         var command = new CodeCommand(python.Executable, ["-m", "demofl._site_functions"]) { Variables = python.Variables() };
 
@@ -54,7 +67,8 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
 
     private async Task<(ICodeRuntime, CodeCommand)> ForRAsync(CodeArchive code, CancellationToken cancellation)
     {
-        var r = await RInstallation.RequireAsync(settings, code.Requirements, folder, cancellation);
+        var r = await RInstallation.RequireAsync(settings, code.Requirements, UsedPackages.In(code, HasTable), folder, cancellation);
+        Versions = r.Versions;
         var runtime = await OpenRuntimeAsync(r.Folders, cancellation);
         string runner = Path.Combine(folder, "runner.R");
         await using (var file = File.Create(runner))

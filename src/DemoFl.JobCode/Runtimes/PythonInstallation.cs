@@ -10,18 +10,22 @@ namespace DemoFl.JobCode;
 /// <param name="Missing">The indexes of the requirements that it does not meet.</param>
 internal sealed record PythonInstallation(string Executable, string[] Folders, string[] SearchPath, int[] Missing)
 {
+    /// <summary>Those of Python and of the used packages, by their names. A package demofl of release 7 states none.</summary>
+    public Dictionary<string, string>? Versions { get; init; }
+
     /// <summary>For training code, which the node reaches through a Unix socket.</summary>
     /// <exception cref="CodeException">The interpreter does not start, or lacks a package.</exception>
     public static Task<PythonInstallation> RequireAsync(string python, IReadOnlyList<string> packages, CancellationToken cancellation) =>
-        DescribeAsync(python, options: [], packages, cancellation);
+        DescribeAsync(python, options: [], packages, used: [], cancellation);
 
     /// <summary>For site functions, which need no socket.</summary>
     /// <inheritdoc cref="RequireAsync" path="/exception"/>
     public static Task<PythonInstallation> ForFunctionsAsync(
         string python,
         IReadOnlyList<string> packages,
+        string[] used,
         CancellationToken cancellation
-    ) => DescribeAsync(python, ["--functions"], packages, cancellation);
+    ) => DescribeAsync(python, ["--functions"], packages, used, cancellation);
 
     /// <summary>The environment in which it runs a job's code.</summary>
     public Dictionary<string, string> Variables() =>
@@ -36,11 +40,13 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
         string python,
         string[] options,
         IReadOnlyList<string> packages,
+        string[] used,
         CancellationToken cancellation
     )
     {
         var start = StartInfo.Of(CodeProcess.Find(python), ["-m", "demofl._installation", .. options, .. packages]);
         start.WorkingDirectory = "/";
+        start.Environment[UsedPackages.Variable] = string.Join(' ', used);
         await using var process = new CodeProcess(start);
         if (
             await process.Exit.WaitAsync(cancellation) != 0

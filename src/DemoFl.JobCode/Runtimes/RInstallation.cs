@@ -1,3 +1,4 @@
+using DemoFl.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;
@@ -6,7 +7,8 @@ namespace DemoFl.JobCode;
 /// <param name="Executable">The full path of Rscript.</param>
 /// <param name="Folders">The paths that it needs in a sandbox.</param>
 /// <param name="Libraries">The folders of its packages.</param>
-internal sealed record RInstallation(string Executable, string[] Folders, string[] Libraries)
+/// <param name="Versions">Those of R and of the used packages that are not part of it.</param>
+internal sealed record RInstallation(string Executable, string[] Folders, string[] Libraries, SiteVersions Versions)
 {
     private const string CannotRun = "its R cannot run a job's code";
 
@@ -23,16 +25,23 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
         parts <- c(R.home("etc"), R.home("share"), R.home("include"), R.home("doc"))
         writeLines(c(sprintf("home %s", R.home()), sprintf("part %s", parts), sprintf("library %s", .libPaths())))
         writeLines(sprintf("missing %d", as.integer(missing) - 1L))
+        writeLines(sprintf("version R %s", getRversion()))
+        for (name in setdiff(strsplit(Sys.getenv("DEMOFL_USED_PACKAGES"), " ")[[1]], "demofl")) {
+          found <- suppressWarnings(utils::packageDescription(name))
+          if (is.list(found) && !identical(found$Priority, "base")) writeLines(paste("version", name, found$Version))
+        }
         """;
 
     /// <param name="settings">Settings that name an Rscript.</param>
     /// <param name="packages">The declared packages, such as <c>lme4>=1.1</c>.</param>
+    /// <param name="used">The packages whose versions are wanted.</param>
     /// <param name="scratch">A private folder.</param>
     /// <param name="cancellation">Interrupts the check.</param>
     /// <exception cref="CodeException">R does not start, or lacks a package.</exception>
     public static async Task<RInstallation> RequireAsync(
         CodeSettings settings,
         IReadOnlyList<string> packages,
+        string[] used,
         string scratch,
         CancellationToken cancellation
     )
@@ -48,6 +57,7 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
             start.Environment[name] = value;
         }
 
+        start.Environment[UsedPackages.Variable] = string.Join(' ', used);
         List<string> lines = [];
         await using var process = new CodeProcess(start, onLine: Keep);
         if (await process.Exit.WaitAsync(cancellation) != 0 || ValuesOf("home") is not [var home])
@@ -66,7 +76,8 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
 
         string real = Links.RealPath(executable);
         string[] folders = [real, home, Configuration, .. PrefixOf(home), .. ValuesOf("part"), .. ValuesOf("library")];
-        return new RInstallation(real, Array.FindAll(folders, Path.Exists), ValuesOf("library"));
+        var versions = SiteVersions.Parse(string.Join(',', ValuesOf("version")));
+        return new RInstallation(real, Array.FindAll(folders, Path.Exists), ValuesOf("library"), versions);
 
         void Keep(string line)
         {
@@ -93,7 +104,7 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
         {
             await process.StartAsync(cancellation);
         }
-        catch (Functions.CallFaultException failure)
+        catch (CallFaultException failure)
         {
             throw new CodeException(CannotRun, $"{settings.Rscript} cannot run a job's code ({failure.Detail}); try --sandbox-folder");
         }

@@ -20,6 +20,9 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
     /// <inheritdoc cref="PartyAnswer.HasSeenHeldOutRows"/>
     public bool HasSeenHeldOutRows => answer.HasSeenHeldOutRows;
 
+    /// <summary>The answer's <see cref="PartyAnswer.Versions"/> as they are sent.</summary>
+    public string Versions { get; } = $"{answer.Versions}";
+
     /// <summary>nonce_i, unless the round uses the standing one.</summary>
     public Nonce Nonce { get; } = new(new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size)));
 

@@ -49,6 +49,9 @@ internal sealed class RoundTasks(
     public bool HasSeenHeldOutRows =>
         _open?.Answer is { HasSeenHeldOutRows: true } || options.Trainer is TableTrainer { HasSeenHeldOutRows: true };
 
+    /// <inheritdoc cref="OwnAnswer.Versions"/>
+    public string Versions => _open?.Answer?.Versions ?? "";
+
     /// <inheritdoc cref="OwnAnswer.RefusalAfter"/>
     public string? RefusalAfter(BookHead seen) => _open?.Answer?.RefusalAfter(seen);
 
@@ -155,6 +158,7 @@ internal sealed class RoundTasks(
 
             var key = new VectorKey { Round = spec.Round.Value, Kind = kind };
             var header = new VectorHeader { Key = key, Lanes = Field.Of(update.Lanes), NonceHash = Field.Of(effect.Nonce.Hash) };
+            header.Versions = round.Answer?.Versions ?? "";
             var words = OutgoingVector.Of(update.Words);
             if (effect.Release is { } release)
             {

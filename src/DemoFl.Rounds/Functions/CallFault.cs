@@ -64,7 +64,13 @@ internal sealed record CallFault(string Code, string Text)
     public static readonly CallFault NotRepeatable = new(
         "not-repeatable",
         "the function has given another result than for the same call before the job was stopped, and the difference could reveal this "
-            + "site's part. Pass a random function its seed as an argument, or open a new job"
+            + "site's part. Draw random numbers from the site's generator, with a seed as an argument, or open a new job"
+    );
+
+    public static readonly CallFault ChainedAssignment = new(
+        "chained-assignment",
+        "the function has a chained assignment, which pandas there does not apply to the table. Assign in one step, as in "
+            + "table[\"x\"] = table[\"x\"].fillna(0)"
     );
 
     public static readonly IReadOnlyList<CallFault> All =
@@ -84,6 +90,7 @@ internal sealed record CallFault(string Code, string Text)
         DataChanged,
         NoSiteArguments,
         NotRepeatable,
+        ChainedAssignment,
     ];
 
     /// <summary>The fault with this code. A code of a later release counts as an exception.</summary>

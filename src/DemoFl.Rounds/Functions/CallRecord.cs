@@ -38,6 +38,9 @@ internal sealed record CallRecord
     /// <inheritdoc cref="CallTotal.Imprecise"/>
     public required IReadOnlyList<string> Imprecise { get; init; }
 
+    /// <summary>By the names of the sites that have stated some. A server of release 7 has recorded none.</summary>
+    public IReadOnlyDictionary<string, SiteVersions> Versions { get; init; } = new Dictionary<string, SiteVersions>();
+
     /// <summary>The header of a job's state; null for its first state, which has no call.</summary>
     /// <exception cref="InvalidDataException">The state is malformed.</exception>
     public static CallRecord? In(Blob state) => Read(new ValueReader(new BlobStream(state), state.Length));
@@ -65,6 +68,7 @@ internal sealed record CallRecord
             Previous = header["previous"] is MapValue link ? new CallLink((ulong)link.Integer("round"), HashIn(link, "sha256")) : null,
             EarlierBytes = header.Integer("earlierBytes"),
             Imprecise = header.Texts("imprecise"),
+            Versions = VersionsIn(header["versions"] as MapValue),
         };
     }
 
@@ -73,6 +77,12 @@ internal sealed record CallRecord
         var previous = Previous is null
             ? null
             : new MapValue { ["round"] = ArrayValue.Of((long)Previous.Round), ["sha256"] = new TextValue($"{Previous.Hash}") };
+        var versions = new MapValue();
+        foreach (var (site, stated) in Versions)
+        {
+            versions.Items[site] = new TextValue($"{stated}");
+        }
+
         var header = new MapValue
         {
             ["version"] = ArrayValue.Of(Version),
@@ -86,11 +96,15 @@ internal sealed record CallRecord
             ["previous"] = previous,
             ["earlierBytes"] = ArrayValue.Of(EarlierBytes),
             ["imprecise"] = MapValue.ListOf(Imprecise),
+            ["versions"] = versions,
         };
         var state = new SubjectState(ValueFormat.ToBytes([header, total], call.Content.Bytes.Span));
         GC.KeepAlive(call);
         return state;
     }
+
+    private static Dictionary<string, SiteVersions> VersionsIn(MapValue? sites) =>
+        sites?.Items.Keys.ToDictionary(site => site, site => SiteVersions.Parse(sites.Text(site))) ?? [];
 
     private static Hash256 HashIn(MapValue map, string name) =>
         map.Text(name) is { Length: 2 * Hash256.Size } hex && hex.All(char.IsAsciiHexDigitLower)

@@ -48,6 +48,7 @@ internal sealed class FunctionsRun(int maxCalls) : IRoundSubject
             Previous = previous,
             EarlierBytes = CallRecord.In(state.Blob)?.EarlierBytes + state.Blob.Length ?? 0,
             Imprecise = total.Imprecise,
+            Versions = sum.Call.Versions,
         };
         return new SubjectStep(record.ToState(total.Value, call), new RoundTotals(0, 0, 0, 0, 0));
     }
@@ -61,4 +62,8 @@ internal sealed class FunctionsRun(int maxCalls) : IRoundSubject
 /// <param name="Call">The call.</param>
 /// <param name="Previous">The answer at the position before it, or null.</param>
 /// <param name="Sites">The names of the round's participants, in their order.</param>
-internal sealed record AskedCall(FunctionCall Call, CallLink? Previous, IReadOnlyList<string> Sites);
+internal sealed record AskedCall(FunctionCall Call, CallLink? Previous, IReadOnlyList<string> Sites)
+{
+    /// <inheritdoc cref="CallRecord.Versions"/>
+    public IReadOnlyDictionary<string, SiteVersions> Versions { get; init; } = new Dictionary<string, SiteVersions>();
+}

@@ -17,4 +17,13 @@ internal interface ISiteFunctions
 /// <param name="Name">Its name.</param>
 /// <param name="IsReleased">Whether it returns a table of the site's own, instead of arrays to sum.</param>
 /// <param name="MaxRows">The most rows of that table.</param>
-internal sealed record MarkedFunction(string Name, bool IsReleased, int MaxRows);
+internal sealed record MarkedFunction(string Name, bool IsReleased, int MaxRows)
+{
+    /// <summary>In <see cref="BySite"/>, it stands for every entry.</summary>
+    public const string AllEntries = "";
+
+    /// <summary>The entries of a summed result that are declared to be one term for each site, and no sum over persons.</summary>
+    public string[] BySite { get; init; } = [];
+
+    public bool IsBySite(string entry) => BySite.Contains(entry) || BySite.Contains(AllEntries);
+}

@@ -43,6 +43,8 @@ internal sealed class ReleasedLayout : ResultLayout
 
     public override int Words { get; }
 
+    public override string Description => $"a table with the columns {Abridged(_columns.Select(column => column.Name))}";
+
     public static ReleasedLayout Of(TableValue example, int maxRows)
     {
         if (maxRows < 1 || example.Columns.Any(column => column.Kind is not (ColumnKind.Number or ColumnKind.Text)))

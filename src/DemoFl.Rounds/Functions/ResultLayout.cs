@@ -24,6 +24,9 @@ internal abstract class ResultLayout
     /// <summary>The words of one site's result.</summary>
     public abstract int Words { get; }
 
+    /// <summary>Its first names, shapes and labels, for a message.</summary>
+    public abstract string Description { get; }
+
     /// <summary>The layout of an example result: a map of arrays, or a released table.</summary>
     /// <param name="example">The result on sample rows, or the one that a call states.</param>
     /// <param name="maxRows">The most rows of a released table.</param>
@@ -79,6 +82,14 @@ internal abstract class ResultLayout
             string more = labels.Length > Shown ? $" and {labels.Length - Shown} more" : "";
             return labels is [] ? "" : $"{heading}: {first}{more}\n";
         }
+    }
+
+    /// <summary>Lists the first few.</summary>
+    protected static string Abridged(IEnumerable<string?> items, string separator = ", ")
+    {
+        const int Shown = 6;
+        string?[] first = [.. items.Take(Shown + 1)];
+        return string.Join(separator, first.Length > Shown ? [.. first[..Shown], "..."] : first);
     }
 
     protected static void RequireLimits(int names, double numbers)

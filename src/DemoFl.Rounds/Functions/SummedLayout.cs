@@ -25,6 +25,8 @@ internal sealed class SummedLayout : ResultLayout
 
     public override int Words { get; }
 
+    public override string Description => Abridged(_arrays.Select(array => array.Description), "; ");
+
     /// <summary>For each name, the labels of its axes, by which a site's process orders its result.</summary>
     public MapValue Labels
     {
@@ -211,6 +213,16 @@ internal sealed class SummedLayout : ResultLayout
     private sealed record Shape(string Name, bool IsInteger, int[] Dimensions, ArrayValue?[] Labels)
     {
         public int Count => Dimensions.Aggregate(1, (product, size) => product * size);
+
+        public string Description
+        {
+            get
+            {
+                string size = Dimensions is [] ? "one number" : $"{string.Join(" x ", Dimensions)} numbers";
+                var axes = Labels.OfType<ArrayValue>().Select(labels => $" labelled {Abridged(TextsOf(labels))}");
+                return $"{Quote(Name)} has {size}{string.Join(" and", axes)}";
+            }
+        }
 
         public static Shape Parse(string name, MapValue value)
         {

@@ -43,6 +43,31 @@ public sealed class SiteFunctions
     public SiteFunctions Released(string name, int maxRows, Func<NamedValues, NamedValues> function) =>
         With(new MarkedFunction(name, IsReleased: true, maxRows), OfOwnData(function));
 
+    /// <summary>
+    /// Declares entries of a summed function's result to be one term for each site, as in a model that is stratified by site. The other
+    /// entries are checked to be sums over persons.
+    /// </summary>
+    /// <param name="name">The function's name.</param>
+    /// <param name="entries">The names of the entries; none for all.</param>
+    /// <exception cref="ArgumentException">No summed function has this name.</exception>
+    public SiteFunctions BySite(string name, params string[] entries)
+    {
+        ArgumentNullException.ThrowIfNull(entries);
+        var function = Array.Find(_functions, known => known.Mark.Name == name && !known.Mark.IsReleased)
+            ?? throw new ArgumentException($"There is no summed function '{name}'. Add it with Summed first.", nameof(name));
+        string[] added = entries is [] ? [MarkedFunction.AllEntries] : entries;
+        var mark = function.Mark with { BySite = [.. function.Mark.BySite, .. added] };
+        var declared = function with { Mark = mark };
+        return new SiteFunctions(Array.ConvertAll(_functions, known => known == function ? declared : known));
+    }
+
+    /// <summary>
+    /// A site's own generator of random numbers, for use in a site function. Its draws follow from the seed and the site's name, so sites
+    /// draw independently, and the same seed gives the same draws again. The analyst can compute them too, so they give no privacy.
+    /// </summary>
+    /// <param name="seed">Usually an argument of the call.</param>
+    public static Random CreateRandom(long seed) => (SiteRandom.Current ?? new SiteRandom("")).Create(seed);
+
     /// <summary>A party that serves these functions, in <see cref="Federation.JoinAsync"/> or in a rehearsal.</summary>
     /// <param name="name">The node's name.</param>
     /// <param name="table">Its CSV, Excel, Parquet or SQL table, which also serves studies; null for functions with their own data.</param>

@@ -30,6 +30,12 @@ public sealed class Sites : IAsyncDisposable
     /// <summary>The job's warnings and notes so far.</summary>
     public IReadOnlyList<Diagnostic> Diagnostics => _call.Diagnostics;
 
+    /// <summary>
+    /// For each site, the versions of the interpreter and the packages with which it computed the last result, as it states them.
+    /// </summary>
+    public IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> SiteVersions { get; private set; } =
+        new Dictionary<string, IReadOnlyDictionary<string, string>>();
+
     /// <summary>Opens a job on a service and nodes in this process, with the same protocol as across machines.</summary>
     /// <param name="parties">
     /// At least three, from <see cref="SiteFunctions.ToParty"/>. If the job has the key <c>code</c>, from <see cref="Party.FromTable"/>,
@@ -189,7 +195,9 @@ public sealed class Sites : IAsyncDisposable
                     throw new InvalidDataException($"{request.Function} is {kind}.");
                 }
 
-                done.SetResult((await session.CallAsync(request, cancel)).Value);
+                var result = await session.CallAsync(request, cancel);
+                SiteVersions = session.Versions;
+                done.SetResult(result.Value);
             }
             catch (OperationCanceledException) when (cancel.IsCancellationRequested)
             {

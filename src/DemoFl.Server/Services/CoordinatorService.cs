@@ -198,6 +198,11 @@ internal sealed class CoordinatorService(
                 continue;
             }
 
+            if (frame.VectorDelivered is { } delivered)
+            {
+                session.Versions = Functions.SiteVersions.Parse(delivered.Versions);
+            }
+
             var message = NodeFrames.FromWire(frame);
             if (Verified(session, message))
             {

@@ -88,6 +88,11 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
         var account = header.Key?.Kind is VectorKind.Sum or VectorKind.Locked ? Traffic.SumUp : Traffic.VectorUp;
         traffic.Count(account, requests.Current);
         var vector = vectors.Accept(session.Node, header);
+        if (header.Key!.Kind == VectorKind.Masked)
+        {
+            session.Versions = Functions.SiteVersions.Parse(header.Versions);
+        }
+
         if (!vector.TryBegin())
         {
             throw new VectorRefusedException("Another stream is sending this vector.");

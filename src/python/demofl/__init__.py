@@ -22,7 +22,7 @@ from .partitions import partition
 from .results import Result
 from .remote import RemoteJob, Service, connect
 from .node import Node, join
-from .functions import released, summed
+from .functions import released, rng, summed
 from .driver import Sites, open
 from .diagnostics import Diagnostic
 from .errors import Error, FailedOnWarning, RunWarning, SiteFault, SiteFunctionError
@@ -36,8 +36,8 @@ from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, Tr
 __all__ = [
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob",
     "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy", "Trainer",
-    "TrainingCancelled", "Update", "connect", "describe", "join", "partition", "released", "run", "scaling", "serve", "start", "summed",
-    "table", "trees",
+    "TrainingCancelled", "Update", "connect", "describe", "join", "partition", "released", "rng", "run", "scaling", "serve", "start",
+    "summed", "table", "trees",
 ]
 
 

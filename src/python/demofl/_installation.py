@@ -1,7 +1,8 @@
-"""Prints the folders that this interpreter needs in a sandbox, and which of the requirements in the arguments it does not meet."""
+"""Prints this interpreter's folders for a sandbox, its versions, and the requirements in the arguments that it does not meet."""
 
 from __future__ import annotations
 
+import importlib.machinery
 import importlib.metadata
 import json
 import operator
@@ -9,7 +10,7 @@ import os
 import re
 import site
 import sys
-from typing import Any, Dict, List
+from typing import Any, Dict, List, Optional
 
 _COMPARISONS = {"==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 
@@ -38,6 +39,28 @@ def _is_met(requirement: str, folders: List[str]) -> bool:
     return requirement == "demofl" or (found is not None and satisfies(found.version, requirement[len(name):]))
 
 
+def _versions(names: List[str], folders: List[str]) -> Dict[str, str]:
+    """Of the interpreter, and of the installed packages that have one of these names or provide a module of that name."""
+    versions = {"Python": ".".join(map(str, sys.version_info[:3]))}
+    for name in names:
+        found = next(iter(importlib.metadata.distributions(name=name, path=folders)), None) or _provider_of(name, folders)
+        if found is not None and name != "demofl":
+            metadata = found.metadata
+            versions[metadata["Name"]] = metadata["Version"]
+    return versions
+
+
+def _provider_of(module: str, folders: List[str]) -> Optional[importlib.metadata.Distribution]:
+    """The package of a module with another name, such as sklearn. The search is slow, so it is made only for an installed module."""
+    if importlib.machinery.PathFinder.find_spec(module, folders) is None:
+        return None
+    for package in importlib.metadata.distributions(path=folders):
+        is_listed = module in (package.read_text("top_level.txt") or "").split()
+        if is_listed or re.search(rf"^{re.escape(module)}(/__init__)?\.py,", package.read_text("RECORD") or "", re.MULTILINE):
+            return package
+    return None
+
+
 def describe(requirements: List[str]) -> Dict[str, Any]:
     """Leaves out the rest of ``sys.path``, which may have the owner's working folders."""
     package = os.path.dirname(os.path.abspath(__file__))
@@ -52,6 +75,7 @@ def describe(requirements: List[str]) -> Dict[str, Any]:
         "folders": sorted({form for path in needed if os.path.exists(path) for form in (path, os.path.realpath(path))} - {"/"}),
         "searchPath": search,
         "missing": [index for index, requirement in enumerate(requirements) if not _is_met(requirement, sites)],
+        "versions": _versions(os.environ.get("DEMOFL_USED_PACKAGES", "").split(), sites),
     }
 
 

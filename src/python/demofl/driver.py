@@ -133,6 +133,11 @@ class Sites:
         """The job's warnings and notes so far, also the ignored ones."""
         return self._warnings.diagnostics
 
+    @property
+    def site_versions(self) -> Dict[str, Dict[str, str]]:
+        """For each site, the versions of the interpreter and the packages with which it computed the last result, as it states them."""
+        return self._drive.versions
+
     def call(
         self, name: str, arguments: Optional[Mapping[str, Any]] = None, *, by_site: Optional[Mapping[str, Mapping[str, Any]]] = None,
         returns: Any = None, max_rows: Optional[int] = None,

@@ -1,26 +1,41 @@
-"""The marks of site functions, which a job's ``sites.py`` uses. Only marked functions can be called by an analyst."""
+"""The marks and the random numbers that a job's ``sites.py`` uses. Only marked functions can be called by an analyst."""
 
 from __future__ import annotations
 
+import math
 import numbers
-from typing import Any, Callable, NamedTuple, Optional, TypeVar
+from typing import Any, Callable, Iterable, NamedTuple, Optional, Tuple, TypeVar, Union
+
+import numpy as np
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
 _ATTRIBUTE = "_demofl_mark"
+_ALL_ENTRIES = ""
+
+_site_key: Optional[int] = 0
+"""The number that the node derives from its site's name, which the runner sets. Outside a job it is 0."""
 
 
 class _Mark(NamedTuple):
     kind: str
     max_rows: int
+    by_site: Tuple[str, ...] = ()
 
 
-def summed(function: _Function) -> _Function:
+def summed(function: Optional[Callable[..., Any]] = None, *, by_site: Union[bool, str, Iterable[str]] = False) -> Any:
     """Marks a site function whose results are added over all sites by secure aggregation. The analyst sees only the total.
 
     The function takes the site's data, and then the call's arguments by name. It returns a number, a NumPy array, a pandas Series or
     DataFrame, or a dict of these. Their names, shapes and labels must not depend on the site's rows. It stays an ordinary function.
+
+    by_site
+        The names of the entries that are meant to be one term for each site, as in a model that is stratified by site, or True for all.
+        The other entries are checked to be sums over persons. Write ``@demofl.summed(by_site=["score"])``.
     """
-    return _marked(function, _Mark("summed", 0))
+    mark = _Mark("summed", 0, _entries_in(by_site))
+    if function is None:
+        return lambda later: _marked(later, mark)
+    return _marked(function, mark)
 
 
 def released(function: Optional[Callable[..., Any]] = None, *, max_rows: int = 100) -> Any:
@@ -35,6 +50,28 @@ def released(function: Optional[Callable[..., Any]] = None, *, max_rows: int = 1
     if function is None:
         return lambda later: _marked(later, mark)
     return _marked(function, mark)
+
+
+def rng(seed: int) -> np.random.Generator:
+    """A site's own generator of random numbers, for use in a site function. Pass the ``seed`` as an argument of the call.
+
+    The draws follow from the seed and the site's name. Sites therefore draw independently, and the same seed gives the same draws again.
+    The analyst can compute them too, so they are no noise for privacy.
+    """
+    if isinstance(seed, bool) or not isinstance(seed, numbers.Real) or not 0 <= float(seed) < math.inf or seed % 1:
+        raise ValueError(f"demofl.rng takes an integer that is not negative, not {seed!r}")
+    if _site_key is None:
+        raise RuntimeError("demofl.rng needs a newer program demofl than this node's. Upgrade the node.")
+    return np.random.Generator(np.random.PCG64(np.random.SeedSequence(int(seed), spawn_key=(_site_key,))))
+
+
+def _entries_in(by_site: Union[bool, str, Iterable[str]]) -> Tuple[str, ...]:
+    if isinstance(by_site, bool):
+        return (_ALL_ENTRIES,) if by_site else ()
+    names = tuple(by_site) if isinstance(by_site, Iterable) and not isinstance(by_site, str) else (by_site,)
+    if not all(isinstance(name, str) for name in names):
+        raise TypeError(f"by_site= takes True, or the names of entries of the result, not {by_site!r}")
+    return names
 
 
 def _marked(function: _Function, mark: _Mark) -> _Function:

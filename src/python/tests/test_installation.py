@@ -25,3 +25,15 @@ def test_only_site_functions_start_on_windows(monkeypatch, capsys):
     assert json.loads(capsys.readouterr().out)["missing"] == [1]
     with pytest.raises(SystemExit, match="Unix sockets"):
         _installation.main(["numpy"])
+
+
+def test_versions_are_found_by_the_name_of_a_package_or_of_its_module(tmp_path):
+    for name, module in (("renal", "renal.py"), ("kidney_tools", "kidney/__init__.py")):
+        (tmp_path / f"{name}-1.4.dist-info").mkdir()
+        (tmp_path / f"{name}-1.4.dist-info/METADATA").write_text(f"Name: {name}\nVersion: 1.4\n")
+        (tmp_path / f"{name}-1.4.dist-info/RECORD").write_text(f"{module},,\n")
+    (tmp_path / "kidney").mkdir()
+
+    versions = _installation._versions(["os", "renal", "absent", "kidney"], [str(tmp_path)])
+
+    assert list(versions.items())[1:] == [("renal", "1.4"), ("kidney_tools", "1.4")] and sys.version.startswith(versions["Python"])

@@ -13,7 +13,7 @@ SITES = """
 import sys, demofl
 from lengths import length
 
-@demofl.summed
+@demofl.summed(by_site="heavy")
 def measure(path, factor):
     print("read", repr(sys.stdin.read()), end="")
     return {"length": length(path) * factor, "heavy": len({"torch", "pandas"} & set(sys.modules))}
@@ -61,7 +61,7 @@ def test_the_runner_calls_only_marked_functions_and_outlives_their_faults(ask):
     listed, _ = ask(op="load", table=None, path="abc")
 
     assert [list(function.values()) for function in listed["functions"]] == [
-        ["measure", "summed", 0], ["leave", "summed", 0], ["own", "released", 7]]
+        ["measure", "summed", 0, ["heavy"]], ["leave", "summed", 0, []], ["own", "released", 7, []]]
     assert [call(name)[0]["fault"] for name in ("unmarked", "own", "measure")] == ["unknown-function", "unknown-function", "bad-arguments"]
     left, _ = call("leave")
     assert left["fault"] == "exception" and "SystemExit: no more" in left["detail"] and left["detail"].count("File ") == 1
@@ -77,6 +77,8 @@ def test_a_function_has_one_mark_and_stays_callable():
         demofl.released(function)
     with pytest.raises(ValueError, match="positive integer"):
         demofl.released(max_rows=0)
+    with pytest.raises(TypeError, match="names of entries"):
+        demofl.summed(by_site=[1])
 
 
 def test_every_exported_name_exists_and_none_hides_open():

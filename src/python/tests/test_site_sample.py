@@ -1,40 +1,66 @@
-"""The trial on the analyst's sample warns of mistakes that give a wrong total without an error, and of nothing else."""
+"""The runner's part in finding mistakes that give a wrong total without an error. It must hold with pandas 1, 2 and 3."""
 
-import collections
-import types
+import random
+import sys
 
 import numpy as np
 import pandas as pd
 import pytest
 
-from demofl._site_functions import cell_order
-from demofl._site_functions.sample_checks import SampleChecks
+from demofl import functions
+from demofl._site_functions import values
+from demofl._site_functions.arrays import array_of
+from demofl._site_functions.comparisons import Comparisons
+from demofl._site_functions.runner import Runner
+from demofl._site_functions.tables import frame_of
 from demofl._site_functions.value_file import Column, Kind, Table
 
 ROWS = 300
 STAGES = ["I", "II", "III"]
+SAMPLE = Table(ROWS, [
+    Column("age", Kind.NUMBER, np.linspace(20, 90, ROWS)),
+    Column("died", Kind.BOOLEAN, np.arange(ROWS) % 2.0),
+    Column("arm", Kind.CATEGORY, np.arange(ROWS) // 2 % 2.0, ["control", "drug"]),
+    Column("stage", Kind.CATEGORY, np.arange(ROWS) % 3.0, STAGES)])
+IGNORES_CHAINS = int(pd.__version__.split(".")[0]) >= 3
 
 
 def codes_of(function, **arguments):
-    """Like the rows drawn from a schema, these have every category equally often."""
-    random = np.random.default_rng(1)
-    checks = SampleChecks(Table(ROWS, [
-        Column("age", Kind.NUMBER, random.uniform(20, 90, ROWS)),
-        Column("died", Kind.BOOLEAN, random.permutation(ROWS) % 2.0),
-        Column("arm", Kind.CATEGORY, random.permutation(ROWS) % 2.0, ["control", "drug"]),
-        Column("stage", Kind.CATEGORY, random.permutation(ROWS) % 3.0, STAGES)]))
-    checks.run("f", function, arguments, is_summed=True)
-    return [warning["code"] for warning in checks.warnings]
+    comparisons = Comparisons(SAMPLE)
+    with comparisons.watching(function):
+        function(frame_of(SAMPLE).copy(), **arguments)
+    return ["never-equal" for _ in comparisons.found]
 
 
-@pytest.fixture(autouse=True)
-def same_draws_on_every_machine(monkeypatch):
-    monkeypatch.setattr(cell_order, "_CPU_SECONDS", 60)
-    monkeypatch.setattr(cell_order, "_DRAWS", 8)
+@pytest.fixture
+def load(tmp_path, monkeypatch):
+    """Loads a function f with this body in a runner of this process, and gives a function that calls it."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.setattr(functions, "_site_key", 0)
+
+    def load(body, start="", is_sample=True):
+        (tmp_path / "helper.py").write_text("seen = []")
+        imports = "import demofl, helper, os, random, tempfile, numpy as np, pandas as pd"
+        (tmp_path / "sites.py").write_text(f"{imports}\n{start}\n@demofl.summed\ndef f(t):\n    {body}\n")
+        runner = Runner()
+        assert "functions" in runner.answer({"op": "load", "table": SAMPLE, "path": None, "isSample": array_of(is_sample)})
+
+        def call(op="call", salt=None, key=1, salted=None):
+            request = {"op": op, "function": "f", "kind": "summed", "arguments": {}, "layout": None, "saltedSeeds": salted}
+            numbers = {"salt": salt, "siteKey": key}
+            reply = runner.answer({**request, **{name: None if number is None else array_of(number) for name, number in numbers.items()}})
+            return values.python_of({**reply, "result": reply.get("result", {}).get("")})
+
+        return call
+
+    yield load
+    for name in ("sites", "helper"):
+        sys.modules.pop(name, None)
 
 
 def evaluate(table, expression):
-    return eval(expression, {"t": table, "np": np, "pd": pd, "collections": collections, "STAGES": STAGES})
+    return eval(expression, {"t": table, "np": np, "pd": pd})
 
 
 @pytest.mark.parametrize("expression", [
@@ -46,6 +72,7 @@ def test_a_comparison_that_no_row_can_meet_warns(expression):
     assert not hasattr(pd.Series.isin, "__wrapped__")
 
 
+@pytest.mark.filterwarnings("ignore::FutureWarning")  # only older versions of NumPy say anything
 def test_a_comparison_outside_pandas_warns_unless_the_column_is_converted():
     def array(table):
         died = table["died"].to_numpy().astype(object)
@@ -60,9 +87,7 @@ def test_a_comparison_outside_pandas_warns_unless_the_column_is_converted():
         return np.sum(table["died"].values == "yes")
 
     assert codes_of(array) == ["never-equal"] and codes_of(converted) == []
-    with np.testing.suppress_warnings() as quiet:
-        quiet.filter(FutureWarning)  # only older versions of NumPy say anything
-        assert codes_of(variable) == ["never-equal"]
+    assert codes_of(variable) == ["never-equal"]
 
 
 def test_a_comparison_of_another_table_or_an_argument_is_silent():
@@ -83,43 +108,92 @@ def test_a_comparison_of_another_table_or_an_argument_is_silent():
     assert codes_of(other_name) == codes_of(replaced) == codes_of(argument, profile={"died": "yes"}) == []
 
 
-def test_a_function_that_waits_long_is_not_run_again(monkeypatch):
-    runs = []
-    monkeypatch.setattr(cell_order, "time", types.SimpleNamespace(process_time=lambda: 0, monotonic=lambda: 20 * len(runs)))
-
-    codes_of(lambda table: runs.append(1) or len(table))
-
-    assert len(runs) == 1
-
-
 @pytest.mark.parametrize("expression", [
-    "t.stage.value_counts().values", "t.died.value_counts().to_numpy()", "t.stage[t.age > 50].value_counts().tolist()",
-    "pd.Series(t.stage.value_counts().values, STAGES)", "dict(zip(['alive', 'dead'], t.died.value_counts()))",
-    "t.groupby('died', sort=False).age.sum().values", "list(collections.Counter(t.stage).values())",
-    "{'n': len(t), 'bins': pd.cut(t.age, [0, 45, 65, 99]).value_counts().values}", "np.sort(t.groupby('arm', observed=False).age.sum())"])
-def test_an_order_that_depends_on_the_rows_warns(expression):
-    assert codes_of(evaluate, expression=expression) == ["order-by-site"]
-
-
-@pytest.mark.parametrize("expression", [
-    "{'stages': t.stage.value_counts(), 'died': t.died.value_counts(), 'fixed': t.stage.value_counts().sort_index().values}",
     "[(t.died == 1).sum(), t.stage.isin(['III', 'IV']).sum(), (t.died.map({0: 'no', 1: 'yes'}) == 'yes').sum(), (t.arm == 'drug').sum()]",
-    "(t.arm.cat.add_categories('none').fillna('none') == 'none').sum() + (t[['arm', 'age']] == 'drug').values.sum()",
-    "np.bincount(np.random.default_rng(len(t)).choice(t.died.astype(int), len(t)))",
-    "np.bincount(np.random.default_rng(3).choice(t.died.astype(int), len(t)))",
-    "{'folds': np.bincount(np.arange(len(t)) % 2), 'halves': np.bincount(t.age > t.age.median()), 'sites': 1, 'n': len(t)}",
-    "np.linalg.eigvalsh(np.cov(t[['age', 'died']].T))", "t.set_index('age', verify_integrity=True).died.sum()"])
-def test_correct_use_is_silent(expression):
+    "(t.arm.cat.add_categories('none').fillna('none') == 'none').sum() + (t[['arm', 'age']] == 'drug').values.sum()"])
+def test_a_comparison_that_a_row_can_meet_is_silent(expression):
     assert codes_of(evaluate, expression=expression) == []
 
 
-def test_a_function_is_tried_again_only_for_other_texts():
-    checks = SampleChecks(Table(2, [Column("x", Kind.NUMBER, np.array([1.0, 2.0]))]))
-    runs = []
-    counts = []
-    for column, beta in [("x", 1.0), ("x", 2.0), ("y", 2.0)]:
-        runs.clear()
-        checks.run("f", lambda table, **_: runs.append(1) or len(table), {"column": column, "beta": beta}, is_summed=True)
-        counts.append(len(runs))
+@pytest.mark.parametrize("body", [
+    "helper.seen.append(1); return len(helper.seen)",
+    "f.calls = getattr(f, 'calls', 0) + 1; return f.calls",
+    "os.environ['CALLS'] = os.environ.get('CALLS', '') + '.'; return len(os.environ['CALLS'])",
+    "tempfile.mkdtemp(); return len(os.listdir(tempfile.gettempdir()))"])
+def test_a_trial_neither_sees_nor_changes_the_state_of_the_calls(load, body, monkeypatch, tmp_path_factory):
+    monkeypatch.setenv("CALLS", "")
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path_factory.mktemp("empty")))
+    call = load(body)
 
-    assert counts[0] == counts[2] > 1 and counts[1] == 1
+    assert [call(op)["result"] for op in ("call", "call", "try", "try", "call")] == [1, 2, 1, 1, 3]
+
+
+def test_trials_draw_afresh_from_the_global_generators(load):
+    call = load("return [np.random.rand(), random.random()]")
+
+    first, second = (call("try")["result"] for _ in range(2))
+
+    assert (first != second).all() and call()["result"].tolist() == [np.random.RandomState(0).rand(), random.Random(0).random()]
+
+
+@pytest.mark.parametrize("draw", [
+    "np.random.default_rng(seed=7).random()", "np.random.Generator(np.random.PCG64(7)).random()", "np.random.seed(7) or np.random.rand()",
+    "t.age.sample(9, random_state=7).sum()", "random.Random(7).random()", "random.seed(7) or random.random()"])
+def test_a_trial_finds_a_seed_and_can_replace_it(load, draw):
+    call = load(f"return {draw}")
+
+    watched = call("try", salt=0)
+
+    assert watched["seeds"] == ["7"] and list(watched["ownSeeds"]) == ([] if "random_state" in draw else ["7"])
+    assert call()["result"] == watched["result"] != call("try", salt=1)["result"]
+    assert call("try", salt=1, salted=["8"])["result"] == watched["result"] != call("try", salt=1, salted=["7"])["result"]
+
+
+def test_watched_generators_keep_their_classes(load):
+    call = load("return isinstance(np.random.mtrand._rand, np.random.RandomState) and Own(3).own", "class Own(random.Random): own = 5")
+
+    assert call("try", salt=0)["result"] == 5
+
+
+def test_a_sites_generator_follows_from_the_seed_and_the_site(load):
+    call = load("return demofl.rng(7.0).random()", is_sample=False)
+
+    assert call(key=1)["result"] == np.random.default_rng(np.random.SeedSequence(7, spawn_key=[1])).random() != call(key=2)["result"]
+    assert "Upgrade the node" in call(key=None)["detail"]
+    for seed in (None, -1, 0.5, "7", float("nan")):
+        with pytest.raises(ValueError, match="not negative"):
+            functions.rng(seed)
+
+
+@pytest.mark.parametrize("is_sample", [True, False])
+@pytest.mark.parametrize("statement", [
+    "t[t.age > 50]['age'] = 0", "t.loc[t.age > 50]['age'] += 1", "t[['age', 'died']].fillna(0, inplace=True)"])
+def test_a_chained_assignment_without_effect_is_a_fault(load, statement, is_sample):
+    call = load(f"warnings.simplefilter('ignore'); {statement}; return 1", "import warnings", is_sample)
+
+    for _ in range(2):
+        reply = call()
+        assert reply["fault"] == "chained-assignment" and "sites.py:5, `" in reply["detail"] and statement in reply["detail"]
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize("statement", ["t['age'].clip(upper=0, inplace=True)", "t.age[t.age > 0] = 0", "t['age'].loc[t.age > 0] = 0"])
+def test_a_chained_assignment_that_only_earlier_pandas_applies_warns_there(load, statement):
+    reply = load(f"{statement}; return t.age.sum()")()
+
+    if IGNORES_CHAINS:
+        assert reply["fault"] == "chained-assignment"
+    else:
+        assert reply["result"] == 0 and [warning["code"] for warning in reply["warnings"]] == ["chained-assignment"]
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize("statement", [
+    "t['age'] = t['age'].fillna(0); t.loc[t.age > 50, 'age'] += 1; t['age'] *= 2",
+    "t.fillna({'age': 0}, inplace=True); t.replace({'died': {1: 2}}, inplace=True); t.dropna(inplace=True)",
+    "old = t[t.age > 50]; old['z'] = 1; old.sort_values('age', inplace=True)", "parts = {'old': t[t.age > 50]}; parts['old']['z'] = 1",
+    "ages = t['age']; ages.fillna(0, inplace=True)", "t[['age']].dropna().clip(0, 1).mask(lambda x: x > 0).reset_index()"])
+def test_an_assignment_in_one_step_is_silent(load, statement):
+    reply = load(f"{statement}; return 1")()
+
+    assert reply["result"] == 1 and reply["warnings"] == []

@@ -61,9 +61,7 @@ call_sites <- function(sites, name, arguments = list(), by_site = NULL, returns 
       fail_call(outcome)
     }
     result <- read_value_file(file.path(driver$scratch, "reply"))
-    if (!is.data.frame(result)) {
-      warn_of_own_bases(result, name, diagnostics)
-    }
+    driver$versions <- outcome[["versions"]]
     if (!is.data.frame(result) && identical(names(result), "")) result[[1]] else result
   })
 }
@@ -167,6 +165,15 @@ close.demofl_sites <- function(con, ...) {
     while (has_output(program)) read_events(program)
     check_exit(program)
   }))
+}
+
+site_versions <- function(sites) {
+  versions <- driver_of(sites)$versions
+  data.frame(
+    site = rep(as.character(names(versions)), lengths(versions)),
+    package = as.character(unlist(lapply(versions, names))),
+    version = as.character(unlist(versions))
+  )
 }
 
 detach_sites <- function(sites) {

@@ -7,12 +7,26 @@ value_tags <- c(null = 0L, text = 1L, list = 2L, map = 3L, array = 4L, table = 5
 array_types <- c(double = 1L, integer = 2L, logical = 3L, character = 4L)
 column_kinds <- c(number = 1L, category = 2L, date = 3L, timestamp = 4L, text = 5L, boolean = 6L)
 
-summed <- function(fun) {
-  mark_function(fun, "summed", 0L)
+# The name "" stands for all entries.
+summed <- function(fun, by_site = FALSE) {
+  if (isTRUE(by_site) || isFALSE(by_site)) {
+    by_site <- if (by_site) ""
+  } else if (!is.character(by_site) || anyNA(by_site)) {
+    refuse_value("by_site is TRUE, or the names of entries of the result.")
+  }
+  structure(mark_function(fun, "summed", 0L), demofl_by_site = by_site)
 }
 
 released <- function(fun, max_rows = 100) {
   mark_function(fun, "released", row_limit(max_rows))
+}
+
+# The runner sets the option to a number that the node derives from its site's name.
+site_seed <- function(seed) {
+  if (!is.numeric(seed) || length(seed) != 1 || !isTRUE(seed >= 0 && seed < 2^52 && seed %% 1 == 0)) {
+    refuse_value("site_seed() takes an integer that is not negative.")
+  }
+  as.integer((as.double(seed) + getOption("demofl.site_key", 0)) %% .Machine$integer.max)
 }
 
 row_limit <- function(max_rows) {

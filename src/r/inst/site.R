@@ -29,7 +29,7 @@ prepare_session <- function() {
   sink(stdout(), type = "message")
 
   # library(demofl) and demofl::summed work at a site that lacks the package.
-  marks <- list(summed = summed, released = released)
+  marks <- list(summed = summed, released = released, site_seed = site_seed)
   from_package <- function(package, name) {
     package <- as.character(substitute(package))
     name <- as.character(substitute(name))
@@ -42,13 +42,23 @@ answer <- function(site, request_path, reply_path) {
   tryCatch(
     {
       request <- with_fault("bad-arguments", read_value_file(request_path))
-      reply <- if (request[["op"]] == "load") load_code(site, request) else call_function(site, request)
+      options(demofl.site_key = request[["siteKey"]])
+      began <- cpu_seconds()
+      handle <- switch(request[["op"]], load = load_code, call = call_function, try = try_function)
+      reply <- handle(site, request)
+      if (site$is_sample) {
+        reply$cpuSeconds <- cpu_seconds() - began
+      }
       with_fault("bad-result", write_value_file(reply, reply_path))
     },
     demofl_fault = function(fault) {
       write_value_file(list(fault = as_text(fault$kind), detail = as_text(conditionMessage(fault))), reply_path)
     }
   )
+}
+
+cpu_seconds <- function() {
+  sum(proc.time()[c("user.self", "sys.self")])
 }
 
 raise_fault <- function(kind, ...) {
@@ -84,16 +94,81 @@ describe_error <- function(error, calls) {
 
 load_code <- function(site, request) {
   site$data <- if (is.null(request[["table"]])) request[["path"]] else request[["table"]]
-  if (is.data.frame(site$data) && isTRUE(request[["isSample"]] == 1)) {
+  site$is_sample <- isTRUE(request[["isSample"]] == 1)
+  if (is.data.frame(site$data) && site$is_sample) {
     watch_comparisons(site)
   }
-  run_code(source("sites.R", keep.source = TRUE, encoding = "UTF-8"))
-  defined <- mget(ls(globalenv()), globalenv())
-  site$functions <- Filter(function(value) is.function(value) && !is.null(attr(value, "demofl_kind")), defined)
+  site$functions <- marked_functions()
+  site$options <- options()
   describe <- function(fun, name) {
-    list(name = as_text(name), kind = as_text(attr(fun, "demofl_kind")), maxRows = attr(fun, "demofl_max_rows"))
+    list(
+      name = as_text(name), kind = as_text(attr(fun, "demofl_kind")), maxRows = attr(fun, "demofl_max_rows"),
+      bySite = lapply(unname(attr(fun, "demofl_by_site")), as_text)
+    )
   }
   list(functions = unname(Map(describe, site$functions, names(site$functions))))
+}
+
+marked_functions <- function() {
+  run_code(source("sites.R", keep.source = TRUE, encoding = "UTF-8"))
+  defined <- mget(ls(globalenv()), globalenv())
+  Filter(function(value) is.function(value) && !is.null(attr(value, "demofl_kind")), defined)
+}
+
+# A trial on the sample calls the function in a newly loaded copy of the code, and leaves the state of the job's own calls alone.
+try_function <- function(site, request) {
+  kept <- replace_globals(list())
+  on.exit(replace_globals(kept))
+  changed <- Filter(function(name) !identical(getOption(name), site$options[[name]]), setdiff(names(site$options), "demofl.site_key"))
+  kept_options <- options(site$options[changed])
+  on.exit(options(kept_options), add = TRUE)
+  seeds <- new.env()
+  if (!is.null(request[["salt"]])) {
+    original <- replace_set_seed(watched_set_seed(seeds, request[["salt"]], unlist(request[["saltedSeeds"]])))
+    on.exit(replace_set_seed(original), add = TRUE)
+  }
+
+  trial <- new.env()
+  trial$data <- if (is.null(request[["table"]])) site$data else request[["table"]]
+  trial$functions <- tryCatch(marked_functions(), demofl_fault = function(fault) list())
+  seeds$own <- NULL
+  reply <- call_function(trial, request)
+  list(result = reply$result, seeds = lapply(seeds$found, as_text), ownSeeds = lapply(seeds$own, as_text))
+}
+
+# Returns the earlier content of the global environment, which includes the generator's state.
+replace_globals <- function(values) {
+  earlier <- as.list(globalenv(), all.names = TRUE)
+  rm(list = as.character(names(earlier)), envir = globalenv())
+  list2env(values, globalenv())
+  earlier
+}
+
+# Packages call set.seed too, so it is replaced in base R itself. Returns the earlier one.
+replace_set_seed <- function(replacement) {
+  earlier <- set.seed
+  unlockBinding("set.seed", baseenv())
+  assign("set.seed", replacement, envir = baseenv())
+  lockBinding("set.seed", baseenv())
+  earlier
+}
+
+# Records the seeds, and which of them no package has set. A salt other than 0 changes the salted ones, or all, to show their effect.
+watched_set_seed <- function(seeds, salt, salted) {
+  original <- set.seed
+  function(seed, ...) {
+    if (!is.null(seed)) {
+      text <- as.character(as.integer(seed))
+      seeds$found <- utils::head(c(seeds$found, text), 1000)
+      if (identical(topenv(parent.frame()), globalenv())) {
+        seeds$own <- utils::head(c(seeds$own, text), 1000)
+      }
+      if (is.null(salted) || text %in% salted) {
+        seed <- bitwXor(as.integer(seed), salt)
+      }
+    }
+    original(seed, ...)
+  }
 }
 
 call_function <- function(site, request) {

@@ -3,6 +3,7 @@
 \alias{call_sites}
 \alias{close.demofl_sites}
 \alias{detach_sites}
+\alias{site_versions}
 \title{Call site functions}
 \description{
 \code{open_sites} starts a job whose \link[=summed]{site functions} you call one after another, in a rehearsal or on a service.
@@ -19,6 +20,7 @@ call_sites(sites, name, arguments = list(), by_site = NULL,
 
 \method{close}{demofl_sites}(con, ...)
 detach_sites(sites)
+site_versions(sites)
 }
 \arguments{
 \item{code}{A folder with \file{sites.R} or \file{sites.py}.}
@@ -43,5 +45,6 @@ A call that fails at a site raises an error of class \code{demofl_site_error}, w
 }
 \value{
 A summed function's call returns the total over all sites, in the form of one site's result. A released function's call returns a data frame
-whose first column is \code{site}.
+whose first column is \code{site}. \code{site_versions} returns a data frame of each \code{site}, \code{package} and \code{version} with which
+the last result was computed.
 }

@@ -1,26 +1,33 @@
 \name{summed}
 \alias{summed}
 \alias{released}
+\alias{site_seed}
 \title{Mark a site function}
 \description{
 Marks a function in a job's \file{sites.R}, so that \code{\link{call_sites}} can call it. The results of a \code{summed} function are added
 by secure aggregation, and the analyst sees only their total. A \code{released} function shows the analyst each site's own table.
 }
 \usage{
-summed(fun)
+summed(fun, by_site = FALSE)
 released(fun, max_rows = 100)
+site_seed(seed)
 }
 \arguments{
 \item{fun}{A function. Its first parameter gets the site's table as a data frame, or a path if the job has no schema.}
+\item{by_site}{The names of the entries that are meant to be one term for each site, as in a model that is stratified by site, or
+\code{TRUE} for all. The other entries are checked to be sums over persons.}
+\item{seed}{An integer, usually an argument of the call.}
 \item{max_rows}{The most rows that one site may return from one call.}
 }
 \details{
 A summed function returns a vector, matrix or array of numbers, or a named list of them. Their shapes and names must not depend on the site's
 rows, and \code{NA}, \code{NaN} and \code{Inf} fail the call. A released function returns a data frame, or one row as a named list.
 
-Sites provide both marks, and need not install this package.
+After \code{set.seed(site_seed(seed))}, each site draws its own random numbers, which follow from the seed and the site's name.
+
+Sites provide these three functions, and need not install this package.
 }
-\value{The function, which you can still call on a data frame of your own.}
+\value{The marks return the function, which you can still call on a data frame of your own. \code{site_seed} returns an integer.}
 \examples{
 moments <- summed(function(table, column) {
   values <- na.omit(table[[column]])

@@ -50,6 +50,6 @@ public sealed class DrawnRowsTests : FolderTests
         string schema = Folder.Write("schema.json", Schema.Replace("WARDS", wards, StringComparison.Ordinal));
         string[] keys = ["task=functions", $"schema={schema}", "where=score > 100", "derive=twice = 2 * score", "text-columns=id,note"];
         var request = DrawnRows.Write(FunctionKeys.RequestOf(JobFile.Read(null, keys)), Folder[file]);
-        return TableHandover.ReadSample(request, Folder[file]);
+        return TableHandover.ReadSample(request, Folder[file]).Value;
     }
 }

@@ -49,6 +49,14 @@ public sealed class JobCallTests : FolderTests, ISiteFunctions
             ["job", "call", "1", "two words", "--returns", "0"]
         );
 
+        await SaysAsync(
+            "The call of {function} failed, and no total was revealed. No site's result has the layout that was taken from {source}: "
+                + "{layout}. Since all sites differ from it, the cause may be that layout, and not the sites. Give the schema the "
+                + "categories or bounds of the column that you group by, give rows like a site's as `sample`, or state the right layout "
+                + "as `returns`. Names and labels that depend on a site's rows cannot be summed.",
+            ["job", "call", "1", "echo", "--arguments", Arguments, "--returns", "0"]
+        );
+
         using var interrupt = new CancellationTokenSource();
         var hanging = InvokeAsync(["job", "call", "1", "hang", "--returns", "0"], interrupt.Token);
         await _hangs.Task.WaitAsync(Timeouts.Hang);
@@ -60,6 +68,8 @@ public sealed class JobCallTests : FolderTests, ISiteFunctions
         Assert.Equal("Job 1 is closed.\n", await OutputAsync("job", "close", "1"));
         var result = JsonNode.Parse(await OutputAsync("job", "show", "1", "--json"))!["result"]!;
         Assert.Equal(["echo", "echo", "table", "echo"], result["tables"]![0]!["rows"]!.AsArray().Select(row => $"{row![1]}"));
+        string[] versions = [.. "east,north,south".Split(',').Select(site => $"{site} dotnet {Environment.Version} 1")];
+        Assert.Equal(versions, result["tables"]![1]!["rows"]!.AsArray().Select(row => string.Join(' ', row!.AsArray())));
         await SaysAsync("Job {n} is closed, and has no stored answer to this call. Open a new job.", echo);
     }
 
@@ -68,6 +78,10 @@ public sealed class JobCallTests : FolderTests, ISiteFunctions
     {
         await using var service = await StartAsync(startsSites: false);
         string[] call = ["job", "call", "1", "echo", "--returns", "0"];
+        await SaysAsync(
+            "{key} is {time}, so a round would end before call-deadline, which is {time}. Raise {key}, or lower call-deadline.",
+            ["job", "submit", "--set=task=functions", "--set=upload-deadline=10m"]
+        );
         const string Differs = "{key} is {value}, but job {n} was opened with {value}. Set it back, or open a new job.";
         await SaysAsync(Differs, [.. call, "--set=max-calls=5"]);
         await SaysAsync(Differs, [.. call, "--set=released=echo"]);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using System.Text.RegularExpressions;
 using DemoFl.Functions;
 
 namespace DemoFl.Cli.Tests.Drivers;
@@ -26,7 +27,7 @@ internal sealed class RunningDriver : IAsyncDisposable
 
     public void Send(string line) => _input.Add(line);
 
-    /// <summary>The next event that is no progress.</summary>
+    /// <summary>The next event that is no progress, without the versions, which depend on the machine.</summary>
     public async Task<string> NextAsync()
     {
         while (true)
@@ -36,7 +37,7 @@ internal sealed class RunningDriver : IAsyncDisposable
             Assert.True(next.IsCompletedSuccessfully, string.Join('\n', Messages.All));
             if (!(await next).StartsWith("""{"event":"progress",""", StringComparison.Ordinal))
             {
-                return await next;
+                return Regex.Replace(await next, ""","versions":\{.*\}(?=\})""", "");
             }
         }
     }

@@ -1,7 +1,8 @@
 # Sums for a linear mixed model in which each site is one group, with its own random intercept and slopes.
 # The site's outcomes have the covariance sigma^2 W, where W = I + Z L L' Z'. Z has the columns with random effects, and L is `root`.
 
-likelihood_terms <- summed(function(table, outcome, fixed, random, root) {
+# All entries but `rows` are terms of the whole group, and no sums over its persons.
+likelihood_terms <- summed(by_site = c("log_determinant", "awa", "zwz", "zwa_products"), function(table, outcome, fixed, random, root) {
   table <- na.omit(table[unique(c(outcome, fixed, random))])
   a <- cbind(model.matrix(~., table[fixed]), outcome = table[[outcome]])
   z <- model.matrix(~., table[random])

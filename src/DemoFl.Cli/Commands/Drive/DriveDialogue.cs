@@ -122,7 +122,7 @@ internal sealed class DriveDialogue(string exchange, TextWriter output)
                 ValueFormat.Write(reply, result.Value);
             }
 
-            _events.Write(new DriveLine.Answered(result.Record.Position, result.IsStored));
+            _events.Write(new DriveLine.Answered(result.Record.Position, result.IsStored, session.Versions));
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {

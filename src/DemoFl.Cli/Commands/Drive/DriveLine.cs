@@ -16,7 +16,9 @@ internal abstract record DriveLine : EventLine
 
     public sealed record Progress(string Text, long Seconds) : DriveLine;
 
-    public sealed record Answered(int Position, bool IsStored) : DriveLine;
+    /// <summary>The versions are by site, and then by package.</summary>
+    public sealed record Answered(int Position, bool IsStored, Dictionary<string, IReadOnlyDictionary<string, string>> Versions)
+        : DriveLine;
 
     public sealed record CallFailed(string Message, SiteFault[] Faults) : DriveLine;
 

@@ -30,7 +30,7 @@ internal static class DeadlineKeys
     {
         Note =
             "A job that sets `upload-deadline` or `close-deadline` has fixed deadlines, unless it also sets `deadline-cap`. Under a cap, "
-            + "those two are the shortest waits.",
+            + "those two are the shortest waits. For site functions, a fixed `upload-deadline` by default outlasts `call-deadline`.",
         Derive = DerivedDefaults,
         Rules = [new([Upload.Key, Cap.Key], "deadline-cap is 0s, or at least upload-deadline, whose default it lowers", Objection)],
     };
@@ -51,7 +51,9 @@ internal static class DeadlineKeys
 
         if (values.Task.HasServer && (values.IsGiven(Upload.Key) || values.IsGiven(Close.Key)))
         {
-            return [(Cap.Key, "0s")];
+            bool waitsForCalls = values.Task.IsDriven && !values.IsGiven(Upload.Key);
+            string? upload = waitsForCalls ? FunctionKeys.UploadDeadlineFor(values) : null;
+            return upload is null ? [(Cap.Key, "0s")] : [(Cap.Key, "0s"), (Upload.Key, upload)];
         }
 
         return [];

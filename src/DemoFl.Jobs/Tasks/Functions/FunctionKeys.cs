@@ -61,6 +61,8 @@ internal static class FunctionKeys
 
     public static readonly JobSetting[] All = [MaxCalls, MaxNumbers, Released, ReleasedRows, TextColumns, CallDeadline, IdleDeadline];
 
+    private static readonly TimeSpan TimeToLoadAndUpload = TimeSpan.FromMinutes(5);
+
     /// <summary>The job's terms for the owners.</summary>
     public static FunctionsRequest RequestOf(JobValues values) =>
         new()
@@ -122,10 +124,26 @@ internal static class FunctionKeys
             return $"k-min is {values.KMin}, but site functions need all {values.Parties} parties in every sum. Leave k-min out.";
         }
 
-        var roundLimit = values.DeadlineCap ?? values.UploadDeadline;
-        return values.Get(CallDeadline) >= roundLimit
-            ? $"call-deadline is {values.Texts[CallDeadline.Key]}, and a round would end before it. Lower it, or raise deadline-cap."
-            : null;
+        return DeadlineObjection(values);
+    }
+
+    /// <summary>The upload-deadline if only close-deadline has fixed the deadlines; null if the usual one outlasts a call.</summary>
+    public static string? UploadDeadlineFor(JobValues values)
+    {
+        var call = values.Get(CallDeadline);
+        return call < values.UploadDeadline ? null : $"{(call + TimeToLoadAndUpload).TotalSeconds:0}s";
+    }
+
+    private static string? DeadlineObjection(JobValues values)
+    {
+        var limit = values.DeadlineCap is null ? DeadlineKeys.Upload : DeadlineKeys.Cap;
+        if (values.Get(CallDeadline) < values.Get(limit))
+        {
+            return null;
+        }
+
+        return $"{limit.Key} is {values.Texts[limit.Key]}, so a round would end before call-deadline, which is "
+            + $"{values.Texts[CallDeadline.Key]}. Raise {limit.Key}, or lower call-deadline.";
     }
 
     private static string ListOf(string[] names) => names is [] ? QueryKey.None : string.Join(',', names);

@@ -12,6 +12,9 @@ internal interface ISiteCalls
     /// <summary>The <see cref="CallBroadcast.TermsOf"/> of the job as it was announced to this site.</summary>
     Hash256 Terms { get; }
 
+    /// <summary>The software that has computed the last result; none if that was stored before the node started.</summary>
+    SiteVersions Versions { get; }
+
     /// <summary>The site's result, which has passed the layout's check. A repeated call gets the same values.</summary>
     /// <param name="call">The call.</param>
     /// <param name="order">The round that asks for it.</param>
@@ -61,7 +64,7 @@ internal sealed class FunctionsParty(ISiteCalls? calls) : IPartySubject
         try
         {
             var result = await calls.ResultOfAsync(call, order, cancellation);
-            return new CallAnswer(call.Layout, result, sites, order.Participants.IndexOf(node.Id));
+            return new CallAnswer(call.Layout, result, sites, order.Participants.IndexOf(node.Id)) { Versions = calls.Versions };
         }
         catch (CallFaultException failure)
         {

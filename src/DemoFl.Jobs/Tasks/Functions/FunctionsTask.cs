@@ -76,21 +76,44 @@ internal sealed class FunctionsTask : QueryTask
         };
     }
 
-    /// <summary>Lists the calls. Their totals have gone to the driver, and a driver that repeats the calls gets them again.</summary>
+    /// <summary>
+    /// Lists the calls and the sites' versions. The totals have gone to the driver, and a driver that repeats the calls gets them again.
+    /// </summary>
     public override TaskResult Result(string checkpoint)
     {
         string folder = Path.GetFullPath(Path.Combine(checkpoint, "..", ".."));
         var rows = new List<object?[]>();
 
+        // A site may be upgraded in the course of a job, so each version is listed with the first call that has it.
+        var firstCalls = new Dictionary<StatedVersion, int>();
+
         // A cluster's server may lack the answers of a time when it was away.
         for (string? path = checkpoint; File.Exists(path) && HeaderIn(path) is { } call; )
         {
             rows.Add([call.Position + 1, call.Function, call.IsReleased ? "released" : "summed", call.Numbers]);
+            foreach (var version in VersionsIn(call))
+            {
+                firstCalls[version] = call.Position + 1;
+            }
+
             path = call.Previous is null ? null : Path.Combine(folder, StoredCall.FileOf(call.Previous).Name);
         }
 
         rows.Reverse();
-        return new TaskResult("Site functions", [new("calls", "Answered calls", ["call", "function", "kind", "numbers"], [.. rows])]);
+        var calls = new ResultTable("calls", "Answered calls", ["call", "function", "kind", "numbers"], [.. rows]);
+        return new TaskResult("Site functions", firstCalls.Count == 0 ? [calls] : [calls, TableOf(firstCalls)]);
+    }
+
+    private static IEnumerable<StatedVersion> VersionsIn(CallRecord call) =>
+        from site in call.Versions
+        from package in site.Value.Packages
+        select new StatedVersion(site.Key, package.Key, package.Value);
+
+    private static ResultTable TableOf(Dictionary<StatedVersion, int> firstCalls)
+    {
+        var bySite = firstCalls.Keys.OrderBy(stated => stated.Site, StringComparer.Ordinal);
+        var rows = bySite.Select(stated => new object?[] { stated.Site, stated.Package, stated.Version, firstCalls[stated] });
+        return new ResultTable("versions", "Versions, as the sites state them", ["site", "package", "version", "from call"], [.. rows]);
     }
 
     private static CallRecord? HeaderIn(string path)
@@ -98,4 +121,6 @@ internal sealed class FunctionsTask : QueryTask
         using var file = File.OpenRead(path);
         return CallRecord.Read(new ValueReader(file, file.Length));
     }
+
+    private sealed record StatedVersion(string Site, string Package, string Version);
 }

@@ -13,7 +13,11 @@ namespace DemoFl.Jobs;
 /// <param name="Persons">The persons in the cohort.</param>
 /// <param name="AllPersons">The persons in the whole table.</param>
 /// <param name="Sketch">The cohort for the disclosure log.</param>
-internal sealed record HandedTable(TableValue Value, int Persons, int AllPersons, RowSetSketch Sketch);
+internal sealed record HandedTable(TableValue Value, int Persons, int AllPersons, RowSetSketch Sketch)
+{
+    /// <summary>The person of each row of the cohort; null if each row is another person.</summary>
+    public Persons? PersonOfRow { get; init; }
+}
 
 /// <summary>
 /// Reads a table for a job's code as a study does: through the schema, the owner's mapping and the cohort. The columns and their types
@@ -84,10 +88,10 @@ internal sealed class TableHandover
 
     /// <summary>Reads an analyst's sample. It keeps the rows that the filter would reject, because a sample may have no others.</summary>
     /// <inheritdoc cref="Read" path="/exception"/>
-    public static TableValue ReadSample(FunctionsRequest request, string path)
+    public static HandedTable ReadSample(FunctionsRequest request, string path)
     {
         var sample = Datasets.TableOf(path, DatasetLimits.None) with { KeepsBook = false };
-        return new TableHandover(request with { Where = null }).Read(sample, CancellationToken.None).Value;
+        return new TableHandover(request with { Where = null }).Read(sample, CancellationToken.None);
     }
 
     /// <exception cref="NoAnswerException">The owner's policy withholds a column.</exception>
@@ -105,7 +109,10 @@ internal sealed class TableHandover
         int[] cohort = CohortOf(table);
         var value = new TableValue(cohort.Length, Array.ConvertAll(_columns, ColumnOf));
         int persons = table.Persons?.CountIn(cohort) ?? cohort.Length;
-        return new HandedTable(value, persons, table.Persons?.Count ?? table.Rows, table.SketchOf(fields, cohort));
+        return new HandedTable(value, persons, table.Persons?.Count ?? table.Rows, table.SketchOf(fields, cohort))
+        {
+            PersonOfRow = table.Persons?.Among(cohort),
+        };
 
         // The table keeps only the hashes of texts, so they are taken while the reader is at their row.
         bool TakeIfOwn(long row)

@@ -40,6 +40,8 @@ class Drive:
     def __init__(self, arguments: Sequence[str], exchange: Path, receiver: Callable[[Notice], None], progress: bool) -> None:
         self.has_ended = False
         """Whether the program has exited, or was asked to."""
+        self.versions: Dict[str, Dict[str, str]] = {}
+        """Those of the last answered call."""
         self._exchange = exchange
         self._shows_progress = progress
         self._turn = threading.Lock()
@@ -133,6 +135,7 @@ class Drive:
             raise SiteFunctionError(event["message"], faults)
         if event["event"] == "cancelled":
             raise Error(f"The call of {function} was cancelled. The job is still open.")
+        self.versions = event.get("versions") or {}
         return value_file.read(self._exchange / "reply")
 
     def _close(self) -> None:

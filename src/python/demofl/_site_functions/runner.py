@@ -2,20 +2,27 @@
 
 from __future__ import annotations
 
+import contextlib
 import importlib
 import inspect
 import os
+import time
 import traceback
 from typing import Any, Callable, Dict, Optional
 
+from .. import functions
 from ..functions import _mark_of
 from .arrays import array_of, in_order
-from .sample_checks import SampleChecks
+from .chained import ADVICE, ChainedAssignments
+from .comparisons import Comparisons
+from .fresh import fresh_state
+from .seeds import Seeds
 from .tables import frame_of, released_table
 from .value_file import Unsendable
 from .values import about, python_of, summed_result
 
 Message = Dict[str, Any]
+Functions = Dict[str, Callable[..., Any]]
 _OWN_FILES = (os.path.dirname(__file__) + os.sep, os.path.dirname(importlib.__file__) + os.sep, "<frozen importlib")
 
 
@@ -26,50 +33,110 @@ def fault(kind: str, detail: str) -> Message:
 
 class Runner:
     def __init__(self) -> None:
-        self._functions: Dict[str, Callable[..., Any]] = {}
+        self._folder = os.getcwd()
+        self._variables = dict(os.environ)
+        self._functions: Functions = {}
         self._frame: Any = None
         self._path: Optional[str] = None
-        self._checks: Optional[SampleChecks] = None
+        self._is_sample = False
+        self._comparisons: Optional[Comparisons] = None
 
     def answer(self, request: Message) -> Message:
+        # A node of release 7 sends no key.
+        functions._site_key = python_of(request.get("siteKey"))
         try:
-            return self._load(request) if request["op"] == "load" else self._call(request)
+            if request["op"] == "load":
+                return self._load(request)
+            return self._on_sample(request) if self._is_sample else self._call(self._functions, request)
         except BaseException as error:  # also the code's sys.exit()
             return fault("exception", _traceback_of(error))
 
     def _load(self, request: Message) -> Message:
         self._frame = None if request["table"] is None else frame_of(request["table"])
         self._path = request["path"]
-        if request["table"] is not None and python_of(request.get("isSample")):
-            self._checks = SampleChecks(request["table"])
-        listed = []
-        for name, value in list(vars(importlib.import_module("sites")).items()):
-            mark = _mark_of(value)
-            if mark is not None:
-                self._functions[name] = value
-                listed.append({"name": name, "kind": mark.kind, "maxRows": array_of(mark.max_rows)})
-        return {"functions": listed}
+        self._is_sample = bool(python_of(request.get("isSample")))
+        if request["table"] is not None and self._is_sample:
+            self._comparisons = Comparisons(request["table"])
+        self._functions = _marked_functions()
+        return {"functions": [_description_of(name, function) for name, function in self._functions.items()]}
 
-    def _call(self, request: Message) -> Message:
+    def _on_sample(self, request: Message) -> Message:
+        began = time.process_time()
+        reply = self._try(request) if request["op"] == "try" else self._call_watched(request)
+        return {**reply, "cpuSeconds": array_of(time.process_time() - began)}
+
+    def _call_watched(self, request: Message) -> Message:
         name = request["function"]
-        function = self._functions.get(name)
+        if self._comparisons is None or name not in self._functions:
+            return self._call(self._functions, request)
+        with self._comparisons.watching(self._functions[name]):
+            reply = self._call(self._functions, request)
+        found = [_warning("never-equal", name, column, finding) for column, finding in self._comparisons.found.items()]
+        return {**reply, "warnings": [*reply.get("warnings", []), *found]}
+
+    def _try(self, request: Message) -> Message:
+        """Calls the function in a newly loaded copy of the code, and leaves the state of the job's own calls alone."""
+        salt = python_of(request["salt"])
+        seeds = Seeds(self._folder, salt or 0, request["saltedSeeds"])
+        with fresh_state(self._folder, self._variables), contextlib.nullcontext() if salt is None else seeds.watching():
+            try:
+                loaded = _marked_functions()
+            except Exception as error:
+                return fault("unknown-function", _traceback_of(error))
+            seeds.own.clear()
+            reply = self._call(loaded, request)
+        return {**reply, "seeds": seeds.found, "ownSeeds": seeds.own}
+
+    def _call(self, loaded: Functions, request: Message) -> Message:
+        name = request["function"]
+        function = loaded.get(name)
         mark = _mark_of(function)
         if function is None or mark is None or mark.kind != request["kind"]:
             return fault("unknown-function", f"sites.py has no function {name!r} that is marked @demofl.{request['kind']}.")
         arguments = python_of(request["arguments"])
-        data = self._path if self._frame is None else self._frame.copy()
+        data = self._data_for(request)
         signature = inspect.signature(function, follow_wrapped=False)
         try:
             signature.bind(data, **arguments)
         except TypeError as error:
             return fault("bad-arguments", f"The arguments do not fit {name}{signature}, whose first parameter is the site's data: {error}.")
-        is_summed = mark.kind == "summed"
-        result = function(data, **arguments) if self._checks is None else self._checks.run(name, function, arguments, is_summed)
+        chains = ChainedAssignments(self._folder)
+        with chains.watching(self._is_sample):
+            result = function(data, **arguments)
+        if chains.without_effect:
+            return fault("chained-assignment", f"{ADVICE}\nThe chained assignment in {chains.without_effect[0]} has no effect.")
         try:
-            reply = {"result": _summed(result, request["layout"]) if is_summed else _released(result)}
+            reply = {"result": _summed(result, request["layout"]) if mark.kind == "summed" else _released(result)}
         except Unsendable as error:
             return fault("bad-result", str(error))
-        return reply if self._checks is None else {**reply, "warnings": self._checks.warnings}
+        if self._is_sample:
+            reply["warnings"] = [_warning_of_chain(name, statement) for statement in dict.fromkeys(chains.with_effect)]
+        return reply
+
+    def _data_for(self, request: Message) -> Any:
+        if request.get("table") is not None:
+            return frame_of(request["table"]).copy()
+        return self._path if self._frame is None else self._frame.copy()
+
+
+def _marked_functions() -> Functions:
+    defined = dict(vars(importlib.import_module("sites")))
+    return {name: value for name, value in defined.items() if _mark_of(value) is not None}
+
+
+def _description_of(name: str, function: Callable[..., Any]) -> Message:
+    mark = _mark_of(function)
+    assert mark is not None
+    return {"name": name, "kind": mark.kind, "maxRows": array_of(mark.max_rows), "bySite": list(mark.by_site)}
+
+
+def _warning(code: str, function: str, subject: str, finding: str) -> Message:
+    return {"code": code, "subject": f"{function}: {subject}", "text": f"{function} {finding}"}
+
+
+def _warning_of_chain(function: str, statement: str) -> Message:
+    finding = f"has a chained assignment in {statement}. At a site with pandas 3, that has no effect and fails the call. {ADVICE}"
+    return _warning("chained-assignment", function, statement, finding)
 
 
 def _summed(result: Any, layout: Optional[Message]) -> Message:

@@ -48,7 +48,7 @@ def by(table, column):
     return table.groupby(column, observed=False)["x"].agg(["size", "sum"])
 
 
-@demofl.summed
+@demofl.summed(by_site=True)
 def older(table, statistic):
     """Only the sample and the third site have such rows."""
     return table.loc[table["place"].isin([0, 3]), "x"].agg(statistic)

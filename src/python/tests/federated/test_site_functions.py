@@ -81,7 +81,17 @@ def test_a_mistake_at_one_site_fails_only_that_call(sites, mistake, kind):
 
 
 def test_a_groupby_on_identifiers_fails(sites):
-    assert dict(faults_of(sites.by, column="id")) == dict.fromkeys(NAMES, "layout")
+    with pytest.raises(demofl.SiteFunctionError, match="taken from the sample: the value has 20 x 2 numbers labelled CANARY-0") as caught:
+        sites.by(column="id")
+
+    assert dict(caught.value.faults) == dict.fromkeys(NAMES, "layout")
+
+
+def test_a_result_has_each_sites_versions(sites):
+    sites.noise()
+
+    python = ".".join(map(str, sys.version_info[:3]))
+    assert sites.site_versions == dict.fromkeys(NAMES, {"Python": python, "numpy": np.__version__, "pandas": pd.__version__})
 
 
 def test_sites_without_matching_rows_add_to_a_sum_but_fail_a_mean(sites):

@@ -52,7 +52,7 @@ call_site <- function(name, ..., kind = "summed", layout = NULL) {
 
 test_that("only marked functions are listed, and can be called as their kind", {
   expect_equal(vapply(loaded$functions, `[[`, "", "name"), c("classes", "counts", "cross", "fails", "returns", "shows", "text"))
-  expect_identical(loaded$functions[[1]], list(name = "classes", kind = "released", maxRows = 1L))
+  expect_identical(loaded$functions[[1]], list(name = "classes", kind = "released", maxRows = 1L, bySite = list()))
   expect_equal(call_site("unmarked")$fault, "unknown-function")
   expect_equal(call_site("classes")$fault, "unknown-function")
   expect_equal(call_site("cross", kind = "released")$fault, "unknown-function")
@@ -116,7 +116,7 @@ test_that("on the sample, a comparison with a value that no row can have is a wa
     expect_identical(reply_to(what)$warnings[[1]]$code, "never-equal", label = what)
   }
   for (what in c("table$died == 1", "table$arm == 'a'", "table$arm %in% c('a', 'c')", "ifelse(table$died, 'yes', 'no') == 'yes'")) {
-    expect_identical(reply_to(what), list(result = setNames(list(1L), "")), label = what)
+    expect_identical(utils::head(reply_to(what), -1), list(result = setNames(list(1L), "")), label = what)
   }
   expect_null(call_site("returns", what = "sum(table$arm == 'A')")$warnings)
 })

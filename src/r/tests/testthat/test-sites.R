@@ -17,6 +17,22 @@ writeLines(con = "method/sites.R", "
   design <- summed(function(table, formula) colSums(model.matrix(as.formula(formula), table)))
   ages <- summed(function(table) sum(table$age[table$died]))
   random <- summed(function(table) runif(1))
+  means <- summed(function(table) list(own = mean(table$days), pooled = mean(table$age)), by_site = 'own')
+  draws <- summed(function(table, seed, is_own) {
+    set.seed(if (is_own) site_seed(seed) else seed)
+    sum(sample(table$age, replace = TRUE))
+  })
+  own_draw <- released(function(table, seed) {
+    set.seed(site_seed(seed))
+    list(draw = stats::runif(1))
+  })
+  limit <- 0
+  choose <- summed(function(table, age) sum(table$age > (limit <<- age)))
+  chosen <- summed(function(table) sum(table$age > limit))
+  cached <- summed(function(table) {
+    if (!exists('kept')) kept <<- table$age
+    sum(kept * table$days)
+  })
   waits <- summed(function(table, file) {
     while (!file.exists(file)) Sys.sleep(0.05)
     1
@@ -51,6 +67,30 @@ test_that("a yes-or-no column is logical, and selects rows", {
 test_that("a basis that each site derives from its own rows is a warning", {
   expect_warning(sites$design(formula = "~ poly(age, 2)"), class = "basis-by-site")
   expect_same(sites$design(formula = "~ poly(age, 2, raw = TRUE)"), c(nrow(pooled), sum(pooled$age), sum(pooled$age^2)))
+})
+
+test_that("an entry that is no sum is a warning, unless it is declared", {
+  expect_warning(sites$means(), "of 'pooled' in the result of means", class = "not-a-sum")
+})
+
+test_that("each site has its own repeatable draws, and one seed for all is a warning", {
+  expect_silent(sites$draws(seed = 3, is_own = TRUE))
+  expect_warning(sites$draws(seed = 3, is_own = FALSE), class = "same-seed")
+  drawn <- sites$own_draw(seed = 3)$draw
+  expect_length(unique(c(drawn, sites$own_draw(seed = 4)$draw)), 6)
+  expect_identical(sites$own_draw(seed = 3)$draw, drawn)
+  expect_error(site_seed(0.5), "integer", class = "demofl_error")
+})
+
+test_that("a result that depends on an earlier call is a warning, and a cache is none", {
+  expect_silent(sites$choose(age = 60))
+  expect_warning(sites$chosen(), class = "depends-on-calls")
+  expect_silent(expect_identical(sites$cached(), sites$cached()))
+})
+
+test_that("a result has each site's versions", {
+  sites$ages()
+  expect_identical(site_versions(sites), data.frame(site = sort(names(parties)), package = "R", version = format(getRversion())))
 })
 
 test_that("a released function gets each site's own arguments", {

@@ -157,6 +157,8 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
 
         public Hash256 Terms => default;
 
+        public SiteVersions Versions => SiteVersions.None;
+
         public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) =>
             Task.FromResult(CallBroadcast.Of(Terms, FunctionCall.Of(0, FunctionsFederation.Summed("f"))).Bytes);
 

@@ -71,7 +71,7 @@ public sealed class TableHandoverTests : FolderTests
     [Fact]
     public void ReadSample_Filter_IsLeftOutAndNoLogIsWritten()
     {
-        Assert.Equal(5, TableHandover.ReadSample(RequestOf(JobOf(Schema, "where=age > 99")), Folder.Write("t.csv", Rows)).Rows);
+        Assert.Equal(5, TableHandover.ReadSample(RequestOf(JobOf(Schema, "where=age > 99")), Folder.Write("t.csv", Rows)).Value.Rows);
         Assert.Empty(Directory.GetFiles(Folder.Path, "*.book*"));
     }
 

@@ -1,0 +1,95 @@
+using DemoFl.Functions;
+
+namespace DemoFl.JobCode;
+
+/// <summary>Writes a runner's requests and reads its replies. A malformed one gives an <see cref="InvalidDataException"/>.</summary>
+internal static class RunnerMessages
+{
+    public const string Released = "released";
+
+    private const string Summed = "summed";
+
+    /// <summary>Only a runner of release 7 looks for the last one itself.</summary>
+    private static readonly DiagnosticCode[] Warnings =
+    [
+        FunctionCodes.NeverEqual,
+        FunctionCodes.ChainedAssignment,
+        FunctionCodes.OrderBySite,
+    ];
+
+    public static MapValue Load(string site, TableValue? table, string? path, bool isSample) =>
+        new()
+        {
+            ["op"] = new TextValue("load"),
+            ["siteKey"] = ArrayValue.Of(SiteRandom.KeyOf(site)),
+            ["table"] = table,
+            ["path"] = path is null ? null : new TextValue(path),
+            ["isSample"] = ArrayValue.Of(isSample ? 1L : 0L),
+        };
+
+    public static MapValue Call(string site, string function, bool isReleased, MapValue arguments, MapValue? labels) =>
+        new()
+        {
+            ["op"] = new TextValue("call"),
+            ["siteKey"] = ArrayValue.Of(SiteRandom.KeyOf(site)),
+            ["function"] = new TextValue(function),
+            ["kind"] = new TextValue(isReleased ? Released : Summed),
+            ["arguments"] = arguments,
+            ["layout"] = labels,
+        };
+
+    public static MapValue Run(SampleRun run)
+    {
+        var request = Call(run.Site, run.Function, run.IsReleased, run.Arguments, run.Labels);
+        if (run.IsTrial)
+        {
+            request.Items["op"] = new TextValue("try");
+            request.Items["table"] = run.Table;
+            request.Items["salt"] = run.WatchesSeeds ? ArrayValue.Of(run.Salt) : null;
+            request.Items["saltedSeeds"] = run.SaltedSeeds is null ? null : MapValue.ListOf(run.SaltedSeeds);
+        }
+
+        return request;
+    }
+
+    public static MarkedFunction[] FunctionsIn(MapValue reply) => [.. reply.List("functions").Select(FunctionOf)];
+
+    public static IEnumerable<Diagnostic> WarningsIn(MapValue reply) =>
+        reply["warnings"] is ListValue warnings ? warnings.Items.Select(WarningOf) : [];
+
+    public static SampleResult SampleResultIn(MapValue reply, TimeSpan elapsed)
+    {
+        if (reply["cpuSeconds"] is not ArrayValue { Elements: double[] and [>= 0 and < int.MaxValue and var seconds] })
+        {
+            return new SampleResult(reply["result"], Effort: null);
+        }
+
+        var result = new SampleResult(reply["result"], SampleResult.EffortOf(elapsed, TimeSpan.FromSeconds(seconds)));
+        if (reply["seeds"] is null)
+        {
+            return result;
+        }
+
+        return result with
+        {
+            Seeds = reply.Texts("seeds"),
+            OwnSeeds = reply.Texts("ownSeeds"),
+        };
+    }
+
+    private static MarkedFunction FunctionOf(CallValue? item)
+    {
+        var function = CallValue.As<MapValue>(item);
+        int maxRows = (int)function.Integer("maxRows", max: int.MaxValue);
+        string[] bySite = function["bySite"] is null ? [] : function.Texts("bySite");
+        return new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows) { BySite = bySite };
+    }
+
+    private static Diagnostic WarningOf(CallValue? item)
+    {
+        var warning = CallValue.As<MapValue>(item);
+        var code = Array.Find(Warnings, known => known.Name == warning.Text("code"));
+        return code?.Of(TextTable.Printable(warning.Text("subject")), TextTable.Printable(warning.Text("text")))
+            ?? throw new InvalidDataException("The reply has an unknown warning. Install this release's package demofl.");
+    }
+}

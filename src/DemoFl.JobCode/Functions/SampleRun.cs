@@ -1,0 +1,58 @@
+using DemoFl.Functions;
+
+namespace DemoFl.JobCode;
+
+/// <summary>Site functions on the analyst's own sample. One run at a time.</summary>
+internal interface ISampleSite
+{
+    /// <exception cref="CallFaultException">The function is unknown, or fails.</exception>
+    Task<SampleResult> RunAsync(SampleRun run, CancellationToken cancellation);
+}
+
+/// <summary>One run of a function on the analyst's machine: a call's own, or a trial that looks for mistakes.</summary>
+internal sealed record SampleRun(string Function, bool IsReleased, MapValue Arguments)
+{
+    /// <summary>Whether it runs in a newly loaded copy of the code, so that it neither sees nor changes the calls' state.</summary>
+    public bool IsTrial { get; init; }
+
+    /// <summary>A trial's rows; null for the whole sample.</summary>
+    public TableValue? Table { get; init; }
+
+    /// <summary>The <see cref="SummedLayout.Labels"/> by which the result is ordered, or null.</summary>
+    public MapValue? Labels { get; init; }
+
+    /// <summary>The name that <see cref="SiteRandom"/> takes.</summary>
+    public string Site { get; init; } = "sample";
+
+    /// <summary>Whether a trial records the seeds that the code gives to generators of its own.</summary>
+    public bool WatchesSeeds { get; init; }
+
+    /// <summary>Changes those seeds, unless it is 0.</summary>
+    public int Salt { get; init; }
+
+    /// <summary>The only seeds that the salt changes; null for all.</summary>
+    public string[]? SaltedSeeds { get; init; }
+}
+
+/// <summary>The outcome of a <see cref="SampleRun"/>.</summary>
+/// <param name="Value">The function's result.</param>
+/// <param name="Effort">See <see cref="EffortOf"/>. Null from a runner of release 7, which makes no trials.</param>
+internal sealed record SampleResult(CallValue? Value, TimeSpan? Effort)
+{
+    /// <summary>The most by which other work on a machine is taken to slow a computation down.</summary>
+    private const int MaxSlowdown = 15;
+
+    /// <summary>The watched seeds, as texts.</summary>
+    public string[] Seeds { get; init; } = [];
+
+    /// <summary>Those of them that the function has set itself, and not a library or the code as it was loaded.</summary>
+    public string[] OwnSeeds { get; init; } = [];
+
+    /// <summary>Estimates the time that a run takes on an idle machine, so that a busy one makes the same checks.</summary>
+    public static TimeSpan EffortOf(TimeSpan elapsed, TimeSpan cpu)
+    {
+        var computing = cpu < elapsed ? cpu : elapsed;
+        var waiting = elapsed - (cpu * MaxSlowdown);
+        return computing > waiting ? computing : waiting;
+    }
+}
