@@ -40,6 +40,8 @@ jobs:
           - scripts/differential evaluation --first $FIRST
           - scripts/differential code
           - scripts/differential function-service failover large
+          - scripts/differential function-slips --first $FIRST
+          - scripts/test-deps --pandas && scripts/differential pandas
           - scripts/differential tables --first $FIRST
           - scripts/differential ledgers --first $FIRST
           - scripts/differential sales --first $FIRST

@@ -1,0 +1,116 @@
+"""Drawn site functions in Python and R, of which every other one has a slip. 95 % of those must warn, and no correct one may."""
+
+from __future__ import annotations
+
+import argparse
+import statistics
+import sys
+import tempfile
+import time
+import warnings
+from pathlib import Path
+from typing import Dict, List, NamedTuple, Sequence, Set
+
+import numpy as np
+import pandas as pd
+
+import demofl
+import function_draws
+from function_draws import Draw
+
+FUNCTIONS_IN_A_JOB = 20
+CALLS = 4
+
+CODES = {
+    "no sum": {"not-a-sum", "order-by-site"},
+    "own rows": {"not-a-sum", "basis-by-site"},
+    "one seed": {"same-seed"},
+    "earlier call": {"depends-on-calls"},
+}
+
+
+class Outcome(NamedTuple):
+    function: Draw
+    codes: Set[str]
+    seconds: List[float]
+    """Of each call."""
+
+    @property
+    def is_right(self) -> bool:
+        return not self.codes if self.function.kind is None else bool(self.codes & CODES[self.function.kind])
+
+
+def tables() -> Dict[str, pd.DataFrame]:
+    """Three unlike sites, with two rows for each patient."""
+    random = np.random.default_rng(0)
+    rows = 120
+    return {
+        name: pd.DataFrame({
+            "patient_id": np.arange(rows) // 2, "age": random.uniform(age, age + 30, rows), "marker": random.gamma(age / 5, 4, rows),
+            "visits": random.integers(13, size=rows), "died": random.integers(2, size=rows),
+            "arm": random.choice(["control", "drug"], rows), "stage": random.choice(["I", "II", "III", "IV"], rows)})
+        for name, age in (("north", 20), ("east", 40), ("south", 60))}
+
+
+def try_function(sites: demofl.Sites, function: Draw, calls: int) -> Outcome:
+    """Its first call has a coefficient of zero, as that of a fit has."""
+    sites.choose(key=function.number, value=30)
+    earlier = len(sites.diagnostics)
+    seconds = []
+    for call in range(calls):
+        began = time.perf_counter()
+        sites.call(function.name, {"beta": 0.01 * call, "seed": 11})
+        seconds.append(time.perf_counter() - began)
+    return Outcome(function, {found.code for found in sites.diagnostics[earlier:]}, seconds)
+
+
+def rehearse(numbers: Sequence[int], language: str, folder: Path, calls: int = CALLS) -> List[Outcome]:
+    functions = [function_draws.draw(number, language) for number in numbers]
+    (folder / ("sites.py" if language == "python" else "sites.R")).write_text(function_draws.source_of(functions, language))
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", demofl.RunWarning)
+        job = {"schema": function_draws.SCHEMA, "max_calls": 1000, "max_numbers": 10**6, "heartbeat": "9s", "progress": False}
+        with demofl.open(tables(), folder, **job) as sites:
+            return [try_function(sites, function, calls) for function in functions]
+
+
+def report_cost(language: str, outcomes: List[Outcome]) -> None:
+    """Later calls are not checked, so a function's last call stands for the time without checks."""
+    print(f"{language}: the last call takes a median of {statistics.median(outcome.seconds[-1] for outcome in outcomes):.3f} s")
+    for call in range(CALLS - 1):
+        added = [outcome.seconds[call] - outcome.seconds[-1] for outcome in outcomes]
+        print(f"  call {call + 1} adds a median of {statistics.median(added):.3f} s, and at most {max(added):.3f} s")
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="scripts/differential function-slips", description=__doc__)
+    parser.add_argument("draws", nargs="?", type=int, default=200, help="the number of functions (default: 200)")
+    parser.add_argument("--first", type=int, default=0, help="the seed of the first draw (default: 0)")
+    options = parser.parse_args()
+    if options.draws < 1 or options.first < 0:
+        parser.error("Give at least one draw, and a seed that is not negative.")
+    by_language: Dict[str, List[Outcome]] = {"python": [], "r": []}
+    for language, outcomes in by_language.items():
+        seeds = range(options.first, options.first + options.draws)
+        numbers = [seed for seed in seeds if (seed // FUNCTIONS_IN_A_JOB % 2 == 0) == (language == "python")]
+        for start in range(0, len(numbers), FUNCTIONS_IN_A_JOB):
+            with tempfile.TemporaryDirectory(prefix="draw-") as folder:
+                outcomes += rehearse(numbers[start:start + FUNCTIONS_IN_A_JOB], language, Path(folder))
+        if outcomes:
+            report_cost(language, outcomes)
+    return _judge([*by_language["python"], *by_language["r"]])
+
+
+def _judge(outcomes: List[Outcome]) -> int:
+    for outcome in outcomes:
+        if not outcome.is_right:
+            print(f"draw {outcome.function.number} ({outcome.function.kind or 'correct'}) has {sorted(outcome.codes) or 'no warning'}:")
+            print(f"  {outcome.function.entries}")
+    slips = [outcome.is_right for outcome in outcomes if outcome.function.kind is not None]
+    correct = [outcome.is_right for outcome in outcomes if outcome.function.kind is None]
+    print(f"{sum(slips)} of {len(slips)} functions with a slip warn of it, and {correct.count(False)} of {len(correct)} correct ones warn")
+    return 0 if all(correct) and sum(slips) >= 0.95 * len(slips) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
