@@ -93,7 +93,7 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
             return;
         }
 
-        var sums = hasNoSums ? null : new SumCheck(trials, facts.Mark);
+        var sums = hasNoSums ? null : new AdditivityCheck(trials, facts.Mark);
         List<SplitResults> tried = [];
         foreach (var split in splits)
         {

@@ -7,7 +7,7 @@ namespace DemoFl.Hosting.Drivers;
 /// Checks that a summed function's result on some persons equals the sum of its results on two parts of them. Only then is the total over
 /// the sites the result on the pooled rows. Constants, random draws and the entries that are declared to be by site are exempt.
 /// </summary>
-internal sealed partial class SumCheck(Trials trials, MarkedFunction mark)
+internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark)
 {
     /// <summary>The most cells among which another order is looked for.</summary>
     private const int MaxReordered = 100;
