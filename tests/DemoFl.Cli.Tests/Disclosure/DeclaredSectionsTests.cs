@@ -175,6 +175,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["Dominance"] = ("glm cox", "at each step"),
             ["SurvivalOutcome"] = ("survival cox", "cell sizes"),
             ["TimeGrid"] = ("survival", "cell sizes"),
+            ["MergedEdges"] = ("survival", "cell sizes"),
             ["ExitCounts"] = ("survival", "events and censored rows"),
             ["CoxAnalysis"] = ("cox", "strata"),
             ["SiteStrata"] = ("glm cox", "strata"),
