@@ -67,7 +67,7 @@ def test_a_failed_run_leaves_its_last_commit_and_the_next_says_that_it_continues
 
 
 def test_nodes_that_stay_continue_local_tensors_only_from_their_result(server):  # noqa: F811
-    service = demofl.connect(server, token_file="service/admin.token")
+    service = demofl.connect(server, token_file="server/admin.token")
     trainers = [Personal(site) for site in range(3)]
     with contextlib.ExitStack() as nodes:
         for site, trainer in enumerate(trainers):

@@ -23,7 +23,7 @@ def trainer():
 
 @pytest.fixture
 def service(server):  # noqa: F811
-    return demofl.connect(server, token_file="service/admin.token")
+    return demofl.connect(server, token_file="server/admin.token")
 
 
 def test_an_estimators_settings_are_the_defaults_of_every_job(service):

@@ -16,7 +16,7 @@ def await_reason(job, words):
 
 
 def test_a_job_says_what_it_waits_for_and_that_every_site_refuses(server, capsys, monkeypatch):  # noqa: F811
-    service = demofl.connect(server, token_file="service/admin.token")
+    service = demofl.connect(server, token_file="server/admin.token")
     with contextlib.ExitStack() as stack:
         release = threading.Event()
         for name in "abc":
