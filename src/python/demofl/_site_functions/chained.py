@@ -95,11 +95,11 @@ def _caller_of_pandas() -> Tuple[Optional[FrameType], Any]:
     while frame is not None and not _is_of_pandas(frame):
         frame = frame.f_back
     while frame is not None and _is_of_pandas(frame):
-        owner = frame.f_locals.get("self")
-        if type(owner).__module__ == "pandas.core.indexing":
-            receiver = getattr(owner, "obj", None)
-        elif is_pandas(owner, "Series") or is_pandas(owner, "DataFrame"):
-            receiver = owner
+        instance = frame.f_locals.get("self")
+        if type(instance).__module__ == "pandas.core.indexing":
+            receiver = getattr(instance, "obj", None)
+        elif is_pandas(instance, "Series") or is_pandas(instance, "DataFrame"):
+            receiver = instance
         frame = frame.f_back
     return frame, receiver
 
