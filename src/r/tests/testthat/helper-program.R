@@ -2,6 +2,11 @@ skip_without_program <- function() {
   testthat::skip_if(!nzchar(Sys.getenv("DEMOFL")) && !nzchar(Sys.which("demofl")), "The program demofl is not installed.")
 }
 
+# The repository runs most commands in one shared process, which cannot take a driver's input.
+local_real_program <- function(frame = parent.frame()) {
+  withr::local_envvar(DEMOFL = Sys.getenv("DEMOFL_REAL", Sys.getenv("DEMOFL")), .local_envir = frame)
+}
+
 # Three unlike sites. The levels of `arm` are not in alphabetical order, and `ward` is text that looks like numbers.
 trial_sites <- function() {
   site_of <- function(rows, mean_age) {

@@ -1,4 +1,5 @@
 skip_without_program()
+local_real_program()
 withr::local_dir(withr::local_tempdir())
 parties <- trial_sites()
 pooled <- pooled_rows(parties)
