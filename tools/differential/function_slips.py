@@ -15,8 +15,8 @@ import numpy as np
 import pandas as pd
 
 import demofl
-import function_draws
-from function_draws import Draw
+import function_sources
+from function_sources import Draw
 
 FUNCTIONS_IN_A_JOB = 20
 CALLS = 4
@@ -65,11 +65,11 @@ def try_function(sites: demofl.Sites, function: Draw, calls: int) -> Outcome:
 
 
 def rehearse(numbers: Sequence[int], language: str, folder: Path, calls: int = CALLS) -> List[Outcome]:
-    functions = [function_draws.draw(number, language) for number in numbers]
-    (folder / ("sites.py" if language == "python" else "sites.R")).write_text(function_draws.source_of(functions, language))
+    functions = [function_sources.draw(number, language) for number in numbers]
+    (folder / ("sites.py" if language == "python" else "sites.R")).write_text(function_sources.source_of(functions, language))
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", demofl.RunWarning)
-        job = {"schema": function_draws.SCHEMA, "max_calls": 1000, "max_numbers": 10**6, "heartbeat": "9s", "progress": False}
+        job = {"schema": function_sources.SCHEMA, "max_calls": 1000, "max_numbers": 10**6, "heartbeat": "9s", "progress": False}
         with demofl.open(tables(), folder, **job) as sites:
             return [try_function(sites, function, calls) for function in functions]
 
