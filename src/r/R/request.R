@@ -172,7 +172,9 @@ request_arguments <- function(request, folder) {
     return(job_arguments(request$file, keys, folder))
   }
   job <- with_file_keys(request)
-  keys[["where"]] <- all_of(job[["where"]], job[["subset"]])
+  if (!is.null(job[["where"]]) || !is.null(job[["subset"]])) {
+    keys[["where"]] <- c(all_of(job[["where"]], job[["subset"]]), "none")[1]
+  }
   keys[["subset"]] <- NULL
   if (is.list(job[["questions"]])) {
     keys[["questions"]] <- lapply(job[["questions"]], narrowed_question, job)

@@ -47,3 +47,10 @@ test_that("a missing program is an error that says how to get it", {
   withr::with_envvar(c(DEMOFL = "", PATH = tempdir()), expect_error(connect(), "not installed.*release's archive", class = "demofl_error"))
   withr::with_envvar(c(DEMOFL = "/no/such/demofl"), expect_error(connect(), "does not exist.*release's archive"))
 })
+
+test_that("where = 'none' still lifts a job file's filter when a question has a subset", {
+  keys <- list(where = "none", questions = list(a = list(task = "table-one"), b = list(task = "table-one", subset = ~ age > 1)))
+  arguments <- request_arguments(list(keys = keys), withr::local_tempdir())
+  files <- arguments[file.exists(arguments)]
+  expect_match(paste(c(arguments, unlist(lapply(files, readLines))), collapse = " "), "where\\W+none")
+})
