@@ -36,9 +36,9 @@ internal sealed class NodeInbox(TimeProvider clock, bool receivesVectors)
         {
             await _inbox.PostAsync(input);
         }
-        catch (ChannelClosedException)
+        catch (Exception e) when (e is ChannelClosedException or OperationCanceledException)
         {
-            // The session is over.
+            // The session is over. A channel that a cancellation has closed throws that cancellation itself.
         }
     }
 

@@ -53,6 +53,16 @@ public sealed class NodeInboxTests
         Assert.Equal(Sent, link.Read);
     }
 
+    /// <summary>A round's work may end just after its session. An exception here would end the node.</summary>
+    [Fact]
+    public async Task Post_AfterThePumpWasCancelled_IsDropped()
+    {
+        var inbox = new NodeInbox(TimeProvider.System, receivesVectors: false);
+        await inbox.PumpAsync(new Link(1000), new CancellationToken(canceled: true));
+
+        Assert.Null(await Record.ExceptionAsync(async () => await inbox.PostAsync(new Protocol.NodeInput.Tick())));
+    }
+
     private sealed class Link(int bytes, int count = Sent) : IAsyncStreamReader<Envelope>
     {
         public int Read { get; private set; }
