@@ -58,8 +58,8 @@ def fit(sites, steps, gates):
 class Hospitals(Service):
     """The sandbox shows the folder of the gates: files that hold a call, and a pipe through which the code reports its steps."""
 
-    def __init__(self, names=SITES, servers=1):
-        super().__init__()
+    def __init__(self, names=SITES, servers=1, environment=None):
+        super().__init__(environment=environment)
         self.names = names
         self.gates = pathlib.Path("gates").absolute()
         self.servers = ["server"] if servers == 1 else [f"server-{number}" for number in range(servers)]

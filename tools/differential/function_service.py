@@ -14,11 +14,12 @@ from function_chaos import chaos
 from function_costs import large, link, many
 from function_queue import failover, queue
 from harness.waiting import PATIENCE_SECONDS
+from row_canary import row_canary
 
 SECONDS = 5 * PATIENCE_SECONDS
 SCENARIOS = {
     "chaos": chaos, "cluster-chaos": functools.partial(chaos, servers=3), "queue": queue, "failover": failover, "canary": canary,
-    "link": link, "many": many, "large": large,
+    "row-canary": row_canary, "link": link, "many": many, "large": large,
 }
 
 

@@ -124,10 +124,13 @@ class Service(contextlib.ExitStack):
         """Runs a command of the program that must succeed, and returns its output."""
         return run([*self._program, *arguments], self.folder, self._environment)
 
+    def administrator_command(self, *arguments: str) -> list[str]:
+        access = [*self._connection(self.address), f"--token-file={self.token_file}", f"--wait-for-server={JOB_SECONDS}s"]
+        return [*self._program, *arguments, *access, "--json"]
+
     def operate(self, *arguments: str) -> list[Event]:
         """Runs an administrator's command against the service, and returns the objects that it printed."""
-        access = [*self._connection(self.address), f"--token-file={self.token_file}", f"--wait-for-server={JOB_SECONDS}s"]
-        printed = self.run(*arguments, *access, "--json")
+        printed = run(self.administrator_command(*arguments), self.folder, self._environment)
         return [json.loads(line) for line in printed.splitlines()]
 
     def approve(self, keys: str | Path, request: int = 1) -> str:

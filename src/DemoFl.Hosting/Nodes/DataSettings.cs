@@ -92,7 +92,8 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         var sockets = trainers.Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
         var others = Specs.Values.Select(PathOf).Where(path => path is not null && !(showsData && Encloses(path, data)));
         string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others];
-        return Code with { Hidden = [.. Code.Hidden, .. own.OfType<string>().Select(Tables.HomePath.Locate)] };
+        var located = own.OfType<string>().Select(Tables.HomePath.Locate);
+        return Code with { Hidden = [.. Code.Hidden, .. located], State = owner.State };
     }
 
     /// <summary>A dataset, by default the unnamed one; null if a trainer holds it.</summary>

@@ -166,6 +166,7 @@ internal sealed partial record NodeHost(
 
         try
         {
+            JobCode.CodeScratch.RemoveLeftovers(Owner.State);
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
             var shared = new SharedByParties(connections, group, incarnation, datasets)
             {

@@ -277,7 +277,9 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     {
         string[] detail = failure.Detail.TrimEnd().Split('\n');
         string heading = $"The call of {call.Function} failed ({failure.Fault.Code})";
-        string text = $"the call of {call.Function} failed ({TextTable.Printable(detail[^1]).TrimEnd('.')})";
+
+        // The details may quote the rows, and a node's own output goes to the system's logs.
+        string text = $"the call of {call.Function} failed ({failure.Fault.Code})";
         bool keepsDetails = _job.Rehearsal is null && _account?.Job is not null;
         if (keepsDetails && TryStore([heading, .. detail, .. _process?.Lines ?? []]))
         {

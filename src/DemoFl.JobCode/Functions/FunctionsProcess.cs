@@ -26,8 +26,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         CallFault.ChainedAssignment,
     ];
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("demofl.").FullName;
-
+    private CodeScratch? _scratch;
     private volatile CodeProcess? _process;
     private volatile TaskCompletionSource _replied = new();
     private string _exchange = "";
@@ -80,9 +79,9 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         }
 
         await EndAsync();
-        Array.ForEach(Directory.GetDirectories(_folder), CodeFolders.Remove);
-        string own = Directory.CreateDirectory(Path.Combine(_folder, Path.GetRandomFileName())).FullName;
-        var runner = new RunnerCommand(settings, own)
+        _scratch?.Dispose();
+        _scratch = new CodeScratch(settings.State);
+        var runner = new RunnerCommand(settings, _scratch.FullName)
         {
             Data = Data,
             HasTable = Table is not null,
@@ -145,7 +144,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     public async ValueTask DisposeAsync()
     {
         await EndAsync();
-        CodeFolders.Remove(_folder);
+        _scratch?.Dispose();
     }
 
     /// <summary>A released text has 68 bytes and counts as eight numbers. R returns labels as text, which can triple them.</summary>

@@ -36,6 +36,9 @@ internal sealed record CodeSettings
 
     /// <summary>Paths that the sandbox never shows, even inside a folder that it does show.</summary>
     public IReadOnlyList<string> Hidden { get; init; } = [];
+
+    /// <summary>The node's state folder, which holds the <see cref="CodeScratch"/>; null outside a node.</summary>
+    public string? State { get; init; }
 }
 
 /// <summary>A job's code cannot run here.</summary>

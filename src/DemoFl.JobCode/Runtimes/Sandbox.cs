@@ -187,7 +187,8 @@ internal sealed class Sandbox : ICodeRuntime
     public ProcessStartInfo Command(string program)
     {
         // Bubblewrap's own first process could outlive it. With this one, it exits only once the whole namespace has ended.
-        string[] first = ["--as-pid-1", "--", "/bin/sh", "-c", "\"$@\"; exit $?", "sh"];
+        // A core dump of crashing code would hold the rows, in a place that the system chooses.
+        string[] first = ["--as-pid-1", "--", "/bin/sh", "-c", "ulimit -c 0; \"$@\"; exit $?", "sh"];
         var start = StartInfo.Of(CodeProcess.Find("bwrap"), [.. _arguments, "--remount-ro", "/", .. first, program]);
         start.Environment.Clear();
         start.Environment["PATH"] = $"{Path.GetDirectoryName(program)}:/usr/local/bin:/usr/bin:/bin";

@@ -229,7 +229,9 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         string path = Path.Combine(Folder.FullName, CodeStore.FailureName);
         string heading = $"Job {Offer.Brief.Number}, code {Terms.Code.Hash}";
         bool isStored = Folder.TryWrite(CodeStore.FailureName, [heading, .. process.Lines.Select(TextTable.Printable)]);
-        string text = $"the job's code failed ({process.LastLine})";
+
+        // The output may quote the rows, and a node's own output goes to the system's logs.
+        string text = "the job's code failed";
         text += isStored ? $"; its output is on the owner's page and in {path}" : "";
         DiagnosticSink.Report(NodeCodes.CodeFailed.Of($"{Offer.Run}", text).Within(Terms.Node));
         return text;

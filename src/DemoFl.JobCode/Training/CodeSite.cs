@@ -23,7 +23,11 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <summary>Longer than <c>demofl/_supervisor.py</c> takes to end all processes.</summary>
     private static readonly TimeSpan SupervisorGrace = TimeSpan.FromSeconds(15);
 
+    /// <summary>Holds no rows. It lies in the temporary folder, because a socket needs a short path.</summary>
     private readonly string _private = Directory.CreateTempSubdirectory("demofl.").FullName;
+
+    /// <summary>Holds the handed-over table.</summary>
+    private CodeScratch? _scratch;
 
     /// <summary>The trainer's address, which is the same after every start.</summary>
     public string Address => $"unix:{Path.Combine(_private, SocketName)}";
@@ -119,6 +123,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     public void Dispose()
     {
         CodeFolders.Remove(_private);
+        _scratch?.Dispose();
         if (WindowFolder is not null)
         {
             CodeFolders.Remove(WindowFolder);
@@ -194,7 +199,8 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
 
     private string WriteTable(TableValue table)
     {
-        string path = Path.Combine(_private, "table");
+        _scratch ??= new CodeScratch(settings.State);
+        string path = Path.Combine(_scratch.FullName, "table");
         using var file = File.Create(path);
         ValueFormat.Write(file, table);
         return path;

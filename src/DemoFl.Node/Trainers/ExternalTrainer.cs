@@ -29,6 +29,9 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private const string ServiceName = "demofl.v1.Trainer";
     private const string MetricsKey = "metrics";
     private const string RuleKey = "rule";
+
+    /// <summary>Stands for the words of a job's code, which may quote the data and so must not reach the node's output.</summary>
+    private const string CodeFailed = "the job's code failed; its output is on the owner's page";
     private const string DoesNotMeasure =
         "the federation standardises its columns, and its trainer does not say that it can measure them; see docs/guides/schemas.md, or start this node with --data";
     private const string DoesNotClip =
@@ -143,14 +146,21 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
         catch (RpcException e) when (!cancellation.IsCancellationRequested)
         {
+            string words = TrainerWords.Of(e, address, deadline);
+            if (Process is not null && e.StatusCode is not (StatusCode.DeadlineExceeded or StatusCode.Unavailable))
+            {
+                await Process.ReportFailureAsync();
+                words = CodeFailed;
+            }
+
             if (needsDescription)
             {
                 // Its silence must not pass for a site without validation data.
-                throw new TrainerException(TrainerWords.Of(e, address, deadline), e) { Told = TrainerWords.Told(e) };
+                throw new TrainerException(words) { Told = TrainerWords.Told(e) };
             }
 
             // It may be back for the next round; until then this node is worth its leader's slot.
-            Log.TrainerSilent(logger, party, TrainerWords.Of(e, address, deadline));
+            Log.TrainerSilent(logger, party, words);
             return null;
         }
     }
@@ -245,7 +255,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
             // A process that has died is no outage to wait for: the next round starts it again.
             await Process.ReportFailureAsync();
             var told = e.StatusCode == StatusCode.Unavailable ? DeclineCause.TrainerFailed : TrainerWords.Told(e);
-            throw new TrainerException($"the job's code failed: {TrainerWords.Quote(e.Status.Detail)}", e) { Told = told };
+            throw new TrainerException(CodeFailed) { Told = told };
         }
         catch (RpcException e)
         {
