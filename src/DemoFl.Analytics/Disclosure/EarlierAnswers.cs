@@ -55,14 +55,15 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     /// <param name="query">The question.</param>
     /// <param name="reason">The rule that it fails. It names no row count, value or file.</param>
     /// <param name="scope">Further lines of the terms, for a rule that the question's ordinary approval does not waive.</param>
+    /// <param name="comparesRows">See <see cref="RequestRatings.WithFailedRule"/>.</param>
     /// <inheritdoc cref="Check(RoundOrder, TableQuery, ulong?)" path="/exception"/>
-    public void RequireApproval(RoundOrder order, TableQuery query, string reason, string scope = "")
+    public void RequireApproval(RoundOrder order, TableQuery query, string reason, string scope = "", bool comparesRows = false)
     {
         string terms =
             $"question: {TextTable.Printable(query.Text)}\nmin-rows: {query.MinRows}\n"
             + $"schema: {OwnerRequest.IdOf(Schema)}\nsites: {ExactGroup.Of(order)}\n{scope}";
         var request = new OwnerRequest(RequestKind.Question, terms, query.Text) { Version = query.Version };
-        var findings = Findings(query);
+        var findings = RequestRatings.WithFailedRule(query, Findings(query), comparesRows);
         request = request with
         {
             Details = [$"It is asked of {order.Participants.Length} sites, and was refused: {reason}.", .. FindingWords.Sections(findings)],
@@ -145,9 +146,10 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             return true;
         }
 
+        string? ofSites = null;
         if (book.CheckedGroup == ExactGroup.Of(order))
         {
-            string? ofSites = new SiteHistory(source, book, order).ObjectionTo(query, TestedByNewcomers == query.Text);
+            ofSites = new SiteHistory(source, book, order).ObjectionTo(query, TestedByNewcomers == query.Text);
             reason = ofSites is not null && reason is not null ? $"{ofSites}. Also, {reason}" : ofSites ?? reason;
         }
 
@@ -156,7 +158,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             return false;
         }
 
-        RequireApproval(order, query, failed);
+        RequireApproval(order, query, failed, comparesRows: ofSites is null);
         return true;
     }
 

@@ -37,6 +37,29 @@ public sealed class ApproveCommandTests : FolderTests
         ApproveCommand.Create().RefusesAsync([.. line.Split(' '), "--state", State], ExitCode.Usage, message);
 
     [Fact]
+    public async Task Show_JobThatRepeatsAnApprovedOne_HasOnlyTheDifferences()
+    {
+        var jobs = new ApprovalPlaces(State).OfJobs("alice");
+        var summary = new RequestSummary(new(Risk.Medium, "No noise.", "Trust them."), "All persons", ["age"], Also: "Only adults.");
+        var first = new JobRequest("01", "run", 1, "", "training", "ana", "Ages", "", ["age"], ["where=age > 17"], ["The model."]);
+        jobs.Submit(OwnerRequest.OfJob(first with { Summary = summary }));
+        await ApproveAsync("01");
+        var second = first with { Id = "02", Job = 2, Settings = [], Summary = summary with { Persons = "More persons", Also = "" } };
+        jobs.Submit(OwnerRequest.OfJob(second));
+        jobs.Submit(OwnerRequest.OfJob(second with { Id = "03", Job = 3, Author = "bea" }));
+
+        var (repeated, _) = await ApproveCommand.Create().RunAsync("02", "--show", "--state", State);
+        var (ofOtherAuthor, _) = await ApproveCommand.Create().RunAsync("03", "--show", "--state", State);
+
+        string[] differences = ["MEDIUM", "No noise.", "More persons", "No longer: Only adults.", "No longer: settings: where=age > 17"];
+        Assert.All(differences, words => Assert.Contains(words, repeated, StringComparison.Ordinal));
+        Assert.Contains("As in request 1, which you approved.", repeated, StringComparison.Ordinal);
+        Assert.DoesNotMatch("Trust them|The model|Ages", repeated);
+        Assert.Matches("(?s)Ages.*Trust them.*The model", ofOtherAuthor);
+        Assert.Contains("Trust them", $"{Assert.Single(await ApproveAsync("02", "--show"))["summary"]}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Approve_EveryKindOfRequest_IsListedApprovedDeniedAndRevoked()
     {
         var source = SourceOf("t.csv");

@@ -147,6 +147,20 @@ public sealed class LinearTestTests : InMemoryFolderTests
         );
     }
 
+    [Theory]
+    [InlineData("table-one | by=infected | columns=load", "table-one | by=twice | columns=load", 1, "medium")]
+    [InlineData("regression | formula=load ~ sex | min-rows=20", "regression | formula=load ~ left", 0, "high")]
+    public async Task Request_ForAQuestion_HasTheRiskOfItsFirstFinding(string first, string second, int site, string risk)
+    {
+        await Sites.AskAsync(first);
+
+        await Sites.RefusalAsync(second);
+
+        var request = Assert.Single(Sites.SourceOf(site).Approvals.All);
+        Assert.Equal(risk, $"{request.Summary!.Worst.Risk}".ToLowerInvariant());
+        Assert.Contains($"Finding 1, {risk} risk:", request.Details);
+    }
+
     [Fact]
     public async Task Approval_AfterAnotherAnswerMakesItRevealMore_IsAskedAgain()
     {

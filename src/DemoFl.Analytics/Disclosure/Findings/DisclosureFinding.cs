@@ -12,6 +12,9 @@ internal enum FindingKind
     /// <summary>The table differs from an approved version in a few rows.</summary>
     ChangedRows,
 
+    /// <summary>A question has failed a rule for which no other finding accounts.</summary>
+    FailedRule,
+
     /// <summary>The linear test could not run, so anything above may have been missed.</summary>
     Untested,
 

@@ -70,6 +70,12 @@ internal static class FindingWords
                     + "those rows, unless other sites' data has changed too.",
                 "If the earlier version was answered, deny until more rows have changed."
             ),
+            FindingKind.FailedRule => new(
+                Risk.High,
+                "Your node has held this answer back. Alone or compared with an earlier answer, it can expose a few persons or one site's "
+                    + "own totals. The failed rule is below.",
+                "Deny and ask for a study plan, unless you trust the recipients with that."
+            ),
             FindingKind.Untested => new(
                 Risk.Unrated,
                 "Your node could not test what the answers reveal about single persons.",

@@ -10,22 +10,24 @@ internal static class RequestRatings
     private const string ModelRecipients = "The analyst, the server's users and the other sites get the model or its statistics.";
     private const int FewRows = 10;
 
-    /// <summary>A question that has failed a rule. That alone is a finding, also if the linear test has none.</summary>
+    /// <summary>Adds a question's failed rule to its findings, unless one of them says the same more precisely, or is as bad.</summary>
+    /// <param name="query">The question.</param>
+    /// <param name="findings">Those of the linear test.</param>
+    /// <param name="comparesRows">Whether the rule compares the question's rows with those of earlier answers.</param>
+    public static DisclosureFinding[] WithFailedRule(TableQuery query, DisclosureFinding[] findings, bool comparesRows)
+    {
+        bool hasDifference = Array.Exists(findings, found => found.Kind is FindingKind.MissingValue or FindingKind.SmallDifference);
+        bool isAccountedFor = (comparesRows && hasDifference) || FindingWords.Worst(findings)?.Risk == Risk.High;
+        return isAccountedFor ? findings : [new(FindingKind.FailedRule, [$"'{query.Text}'"], []), .. findings];
+    }
+
+    /// <summary>A question that has failed a rule, with at least one finding.</summary>
     public static RequestSummary OfQuestion(TableQuery query, DisclosureFinding[] findings)
     {
-        var refused = new RequestFinding(
-            Risk.High,
-            "Your node has held this answer back. Alone or compared with an earlier answer, it can expose a few persons or one site's own "
-                + "totals. The failed rule is below.",
-            "Deny and ask for a study plan, unless you trust the recipients with that."
-        );
         string[] columns = [.. query.Fields.Select(query.Table.NameOf)];
-
-        // The waived rule may guard against more than the linear test has found.
-        var worst = (FindingWords.Worst(findings) ?? refused) with { Risk = Risk.High };
-        return new(worst, DisclosurePreview.PersonsIn(query.Table, query.Rows), columns)
+        return new(FindingWords.Worst(findings)!, DisclosurePreview.PersonsIn(query.Table, query.Rows), columns)
         {
-            Also = findings is [] ? "" : "Approving waives the rule named below.",
+            Also = $"Approving waives the rule named below. {FindingWords.Others(findings)}".TrimEnd(),
         };
     }
 

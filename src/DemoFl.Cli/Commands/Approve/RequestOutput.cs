@@ -97,7 +97,7 @@ internal static class RequestOutput
     private static JsonObject ToJson(ShownRequest shown)
     {
         var request = shown.Request;
-        var text = shown.Text;
+        var text = RequestText.Of(request);
         var facts = request.Job is { } job ? FactsOf(job, shown.Place.Name) : FactsOf(request, shown.Place.Name);
         facts["state"] = shown.StateName;
         facts["number"] = shown.Number;

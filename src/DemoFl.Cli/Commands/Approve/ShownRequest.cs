@@ -38,7 +38,11 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     public string Heading =>
         RequestWords.Plain($"{(Number is null ? "" : $"Request {Number} for ")}{Place.Name}: {Request.Subject} is {StateName}");
 
-    public RequestText Text => RequestText.Of(Request);
+    /// <summary>The approved request that this one repeats, or null.</summary>
+    public ShownRequest? Earlier { get; init; }
+
+    /// <summary>The words for a person, without those that they have approved before.</summary>
+    public RequestText Text => Earlier is null ? RequestText.Of(Request) : RepeatedRequest.Difference(RequestText.Of(Request), Earlier);
 
     /// <summary>The requests of these places of a state folder, in each the oldest first.</summary>
     public static ShownRequest[] In(string state, IEnumerable<ApprovalPlace> places)
@@ -46,7 +50,8 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
         var all = Unnumbered(state, places);
         string[] keys = Array.ConvertAll(all, shown => shown.Digest);
         var numbers = new RequestNumbers(state).Assign(keys);
-        return [.. all.Zip(keys, Numbered)];
+        ShownRequest[] numbered = [.. all.Zip(keys, Numbered)];
+        return Array.ConvertAll(numbered, shown => shown with { Earlier = RepeatedRequest.EarlierOf(shown, numbered) });
 
         ShownRequest Numbered(ShownRequest shown, string key) => shown with { Number = NumberOf(key) };
         int? NumberOf(string key) => numbers.TryGetValue(key, out int number) ? number : null;
@@ -87,7 +92,7 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
             return null;
         }
 
-        var decided = this with { Request = Request with { State = state }, IsWithdrawn = false };
+        var decided = this with { Request = Request with { State = state }, IsWithdrawn = false, Earlier = null };
         string subject = Request.Job is { Name: not "" } job ? $"{job.Title}, {job.Name}" : Request.Title;
         string title = RequestWords.Plain(
             $"Request {(Number is null ? Request.Id : Number)} for {Path.GetFileName(Place.Name)}: {subject}"
