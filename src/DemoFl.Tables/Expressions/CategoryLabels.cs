@@ -86,8 +86,8 @@ internal static partial class CategoryLabels
     private static Regex PatternOf(MatchedArguments arguments)
     {
         arguments.Refuse("write the pattern so that it needs no option", "ignore.case", "perl", "fixed", "negate");
-        string pattern = TextOf(arguments, "pattern").Replace(@"\\.", "[.]", StringComparison.Ordinal);
-        pattern = pattern.Replace(@"\\d", "[0-9]", StringComparison.Ordinal);
+        string written = TextOf(arguments, "pattern");
+        string pattern = Escape().Replace(written, escape => escape.Value.EndsWith('d') ? "[0-9]" : "[.]");
         if (!SimplePattern().IsMatch(pattern) || pattern.Count('(') > MaxGroups)
         {
             const string Parts = @"letters, digits, ^, $, ., \\., \\d, |, lists such as [0-4] and two groups such as (C50|C34)";
@@ -103,6 +103,10 @@ internal static partial class CategoryLabels
             throw arguments.Error("the pattern has a parenthesis without its partner, or a range that runs backwards");
         }
     }
+
+    /// <summary>A dot or a digit, with two backslashes as in R's source, or with one as in the text's value.</summary>
+    [GeneratedRegex(@"\\{1,2}[.d]")]
+    private static partial Regex Escape();
 
     [GeneratedRegex(@"\A([\w ^$.|()/,-]|\[\^?([A-Za-z0-9.]|[0-9]-[0-9]|[A-Z]-[A-Z]|[a-z]-[a-z])+\])+\z")]
     private static partial Regex SimplePattern();

@@ -28,7 +28,8 @@ plain_expression <- function(expression) {
 # deparse() writes escapes, which the program does not read. It therefore gets a placeholder for each name and text.
 deparsed <- function(expression) {
   words <- new.env()
-  masked <- with_placeholders(expression, words)
+  as_in_source <- map_patterns(expression, function(pattern) gsub("\\", "\\\\", pattern, fixed = TRUE))
+  masked <- with_placeholders(as_in_source, words)
   text_of <- function(control) paste(trimws(deparse(masked, width.cutoff = 500, backtick = TRUE, control = control)), collapse = " ")
   # Owners read this text, so a number has 17 digits only if 15 would change it.
   is_exact <- identical(str2lang(text_of(NULL)), str2lang(text_of("digits17")))
@@ -61,6 +62,15 @@ with_placeholders <- function(expression, words) {
     names(arguments)[i] <- placeholder_of(quoted_name(names(arguments)[i]))
   }
   as.call(c(expression[[1]], arguments))
+}
+
+# Replaces each regular expression by the value of `change`. In these alone, the program reads two backslashes as one, as R's parser does.
+map_patterns <- function(expression, change, is_pattern = FALSE) {
+  if (!is.call(expression)) {
+    return(if (is_pattern && is_text(expression)) change(expression) else expression)
+  }
+  has_pattern <- is_call(expression, c("grepl", "str_detect", "str_starts")) || (is_pattern && is_call(expression, "("))
+  as.call(c(expression[[1]], lapply(as.list(expression)[-1], map_patterns, change, has_pattern)))
 }
 
 quoted_text <- function(text) {
@@ -113,7 +123,8 @@ parsed_text <- function(text) {
   non_ascii_name <- "([\\p{L}\\p{N}._]*[^\\x01-\\x7f][\\p{L}\\p{N}._]*)"
   text <- gsub(paste0(quoted, "|", non_ascii_name), "`\\2`", text, perl = TRUE)
   text <- gsub("\\", "\\\\", text, fixed = TRUE)
-  tryCatch(str2lang(native_text(text)), error = function(error) NULL)
+  parsed <- tryCatch(str2lang(native_text(text)), error = function(error) NULL)
+  map_patterns(parsed, function(pattern) gsub("\\\\", "\\", pattern, fixed = TRUE))
 }
 
 # The function of a call without its package; "" for anything else.
@@ -130,6 +141,10 @@ function_name <- function(expression) {
 
 is_call <- function(expression, functions) {
   function_name(expression) %in% functions
+}
+
+without_parentheses <- function(expression) {
+  if (is_call(expression, "(")) without_parentheses(expression[[2]]) else expression
 }
 
 # Replaces each variable of a formula's right side, such as log(age) or (1 | patient), by the value of `change`.

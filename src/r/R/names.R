@@ -22,7 +22,7 @@ coefficient_table <- function(fit, names) {
     parts <- with_polynomial(parts, polynomial)
   }
   written <- r_variables(colnames(parts), formula, model$fields, attr(fit, "request")$spellings)
-  table$term <- r_names(parts, model$fields, written)
+  table$term <- r_names(parts, model, written)
   table[r_order(parts), ]
 }
 
@@ -103,12 +103,18 @@ stored_name <- function(variable) {
   if (is.name(variable)) unescaped(variable) else expression_text(variable)
 }
 
-r_names <- function(parts, fields, variables) {
+r_names <- function(parts, model, variables) {
+  definitions <- definitions_in(model[["derive"]])
   for (column in seq_along(variables)) {
     rows <- !is.na(parts[, column])
-    field <- fields[[colnames(parts)[column]]]
-    is_bare <- variables[column] == quoted_name(colnames(parts)[column])
-    parts[rows, column] <- paste0(variables[column], r_levels(parts[rows, column], field, is_bare))
+    stored <- colnames(parts)[column]
+    field <- model$fields[[stored]]
+    is_bare <- variables[column] == quoted_name(stored)
+    levels <- r_levels(parts[rows, column], field, is_bare)
+    if (is.null(field)) {
+      levels <- r_intervals(levels, cut_of(stored, definitions))
+    }
+    parts[rows, column] <- paste0(variables[column], levels)
   }
   names <- vapply(seq_len(nrow(parts)), function(row) paste(stats::na.omit(parts[row, ]), collapse = ":"), "")
   ifelse(nzchar(names), names, sub("^Intercept$", "(Intercept)", rownames(parts)))
@@ -125,21 +131,5 @@ r_levels <- function(suffixes, field, is_bare) {
   if ((is_boolean || is.null(field)) && all(levels %in% c("false", "true"))) {
     return(toupper(levels))
   }
-  if (is.null(field)) r_intervals(levels) else levels
-}
-
-# cut() writes (50,Inf] for the program's (50, inf], with the fewest digits from three on that tell the edges apart.
-r_intervals <- function(levels) {
-  pieces <- regmatches(levels, regexec("^([[(])(-?inf|[-+.0-9E]+), (inf|[-+.0-9E]+)([])])$", levels))
-  if (any(lengths(pieces) == 0)) {
-    return(levels)
-  }
-  pieces <- do.call(rbind, pieces)
-  edges <- as.numeric(pieces[, 3:4])
-  for (digits in 3:12) {
-    texts <- trimws(formatC(edges, digits = digits, width = 1))
-    if (length(unique(texts)) == length(unique(edges))) break
-  }
-  texts <- matrix(texts, ncol = 2)
-  paste0(pieces[, 2], texts[, 1], ",", texts[, 2], pieces[, 5])
+  levels
 }

@@ -51,12 +51,17 @@ has_unquoted_keys <- function(expression) {
   any(names(expression) %in% c("subset", "weights")) || any(vapply(as.list(expression)[-1], has_unquoted_keys, NA))
 }
 
-# As for lm(), subset and weights need no tilde. A value that is a formula, a call or a text stands for itself.
+# As for lm(), subset and weights need no tilde. A value that is a formula, a call or a text stands for itself, unless it is that
+# of a variable with a column's name. settled_keys() decides that, once the columns are known.
 unquoted_value <- function(name, expression, env) {
   if (name %in% c("subset", "weights") && is.language(expression)) {
     value <- tryCatch(suppressWarnings(eval(expression, env)), error = function(error) NA)
     is_quoted <- is.null(value) || is.language(value) || is_text(value)
-    return(if (is_quoted) value else eval(call("~", expression), env))
+    if (!is_quoted) {
+      return(eval(call("~", expression), env))
+    }
+    bare <- without_parentheses(expression)
+    return(if (is.name(bare)) structure(list(name = bare, value = value), class = "demofl_bare_name") else value)
   }
   if (!has_unquoted_keys(expression)) {
     return(eval(expression, env))
@@ -68,7 +73,25 @@ unquoted_value <- function(name, expression, env) {
 
 new_request <- function(job, keys, env, parties = NULL) {
   request <- list(file = if (is_text(job)) job, keys = merged_keys(job, keys), values = list(), spellings = list())
+  request$keys <- merged_keys(job, settled_keys(keys, known_columns(request, parties)))
   filled_request(request, env, parties)
+}
+
+# Turns each bare name into the column of that name, or else into its variable's value. This precedes the merging of keys, in which NULL
+# has a meaning. `columns` is evaluated only for a bare name, because that may read files.
+settled_keys <- function(keys, columns) {
+  lapply(keys, function(value) {
+    if (inherits(value, "demofl_bare_name")) {
+      return(if (unescaped(value$name) %in% columns) call("~", value$name) else value$value)
+    }
+    if (is.list(value) && !is.object(value)) settled_keys(value, c(columns, derived_names(value[["derive"]]))) else value
+  })
+}
+
+# The names that are certain to be columns, in a job or in one of its questions.
+known_columns <- function(request, parties, question = NULL) {
+  of_question <- if (!is.null(question)) request$keys[["questions"]][[question]][["derive"]]
+  c(known_tables(request, parties)$columns, derived_names(request$keys[["derive"]]), derived_names(of_question))
 }
 
 filled_request <- function(request, env, parties) {

@@ -85,6 +85,7 @@ updated_request <- function(request, answer, formula, changes, env, parties) {
   if (!is.null(question)) {
     request$keys[["questions"]] <- request$keys[["questions"]][question]
   }
+  changes <- settled_keys(changes, known_columns(with_changes(request, changes, question), parties, question))
   if (is.null(formula)) {
     return(filled_request(with_changes(request, changes, question), env, parties))
   }

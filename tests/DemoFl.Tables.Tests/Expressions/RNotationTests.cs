@@ -14,12 +14,13 @@ public sealed class RNotationTests
           {"name": "age", "type": "number", "constraints": {"minimum": 0, "maximum": 120}}, {"name": "gap", "type": "number"},
           {"name": "size", "type": "string", "categories": ["small", "large"]}, {"name": "born", "type": "date"},
           {"name": "event", "type": "boolean"}, {"name": "grade", "type": "string", "categories": ["1", "2", "3"]},
-          {"name": "icd", "type": "string", "categories": ["C50", "(other)"], "rareAs": "(other)"}]}
+          {"name": "icd", "type": "string", "categories": ["C50", "(other)"], "rareAs": "(other)"},
+          {"name": "code", "type": "string", "categories": ["C50.1", "C5011", "Cd"]}]}
         """u8.ToArray()
         )
     );
 
-    private static double[] Row => [50.5, Missing, 1, 10.75, 0, 1, 0];
+    private static double[] Row => [50.5, Missing, 1, 10.75, 0, 1, 0, 0];
 
     [Theory]
     [InlineData("Surv(time, event = event) ~ arm", "Surv(time, event) ~ arm")]
@@ -75,6 +76,23 @@ public sealed class RNotationTests
     [InlineData("floor(log(1000, 10))", 3)]
     public void Evaluate_OneRow_GivesThisValue(string text, double expected) => Assert.Equal(expected, Bind(text).Evaluate(Row));
 
+    /// <summary>R's source has two backslashes, and the R package sends the text's value, which has one.</summary>
+    [Theory]
+    [InlineData(@"grepl('0\.1', code)", 1, 0, 0)]
+    [InlineData(@"str_detect(code, '\d\d\d')", 0, 1, 0)]
+    [InlineData(@"str_starts(code, 'C\d')", 1, 1, 0)]
+    public void Evaluate_PatternWithOneOrTwoBackslashes_MatchesAsInR(string text, double dotted, double digits, double letters)
+    {
+        foreach (string spelling in new[] { text, text.Replace(@"\", @"\\", StringComparison.Ordinal) })
+        {
+            var test = Bind(spelling);
+
+            double[] matches = [.. Enumerable.Range(0, 3).Select(code => test.Evaluate([.. Row[..^1], code]))];
+
+            Assert.Equal([dotted, digits, letters], matches);
+        }
+    }
+
     [Theory]
     [InlineData("log(ifelse(age > 50, NA, age)) + 1", false)]
     [InlineData("na_if(age, 50.5) > 1 and age > 1", false)]
@@ -118,6 +136,9 @@ public sealed class RNotationTests
     [InlineData("grepl('(s|l)(m|a)(a|r)', size)", "two groups")]
     [InlineData("grepl('(s', size)", "without its partner")]
     [InlineData("grepl('S', size, ignore.case = TRUE)", "needs no option")]
+    [InlineData(@"grepl('[\d]', grade)", "a pattern can have only")]
+    [InlineData(@"grepl('\\\d', grade)", "a pattern can have only")]
+    [InlineData(@"grepl('\w', grade)", "a pattern can have only")]
     [InlineData("substr(cut(age, c(0, 50, 99)), 1, 3)", "a column of categories")]
     [InlineData("str_sub(size, -2, -1)", "count from 1")]
     public void Bind_WhatIsNotSupported_NamesTheTrueCause(string text, string cause)

@@ -14,7 +14,7 @@ sites <- withr::with_seed(3, lapply(trial_sites(), function(rows) {
 }))
 pooled <- pooled_rows(sites)
 schema <- suppressWarnings(draft_schema(sites, target = "died"))
-edges <- c(0, 55, 65, Inf)
+edges <- c(-Inf, 55, 65, Inf)
 ceiling <- eval(quote(function(x) trunc(x) + 1), globalenv())
 newdata <- transform(pooled[c(1:20, 300:310), c("age", "arm", "stage", "days", "site")], age = replace(age, 3, NA))
 
@@ -181,8 +181,8 @@ test_that("anova refuses fits that are not nested, or may be of different rows",
 
 test_that("the formula has the filled values, and update asks a question again", {
   expect_equal(deparse1(formula(fits$poisson)), deparse1(formula(references$poisson)))
-  expect_match(deparse1(formula(fits$logistic)), "cut(age, c(0, 55, 65, Inf))", fixed = TRUE)
-  expect_output(print(fits$logistic), "Filled in from R: edges = c(0, 55, 65, Inf).", fixed = TRUE)
+  expect_match(deparse1(formula(fits$logistic)), "cut(age, c(-Inf, 55, 65, Inf))", fixed = TRUE)
+  expect_output(print(fits$logistic), "Filled in from R: edges = c(-Inf, 55, 65, Inf).", fixed = TRUE)
   smaller <- suppressWarnings(update(fits$logistic, . ~ . - stage:cut(age, edges) + ward, subset = days > 30))
   expected <- update(references$logistic, . ~ . - stage:cut(age, edges) + ward, subset = days > 30)
   expect_as_in_r(coef(smaller, names = "R"), coef(expected))

@@ -70,6 +70,50 @@ test_that("subset and weights need no tilde, and a subset narrows the filter", {
   expect_match(plan[2], '"a":{"where":"(died) & (age > 1) & (age > 55)"},"b":{"where":"(!died) & (age > 1)"}', fixed = TRUE)
 })
 
+test_that("a column wins over a variable that is NULL, a text or a formula", {
+  for (value in list(NULL, "age", ~ age)) {
+    score <- died <- years <- ward <- value
+    expect_equal(sent_by(weights = score, subset = died), c("weights=score", "where=died"))
+    expect_equal(sent_by(weights = (score)), "weights=score")
+    expect_equal(sent_by(weights = years, derive = list(years = ~ days / 365))[1], "weights=years")
+    expect_equal(sent_by(weights = years, job = list(derive = "years = days / 365"))[2], "weights=years")
+    expect_equal(sent_by(weights = ward, parties = trial_sites(), schema = NULL), "weights=ward")
+    expect_equal(sent_by(questions = list(a = list(subset = died))), 'questions={"a":{"where":"died"}}')
+    expect_match(sent_by(questions = list(a = list(weights = years, derive = "years = 2"))), '"weights":"years"')
+  }
+})
+
+test_that("a variable that is not known as a column stands for its value", {
+  none <- score <- NULL
+  chosen <- "age"
+  expect_equal(sent_by(weights = chosen, subset = none), "weights=age")
+  expect_equal(sent_by(weights = none, job = list(weights = "days")), "weights=days")
+  expect_equal(sent_by(weights = score, task = "cox", schema = "on-the-server.json"), "task=cox")
+  expect_equal(sent_by(weights = "days", questions = list(a = list(task = "cox", weights = none)))[2], 'questions={"a":{"task":"cox"}}')
+})
+
+test_that("update removes a key for a variable that is NULL, unless it is a column", {
+  plan <- new_request(NULL, list(schema = trial_schema, weights = "days", questions = list(a = list(derive = "years = 2"))), environment())
+  keys_after <- function(question, ...) {
+    caller <- list(call = sys.call(), env = parent.frame())
+    answer <- structure(list(), question = question)
+    updated_request(plan, answer, NULL, captured_keys(caller, ...), caller$env, NULL)$keys
+  }
+  none <- score <- years <- NULL
+  expect_equal(keys_after(NULL, weights = score)$weights, quote(~ score))
+  expect_equal(keys_after("a", weights = years)$questions$a$weights, quote(~ years))
+  expect_null(keys_after(NULL, weights = none)$weights)
+  expect_equal(keys_after("a", weights = none), plan$keys[c("schema", "questions")])
+})
+
+test_that("a pattern is sent as in R's source, and is read back from both spellings", {
+  digit <- "\\d"
+  expect_equal(sent_by(subset = grepl("\\.", arm) | str_starts(arm, digit)), r"[where=grepl("\\.", arm) | str_starts(arm, "\\d")]")
+  # R means a backslash and any character, which must not arrive as a dot.
+  expect_equal(sent_by(subset = str_detect(arm, "\\\\.")), r"[where=str_detect(arm, "\\\\.")]")
+  expect_equal(parsed_text(r"[y ~ grepl("\\.\d", x) + I(x == "\\")]"), quote(y ~ grepl("\\.\\d", x) + I(x == "\\\\")))
+})
+
 test_that("a job file's schema, derived columns and filter count too", {
   skip_without_program()
   withr::local_dir(withr::local_tempdir())
@@ -77,6 +121,8 @@ test_that("a job file's schema, derived columns and filter count too", {
   writeLines(c("task: cox", "schema: schema.json", "derive: [years = days / 365, old = age > 70]", "where: not old"), "job.yaml")
   age <- years <- cutoff <- 2
   expect_equal(sent_by(job = "job.yaml", schema = NULL, subset = years + age > cutoff), "where=(not old) & (years + age > 2)")
+  years <- none <- NULL
+  expect_equal(sent_by(job = "job.yaml", schema = NULL, weights = years, subset = none), "weights=years")
 })
 
 test_that("names and texts have no escapes, in any locale", {
