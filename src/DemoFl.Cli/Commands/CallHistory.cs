@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Disclosure;
@@ -10,7 +11,10 @@ namespace DemoFl.Cli.Commands;
 /// <summary>One job's calls of site functions at one node, in words for the command line and the owner's page.</summary>
 internal sealed record CallHistory(CallLog Log, LoggedJob Job)
 {
-    public static readonly string[] Headings = ["call", "time (UTC)", "function", "kind", "numbers", "outcome", "arguments"];
+    public static readonly string[] Headings = ["call", "time (UTC)", "by", "function", "kind", "numbers", "outcome", "arguments"];
+
+    /// <summary>Leaves the operators of a formula unescaped. The text is for a terminal, and not for a web page.</summary>
+    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public List<LoggedCall> Calls => field ??= Log.ReadCalls(out _);
 
@@ -52,6 +56,7 @@ internal sealed record CallHistory(CallLog Log, LoggedJob Job)
         [
             $"{call.Number}",
             call.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture),
+            RequestWords.Plain(call.Author ?? "not recorded"),
             call.Function,
             call.IsReleased ? "released" : "summed",
             $"{call.Numbers:N0}",
@@ -69,11 +74,33 @@ internal sealed record CallHistory(CallLog Log, LoggedJob Job)
         }
     }
 
-    public JsonObject ToJson()
+    /// <summary>A heading, a line of JSON for each argument that the node has kept, and a remark on any others.</summary>
+    public IEnumerable<string> ArgumentsOf(LoggedCall call)
+    {
+        if (Log.ReadArguments(call) is not { } arguments)
+        {
+            yield return $"Call {call.Number} of {call.Function} was logged by release 7, which kept only the description above.";
+            yield break;
+        }
+
+        string size = $"{call.ArgumentsBytes:N0} bytes of arguments";
+        yield return $"Call {call.Number} of {call.Function} had {size}, SHA-256 {call.ArgumentsSha256}:";
+        foreach (var (name, value) in ArgumentsJson.Of(arguments))
+        {
+            yield return RequestWords.Plain($"  {name} = {value?.ToJsonString(Readable) ?? "null"}");
+        }
+
+        if (call.OmittedArguments > 0)
+        {
+            yield return $"  Arguments left out: {call.OmittedArguments}. The node keeps {KeptArguments.MaxBytes >> 10} KiB of a call.";
+        }
+    }
+
+    public JsonObject ToJson(bool withArguments)
     {
         var json = JsonSerializer.SerializeToNode(Job, CallLogJson.Default.LoggedJob)!.AsObject();
         json["node"] = Log.Node;
-        json["calls"] = new JsonArray([.. Calls.Select(JsonOf)]);
+        json["calls"] = new JsonArray([.. Calls.Select(call => JsonOf(call, withArguments))]);
         json["failure"] = JsonOutput.ArrayOf(Failure);
         return json;
     }
@@ -88,9 +115,14 @@ internal sealed record CallHistory(CallLog Log, LoggedJob Job)
         return double.IsNaN(column.Numbers[row]) ? null : column.Numbers[row].ToString("R", CultureInfo.InvariantCulture);
     }
 
-    private JsonNode JsonOf(LoggedCall call)
+    private JsonNode JsonOf(LoggedCall call, bool withArguments)
     {
         var json = JsonSerializer.SerializeToNode(call, CallLogJson.Default.LoggedCall)!;
+        if (withArguments && Log.ReadArguments(call) is { } arguments)
+        {
+            json["wholeArguments"] = ArgumentsJson.Of(arguments);
+        }
+
         if (Log.ReadTable(call) is { } table)
         {
             var columns = table.Columns.Select(column => KeyValuePair.Create(column.Name, (JsonNode?)JsonOf(column, table.Rows)));

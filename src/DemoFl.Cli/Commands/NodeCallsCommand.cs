@@ -12,6 +12,12 @@ internal sealed class NodeCallsCommand
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string?> _name = new("--name") { Description = "The node's name, if the folder has several nodes." };
+    private readonly Option<bool> _arguments = new("--arguments")
+    {
+        Description =
+            $"Show each call's whole arguments. The node keeps up to {JobCode.KeptArguments.MaxBytes >> 10} KiB of them, "
+            + "and the size and hash of all.",
+    };
     private readonly StateFolderOptions _state = new();
     private readonly Option<bool> _json = Facts.JsonOption();
 
@@ -27,12 +33,13 @@ internal sealed class NodeCallsCommand
 
             Examples:
               demofl node calls --config node.yaml
-              demofl node calls 7 --keys north --json
+              demofl node calls 7 --keys north --arguments --json
             """
         )
         {
             _job,
             _name,
+            _arguments,
             _state.Folder,
             _state.Config,
             _json,
@@ -49,11 +56,12 @@ internal sealed class NodeCallsCommand
         var jobs = Array.FindAll(CallHistory.In(state, node => node == (name ?? node)), job =>
             job.Job.Number == (number ?? job.Job.Number)
         );
-        var facts = parsed.GetValue(_json) ? jobs.Select(job => job.ToJson()) : [];
+        bool withArguments = parsed.GetValue(_arguments);
+        var facts = parsed.GetValue(_json) ? jobs.Select(job => job.ToJson(withArguments)) : [];
         var json = new JsonObject { ["jobs"] = new JsonArray([.. facts]) };
         Facts.Write(parsed, _json, json, output =>
         {
-            Array.ForEach(jobs, job => Write(job, output));
+            Array.ForEach(jobs, job => Write(job, withArguments, output));
             if (jobs is [])
             {
                 output.WriteLine($"No such calls are recorded in {state}. If the node has another state folder, name it with --state.");
@@ -62,13 +70,18 @@ internal sealed class NodeCallsCommand
         return ExitCode.Success;
     }
 
-    private static void Write(CallHistory job, TextWriter output)
+    private static void Write(CallHistory job, bool withArguments, TextWriter output)
     {
         output.WriteLine(job.Title);
         Array.ForEach(job.Summary, output.WriteLine);
         WriteTable([CallHistory.Headings, .. job.Calls.Select(CallHistory.CellsOf)], output);
         foreach (var call in job.Calls)
         {
+            if (withArguments)
+            {
+                output.WriteLine(string.Join(output.NewLine, job.ArgumentsOf(call)));
+            }
+
             if (job.Log.ReadTable(call) is { } table)
             {
                 output.WriteLine($"Call {call.Number} of {call.Function} released this table:");

@@ -12,7 +12,7 @@ internal static class CallPanels
 
     private const string AboutCalls =
         "Your node computed these calls. A summed result left only under a mask. The details of a fault stay at your site, and may "
-        + "quote your data.";
+        + "quote your data. `demofl node calls JOB --arguments` shows the whole arguments.";
 
     private const string AboutTables = "These tables are your site's own. The analyst gets each one if all sites answer its call.";
 

@@ -52,11 +52,15 @@ internal sealed class CallDesk(TimeProvider clock)
     public bool IsIdle => IdleTime < _idleDeadline;
 
     /// <summary>Makes this the job's driver. Returns false if another has displaced it.</summary>
-    public bool TryClaim(Guid driver)
+    /// <param name="driver">Its random id.</param>
+    /// <param name="displacesAnother">Whether the job had another driver until now.</param>
+    public bool TryClaim(Guid driver, out bool displacesAnother)
     {
         using var scope = _gate.EnterScope();
+        displacesAnother = false;
         if (_drivers.Add(driver))
         {
+            displacesAnother = _drivers.Count > 1;
             _driver = driver;
         }
 

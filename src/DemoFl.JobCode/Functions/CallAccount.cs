@@ -86,7 +86,7 @@ internal sealed class CallAccount
 
     /// <summary>Counts and logs a call. The last call is not charged again if it was interrupted before it had any outcome.</summary>
     /// <exception cref="CallFaultException">It would exceed a limit.</exception>
-    public void Charge(FunctionCall call, MapValue arguments)
+    public void Charge(FunctionCall call, MapValue arguments, string author)
     {
         if (IsLast(call) && _last!.Outcome is null)
         {
@@ -102,18 +102,23 @@ internal sealed class CallAccount
             );
         }
 
-        Append(
-            new LoggedCall
-            {
-                Number = Calls + 1,
-                Time = TimeProvider.System.GetUtcNow(),
-                Function = call.Function,
-                IsReleased = call.Layout.IsReleased,
-                Arguments = Describe(arguments),
-                Numbers = call.Layout.Numbers,
-                Sha256 = $"{call.Hash}",
-            }
-        );
+        var kept = KeptArguments.Of(arguments);
+        var logged = new LoggedCall
+        {
+            Number = Calls + 1,
+            Time = TimeProvider.System.GetUtcNow(),
+            Function = call.Function,
+            IsReleased = call.Layout.IsReleased,
+            Arguments = Describe(arguments),
+            Author = author,
+            ArgumentsBytes = kept.Bytes,
+            ArgumentsSha256 = SiteData.DigestOf(arguments),
+            OmittedArguments = kept.Omitted,
+            Numbers = call.Layout.Numbers,
+            Sha256 = $"{call.Hash}",
+        };
+        WriteArguments(_log.ArgumentsPathOf(logged), kept.Values);
+        Append(logged);
         Numbers += call.Layout.Numbers;
     }
 
@@ -149,6 +154,19 @@ internal sealed class CallAccount
         {
             DurableFile.SyncDirectory(parent.FullName);
             parent = parent.Parent;
+        }
+    }
+
+    /// <summary>A crash may have left the file of another call, which was never charged under this number.</summary>
+    private static void WriteArguments(string path, MapValue arguments)
+    {
+        if (arguments.Items.Count == 0)
+        {
+            File.Delete(path);
+        }
+        else
+        {
+            DurableFile.Write(path, file => ValueFormat.Write(file, arguments), Private);
         }
     }
 

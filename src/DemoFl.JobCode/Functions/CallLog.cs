@@ -44,6 +44,18 @@ internal sealed record LoggedCall
 
     /// <summary>A short description. It has the analyst's own text.</summary>
     public required string Arguments { get; init; }
+
+    /// <summary>The caller as the server has named her for this call; null in a log of release 7.</summary>
+    public string? Author { get; init; }
+
+    /// <summary>The size of this site's arguments in the <see cref="ValueFormat"/>; null in a log of release 7.</summary>
+    public long? ArgumentsBytes { get; init; }
+
+    /// <summary>The hash of those bytes.</summary>
+    public string? ArgumentsSha256 { get; init; }
+
+    /// <inheritdoc cref="KeptArguments.Omitted"/>
+    public int? OmittedArguments { get; init; }
     public required long Numbers { get; init; }
 
     /// <summary>The hash of the <see cref="FunctionCall"/>.</summary>
@@ -90,6 +102,27 @@ internal sealed record CallLog(string Folder)
     }
 
     public string TablePathOf(LoggedCall call) => Path.Combine(Folder, $"released-{call.Number}");
+
+    /// <summary>The file of the <see cref="KeptArguments"/>, if any were kept.</summary>
+    public string ArgumentsPathOf(LoggedCall call) => Path.Combine(Folder, $"arguments-{call.Number}");
+
+    /// <summary>The <see cref="KeptArguments"/> of a call; null if release 7 has logged it.</summary>
+    public MapValue? ReadArguments(LoggedCall call)
+    {
+        if (call.ArgumentsBytes is null)
+        {
+            return null;
+        }
+
+        string path = ArgumentsPathOf(call);
+        var kept = File.Exists(path) ? ValueReader.ReadFile(path, KeptArguments.MaxBytes) as MapValue : new MapValue();
+        if (kept is null || (call.OmittedArguments == 0 && SiteData.DigestOf(kept) != call.ArgumentsSha256))
+        {
+            throw new InvalidDataException($"{path} is damaged. Stop the node, and restore the file from a backup.");
+        }
+
+        return kept;
+    }
 
     /// <summary>Null before the first call.</summary>
     public LoggedJob? ReadJob() => JsonLines.ReadWhole(JobPath, CallLogJson.Default.LoggedJob);

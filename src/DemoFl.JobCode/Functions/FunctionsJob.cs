@@ -126,7 +126,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
             var arguments = call.ArgumentsFor(_job.Site);
             Enter(_account, order, abandon);
-            _account.Charge(call, arguments);
+            _account.Charge(call, arguments, Offer.Brief.Author);
             return await ComputeAsync(_account, call, arguments, order.Participants.Length, abandon);
         }
         catch (CallFaultException failure)

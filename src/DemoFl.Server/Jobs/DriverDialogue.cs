@@ -11,7 +11,8 @@ namespace DemoFl.Relay.Jobs;
 
 /// <summary>
 /// Serves one driver of a job of site functions. A call that equals the stored one at its position gets the stored answer, which any
-/// reader of the job may have. Any other call is new, needs the author's rights, and once answered replaces the history from there on.
+/// reader of the job may have. Any other call is new, may come only from the job's author, and once answered replaces the history from
+/// there on. The audit log gets each read of a stored answer, each new call and each change of driver.
 /// </summary>
 internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller caller, TimeProvider clock, CancellationToken cancellation)
 {
@@ -172,6 +173,7 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
     /// <summary>Returns the reply that ends the call; null if it was answered.</summary>
     private async Task<DriverReply?> AnswerAsync(FunctionCall call, DriverCall header)
     {
+        bool isAudited = false;
         while (await AwaitHistoryAsync())
         {
             var last = await LastAsync();
@@ -187,6 +189,7 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
 
             if (await AtAsync(last, call.Position) is { } stored && stored.Record.Call == call.Hash)
             {
+                Audit("read", call);
                 return await SendAsync(stored, isStored: true);
             }
 
@@ -195,8 +198,15 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
                 return new DriverReply { Job = _job };
             }
 
+            RequireAuthor();
             Claim(desk);
             RequireRoom(call, last);
+            if (!isAudited)
+            {
+                Audit("call", call);
+                isAudited = true;
+            }
+
             var submitted = new PendingCall(call, previous);
             if ((desk.TrySubmit(submitted, last) ? submitted : desk.Pending) is not { } pending)
             {
@@ -257,22 +267,36 @@ internal sealed class DriverDialogue(JobStore store, DriverStream stream, Caller
         return new DriverReply { Job = _job };
     }
 
-    private void Claim(CallDesk desk)
+    /// <summary>The owners have approved the job for its author, and their logs give every call her name.</summary>
+    private void RequireAuthor()
     {
-        if (!JobAccess.MayChange(caller, _job))
+        if (caller.Name != _job.Author)
         {
             string reason =
-                $"Job {_job.Number} has no stored answer to this call, and only its author or an administrator may make a new one.";
+                $"Job {_job.Number} has no stored answer to this call, and only its author, {_job.Author}, may make a new one. "
+                + "Open a job of your own.";
             throw new RpcException(new Status(StatusCode.PermissionDenied, reason));
         }
+    }
 
-        if (!desk.TryClaim(_driver))
+    private void Claim(CallDesk desk)
+    {
+        if (!desk.TryClaim(_driver, out bool displacesAnother))
         {
             throw Refusal(
                 $"Another driver has taken over job {_job.Number}. A job has one driver at a time, so stop one, or open a new job."
             );
         }
+
+        if (displacesAnother)
+        {
+            caller.Audit("take-over", _job);
+        }
     }
+
+    /// <summary>The hash is the one that each site logs for the call. It comes first, because a long line is cut.</summary>
+    private void Audit(string action, FunctionCall call) =>
+        caller.Audit(action, _job, $"{call.Hash}, position {call.Position}, function {call.Function}");
 
     private void RequireRoom(FunctionCall call, StoredCall? last)
     {

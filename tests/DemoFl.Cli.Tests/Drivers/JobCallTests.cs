@@ -131,12 +131,43 @@ public sealed class JobCallTests : FolderTests, ISiteFunctions
 
         Assert.Equal("""{"event":"answered","position":0,"isStored":true}""", await curious.CallAsync("echo", one, returns: one));
         curious.Send("""{"op":"call","function":"echo"}""");
-        Assert.Contains("only its author or an administrator", (await curious.EndAsync()).Error, StringComparison.Ordinal);
+        Assert.Contains("only its author, admin, may", (await curious.EndAsync()).Error, StringComparison.Ordinal);
 
         clock.Shift = TimeSpan.FromMinutes(11);
         late.Write(one, returns: one);
         late.Send("""{"op":"call","function":"echo"}""");
         Assert.Contains("token has expired", (await late.EndAsync()).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Drive_ByAuthorAndAnotherAdministrator_OnlyTheAuthorCallsAndAllIsAudited()
+    {
+        await using var service = await StartAsync();
+        await OutputAsync("token", "create", "eve", "--role=administrator", "--out", Folder["eve.token"]);
+        var one = new MapValue { ["n"] = ArrayValue.Of(1L) };
+        await using var author = new RunningDriver(["--job=1", .. _access]);
+        await author.NextAsync();
+        await author.CallAsync("echo", one, returns: one);
+        await author.CallAsync("echo", one, returns: one);
+        await OutputAsync("job", "call", "1", "again", "--arguments", """{"n": 1}""", "--returns", """{"n": 0}""");
+
+        _access[^1] = Folder["eve.token"];
+        await using var reader = new RunningDriver(["--job=1", .. _access]);
+        await reader.NextAsync();
+        await reader.CallAsync("echo", one, returns: one);
+        var (exitCode, _, error) = await InvokeAsync(["job", "call", "1", "echo", "--returns", "0"]);
+        Assert.NotEqual(ExitCode.Success, exitCode);
+        Assert.Contains("only its author, admin, may make a new one. Open a job of your own.", error, StringComparison.Ordinal);
+        Assert.Equal("Job 1 is closed.\n", await OutputAsync("job", "close", "1"));
+
+        var lines = AuditReader.Lines(Path.Combine(Path.GetDirectoryName(service.TokenFile)!, "audit.jsonl"));
+        JsonNode[] actions = [.. lines.Select(line => JsonNode.Parse($"{line}")!).Where(line => line["job"] is not null)];
+        Assert.Equal(
+            "admin submit, admin call, admin call, admin take-over, admin call, eve read, eve take-over, eve close",
+            string.Join(", ", actions.Select(line => $"{line["user"]} {line["action"]}"))
+        );
+        Assert.Matches(": [0-9a-f]{64}, position 0, function echo$", $"{actions[1]["reason"]}");
+        Assert.Equal($"{actions[1]["reason"]}", $"{actions[5]["reason"]}");
     }
 
     [Fact]
