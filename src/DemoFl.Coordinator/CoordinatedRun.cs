@@ -61,8 +61,13 @@ public sealed class CoordinatedRun : IDisposable
             HasEarlierNodes = () => Sessions.All.Any(session => !session.KnowsContributors),
             Checks = job.Definition.CreateChecks(node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
         };
+        var rules = job.Rules with
+        {
+            SumsStaySecret = job.Definition.Declaration.SumsStaySecret,
+            CodeTerms = JobAnnouncement.CodeTermsOf(job),
+        };
         Loop = new CoordinatorLoop(
-            new CoordinatorMachine(job.Rules with { SumsStaySecret = job.Definition.Declaration.SumsStaySecret }, coordinator, entropy),
+            new CoordinatorMachine(rules, coordinator, entropy),
             job,
             self,
             Sessions,

@@ -58,6 +58,10 @@ internal static class JobAnnouncement
         return announced;
     }
 
+    /// <summary>The terms that a job's requests state; null without training code. Site functions have theirs in each call.</summary>
+    public static Hash256? CodeTermsOf(Job job) =>
+        job.Description.Code is { HasFunctions: false } ? CodeTerms.Of(Of(job, withBrief: true, withSettings: false)) : null;
+
     /// <summary>Adds the model's name, its shape and the origin of its initial weights.</summary>
     private static void DescribeModel(Job job, V1.Job announced)
     {

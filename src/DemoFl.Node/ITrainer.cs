@@ -63,6 +63,9 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>The hash of the job's own code in hex, or empty.</summary>
     internal string CodeSha256 { get; init; } = "";
 
+    /// <summary>The digest of the code, the dataset and the selection from it; null if the job has no code.</summary>
+    internal Hash256? CodeTerms { get; init; }
+
     /// <summary>The hash of the start model in hex, or empty.</summary>
     internal string StartSha256 { get; init; } = "";
 

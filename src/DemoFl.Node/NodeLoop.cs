@@ -77,6 +77,10 @@ internal sealed class NodeLoop : IDisposable
             HasFixedParties = session.Job.HasFixedParties,
             StoredParties = options.PartySets.Find(session.Run),
             Sites = options.Sites,
+            Code = new CodeBinding(session.Job.Declaration.CallsFunctions() ? null : session.Job.CodeTerms)
+            {
+                AcceptsUnsigned = options.AcceptsUnsignedCode,
+            },
             StandingNonceOf = (party, round) => _channels!.NonceOf(party, round),
             JobRule = (order, leaders) => AnnouncedJob.AggregationObjection(session.Job, order, leaders?.Seats.Length ?? 0),
             Judge = order => _subjects.Objection(order) ?? gate.Objection(order),

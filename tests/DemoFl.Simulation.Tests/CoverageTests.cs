@@ -45,6 +45,16 @@ public class CoverageTests
         Assert.All(kinds, kind => Assert.True(report.Tally.Of(kind) > 0, kind));
     }
 
+    [Fact]
+    public void Run_SeedsWithCode_ReleasePartiesThatRequireItsTerms()
+    {
+        var report = new Campaign(Subject.Federation, keepsGoing: true)
+            .Run(CodePlan.FirstSeed, CodePlan.FirstSeed + 39, TimeSpan.MaxValue, Environment.ProcessorCount, CancellationToken.None);
+
+        Assert.Null(report.Failure);
+        Assert.True(report.Tally.Of("releases of a party that requires signed code") > 0);
+    }
+
     [Theory]
     [MemberData(nameof(Everything))]
     public void Run_ManySeeds_Cover(string what) =>

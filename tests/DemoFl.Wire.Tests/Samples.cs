@@ -67,6 +67,7 @@ internal static class Samples
         new ServerMessage.OffersPublished(new Term(7), [Offer, Offer]),
         new ServerMessage.RoundOpened(Spec),
         new ServerMessage.RoundOpened(Spec with { Path = ReleasePath.Immediate }),
+        new ServerMessage.RoundOpened(Spec with { CodeTerms = Hash256.Of([7]) }),
         new ServerMessage.RoundOpened(Spec with { Details = Details }),
         new ServerMessage.Paused(new Round(42), new Term(8), new Slot(2)),
         new ServerMessage.SlotOffered(new Round(42), Leaders),

@@ -49,6 +49,7 @@ public sealed partial class Session
             ServerMessage.RoundOpened { Spec.HasChecksum: true } when !Has(Capabilities.Checksums) => false,
             ServerMessage.RoundOpened { Spec.LocksSums: true } when !Has(Capabilities.Locks) => false,
             ServerMessage.RoundOpened { Spec.HasFixedParties: true } when !Has(Capabilities.SiteSets) => false,
+            ServerMessage.RoundOpened { Spec.CodeTerms: not null } when !Has(Capabilities.CodeTerms) => false,
             ServerMessage.SitesInvited => Has(Capabilities.SiteSets),
             ServerMessage.PartyExposed => Has(Capabilities.HearsOfExposure),
             ServerMessage.RoundOpened { Spec: SubjectOrder { Terms.Contributors.Withheld.Count: > 0 } } => KnowsContributors,

@@ -85,6 +85,13 @@ internal static partial class TrainingCodes
         "Ask the organiser to upgrade the server and all nodes."
     );
 
+    public static readonly DiagnosticCode CodeTermsUnsigned = new(
+        "code-terms-unsigned",
+        Owner,
+        "Code that was approved under an earlier release runs in rounds that do not sign its terms, so other sites may run other code.",
+        "Ask the organiser to upgrade the server and all nodes, and set `signed-code: true` in the policy."
+    );
+
     public static readonly DiagnosticCode ExposedByJobs = new(
         "exposed-by-jobs",
         Owner,

@@ -131,6 +131,7 @@ internal sealed class JobConsent(NodeHost host, string name)
         Storing(() =>
         {
             store.Keep(code);
+            store.MarkAsked(request);
             RequireApproved(job, ApprovalPlace.Of(store with { Arrived = Notify }), request, isOutdated: () => false);
 
             void Notify(OwnerRequest asked) => host.Owner.Notifier?.Call(asked.Id, asked.Kind, asked.Title, asked.Author, store.Data);

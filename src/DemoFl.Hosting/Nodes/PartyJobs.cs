@@ -64,6 +64,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         {
             BeforeAnswer = BeforeAnswer,
             SitePlace = () => OpenSitePlace(dataset, offer, log),
+            AcceptsUnsignedCode = () => code is CodeRun training && UnsignedCode.IsAccepted(Policy, training),
             HasCodeOf = later => OpenCode(later) == code,
         };
 

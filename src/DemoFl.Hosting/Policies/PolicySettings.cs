@@ -75,6 +75,13 @@ internal static class PolicySettings
             "accept training only with on-party-lost wait or an epsilon, and ask about changed sites",
             (p, b) => p with { FixedParties = b }
         ),
+        PolicySetting.Truth(
+            "signed-code",
+            "answer with a job's training code only if the round signs its terms, which nodes and servers of 0.7.0 or earlier prevent; "
+                + "with false, a dishonest server could give the other sites other code, and so read this site's update. "
+                + "If unset, only code that was approved under such a release is exempt, with a warning",
+            (p, b) => p with { SignedCode = b }
+        ),
         PolicySetting.Integer("min-leaders", 1, 15, "minimum number of leaders", (p, n) => p with { MinLeaders = (int)n }),
         PolicySetting.Integer("min-k", 1, 65_536, "lowest accepted k-min, the minimum number of parties per sum", (p, n) =>
             p with

@@ -87,6 +87,9 @@ public sealed record OwnerPolicy
     /// <summary>Whether the site's own figures may be released; null to ask the owner each time.</summary>
     internal bool? BySite { get; init; }
 
+    /// <summary>Whether rounds must sign the terms of a job's training code; null to exempt approvals of release 7 or before.</summary>
+    internal bool? SignedCode { get; init; }
+
     /// <summary>Whether study plans may be brought before the owner.</summary>
     internal bool Plans { get; init; } = true;
 

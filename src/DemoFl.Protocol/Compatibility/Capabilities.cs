@@ -30,6 +30,7 @@ internal enum Capabilities : long
     CountsCategories = 1L << 19,
     SiteFunctions = 1L << 20,
     Derivations = 1L << 21,
+    CodeTerms = 1L << 22,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

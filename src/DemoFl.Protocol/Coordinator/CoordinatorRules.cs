@@ -152,6 +152,9 @@ public sealed record CoordinatorRules(
     /// <summary>Whether leaders compute on their shares of each sum, which a checksum would then describe. Set by the host.</summary>
     public bool SumsStaySecret { get; init; }
 
+    /// <summary>The <see cref="CodeBinding.TermsOf">terms</see> of the job's training code; null if it has none. Set by the host.</summary>
+    internal Hash256? CodeTerms { get; init; }
+
     /// <summary>Exact averaging and evaluation; null for rounds that are clipped as <see cref="Encoding"/> says, without details.</summary>
     public TrainingOptions? Options { get; init; }
 

@@ -36,6 +36,7 @@ internal sealed class RoundCourse(
         // Every connected node verifies the request, and may replace a leader.
         spec = spec with { HasChecksum = !rules.SumsStaySecret && members.AllHave(Capabilities.Checksums) };
         spec = parties.Announce(spec, effects);
+        spec = parties.WithCodeTerms(spec, effects);
         spec = spec with { Path = PathOf(spec, question) };
         refusals.Open(spec, question);
         _round = new CoordinatorRound(spec, rules, parties, leaders.Seated, now, usual) { Refusals = refusals };

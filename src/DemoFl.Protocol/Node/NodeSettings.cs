@@ -19,6 +19,9 @@ public sealed record NodeSettings(
     /// <summary>The dataset's record, which then also keeps the run's fixed parties; null if this job is not compared.</summary>
     internal ISiteRecord? Sites { get; init; }
 
+    /// <summary>The training code of the job that the node joined.</summary>
+    internal CodeBinding Code { get; init; } = new(Terms: null);
+
     /// <inheritdoc cref="ChannelBook{TKeys}.NonceOf"/>
     public Func<NodeId, Round, Nonce?> StandingNonceOf { get; init; } = (_, _) => null;
 
@@ -37,5 +40,6 @@ public sealed record NodeSettings(
         ?? (order is RoundSpec training ? Policy.Objection(training, leaders) : Policy.Objection(order, leaders));
 
     internal PartyRefusal? Refusal(RoundOrder order, LeaderSet? leaders) => !HasData ? NoData
-        : (order is RoundSpec training ? Policy.PartyRule?.Invoke(training, leaders) : null) ?? PartyRule?.Invoke(order, leaders);
+        : (order is RoundSpec training ? Policy.PartyRule?.Invoke(training, leaders) : null) ?? PartyRule?.Invoke(order, leaders)
+            ?? Code.Refusal(order);
 }

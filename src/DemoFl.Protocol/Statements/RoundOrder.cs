@@ -58,6 +58,9 @@ public abstract record RoundOrder
     /// <summary>Whether these parties are those of every round of the run. Each of them then refuses any other set.</summary>
     public bool HasFixedParties { get; init; }
 
+    /// <summary>The <see cref="CodeBinding.TermsOf">terms</see> of the job's training code; null if the request states none.</summary>
+    internal Hash256? CodeTerms { get; init; }
+
     /// <summary>The way in which the leaders' sums reach the coordinator.</summary>
     public ReleasePath Path { get; init; }
 
@@ -117,6 +120,7 @@ public abstract record RoundOrder
     {
         writer = HasChecksum ? writer.Text("checksum") : writer;
         writer = HasFixedParties ? writer.Text("fixed-parties") : writer;
+        writer = CodeTerms is { } terms ? writer.Text("code-terms").Hash(terms) : writer;
         return LocksSums ? writer.Text(Path == ReleasePath.Locked ? "locked" : "immediate") : writer;
     }
 

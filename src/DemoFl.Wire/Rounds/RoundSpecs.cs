@@ -27,7 +27,7 @@ public static class RoundSpecs
         KMin = (uint)value.KMin, UploadDeadlineMs = (ulong)value.UploadDeadline.TotalMilliseconds,
         CloseDeadlineMs = (ulong)value.CloseDeadline.TotalMilliseconds, Signature = Field.Of(signature),
         Details = TrainingRecords.ToWire(value.Details), Checksum = value.HasChecksum, Path = (V1.SumPath)value.Path,
-        FixedParties = value.HasFixedParties,
+        FixedParties = value.HasFixedParties, CodeTerms = CodeTerms.ToWire(value.CodeTerms),
     };
 
     /// <summary>The spec; the caller verifies the signature.</summary>
@@ -48,6 +48,7 @@ public static class RoundSpecs
         {
             Details = TrainingRecords.FromWire(value.Details), HasChecksum = value.Checksum,
             Path = Field.Path(value.Path, "round_spec.path"), HasFixedParties = value.FixedParties,
+            CodeTerms = CodeTerms.FromWire(value.CodeTerms, "round_spec.code_terms"),
         };
     }
 

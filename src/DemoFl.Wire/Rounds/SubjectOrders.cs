@@ -33,6 +33,7 @@ public static class SubjectOrders
             Noise = ToWire(value.Noise),
             Checksum = value.HasChecksum,
             FixedParties = value.HasFixedParties,
+            CodeTerms = CodeTerms.ToWire(value.CodeTerms),
             Path = (V1.SumPath)value.Path,
         };
 
@@ -100,6 +101,7 @@ public static class SubjectOrders
         {
             HasChecksum = value.Checksum,
             HasFixedParties = value.FixedParties,
+            CodeTerms = CodeTerms.FromWire(value.CodeTerms, "subject_order.code_terms"),
             Path = Field.Path(value.Path, "subject_order.path"),
         };
     }

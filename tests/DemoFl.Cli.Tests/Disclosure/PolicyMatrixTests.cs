@@ -53,7 +53,7 @@ public sealed class PolicyMatrixTests : FolderTests
     };
 
     /// <summary>Keys with tests of their own: the first two below, the others with their features.</summary>
-    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead", "by-site", "two-sites"];
+    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead", "by-site", "two-sites", "signed-code"];
 
     public static TheoryData<string> Subjects =>
         [Declarations.Training, PrivateTraining.Subject, .. TaskRegistry.Handlers.Select(h => h.Subject)];

@@ -29,6 +29,7 @@ public sealed class PolicyReaderTests : FolderTests
         { "standardize", ["true", "false", "False"], ["yes", ""] },
         { "plans", ["true", "false", "False"], ["yes", ""] },
         { "by-site", ["true", "false"], ["ask", ""] },
+        { "signed-code", ["true", "false"], ["ask", ""] },
         { "two-sites", ["true"], ["2", ""] },
         { "fixed-parties", ["true", "false"], ["wait", ""] },
         { "training", ["true", "false"], ["never", ""] },

@@ -37,6 +37,7 @@ internal sealed class NodeHost
         var settings = new NodeSettings(federation.Scenario.Rules.Run, resident.Id, incarnation, resident.CanLead, resident.Policy, memory)
         {
             HasData = resident.HasData,
+            Code = federation.Scenario.Code?.BindingOf(resident) ?? new CodeBinding(Terms: null),
             StandingNonceOf = (party, round) => Channels.NonceOf(party, round),
 
             // An evil server stops announcing fixed parties to a node that has stored them.
@@ -88,6 +89,8 @@ internal sealed class NodeHost
 
     /// <summary>Single runs keep the rounds of release 6, because mutants and regressions name their seeds.</summary>
     public bool KnowsSiteSets { get; }
+
+    public bool KnowsCodeTerms => _federation.Scenario.Code?.KnowsTerms(Resident) == true;
 
     public bool IsAlive { get; private set; } = true;
 
@@ -146,8 +149,12 @@ internal sealed class NodeHost
             return;
         }
 
+        message = _federation.Scenario.Code?.As(message, Resident) ?? message;
         switch (message)
         {
+            case ServerMessage.RoundOpened { Spec.CodeTerms: not null } when !KnowsCodeTerms:
+                Promise.Require(_federation.Evil is not null, $"L4: the older node {Resident.Name} cannot verify the code's terms");
+                break;
             case ServerMessage.RoundOpened { Spec: RoundSpec { Details: not null } spec } when IsLegacy:
                 Promise.Require(_federation.Evil is not null, $"L4: the legacy node {Resident.Name} cannot verify round {spec.Round}");
                 break;

@@ -58,7 +58,8 @@ internal sealed class ServerHost
         _comparing?.OnJoined(resident);
         Step(new CoordinatorInput.NodeArrived(resident.Id, resident.Name, stream.Node.Incarnation, resident.CanLead, stream.Connection)
         {
-            Capabilities = stream.Node.KnowsSiteSets ? Capabilities.SiteSets : Capabilities.None,
+            Capabilities = Capabilities.None.With(Capabilities.SiteSets, stream.Node.KnowsSiteSets)
+                .With(Capabilities.CodeTerms, stream.Node.KnowsCodeTerms),
             IsLegacy = stream.Node.IsLegacy, SignsEarly = stream.Node.SignsEarly, TrainingTime = resident.LastTraining,
             HasData = resident.HasData, AcceptedLeaders = resident.AcceptedLeaders, LocksSums = stream.Node.StandingNonce is not null,
         });

@@ -20,6 +20,7 @@ internal sealed class Promises
     private readonly AveragingPromises _averaging;
     private readonly RoundViews? _views;
     private readonly RunPromises? _run;
+    private readonly CodePromises? _code;
 
     public Promises(Federation federation)
     {
@@ -36,6 +37,7 @@ internal sealed class Promises
         Training = new TrainingPromises(federation.Tally);
         _views = federation.Scenario.Evil is null ? null : new RoundViews(federation);
         _run = federation.Scenario.Parties is { } plan ? new RunPromises(federation, plan) : null;
+        _code = federation.Scenario.Code is { } code ? new CodePromises(code, federation.Tally) : null;
     }
 
     public TrainingPromises Training { get; }
@@ -145,6 +147,7 @@ internal sealed class Promises
             _run?.OnSubmitted(party, submit.Spec);
             Job?.Promises.OnSubmitted(Job, party, submit.Spec);
             _views?.OnSubmitted(party, submit, masks);
+            _code?.OnSubmitted(party, masks);
         }
     }
 
@@ -158,6 +161,7 @@ internal sealed class Promises
             _run?.OnReleased(release);
             Job?.Promises.OnReleased(Job, release);
             _views?.OnReleased(release, of);
+            _code?.OnReleased(release.Spec.Round, of.Select(term => term.Mask));
         }
     }
 
@@ -201,6 +205,7 @@ internal sealed class Promises
     public void AtEnd()
     {
         _views?.Check();
+        _code?.AtEnd();
         _averaging.AtEnd();
         if (IsHonest)
         {

@@ -72,6 +72,9 @@ internal sealed record Scenario(
     /// <summary>Null if no node locks its sum.</summary>
     public LockPlan? Locks { get; init; }
 
+    /// <summary>Null if the job has no training code.</summary>
+    public CodePlan? Code { get; init; }
+
     public int Processes => (Nodes + NodesPerProcess - 1) / NodesPerProcess;
 
     public int Diligent => Habits.Count(h => h == Habit.Diligent);
@@ -126,6 +129,7 @@ internal sealed record Scenario(
         + (Leadership == LeaderPlan.None ? "" : $"\n  candidates {Rules.Candidates}, {Leadership}")
         + (Parties is null ? "" : $"\n  {Parties}")
         + (Locks is null ? "" : $"\n  {Locks}")
+        + (Code is null ? "" : $"\n  {Code}")
         + (KeepsTraining ? "\n  training is kept" : "")
         + (Rules.DeadlineCap is { } cap ? $"\n  deadlines follow progress up to {cap}" : "")
         + (Outages is null ? "" : $"\n  {string.Join("\n  ", Outages.Outages)}")

@@ -13,6 +13,8 @@ internal static class ScenarioDraw
         scenario = seed < LockPlan.FirstSeed ? scenario : LockPlan.AddTo(scenario, Randomness.For(seed, "locks"));
         bool limitsLeaders = seed % 6 == 1 && scenario.Rules.Delivery.HasLeaders;
         scenario = limitsLeaders ? LeaderPlan.AddTo(scenario, Randomness.For(seed, "candidates")) : scenario;
+        bool hasCode = seed >= CodePlan.FirstSeed && seed % 4 == 2;
+        scenario = hasCode ? CodePlan.AddTo(scenario, Randomness.For(seed, "code")) : scenario;
         var draw = Randomness.For(seed, "parties");
         bool isExempt = seed < PartyPlan.FirstSeed || !scenario.Rules.Delivery.HasLeaders || draw.OneIn(5);
         return isExempt ? scenario : PartyPlan.AddTo(scenario, draw);

@@ -81,6 +81,16 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
         Warn(TrainingCodes.EarlierNodesMethod.Of("fixed parties", text), effects);
     }
 
+    /// <summary>Reports the nodes for whose sake the request does not state the code's terms.</summary>
+    public void OfUnsignedCode(string[] names, List<CoordinatorEffect> effects)
+    {
+        string nodes = string.Join(", ", names.Order(StringComparer.Ordinal).Take(10));
+        string text =
+            $"nodes of an earlier release are connected ({nodes}), so no site can verify that the others run the same code, "
+            + "and upgraded sites answer only if their owners accept that. Upgrade those nodes";
+        Warn(TrainingCodes.EarlierNodesMethod.Of("signed code", text), effects);
+    }
+
     private void Notify(Member member, PartyRecord record, List<CoordinatorEffect> effects)
     {
         if (!member.HasData)

@@ -140,6 +140,27 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
         };
     }
 
+    /// <summary>States the terms of the job's code, unless a connected node could not verify the request then.</summary>
+    public RoundOrder WithCodeTerms(RoundOrder round, List<CoordinatorEffect> effects)
+    {
+        if (rules.CodeTerms is null || !round.Delivery.HasLeaders)
+        {
+            return round;
+        }
+
+        string[] earlier = [.. members.Unsorted.Where(member => !member.Has(Capabilities.CodeTerms)).Select(member => member.Name)];
+        if (earlier is not [])
+        {
+            _notices.OfUnsignedCode(earlier, effects);
+            return round;
+        }
+
+        return round with
+        {
+            CodeTerms = rules.CodeTerms,
+        };
+    }
+
     /// <summary>Fixes the set, after a roll call that all of these parties have answered.</summary>
     public void Fix(ImmutableArray<NodeId> parties, List<CoordinatorEffect> effects)
     {
