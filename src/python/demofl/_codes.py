@@ -53,6 +53,7 @@ CODES = {
     "code-import-left-out": ("warning", "analyst"),
     "code-left-out": ("note", "analyst"),
     "code-sent": ("note", "analyst"),
+    "code-terms-unsigned": ("warning", "owner"),
     "code-without-gpu": ("note", "owner"),
     "code-without-sandbox": ("note", "analyst"),
     "coefficient-undefined": ("warning", "analyst"),

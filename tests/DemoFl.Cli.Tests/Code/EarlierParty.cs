@@ -20,14 +20,14 @@ internal sealed class EarlierParty : IDisposable
         _control = new V1.Coordinator.CoordinatorClient(_channel).Attend();
     }
 
-    public async Task JoinAsync()
+    public async Task JoinAsync(string name)
     {
         var incarnation = new Incarnation(7);
         var request = new JoinRequest
         {
             ProtocolVersion = JoinStatement.CurrentVersion,
             Incarnation = Field.Of(incarnation),
-            Credentials = Records.ToWire(new Protocol.Credentials("earlier", _key.PublicKey, default)),
+            Credentials = Records.ToWire(new Protocol.Credentials(name, _key.PublicKey, default)),
             KnowsCode = true,
             Subjects = true,
             RoundDetails = true,

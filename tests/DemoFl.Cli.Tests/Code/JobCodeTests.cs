@@ -118,7 +118,7 @@ public sealed class JobCodeTests : CodeFolderTests
         {
             job = RunAsync(federation, number, "schema=none parties=4 key-deadline=1s");
             var party = new EarlierParty(federation.Address);
-            await party.JoinAsync();
+            await party.JoinAsync($"earlier-{number}");
             return party;
         }
     }
