@@ -102,9 +102,11 @@ public sealed class ArchitectureTests
     {
         string[] shared =
         [
-            "Capabilities", "CapabilitySets", "ComparedJob", "CoordinatorWait", "HeldOutSeen", "ISiteRecord", "JobComparison",
+            "Capabilities", "CapabilitySets", "CodeBinding",
+            "ComparedJob", "CoordinatorWait", "HeldOutSeen", "ISiteRecord", "JobComparison",
             "QuestionPosed", "QuestionWithdrawn", "RecordSites", "SiteExposure", "SiteSet", "SiteSetKind", "SitesChanged", "SitesInvited",
-            "StoredDigest", "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_AwaitsQuestion", "get_EndsCall", "set_Capabilities",
+            "StoredDigest", "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_AwaitsQuestion", "get_CodeTerms", "get_EndsCall",
+            "set_Capabilities", "set_Code", "set_CodeTerms",
             "set_DescribeChangedSites", "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited", "set_Sites",
         ];
         var protocol = typeof(Protocol.CoordinatorMachine).Assembly;

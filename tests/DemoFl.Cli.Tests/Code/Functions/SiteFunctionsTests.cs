@@ -48,7 +48,8 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         var (text, _) = await NodeCallsCommand.Create().RunAsync("--state", federation.State, "--name", "south");
         Assert.Matches(@"(?s)4 of 4 calls.*raise +summed +1 +exception.*Call 2 of oldest released this table:\s+age\s+60", text);
         var panels = CallPanels.Of(federation.Hosts["south"]);
-        Assert.Equal(["function", "total", "raise", "oldest", "total"], panels[0].Entries[0].Table!.Select(row => row[2]));
+        Assert.Equal(["function", "total", "raise", "oldest", "total"], panels[0].Entries[0].Table!.Select(row => row[3]));
+        Assert.Equal(["by", "admin"], panels[0].Entries[0].Table!.Select(row => row[2]).Distinct());
         Assert.Equal(
             [
                 ["age"],
