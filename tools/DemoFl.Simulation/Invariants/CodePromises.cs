@@ -10,7 +10,11 @@ internal sealed class CodePromises(CodePlan plan, Tally tally)
     public void OnSubmitted(NodeHost party, (Seat Seat, Hash256 Mask)[] masks) =>
         Array.ForEach(masks, share => _masked[share.Mask] = party.Resident);
 
-    public void OnReleased(Round round, IEnumerable<Hash256?> masks) => _releases.Add(new Release(round, [.. masks.OfType<Hash256>()]));
+    public void OnReleased(Round round, IEnumerable<Hash256?> masks)
+    {
+        Hash256[] held = [.. masks.OfType<Hash256>()];
+        _releases.Add(new Release(round, held));
+    }
 
     /// <summary>An evil server may ask for a release before the vectors have left.</summary>
     public void AtEnd()
