@@ -36,6 +36,7 @@ nav:
       - concepts/choosing.md
       - concepts/threat-model.md
       - concepts/protection-levels.md
+      - concepts/data-protection.md
       - concepts/comparison.md
       - concepts/glossary.md
   - Training:
@@ -94,6 +95,8 @@ nav:
       - reference/python-api.md
       - reference/csharp-api.md
       - reference/who-learns-what.md
+      - reference/study-details.md
+      - reference/training-details.md
       - reference/admission.md
       - reference/protocol.md
       - reference/files.md
