@@ -28,6 +28,28 @@ public sealed class SiteFunctionTests : FolderTests
     private JobOptions TableJob => new() { ["schema"] = Folder.Write("schema.json", Schema), ["min-rows"] = 1 };
 
     [Fact]
+    public async Task Rehearse_DeclaredArguments_AreCheckedAndMustBeEveryPartys()
+    {
+        var plain = new SiteFunctions().Summed("length", (_, arguments) => new() { ["n"] = arguments.Get<string>("model").Length });
+        var declared = plain.Declare("length", "model", ArgumentRule.Formula);
+        Assert.Throws<ArgumentException>(() => declared.Declare("length", "x", ArgumentRule.Numbers(min: 1, max: 0)));
+        Party[] parties = [.. Names.Select(name => declared.ToParty(name, TableOf(name)))];
+        await using (var sites = await Sites.RehearseAsync(parties, TableJob, null, null, InTime))
+        {
+            var refused = sites.SumAsync("length", new() { ["model"] = "~ q(x)" }, null, InTime);
+            Assert.Contains(
+                "q() is not",
+                (await Assert.ThrowsAsync<SiteFunctionException>(() => refused)).Message,
+                StringComparison.Ordinal
+            );
+            var total = await sites.SumAsync("length", new() { ["model"] = "x~arm" }, null, InTime);
+            Assert.Equal(3 * "x ~ arm".Length, total.Get<long>("n"));
+        }
+
+        await FailureAsync(Sites.RehearseAsync(parties, TableJob, new() { Functions = plain }, null, InTime), "declare other arguments");
+    }
+
+    [Fact]
     public async Task Rehearse_PartiesWithTables_SumReleaseAndReportFaults()
     {
         var events = new EventLog<FederationProgress>();

@@ -8,6 +8,7 @@ internal static class LaterKeys
 {
     private static readonly Dictionary<string, string> Defaults = new()
     {
+        ["argument-rules"] = "none",
         ["by-site"] = "false",
         ["call-deadline"] = "1h",
         ["candidates"] = "none",

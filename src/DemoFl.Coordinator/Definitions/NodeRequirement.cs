@@ -34,6 +34,11 @@ internal sealed record NodeRequirement(Capabilities Needs, string Cause, string 
             yield return new(Capabilities.SiteFunctions, "HANDOVER_UNKNOWN", "gives its code a table") { IsOnlyForParties = true };
         }
 
+        if (definition.Task.IsDriven && Functions.FunctionsRequest.Find(job.Description.Plan) is { Rules: not null })
+        {
+            yield return new(Capabilities.ChecksArguments, "ARGUMENTS_UNKNOWN", "declares its arguments") { IsOnlyForParties = true };
+        }
+
         if (definition.FeatureBeyondAveraging is { } feature)
         {
             yield return new(Capabilities.Subjects, "SUBJECT_UNKNOWN", feature);

@@ -44,6 +44,11 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
             throw Refusal("the job has no code, and this party has no functions of its own; set code in the job");
         }
 
+        if (!hasCode && !ArgumentRules.AreSame(request.Rules, ArgumentRules.Of(host.OwnMarks ?? [])))
+        {
+            throw Refusal(ArgumentRules.Mismatch);
+        }
+
         if (hasCode && host.Data.PathForCode(spec) is null)
         {
             const string Remedy =

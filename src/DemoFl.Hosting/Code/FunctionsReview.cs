@@ -12,9 +12,6 @@ namespace DemoFl.Hosting.Code;
 /// <summary>Words the request for a job of site functions. It describes the owner's rows, and never leaves the site.</summary>
 internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
 {
-    private const string Unprotected =
-        "Small counts are not suppressed, and nobody reviews the arguments. With enough calls, the analyst can single out one person.";
-
     private const string Advice = "Approve if you trust the analyst, and the limits fit the purpose.";
 
     private volatile Survey? _survey;
@@ -34,11 +31,13 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
         var request = JobRequests.Of(offer);
         string[] columns = job.Data.Handover?.ColumnNames ?? [];
         string copying = Request.MaxNumbers >= survey.Table?.Cells ? " The limits allow copying your cohort." : "";
-        var finding = new RequestFinding(Risk.High, Unprotected + copying, Advice);
+        var finding = new RequestFinding(Risk.High, ArgumentReview.FindingOf(Request) + copying, Advice);
         string pair = offer.HasTwoSites ? " Two sites can compute each other's totals." : "";
         return request with
         {
             Columns = columns,
+            Settings = ArgumentReview.ShownOf(request.Settings),
+            Functions = ArgumentReview.LinesOf(job),
             Reveals = [.. request.Reveals, .. Details(offer, survey)],
             Summary = new RequestSummary(finding, survey.Persons, columns, AnswersOf(offer, survey), survey.Sites.Summary + pair),
             Guarantee = new OwnerGuarantee(host, job.Site, offer).OfJob(),

@@ -9,7 +9,7 @@ namespace DemoFl.Hosting.Drivers;
 /// <summary>Holds the analyst's keys and files against her code, and against the job that she resumes.</summary>
 internal static class DrivenKeys
 {
-    /// <summary>The job with the keys <c>released</c> and <c>released-rows</c> as the code's marks have them.</summary>
+    /// <summary>The job with <c>released</c>, <c>released-rows</c> and <c>argument-rules</c> as the code's marks have them.</summary>
     /// <exception cref="CliException">No function is marked, or the key contradicts the marks.</exception>
     public static JobValues WithReleased(JobValues values, IReadOnlyList<MarkedFunction>? marks)
     {
@@ -23,6 +23,7 @@ internal static class DrivenKeys
             throw new CliException("The job has no site function. Mark each function that the driver calls as summed or released.");
         }
 
+        values = DrivenRules.Apply(values, marks);
         string[] marked = [.. marks.Where(mark => mark.IsReleased).Select(mark => mark.Name).Order(StringComparer.Ordinal)];
         string text = marked is [] ? QueryKey.None : string.Join(',', marked);
         if (values.IsGiven(FunctionKeys.Released.Key) && !ReleasedIn(values.Texts).SetEquals(marked))

@@ -69,4 +69,20 @@ internal sealed record DriverRequest(string Function, MapValue Arguments)
 
     public static InvalidDataException TooLarge() =>
         new($"The call's arguments have more than {FunctionCall.MaxBytes >> 20} MiB, so nothing was sent. Split the call.");
+
+    /// <inheritdoc cref="ArgumentCheck.Apply" path="/exception"/>
+    public DriverRequest CheckedBy(ArgumentCheck check)
+    {
+        var bySite = SiteArguments is null ? null : new MapValue();
+        foreach (var (site, own) in SiteArguments?.Items ?? [])
+        {
+            bySite!.Items[site] = own is MapValue arguments ? check.Apply(Function, arguments) : own;
+        }
+
+        return this with
+        {
+            Arguments = check.Apply(Function, Arguments),
+            SiteArguments = bySite,
+        };
+    }
 }

@@ -275,6 +275,7 @@ internal sealed class DriverSession : IAsyncDisposable
             );
         }
 
+        request = _sample.Checked(request);
         int maxRows = request.MaxRows ?? mark?.MaxRows ?? DrivenKeys.ReleasedRowsIn(Job.Settings);
         return request.Returns switch
         {

@@ -160,6 +160,7 @@ internal sealed class Rehearsal : IAsyncDisposable
             ExportsTelemetry = false,
             Messages = TextWriter.Null,
             OwnFunctions = _sites.Sites[index].Functions?.For,
+            OwnMarks = _sites.Sites[index].Functions?.Marks,
             Rehearsal = line => LocalTrainers.Show(TextTable.Printable(line), node.Name, messages, found => DiagnosticSink.Report(found)),
         };
         await host.RunAsync(_loggers, _stop.Token);

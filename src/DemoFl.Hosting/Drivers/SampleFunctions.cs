@@ -19,6 +19,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
     private readonly ConcurrentQueue<string> _output = new();
     private ISampleSite? _functions;
     private SampleChecks? _checks;
+    private ArgumentCheck? _arguments;
     private int _runs;
     private string? _folder;
     private bool _hasRows;
@@ -60,13 +61,33 @@ internal sealed class SampleFunctions : IAsyncDisposable
 
         try
         {
-            await sample.LoadAsync(FunctionKeys.RequestOf(values), code, options, cancellation);
+            var request = FunctionKeys.RequestOf(values);
+            await sample.LoadAsync(request, code, options, cancellation);
+            if (ArgumentRules.Of(sample.Marks ?? []) is { } rules)
+            {
+                sample._arguments = new ArgumentCheck(rules, request.Schema is null ? null : new TableHandover(request));
+            }
+
             return sample;
         }
         catch
         {
             await sample.DisposeAsync();
             throw;
+        }
+    }
+
+    /// <summary>The call with the arguments that each node would pass to the function.</summary>
+    /// <exception cref="SampleFailedException">A node would refuse them.</exception>
+    public DriverRequest Checked(DriverRequest request)
+    {
+        try
+        {
+            return _arguments is null ? request : request.CheckedBy(_arguments);
+        }
+        catch (CallFaultException e)
+        {
+            throw new SampleFailedException(e.Fault, $"{e.Detail} Nothing was sent or charged.");
         }
     }
 

@@ -74,6 +74,9 @@ internal sealed partial record NodeHost(
     /// <summary>Makes a C# party's functions for a job without code, from the job's table, which is null without a schema.</summary>
     public Func<TableValue?, ISiteFunctions>? OwnFunctions { get; init; }
 
+    /// <summary>The marks of the <see cref="OwnFunctions"/>.</summary>
+    public IReadOnlyList<MarkedFunction>? OwnMarks { get; init; }
+
     /// <summary>
     /// Set if the node's user owns the job, so that site functions need no approval. It receives the lines of their output and faults.
     /// </summary>

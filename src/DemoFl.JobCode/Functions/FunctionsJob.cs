@@ -22,6 +22,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     private readonly FunctionsOffer _job;
     private readonly RunningCall _running;
     private readonly FunctionsProcess? _process;
+    private readonly ArgumentCheck? _check;
 
     private volatile bool _isClosed;
 
@@ -38,6 +39,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         _job = job;
         _running = new RunningCall(idle, TimeProvider.System);
         Consent = consent;
+        _check = job.Request.Rules is { } rules ? new ArgumentCheck(rules, job.Data.Handover) : null;
         if (job.Code is { } code)
         {
             _process = new FunctionsProcess(code, job.Settings)
@@ -124,7 +126,8 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
                 return stored;
             }
 
-            var arguments = call.ArgumentsFor(_job.Site);
+            var sent = call.ArgumentsFor(_job.Site);
+            var arguments = _check?.Apply(call.Function, sent) ?? sent;
             Enter(_account, order, abandon);
             _account.Charge(call, arguments);
             return await ComputeAsync(_account, call, arguments, order.Participants.Length, abandon);
@@ -196,7 +199,10 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         async Task<ISiteFunctions> LoadAsync(CancellationToken limit)
         {
             await _process.StartAsync(limit);
-            return _process;
+
+            // The owner has read the declarations in the code, and the analyst could have put others into the terms.
+            bool isAsDeclared = ArgumentRules.AreSame(Request.Rules, ArgumentRules.Of(_process.Functions));
+            return isAsDeclared ? _process : throw new NoAnswerException(ArgumentRules.Mismatch);
         }
     }
 

@@ -25,6 +25,7 @@ internal static class RunnerMessages
             ["table"] = table,
             ["path"] = path is null ? null : new TextValue(path),
             ["isSample"] = ArrayValue.Of(isSample ? 1L : 0L),
+            ["checksArguments"] = ArrayValue.Of(1L),
         };
 
     public static MapValue Call(string site, string function, bool isReleased, MapValue arguments, MapValue? labels) =>
@@ -82,8 +83,41 @@ internal static class RunnerMessages
         var function = CallValue.As<MapValue>(item);
         int maxRows = (int)function.Integer("maxRows", max: int.MaxValue);
         string[] bySite = function["bySite"] is null ? [] : function.Texts("bySite");
-        return new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows) { BySite = bySite };
+        MapValue[] parameters = function["parameters"] is null ? [] : [.. function.List("parameters").Select(CallValue.As<MapValue>)];
+        return new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows)
+        {
+            BySite = bySite,
+            Parameters = Array.ConvertAll(parameters, RuleOf),
+            HasDeclarations = Array.Exists(parameters, parameter => parameter["kind"] is not null),
+        };
     }
+
+    private static ParameterRule RuleOf(MapValue parameter)
+    {
+        var kind = ParameterKind.Numbers;
+        if (parameter["kind"] is not null && !Enum.TryParse(parameter.Text("kind"), ignoreCase: true, out kind))
+        {
+            throw new InvalidDataException("The reply has an unknown declaration. Install this release's package demofl.");
+        }
+
+        return new ParameterRule(parameter.Text("name"), kind)
+        {
+            Texts = parameter["texts"] is null ? null : parameter.Texts("texts"),
+            Values = FloatsIn(parameter["values"]),
+            Min = FloatsIn(parameter["min"]) is [var min] ? min : null,
+            Max = FloatsIn(parameter["max"]) is [var max] ? max : null,
+            Shape = FloatsIn(parameter["shape"])?.Select(length => (int)length).ToArray(),
+            Pattern = parameter["pattern"] is null ? null : parameter.Text("pattern"),
+        };
+    }
+
+    private static double[]? FloatsIn(CallValue? value) =>
+        value switch
+        {
+            null => null,
+            ArrayValue { Elements: double[] floats } => floats,
+            _ => throw new InvalidDataException("A declaration's numbers are no floats."),
+        };
 
     private static Diagnostic WarningOf(CallValue? item)
     {

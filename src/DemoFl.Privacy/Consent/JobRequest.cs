@@ -28,6 +28,10 @@ internal sealed record JobRequest(
     string[] Reveals
 )
 {
+    /// <summary>For a job of site functions, lines on its functions and what their arguments may be; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Functions { get; init; }
+
     /// <inheritdoc cref="OwnerRequest.Guarantee"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Guarantee { get; init; }

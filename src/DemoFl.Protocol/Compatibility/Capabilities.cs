@@ -30,6 +30,7 @@ internal enum Capabilities : long
     CountsCategories = 1L << 19,
     SiteFunctions = 1L << 20,
     Derivations = 1L << 21,
+    ChecksArguments = 1L << 24,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

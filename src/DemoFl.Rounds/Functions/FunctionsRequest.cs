@@ -41,6 +41,13 @@ internal sealed record FunctionsRequest
     /// <summary>The longest time that a function may take.</summary>
     public required TimeSpan CallDeadline { get; init; }
 
+    /// <summary>The functions' declarations; null if they have none. Earlier releases refuse a request with them.</summary>
+    public ArgumentRules? Rules { get; init; }
+
+    /// <summary>Whether the node checks every argument of every call, so that no free text reaches a function.</summary>
+    [JsonIgnore]
+    public bool HasOnlyCheckedArguments => Rules is not null && !Rules.Has(ParameterKind.Unchecked);
+
     /// <summary>Null if the text is no such request, or has a term that this release does not know.</summary>
     public static FunctionsRequest? Find(string json)
     {
@@ -61,7 +68,7 @@ internal sealed record FunctionsRequest
     {
         bool hasValidCounts = MaxCalls is > 0 and <= MostCalls && MaxNumbers > 0 && ReleasedRows > 0;
         bool hasValidDeadline = CallDeadline.TotalDays is > 0 and <= 1;
-        if (!hasValidCounts || !hasValidDeadline)
+        if (!hasValidCounts || !hasValidDeadline || Rules?.Objection() is not null)
         {
             return false;
         }
@@ -75,7 +82,8 @@ internal sealed record FunctionsRequest
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-    RespectNullableAnnotations = true
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
 )]
 [JsonSerializable(typeof(FunctionsRequest))]
 internal sealed partial class FunctionsJson : JsonSerializerContext;

@@ -25,5 +25,11 @@ internal sealed record MarkedFunction(string Name, bool IsReleased, int MaxRows)
     /// <summary>The entries of a summed result that are declared to be one term for each site, and no sum over persons.</summary>
     public string[] BySite { get; init; } = [];
 
+    /// <summary>The parameters after the site's data. One without a declaration takes numbers.</summary>
+    public ParameterRule[] Parameters { get; init; } = [];
+
+    /// <summary>Whether the mark declares a parameter, so that the arguments of all the job's functions are checked.</summary>
+    public bool HasDeclarations { get; init; }
+
     public bool IsBySite(string entry) => BySite.Contains(entry) || BySite.Contains(AllEntries);
 }

@@ -80,6 +80,7 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
             Patience = options.ConnectTimeout,
             OwnTrainers = _trainers.ByParty,
             OwnFunctions = Sites.FunctionsOf(party, call)?.For,
+            OwnMarks = Sites.FunctionsOf(party, call)?.Marks,
             ExportsTelemetry = false,
             Probe = Probe,
             RunEnded = Report,

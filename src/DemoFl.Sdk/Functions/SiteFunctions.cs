@@ -62,6 +62,30 @@ public sealed class SiteFunctions
     }
 
     /// <summary>
+    /// Declares the values that a parameter takes, which every node then enforces. Once one is declared, all functions of the collection
+    /// take only declared parameters. The driver and the parties need the same declarations, in the same order.
+    /// </summary>
+    /// <param name="name">The function's name.</param>
+    /// <param name="parameter">The argument's name in a call.</param>
+    /// <param name="rule">Its values.</param>
+    /// <exception cref="ArgumentException">The function is unknown, the parameter is taken, or the rule is invalid.</exception>
+    public SiteFunctions Declare(string name, string parameter, ArgumentRule rule)
+    {
+        ArgumentNullException.ThrowIfNull(parameter);
+        ArgumentNullException.ThrowIfNull(rule);
+        var function = Array.Find(_functions, known => known.Mark.Name == name)
+            ?? throw new ArgumentException($"There is no function '{name}'. Add it with Summed or Released first.", nameof(name));
+        var mark = function.Mark with { Parameters = [.. function.Mark.Parameters, rule.For(parameter)], HasDeclarations = true };
+        if (ArgumentRules.Of([mark])!.Objection() is { } objection)
+        {
+            throw new ArgumentException($"The declaration is invalid: {objection}.", nameof(rule));
+        }
+
+        var declared = function with { Mark = mark };
+        return new SiteFunctions(Array.ConvertAll(_functions, known => known == function ? declared : known));
+    }
+
+    /// <summary>
     /// A site's own generator of random numbers, for use in a site function. Its draws follow from the seed and the site's name, so sites
     /// draw independently, and the same seed gives the same draws again. The analyst can compute them too, so they give no privacy.
     /// </summary>

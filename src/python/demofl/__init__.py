@@ -22,6 +22,7 @@ from .partitions import partition
 from .results import Result
 from .remote import RemoteJob, Service, connect
 from .node import Node, join
+from .arguments import category, column, formula, numbers, one_of, plain_name, unchecked
 from .functions import released, rng, summed
 from .driver import Sites, open
 from .diagnostics import Diagnostic
@@ -36,8 +37,8 @@ from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, Tr
 __all__ = [
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob",
     "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy", "Trainer",
-    "TrainingCancelled", "Update", "connect", "describe", "join", "partition", "released", "rng", "run", "scaling", "serve", "start",
-    "summed", "table", "trees",
+    "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "numbers", "one_of", "partition",
+    "plain_name", "released", "rng", "run", "scaling", "serve", "start", "summed", "table", "trees", "unchecked",
 ]
 
 

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import inspect
 import math
 import numbers
-from typing import Any, Callable, Iterable, NamedTuple, Optional, Tuple, TypeVar, Union
+from typing import Any, Callable, Dict, Iterable, NamedTuple, Optional, Tuple, TypeVar, Union
 
 import numpy as np
+
+from .arguments import _Rule
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
 _ATTRIBUTE = "_demofl_mark"
@@ -19,10 +22,11 @@ _site_key: Optional[int] = 0
 class _Mark(NamedTuple):
     kind: str
     max_rows: int
-    by_site: Tuple[str, ...] = ()
+    by_site: Tuple[str, ...]
+    declared: Dict[str, _Rule]
 
 
-def summed(function: Optional[Callable[..., Any]] = None, *, by_site: Union[bool, str, Iterable[str]] = False) -> Any:
+def summed(function: Optional[Callable[..., Any]] = None, *, by_site: Union[bool, str, Iterable[str]] = False, **declared: _Rule) -> Any:
     """Marks a site function whose results are added over all sites by secure aggregation. The analyst sees only the total.
 
     The function takes the site's data, and then the call's arguments by name. It returns a number, a NumPy array, a pandas Series or
@@ -31,22 +35,26 @@ def summed(function: Optional[Callable[..., Any]] = None, *, by_site: Union[bool
     by_site
         The names of the entries that are meant to be one term for each site, as in a model that is stratified by site, or True for all.
         The other entries are checked to be sums over persons. Write ``@demofl.summed(by_site=["score"])``.
+    declared
+        The values that each parameter takes, which every node enforces: ``demofl.column``, ``demofl.category``, ``demofl.formula``,
+        ``demofl.unchecked``, :func:`one_of`, :func:`plain_name` or :func:`numbers`. Once a job has one declaration, all its other
+        parameters take only numbers. Write ``@demofl.summed(by=demofl.one_of("sex", "stage"), model=demofl.formula)``.
     """
-    mark = _Mark("summed", 0, _entries_in(by_site))
+    mark = _Mark("summed", 0, _entries_in(by_site), declared)
     if function is None:
         return lambda later: _marked(later, mark)
     return _marked(function, mark)
 
 
-def released(function: Optional[Callable[..., Any]] = None, *, max_rows: int = 100) -> Any:
+def released(function: Optional[Callable[..., Any]] = None, *, max_rows: int = 100, **declared: _Rule) -> Any:
     """Marks a site function whose result the analyst sees for each site, as a meta-analysis needs. Owners approve it by name.
 
     Write ``@demofl.released`` or ``@demofl.released(max_rows=500)``. The function returns a DataFrame of numbers and text with at most
-    ``max_rows`` rows, a dict of columns, or a dict of single values for one row.
+    ``max_rows`` rows, a dict of columns, or a dict of single values for one row. Its parameters are declared as in :func:`summed`.
     """
     if isinstance(max_rows, bool) or not isinstance(max_rows, numbers.Integral) or max_rows < 1:
         raise ValueError(f"max_rows= takes a positive integer, not {max_rows!r}")
-    mark = _Mark("released", int(max_rows))
+    mark = _Mark("released", int(max_rows), (), declared)
     if function is None:
         return lambda later: _marked(later, mark)
     return _marked(function, mark)
@@ -80,8 +88,19 @@ def _marked(function: _Function, mark: _Mark) -> _Function:
     earlier = _mark_of(function)
     if earlier is not None and earlier.kind != mark.kind:
         raise TypeError("A site function is either summed or released. Write two functions, each with one mark.")
+    _require_fitting(function, mark.declared)
     setattr(function, _ATTRIBUTE, mark)
     return function
+
+
+def _require_fitting(function: Callable[..., Any], declared: Dict[str, _Rule]) -> None:
+    for name, rule in declared.items():
+        if not isinstance(rule, _Rule):
+            raise TypeError(f"{name}= takes a declaration, such as demofl.column or demofl.one_of(...), not {rule!r}")
+        try:
+            inspect.signature(function).bind_partial(None, **{name: None})
+        except TypeError:
+            raise TypeError(f"{name} is declared, but the function has no such parameter after the site's data.") from None
 
 
 def _mark_of(value: object) -> Optional[_Mark]:

@@ -86,3 +86,11 @@ def test_every_exported_name_exists_and_none_hides_open():
     exec("from demofl import *", names)
 
     assert set(demofl.__all__) <= set(dir(demofl)) and "open" not in names and demofl.open is not open
+
+
+def test_declared_functions_do_not_run_for_a_node_that_checks_no_arguments(ask, tmp_path):
+    (tmp_path / "code/sites.py").write_text("import demofl\n@demofl.summed(x=demofl.formula)\ndef f(path, x, y=0): return 1")
+    assert "would not check them" in ask(op="load", table=None, path="p")[0]["detail"]
+    assert ask(op="call", function="f", kind="summed", arguments={"x": "q()"}, layout=None)[0]["fault"] == "unknown-function"
+    (function,) = ask(op="load", table=None, path="p", checksArguments="1")[0]["functions"]
+    assert [(parameter["name"], parameter.get("kind")) for parameter in function["parameters"]] == [("x", "formula"), ("y", None)]

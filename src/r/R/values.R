@@ -8,17 +8,72 @@ array_types <- c(double = 1L, integer = 2L, logical = 3L, character = 4L)
 column_kinds <- c(number = 1L, category = 2L, date = 3L, timestamp = 4L, text = 5L, boolean = 6L)
 
 # The name "" stands for all entries.
-summed <- function(fun, by_site = FALSE) {
+summed <- function(fun, by_site = FALSE, arguments = list()) {
   if (isTRUE(by_site) || isFALSE(by_site)) {
     by_site <- if (by_site) ""
   } else if (!is.character(by_site) || anyNA(by_site)) {
     refuse_value("by_site is TRUE, or the names of entries of the result.")
   }
-  structure(mark_function(fun, "summed", 0L), demofl_by_site = by_site)
+  structure(mark_function(fun, "summed", 0L, arguments), demofl_by_site = by_site)
 }
 
-released <- function(fun, max_rows = 100) {
-  mark_function(fun, "released", row_limit(max_rows))
+released <- function(fun, max_rows = 100, arguments = list()) {
+  mark_function(fun, "released", row_limit(max_rows), arguments)
+}
+
+arg_column <- function() new_rule("column")
+arg_category <- function() new_rule("category")
+arg_formula <- function() new_rule("formula")
+arg_unchecked <- function() new_rule("unchecked")
+
+arg_one_of <- function(...) {
+  choices <- list(...)
+  is_text <- vapply(choices, is.character, NA)
+  is_number <- vapply(choices, function(choice) is.numeric(choice) || is.logical(choice), NA)
+  choices <- unlist(choices, use.names = FALSE)
+  if (length(choices) == 0 || anyNA(choices) || !(all(is_text) || all(is_number))) {
+    refuse_value("arg_one_of() takes texts or numbers, as in arg_one_of(\"sex\", \"stage\").")
+  }
+  if (all(is_text)) new_rule("choice", texts = lapply(choices, as_text)) else new_rule("choice", values = as.double(choices))
+}
+
+arg_plain_name <- function(pattern) {
+  if (!is.character(pattern) || length(pattern) != 1 || is.na(pattern)) {
+    refuse_value("arg_plain_name() takes one regular expression.")
+  }
+  new_rule("name", pattern = as_text(pattern))
+}
+
+# The node reads the length -1 as any length.
+arg_numbers <- function(min = -Inf, max = Inf, shape = NULL) {
+  is_bound <- function(bound) is.numeric(bound) && length(bound) == 1 && !is.na(bound)
+  if (!is_bound(min) || !is_bound(max)) {
+    refuse_value("min and max are single numbers.")
+  }
+  lengths <- shape[!is.na(shape)]
+  if (length(lengths) > 0 && !(is.numeric(lengths) && all(lengths >= 0 & lengths < 2^31 & lengths %% 1 == 0))) {
+    refuse_value("shape has the length of each axis, or NA for any length.")
+  }
+  shape <- if (!is.null(shape)) replace(as.double(shape), is.na(shape), -1)
+  new_rule("numbers", min = if (min > -Inf) as.double(min), max = if (max < Inf) as.double(max), shape = shape)
+}
+
+new_rule <- function(kind, ...) {
+  structure(list(kind = as_text(kind), ...), class = "demofl_rule")
+}
+
+# The parameters after the site's data, and then the declared names that `...` takes, as the node reads them.
+describe_parameters <- function(fun, rules) {
+  is_rule <- function(rule) inherits(rule, "demofl_rule")
+  if (length(rules) > 0 && (!is_named(rules) || anyDuplicated(names(rules)) || !all(vapply(rules, is_rule, NA)))) {
+    refuse_value("arguments is a list with one declaration for each name, as in list(model = arg_formula()).")
+  }
+  parameters <- names(formals(fun))
+  unknown <- if ("..." %in% parameters) intersect(names(rules), parameters[1]) else setdiff(names(rules), parameters[-1])
+  if (length(unknown) > 0) {
+    refuse_value("'", unknown[1], "' is declared, but the function has no such parameter after the site's data.")
+  }
+  lapply(setdiff(c(parameters[-1], names(rules)), "..."), function(name) c(list(name = as_text(name)), unclass(rules[[name]])))
 }
 
 # The runner sets the option to a number that the node derives from its site's name.
@@ -36,11 +91,11 @@ row_limit <- function(max_rows) {
   as.integer(max_rows)
 }
 
-mark_function <- function(fun, kind, max_rows) {
+mark_function <- function(fun, kind, max_rows, rules) {
   if (!is.function(fun) || length(formals(fun)) == 0) {
     refuse_value(kind, "() takes a function whose first parameter is the site's data.")
   }
-  structure(fun, demofl_kind = kind, demofl_max_rows = max_rows)
+  structure(fun, demofl_kind = kind, demofl_max_rows = max_rows, demofl_parameters = describe_parameters(fun, rules))
 }
 
 refuse_value <- function(...) {

@@ -29,7 +29,11 @@ prepare_session <- function() {
   sink(stdout(), type = "message")
 
   # library(demofl) and demofl::summed work at a site that lacks the package.
-  marks <- list(summed = summed, released = released, site_seed = site_seed)
+  marks <- list(
+    summed = summed, released = released, site_seed = site_seed, arg_column = arg_column, arg_category = arg_category,
+    arg_formula = arg_formula, arg_unchecked = arg_unchecked, arg_one_of = arg_one_of, arg_plain_name = arg_plain_name,
+    arg_numbers = arg_numbers
+  )
   from_package <- function(package, name) {
     package <- as.character(substitute(package))
     name <- as.character(substitute(name))
@@ -103,7 +107,7 @@ load_code <- function(site, request) {
   describe <- function(fun, name) {
     list(
       name = as_text(name), kind = as_text(attr(fun, "demofl_kind")), maxRows = attr(fun, "demofl_max_rows"),
-      bySite = lapply(unname(attr(fun, "demofl_by_site")), as_text)
+      bySite = lapply(unname(attr(fun, "demofl_by_site")), as_text), parameters = attr(fun, "demofl_parameters")
     )
   }
   list(functions = unname(Map(describe, site$functions, names(site$functions))))

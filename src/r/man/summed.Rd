@@ -8,14 +8,15 @@ Marks a function in a job's \file{sites.R}, so that \code{\link{call_sites}} can
 by secure aggregation, and the analyst sees only their total. A \code{released} function shows the analyst each site's own table.
 }
 \usage{
-summed(fun, by_site = FALSE)
-released(fun, max_rows = 100)
+summed(fun, by_site = FALSE, arguments = list())
+released(fun, max_rows = 100, arguments = list())
 site_seed(seed)
 }
 \arguments{
 \item{fun}{A function. Its first parameter gets the site's table as a data frame, or a path if the job has no schema.}
 \item{by_site}{The names of the entries that are meant to be one term for each site, as in a model that is stratified by site, or
 \code{TRUE} for all. The other entries are checked to be sums over persons.}
+\item{arguments}{A list with a \link[=arg_formula]{declaration} for each parameter that takes texts, or only some numbers.}
 \item{seed}{An integer, usually an argument of the call.}
 \item{max_rows}{The most rows that one site may return from one call.}
 }

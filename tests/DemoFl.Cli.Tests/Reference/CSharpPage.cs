@@ -51,7 +51,7 @@ internal static partial class CSharpPage
         ("Run, join or host", "Federation JobOptions LocalRunOptions JoinOptions FederationServerOptions"),
         ("Parties and trainers", "Party TorchParty ModelWeights RoundPlan RoundSummary ClassScores"),
         ("Use a service", "FederationClient FederationClientOptions"),
-        ("Site functions", "Sites SitesOptions SiteFunctions NamedValues SiteTable SiteFunctionException"),
+        ("Site functions", "Sites SitesOptions SiteFunctions ArgumentRule NamedValues SiteTable SiteFunctionException"),
         ("Results", "FederationResult FederationProgress FederationException Diagnostic DiagnosticSeverity DiagnosticAudience"),
     ];
 

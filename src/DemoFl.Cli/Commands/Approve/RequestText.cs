@@ -62,6 +62,7 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
 
     private static List<RequestSection> SectionsOf(JobRequest job) =>
         [
+            new("The functions and their arguments", job.Functions ?? []),
             new("What the job reveals", job.Reveals),
             new(
                 "The job, as the server describes it",

@@ -59,7 +59,23 @@ internal static class FunctionKeys
         "the time without a call after which the job stops and the sites end its processes; a driver can still resume it"
     );
 
-    public static readonly JobSetting[] All = [MaxCalls, MaxNumbers, Released, ReleasedRows, TextColumns, CallDeadline, IdleDeadline];
+    public static readonly JobSetting<string> Rules = QueryKey.Text(
+        "argument-rules",
+        "JSON",
+        "the functions' declarations of their arguments, which every node enforces; a driver that can run the code fills this in"
+    );
+
+    public static readonly JobSetting[] All =
+    [
+        MaxCalls,
+        MaxNumbers,
+        Released,
+        ReleasedRows,
+        TextColumns,
+        CallDeadline,
+        IdleDeadline,
+        Rules,
+    ];
 
     private static readonly TimeSpan TimeToLoadAndUpload = TimeSpan.FromMinutes(5);
 
@@ -78,7 +94,31 @@ internal static class FunctionKeys
             Released = NamesIn(values, Released),
             ReleasedRows = values.Get(ReleasedRows),
             CallDeadline = values.Get(CallDeadline),
+            Rules = RulesOf(values),
         };
+
+    /// <summary>Null if the key is unset or malformed.</summary>
+    public static ArgumentRules? RulesOf(JobValues values) => values.TextOf(Rules) is { } json ? ArgumentRules.Find(json) : null;
+
+    /// <summary>The error for declarations that are invalid, or that no call could meet; null if there is none.</summary>
+    public static string? RulesObjection(JobValues values)
+    {
+        if (values.TextOf(Rules) is null)
+        {
+            return null;
+        }
+
+        var rules = RulesOf(values);
+        if (rules is null || rules.Objection() is not null)
+        {
+            return $"{Rules.Key} is invalid: {rules?.Objection() ?? "it has another form"}. Leave it out, and a driver fills it in.";
+        }
+
+        bool namesSchema = rules.Has(ParameterKind.Column) || rules.Has(ParameterKind.Category);
+        return namesSchema && !values.HasSchema
+            ? "A parameter is declared as a column or a category, and schema is not set. Set it, or declare choices or a pattern."
+            : null;
+    }
 
     /// <summary>The keys that a request stands for.</summary>
     public static (string Key, string Text)[] TextsOf(FunctionsRequest request) =>
@@ -124,7 +164,7 @@ internal static class FunctionKeys
             return $"k-min is {values.KMin}, but site functions need all {values.Parties} parties in every sum. Leave k-min out.";
         }
 
-        return DeadlineObjection(values);
+        return RulesObjection(values) ?? DeadlineObjection(values);
     }
 
     /// <summary>The upload-deadline if only close-deadline has fixed the deadlines; null if the usual one outlasts a call.</summary>

@@ -66,6 +66,9 @@ internal sealed class TableHandover
 
     public string[] ColumnNames => Array.ConvertAll(_columns, column => column.Name);
 
+    public IEnumerable<string> CategoryNames =>
+        _columns.Where(column => column.Type == FieldType.Category).SelectMany(column => column.Levels);
+
     /// <summary>The keys and the columns of free text that the code does not get.</summary>
     public string[] WithheldNames
     {

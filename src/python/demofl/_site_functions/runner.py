@@ -15,6 +15,7 @@ from ..functions import _mark_of
 from .arrays import array_of, in_order
 from .chained import ADVICE, ChainedAssignments
 from .comparisons import Comparisons
+from .declarations import NODE_TOO_OLD, parameters_of
 from .fresh import fresh_state
 from .seeds import Seeds
 from .tables import frame_of, released_table
@@ -57,8 +58,13 @@ class Runner:
         self._is_sample = bool(python_of(request.get("isSample")))
         if request["table"] is not None and self._is_sample:
             self._comparisons = Comparisons(request["table"])
-        self._functions = _marked_functions()
-        return {"functions": [_description_of(name, function) for name, function in self._functions.items()]}
+        marked = _marked_functions()
+        descriptions = [_description_of(name, function) for name, function in marked.items()]
+        is_declared = any("kind" in parameter for function in descriptions for parameter in function["parameters"])
+        if is_declared and request.get("checksArguments") is None:
+            return fault("exception", NODE_TOO_OLD)
+        self._functions = marked
+        return {"functions": descriptions}
 
     def _on_sample(self, request: Message) -> Message:
         began = time.process_time()
@@ -127,7 +133,9 @@ def _marked_functions() -> Functions:
 def _description_of(name: str, function: Callable[..., Any]) -> Message:
     mark = _mark_of(function)
     assert mark is not None
-    return {"name": name, "kind": mark.kind, "maxRows": array_of(mark.max_rows), "bySite": list(mark.by_site)}
+    return {
+        "name": name, "kind": mark.kind, "maxRows": array_of(mark.max_rows), "bySite": list(mark.by_site),
+        "parameters": parameters_of(function, mark.declared)}
 
 
 def _warning(code: str, function: str, subject: str, finding: str) -> Message:

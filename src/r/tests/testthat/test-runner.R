@@ -52,7 +52,7 @@ call_site <- function(name, ..., kind = "summed", layout = NULL) {
 
 test_that("only marked functions are listed, and can be called as their kind", {
   expect_equal(vapply(loaded$functions, `[[`, "", "name"), c("classes", "counts", "cross", "fails", "returns", "shows", "text"))
-  expect_identical(loaded$functions[[1]], list(name = "classes", kind = "released", maxRows = 1L, bySite = list()))
+  expect_identical(loaded$functions[[1]], list(name = "classes", kind = "released", maxRows = 1L, bySite = list(), parameters = list()))
   expect_equal(call_site("unmarked")$fault, "unknown-function")
   expect_equal(call_site("classes")$fault, "unknown-function")
   expect_equal(call_site("cross", kind = "released")$fault, "unknown-function")

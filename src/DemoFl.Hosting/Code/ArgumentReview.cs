@@ -1,0 +1,80 @@
+using DemoFl.Functions;
+using DemoFl.JobCode;
+using DemoFl.Jobs;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>Words the part of a job's request that lists its functions, and what their arguments may be.</summary>
+internal static class ArgumentReview
+{
+    private const string CouldBeCode = "A text among them could be code, which runs at your site if a function evaluates it.";
+    private const string SinglesOut = "A free number, coefficient or formula can still single out one person";
+    private const int MaxNames = 10;
+
+    /// <summary>The keys that say which rows and sites are used, and how much. The others only tune the protocol.</summary>
+    private static readonly string[] ShownKeys =
+    [
+        .. FunctionKeys.All.Select(setting => setting.Key).Except([FunctionKeys.Rules.Key]),
+        .. CohortKeys.Settings.Select(setting => setting.Key),
+        TreeKeys.MinRows.Key,
+        QueueKeys.Sites,
+    ];
+
+    /// <summary>The sentences for the first screen.</summary>
+    public static string FindingOf(FunctionsRequest request) =>
+        request.HasOnlyCheckedArguments
+            ? $"The arguments are checked, but small counts are not suppressed. {SinglesOut}."
+            : "Small counts are not suppressed, and a text argument could be code. With enough calls, the analyst can single out one "
+                + "person.";
+
+    /// <summary>Of a request's settings as KEY=VALUE, those that concern the owner.</summary>
+    public static string[] ShownOf(string[] settings) => Array.FindAll(settings, setting => ShownKeys.Contains(setting.Split('=')[0]));
+
+    /// <summary>The lines for the details.</summary>
+    public static string[] LinesOf(FunctionsOffer job)
+    {
+        var functions = job.Request.Rules is { } rules ? Declared(rules) : Undeclared(job);
+        return [.. functions, .. NamesLikeCode(job.Data.Handover), $"{SinglesOut}, for example by moving a threshold."];
+    }
+
+    private static IEnumerable<string> Declared(ArgumentRules rules)
+    {
+        foreach (var function in rules.Functions)
+        {
+            var parameters = function.Parameters.Select(rule => $"{rule.Name}: {rule.Description}");
+            yield return $"{function.Name}({string.Join("; ", parameters)})";
+        }
+
+        yield return "Your node refuses any other function or argument, and the job if its functions declare anything else.";
+        if (rules.Has(ParameterKind.Unchecked))
+        {
+            yield return $"Some arguments are unchecked. {CouldBeCode}";
+        }
+    }
+
+    private static string[] Undeclared(FunctionsOffer job)
+    {
+        const string Unchecked = $"The job declares no arguments, so your node checks none. {CouldBeCode}";
+        if (job.Code is null)
+        {
+            return [Unchecked];
+        }
+
+        const string Source = "Your node has read this list from the code's text. Every function that the code marks can be called.";
+        return [.. MarkedSource.SignaturesIn(job.Code), Source, Unchecked];
+    }
+
+    /// <summary>They pass no check as an argument, but the functions still find them in the table.</summary>
+    private static string[] NamesLikeCode(TableHandover? table)
+    {
+        string[] names = table is null ? [] : [.. table.ColumnNames, .. table.CategoryNames];
+        string[] found = [.. names.Where(name => name.AsSpan().ContainsAny("([{`\"';")).Distinct()];
+        if (found is [])
+        {
+            return [];
+        }
+
+        string listed = string.Join(", ", found.Take(MaxNames)) + (found.Length > MaxNames ? $", and {found.Length - MaxNames} more" : "");
+        return [$"These names of the analyst's schema could be code, if a function builds a formula from its table: {listed}"];
+    }
+}
