@@ -10,6 +10,7 @@ namespace DemoFl.Hosting.Code;
 internal static partial class MarkedSource
 {
     private const int MaxFunctions = 100;
+    private const int MaxLength = 1_000;
     private const RegexOptions Linear = RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture;
 
     /// <summary>Each function as <c>name(a, b)</c>, without its first parameter, which is the site's data.</summary>
@@ -29,13 +30,14 @@ internal static partial class MarkedSource
             signatures.Add(SignatureOf(match, ItemsAfter(source, match)));
         }
 
+        var definitions = Defined().Matches(source);
         foreach (var match in Assigned().Matches(source).Take(MaxFunctions))
         {
-            var candidates = ItemsAfter(source, match).Take(3).Select(argument => ParametersOf(argument, source));
+            var candidates = ItemsAfter(source, match).Take(3).Select(argument => ParametersOf(argument, source, definitions));
             signatures.Add(SignatureOf(match, candidates.FirstOrDefault(parameters => parameters is not null)));
         }
 
-        return [.. signatures];
+        return [.. signatures.Select(signature => signature.Length > MaxLength ? $"{signature[..MaxLength]}..." : signature)];
     }
 
     private static string SignatureOf(Match function, List<string>? parameters)
@@ -51,14 +53,15 @@ internal static partial class MarkedSource
     }
 
     /// <summary>The parameters of the function that a mark's argument defines or names; null if it does neither.</summary>
-    private static List<string>? ParametersOf(string argument, string source)
+    private static List<string>? ParametersOf(string argument, string source, MatchCollection definitions)
     {
         if (Literal().Match(argument) is { Success: true } literal)
         {
             return ItemsAfter(argument, literal);
         }
 
-        var definition = Defined().Matches(source).LastOrDefault(match => match.Groups["name"].Value == argument.Trim());
+        string name = argument.Trim();
+        var definition = definitions.LastOrDefault(match => match.Groups["name"].Value == name);
         return definition is null ? null : ItemsAfter(source, definition);
     }
 

@@ -61,7 +61,7 @@ def test_the_runner_calls_only_marked_functions_and_outlives_their_faults(ask):
     listed, _ = ask(op="load", table=None, path="abc")
 
     assert [list(function.values()) for function in listed["functions"]] == [
-        ["measure", "summed", 0, ["heavy"]], ["leave", "summed", 0, []], ["own", "released", 7, []]]
+        ["measure", "summed", 0, ["heavy"], [{"name": "factor"}]], ["leave", "summed", 0, [], []], ["own", "released", 7, [], []]]
     assert [call(name)[0]["fault"] for name in ("unmarked", "own", "measure")] == ["unknown-function", "unknown-function", "bad-arguments"]
     left, _ = call("leave")
     assert left["fault"] == "exception" and "SystemExit: no more" in left["detail"] and left["detail"].count("File ") == 1
