@@ -31,6 +31,8 @@ internal enum Capabilities : long
     SiteFunctions = 1L << 20,
     Derivations = 1L << 21,
     CodeTerms = 1L << 22,
+
+    ChecksArguments = 1L << 23,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>
