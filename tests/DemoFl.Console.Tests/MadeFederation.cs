@@ -41,6 +41,14 @@ internal sealed class MadeFederation
     /// <summary>Jobs of a service; null for a server that has a single run.</summary>
     public JsonArray? Jobs { get; set; }
 
+    /// <summary>The run's task; null for a program's own.</summary>
+    public string? TaskName { get; init; }
+
+    /// <summary>The unit of a progress of 12 in 60, which the protocol reached in round 14; null for a run in round 2.</summary>
+    public string? Unit { get; init; }
+
+    public string RoundKind { get; init; } = "Training";
+
     public static string NameOf(int node) => $"clinic-{node:0000}";
 
     /// <summary>Overrides a node's fields in <c>/console.json</c>.</summary>
@@ -66,12 +74,13 @@ internal sealed class MadeFederation
     private JsonObject Frame()
     {
         long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        int open = Unit is null ? 2 : 15;
         JsonObject Round(int number, string state, params (string Name, long Ago)[] stages) =>
             new()
             {
                 ["number"] = number,
                 ["state"] = state,
-                ["kind"] = "Training",
+                ["kind"] = RoundKind,
                 ["selected"] = Size,
                 ["in"] = Size,
                 ["resealed"] = 0,
@@ -88,6 +97,15 @@ internal sealed class MadeFederation
             {
                 ["id"] = new string('a', 32),
                 ["model"] = "softmax",
+                ["task"] = TaskName,
+                ["progress"] = Unit is null
+                    ? null
+                    : new JsonObject
+                    {
+                        ["done"] = 12,
+                        ["total"] = 60,
+                        ["unit"] = Unit,
+                    },
                 ["layout"] = "Masked",
                 ["phase"] = "InRound",
                 ["term"] = 1,
@@ -97,7 +115,7 @@ internal sealed class MadeFederation
                 ["kMin"] = 3,
                 ["holding"] = false,
                 ["operable"] = false,
-                ["reveals"] = "The server learns each round's summed update.",
+                ["reveals"] = "The server learns each round's sum.",
             },
             ["load"] = new JsonObject
             {
@@ -107,7 +125,10 @@ internal sealed class MadeFederation
             ["nodes"] = _nodes.DeepClone(),
             ["log"] = new JsonArray(),
             ["jobs"] = Jobs?.DeepClone(),
-            ["rounds"] = new JsonArray(Round(2, "open", ("Uploading", 6000)), Round(1, "committed", ("Uploading", 9000), ("Ended", 7000))),
+            ["rounds"] = new JsonArray(
+                Round(open, "open", ("Uploading", 6000)),
+                Round(open - 1, "committed", ("Uploading", 9000), ("Ended", 7000))
+            ),
         };
     }
 }

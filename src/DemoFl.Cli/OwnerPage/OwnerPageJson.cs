@@ -138,6 +138,9 @@ internal sealed record PanelEntry(string Title, params string[] Lines)
     /// <summary>A share from 0 to 1, drawn as a bar.</summary>
     public double? Share { get; init; }
 
+    /// <summary>Whether the node is still working on it, so that the page asks again.</summary>
+    public bool IsPending { get; init; }
+
     /// <summary>The headings, and then the rows.</summary>
     public string[][]? Table { get; init; }
 }

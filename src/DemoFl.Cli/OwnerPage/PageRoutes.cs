@@ -13,6 +13,7 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
     public const string Session = "/api/session";
 
     private readonly LogPanels _log = new(node.Host);
+    private readonly TablePanel[] _tables = TablePanel.Of(node.Host);
 
     /// <summary>The node's sink, which a web server's handlers do not inherit.</summary>
     private readonly DiagnosticSink? _sink = DiagnosticSink.Current;
@@ -83,7 +84,10 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
                 .. CallPanels.Of(node.Host),
                 _log.Transmissions(),
             ]),
-            ("GET", "/api/data") => WriteAsync([.. datasets.SelectMany(dataset => dataset.Overview())]),
+            ("GET", "/api/data") => WriteAsync([
+                .. _tables.Select(table => table.Read()),
+                .. datasets.SelectMany(dataset => dataset.Overview()),
+            ]),
             ("GET", "/api/diagnostics") => WriteAsync([new DiagnosticPanel(_sink).Read(), .. CodePanel.Of(node.Host)]),
             ("GET", "/api/code") when Opened() is { } open => http.Response.WriteAsJsonAsync(CodeReview.Of(open), Json.RequestSectionArray),
             ("GET", "/api/policy") => WriteAsync(PolicyPanels.Of(node.Host)),

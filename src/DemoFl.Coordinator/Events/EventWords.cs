@@ -84,7 +84,7 @@ public static class EventWords
 
         string Names(IEnumerable<string> nodes) => string.Join(", ", nodes.Select(Name));
 
-        string Name(string node) => name?.Invoke(node) ?? node;
+        string Name(string node) => line.NodeNames?.GetValueOrDefault(node) is { } known ? $"{known} ({node})" : name?.Invoke(node) ?? node;
     }
 
     /// <summary>

@@ -7,6 +7,28 @@ namespace DemoFl.Coordinator.Events;
 // The coordinator's events, which CoordinatorEvent documents. Nodes appear as their short ids.
 internal abstract partial record RunLine
 {
+    /// <summary>The names of the event's nodes by their short ids. Only a queued job's log has them, whose readers have no roster.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? NodeNames { get; init; }
+
+    /// <summary>The <see cref="NodeNames"/> of an event; null if it has none.</summary>
+    /// <param name="happened">The event.</param>
+    /// <param name="nameOf">Returns a node's name, or else its short id.</param>
+    public static IReadOnlyDictionary<string, string>? NamesIn(CoordinatorEvent happened, Func<NodeId, string> nameOf)
+    {
+        var names = new Dictionary<string, string>();
+        foreach (var node in NodesIn(happened))
+        {
+            string name = nameOf(node);
+            if (name != $"{node}")
+            {
+                names[$"{node}"] = name;
+            }
+        }
+
+        return names.Count > 0 ? names : null;
+    }
+
     /// <summary>Null for an event that is not printed.</summary>
     public static RunLine? Of(CoordinatorEvent happened)
     {
@@ -70,6 +92,19 @@ internal abstract partial record RunLine
         bool declined = drop.Cause == OutCause.Declined;
         return new Dropped(drop.Round.Value, $"{drop.Node}", drop.Name, row.Cause, row.Reason, declined) { JobRound = row.JobRounds?[0] };
     }
+
+    /// <summary>The nodes that an event's text has by their ids. The queue tells waits again in its own words.</summary>
+    private static IEnumerable<NodeId> NodesIn(CoordinatorEvent happened) =>
+        happened switch
+        {
+            CoordinatorEvent.LeadersSeated m => m.Leaders.Seats.Select(seat => seat.Holder),
+            CoordinatorEvent.LeaderLost m => [m.Node],
+            CoordinatorEvent.Replaced m => [m.Holder],
+            CoordinatorEvent.TenureOver m => [m.Holder],
+            CoordinatorEvent.Refused m => [m.Node],
+            CoordinatorEvent.GroupsLost m => m.Parties,
+            _ => [],
+        };
 
     private static string[] Ids(IEnumerable<NodeId> nodes) => [.. nodes.Select(node => node.ToString())];
 

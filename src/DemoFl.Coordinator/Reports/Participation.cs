@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using DemoFl.Reporting;
 using DemoFl.V1;
@@ -23,6 +24,8 @@ internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
     private const int MaxBytes = 128 * 1024;
 
     private const int NamesShown = 20;
+    private const string AskedField = "sitesAsked";
+    private const string NotAskedField = "sitesNotAsked";
 
     /// <summary>Reads a query's commit; null if it lists no sites.</summary>
     /// <exception cref="InvalidDataException">The list is malformed.</exception>
@@ -40,6 +43,16 @@ internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
         }
     }
 
+    /// <summary>Reads the fields that <see cref="AddTo"/> gave a result's JSON; null if it has none.</summary>
+    /// <exception cref="JsonException">They are malformed.</exception>
+    public static Participation? InResult(JsonNode? result)
+    {
+        var fields = result as JsonObject;
+        var asked = fields?[AskedField].Deserialize(ParticipationJson.Default.StringArray);
+        var notAsked = fields?[NotAskedField].Deserialize(ParticipationJson.Default.AbsentMemberArray);
+        return asked is null ? null : new Participation(asked, notAsked ?? []);
+    }
+
     public ByteString ToBytes()
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(this, ParticipationJson.Default.Participation);
@@ -49,8 +62,8 @@ internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
     /// <summary>Names the sites in every format of a result, and warns of members that the job did not mean to leave out.</summary>
     public TaskResult AddTo(TaskResult result)
     {
-        result.Details["sitesAsked"] = JsonOutput.ArrayOf(Asked);
-        result.Details["sitesNotAsked"] = JsonSerializer.SerializeToNode(NotAsked, ParticipationJson.Default.AbsentMemberArray);
+        result.Details[AskedField] = JsonOutput.ArrayOf(Asked);
+        result.Details[NotAskedField] = JsonSerializer.SerializeToNode(NotAsked, ParticipationJson.Default.AbsentMemberArray);
         string note = $"Sites asked: {Listed(Asked)}.{(NotAsked is [] ? "" : $" Not asked: {WithReasons(NotAsked)}.")}";
         var missing = Array.FindAll(NotAsked, member => !member.IsIntended);
         string warning = $"The result lacks {WithReasons(missing)}. To wait for every member, set sites to all; or name the sites to ask.";

@@ -93,6 +93,9 @@ internal sealed class JobDesk : IJobDesk
 
     public IRunObserver Observe(TextWriter events) => new EventLines(events) { IsJobLog = true };
 
+    IRunObserver IJobDesk.Observe(TextWriter events, Func<Protocol.NodeId, string> nameOf) =>
+        new EventLines(events) { IsJobLog = true, NameOf = nameOf };
+
     public void Conclude(TextWriter events, JobOutcome outcome) =>
         new RunEnd(Release2Submission.TaskOf(outcome.Settings), outcome.Succeeded, outcome.Reason, outcome.Checkpoint).Conclude(
             new EventLines(events) { IsJobLog = true }

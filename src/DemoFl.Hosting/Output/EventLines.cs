@@ -20,11 +20,14 @@ internal sealed class EventLines(Action<EventLine> receive) : IRunObserver
     /// <summary>Whether these are a queued job's events, whose diagnostics are for its analyst and not for this host's sink.</summary>
     public bool IsJobLog { get; init; }
 
+    /// <summary>Names the nodes of each event; null to leave them at their ids.</summary>
+    public Func<NodeId, string>? NameOf { get; init; }
+
     public void On(CoordinatorEvent happened)
     {
         if (RunLine.Of(happened) is { } line)
         {
-            Write(line);
+            Write(NameOf is null ? line : line with { NodeNames = RunLine.NamesIn(happened, NameOf) });
         }
     }
 

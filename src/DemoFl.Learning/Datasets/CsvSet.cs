@@ -64,6 +64,9 @@ internal sealed class CsvSet
     /// <summary>The file and its format options.</summary>
     public (string Path, TableOptions Options) Table => (_path, _options);
 
+    /// <summary>The owner's mapping file, or null.</summary>
+    public string? MappingPath => HasMapping ? _mappingPath : null;
+
     private bool HasMapping => _mappingPath.Length > 0;
 
     /// <summary>Loads the train/test split within the owner's limits. Scaling is fitted on permitted training data only.</summary>
@@ -207,6 +210,13 @@ internal sealed class CsvSet
 
     /// <summary>Opens the cells without a schema.</summary>
     public TableReader OpenCells() => TableReader.Open(_path, MappedOptions());
+
+    /// <inheritdoc cref="TableOutline.Read"/>
+    public TableOutline ReadOutline()
+    {
+        var mapping = HasMapping ? TableMapping.Read(_mappingPath) : TableMapping.None;
+        return TableOutline.Read(_path, _label, mapping, mapping.Complete(_options));
+    }
 
     /// <summary>Opens the rows under a task's schema. The caller handles schema violations.</summary>
     public SchemaRows OpenRows(TableTask task) => SchemaRows.Open(_path, task.Schema, MappingTo(task), _options);

@@ -92,6 +92,12 @@ public static class Datasets
     /// <summary>Opens a table's cells without a schema; null for other data.</summary>
     internal static Func<TableReader>? ReaderOf(string spec) => IsTable(spec) ? () => Table(spec).OpenCells() : null;
 
+    /// <inheritdoc cref="CsvSet.ReadOutline"/>
+    internal static TableOutline ReadOutline(string spec) => Table(spec).ReadOutline();
+
+    /// <inheritdoc cref="CsvSet.MappingPath"/>
+    internal static string? MappingPathOf(string spec) => Table(spec).MappingPath;
+
     /// <summary>Opens a table for a model that knows its columns.</summary>
     internal static SchemaRows OpenRows(string spec, TableTask task) => Table(spec).OpenRows(task);
 

@@ -103,6 +103,8 @@ function summary(jobs) {
     ['state', d => [stateOf(d.job, d.summary), d.summary.waiting || d.job.reason].filter(Boolean).join(': ')],
     ['task or model', d => kindOf(d.job)],
     ['progress', d => progressText(d.job)],
+    ['sites', d => d.sites?.tookPart.join(', ')],
+    ['not included', d => d.sites?.absent.map(({ name, reason }) => `${name} (${reason})`).join(', ')],
     ['purpose', d => d.summary.purpose],
     ['submitted', d => clock.format(d.job.submitted) + (d.summary.author ? ` by ${d.summary.author}` : '')],
     ['ended', d => d.job.ended && clock.format(d.job.ended)],

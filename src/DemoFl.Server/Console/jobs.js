@@ -24,9 +24,10 @@ export const metricText = (metric, value) => (isShare(metric) ? percent(value) :
 /** The model of a training job, and the task of any other. */
 export const kindOf = job => (job.task && job.task !== 'training' ? job.task : job.model ?? '')
 
-/** A job that succeeded has no rounds left, even if it converged or stopped early below its limit. */
+/** A job that succeeded has no rounds left, even if it converged or stopped early. The number of calls has only a limit. */
 export function progressText(job) {
   const { done, total, unit } = progressOf(job)
+  if (job.task === 'functions') return unit === 'call' ? count(done, unit) : ''
   if (total === undefined || (job.query && !isPlan(job))) return ''
   if (job.state === 'done' && !isPlan(job)) return done === undefined ? '' : count(done, unit)
   return `${done ?? '–'} of ${count(total, unit)}`

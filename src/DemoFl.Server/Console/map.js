@@ -4,7 +4,8 @@ import { keyed, set, sizeOf, svg } from './draw.js'
 import { boxOf, spread } from './names.js'
 import { place } from './places.js'
 import { reasonOf } from './reasons.js'
-import { count, doing, openRound, stageOf } from './words.js'
+import { taskOf } from './tasks.js'
+import { count, doing, doingWords, openRound, progressOf, stageOf, stepOf } from './words.js'
 
 /** Node counts above which only leaders get spokes, and above which animations stop. */
 const [SPOKES, MOVING] = [80, 200]
@@ -15,15 +16,15 @@ const [FLAG, FLAGS] = [9, 40]
 /** Slot radius at or below which slots count as crowded. */
 const CLOSE = 20
 
-/** Icon path and label for each node state. */
+/** Icon path for each node state. */
 const MARKS = {
-  in: ['M-5 .5l3.5 3.8L5.5-4', 'update is in'],
-  training: ['', 'training'],
-  late: ['M0-6V1M0 5v.6', 'late'],
-  out: ['M-4-4l8 8M4-4l-8 8', 'sits out'],
-  gone: ['M-4-4l8 8M4-4l-8 8', 'gone'],
-  idle: ['', 'not selected for this round'],
-  spare: ['', 'without data'],
+  in: 'M-5 .5l3.5 3.8L5.5-4',
+  training: '',
+  late: 'M0-6V1M0 5v.6',
+  out: 'M-4-4l8 8M4-4l-8 8',
+  gone: 'M-4-4l8 8M4-4l-8 8',
+  idle: '',
+  spare: '',
 }
 
 const SILENT = 'M0-6V1M0 5v.6'
@@ -34,6 +35,9 @@ export function drawMap(state, now) {
   const round = openRound(state)
   const places = place([...state.nodes.values()], state.run.leaders, size.width, size.height)
   for (const p of places.nodes) Object.assign(p, { does: doing(p.node, round, now), reason: reasonOf(p.node, round, state.run, now) })
+  const task = taskOf(state)
+  const words = doingWords(task)
+  for (const p of places.nodes) p.label = words[p.does]
   const troubled = places.nodes.filter(p => p.reason && p.reason.kind !== 'awaited')
   const parts = layers(map)
   set(map, { class: places.nodes.length > MOVING ? 'many' : null })
@@ -44,7 +48,8 @@ export function drawMap(state, now) {
   drawNames(parts.names, places, troubled, { ...size, font: `12px ${getComputedStyle(map).fontFamily}` })
   drawHub(parts.hub, places, state, round)
   set(map, { 'aria-label': inWords(state, places, round, now) })
-  drawLegend(state, round, now)
+  drawLegend(state, round, now, words)
+  set(document.getElementById('map-about'), { text: `${task.nodes} and send masked ${task.part}s. Leaders, elected among them, know the masks.` })
 }
 
 function layers(map) {
@@ -93,34 +98,36 @@ function drawSpoke(line, { node, leads, does, x, y }, { centre }) {
 
 const makeNode = () => svg('g', {}, svg('title'), svg('circle', { class: 'body', pathLength: 100 }), svg('path', { class: 'mark' }))
 
-function drawNode(group, { node, x, y, size, does, reason }, kind = 'node') {
+function drawNode(group, { node, x, y, size, does, label, reason }, kind = 'node') {
   const [title, body, mark] = group.children
   const silent = reason?.kind === 'silent'
   set(group, { class: [kind, does, silent ? 'silent' : '', node.keyed || !node.present ? '' : 'keyless'].join(' ').trim() })
   group.style.transform = `translate(${x}px, ${y}px)`
-  set(title, { text: `${node.name}: ${MARKS[does][1]}${reason ? `\n${reason.why}.\n${reason.next}` : ''}` })
+  set(title, { text: `${node.name}: ${label}${reason ? `\n${reason.why}.\n${reason.next}` : ''}` })
   set(body, { r: size })
-  set(mark, { d: size < FLAG ? '' : silent ? SILENT : MARKS[does][0], transform: `scale(${size / 13})` })
+  set(mark, { d: size < FLAG ? '' : silent ? SILENT : MARKS[does], transform: `scale(${size / 13})` })
 }
 
 function drawHub(hub, { centre }, { run }, round) {
   if (!hub.firstChild) {
     hub.append(svg('circle', { class: 'groove', r: 37 }), svg('circle', { class: 'done', r: 37, pathLength: 100, transform: 'rotate(-90)' }), svg('circle', { class: 'centre', r: 31 }),
-      svg('text', { y: -8, text: 'round' }), svg('text', { class: 'number', y: 14 }), svg('text', { class: 'under', y: 54, text: 'coordinator' }))
+      svg('text', { y: -8 }), svg('text', { class: 'number', y: 14 }), svg('text', { class: 'under', y: 54, text: 'coordinator' }))
   }
   set(hub, { transform: `translate(${centre.x} ${centre.y})` })
   const share = !round ? 0 : ['Uploading', 'Reorganising'].includes(stageOf(round)) ? round.in / Math.max(1, round.selected) : 1
   set(hub.children[1], { 'stroke-dasharray': `${100 * share} 200`, visibility: share > 0 ? 'visible' : 'hidden' })
-  set(hub.children[4], { text: round?.number ?? run.committed })
+  const { done, unit } = progressOf(run)
+  set(hub.children[3], { text: unit === 'call' ? unit : 'round' })
+  set(hub.children[4], { text: round ? stepOf(run) : done })
 }
 
-function drawLegend(state, round, now) {
+function drawLegend(state, round, now, words) {
   const kinds = Object.keys(MARKS).map(does => ({ does, n: [...state.nodes.values()].filter(node => doing(node, round, now) === does).length }))
-  keyed(document.getElementById('legend'), kinds.filter(k => k.n > 0 || k.does === 'in' || k.does === 'training'), k => k.does, ({ does }) => {
+  keyed(document.getElementById('legend'), kinds.filter(k => k.n > 0 || k.does === 'in' || k.does === 'training'), k => words[k.does], ({ does }) => {
     const picture = svg('svg', { viewBox: '-14 -14 28 28', 'aria-hidden': 'true' },
-      svg('g', { class: does }, svg('circle', { class: 'body', r: 11, pathLength: 100 }), svg('path', { class: 'mark', d: MARKS[does][0] })))
+      svg('g', { class: does }, svg('circle', { class: 'body', r: 11, pathLength: 100 }), svg('path', { class: 'mark', d: MARKS[does] })))
     const item = document.createElement('li')
-    item.append(picture, document.createElement('b'), MARKS[does][1])
+    item.append(picture, document.createElement('b'), words[does])
     return item
   }, (item, { n }) => set(item.children[1], { text: n }))
 }
@@ -128,7 +135,7 @@ function drawLegend(state, round, now) {
 function inWords(state, places, round, now) {
   const leaders = places.slots.map(s => (s.node ? `${s.node.name} holds slot ${s.slot}` : `slot ${s.slot} is vacant`)).join(', ')
   const by = does => [...state.nodes.values()].filter(n => doing(n, round, now) === does).length
-  return `${count(by('in') + by('training') + by('late') + by('out') + by('idle'), 'node')} around the coordinator. ${leaders}. Updates of ${by('in')} are in, ${by('training')} train, `
+  return `${count(by('in') + by('training') + by('late') + by('out') + by('idle'), 'node')} around the coordinator. ${leaders}. ${by('in')} have answered, ${by('training')} are ${taskOf(state).work}, `
     + `${by('late')} are late, ${by('out')} sit out. The table of nodes below says the same of each.`
 }
 

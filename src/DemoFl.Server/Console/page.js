@@ -17,8 +17,9 @@ import { drawReasons } from './reasons.js'
 import { drawRounds } from './rounds.js'
 import { drawServers } from './servers.js'
 import { drawSession, listenToSession, session } from './session.js'
+import { taskOf } from './tasks.js'
 import { drawLoad } from './traffic.js'
-import { count, headline, isPlan, openRound, REPAIR, stageOf, STEPS, progressOf } from './words.js'
+import { count, headline, isPlan, openRound, REPAIR, stageOf, stepsOf, progressOf } from './words.js'
 
 const LINKS = { live: 'live', asking: 'every 5 seconds', waiting: 'connecting', lost: 'no connection' }
 
@@ -43,7 +44,8 @@ function draw() {
   set($('link'), { text: LINKS[link], 'data-state': link })
   set($('headline'), { text: title })
   set($('detail'), { text: link === 'lost' && state.heard > 0 ? lost(run) : detail })
-  document.title = run ? `${progressOf(run).done}/${progressOf(run).total} · DemoFl` : 'DemoFl'
+  const hasTotal = Boolean(run) && !taskOf(state).isOpenEnded
+  document.title = hasTotal ? `${progressOf(run).done}/${progressOf(run).total} · DemoFl` : 'DemoFl'
   drawSession(state)
   drawSignInOffer(state)
   drawStale()
@@ -58,7 +60,8 @@ function draw() {
   drawJobs(state.jobs, session.results, schedule)
   drawOnline(state, session.results)
   set($('run'), { hidden: !run })
-  for (const id of ['progress', 'steps', 'facts']) set($(id), { hidden: !run })
+  set($('progress'), { hidden: !hasTotal })
+  for (const id of ['steps', 'facts']) set($(id), { hidden: !run })
   if (run) drawRun(run, now)
   else for (const id of ['privacy', 'news']) set($(id), { hidden: true })
 }
@@ -81,14 +84,14 @@ function drawRun(run, now) {
   const leaders = run.leaders ? `${count(run.leaders, 'leader')}, term ${run.term}` : 'no leaders'
   set($('term'), { text: `${leaders} · run ${run.id.slice(0, 8)}` })
   set($('privacy'), { hidden: run.layout !== 'Plain', text: 'Plain: no privacy. The server sees every update.' })
-  const { done, total } = progressOf(run)
-  set($('progress'), { 'aria-valuenow': done, 'aria-valuemax': total })
+  const { done, total, unit } = progressOf(run)
+  set($('progress'), { 'aria-valuenow': done, 'aria-valuemax': total, 'aria-label': `${unit}s done` })
   $('progress').firstChild.style.width = `${100 * done / total}%`
   drawSteps(run)
   drawNews(now)
   drawMap(state, now)
   drawReasons(state, now)
-  if (!drawPlot(state, session.results)) drawCurves(state)
+  if (drawPlot(state, session.results)) drawCurves(state)
   drawRounds(state, now)
   drawLog(state)
   drawLoad(state)
@@ -97,13 +100,14 @@ function drawRun(run, now) {
 
 function drawSteps(run) {
   const stage = run.phase === 'InRound' ? stageOf(openRound(state)) : undefined
-  const steps = REPAIR.includes(stage) ? [{ name: 'A new leader takes over', stages: REPAIR, state: 'repair' }, ...STEPS] : STEPS
+  const usual = stepsOf(taskOf(state))
+  const steps = REPAIR.includes(stage) ? [{ name: 'A new leader takes over', stages: REPAIR, state: 'repair' }, ...usual] : usual
   const current = steps.findIndex(s => s.stages.includes(stage))
   keyed($('steps'), steps, s => s.name, s => html('li', {}, html('span', { 'aria-hidden': 'true' }), s.name), (item, step) => {
     const i = steps.indexOf(step)
     const done = current > i && !REPAIR.includes(stage)
     set(item, { 'aria-current': i === current ? 'step' : null, 'data-state': step.state ?? (done ? 'done' : 'next') })
-    set(item.firstChild, { text: step.state ? '⟳' : done ? '✓' : STEPS.indexOf(step) + 1 })
+    set(item.firstChild, { text: step.state ? '⟳' : done ? '✓' : usual.indexOf(step) + 1 })
   })
 }
 

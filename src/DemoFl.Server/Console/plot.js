@@ -2,6 +2,7 @@
 
 import { keyed, html, set } from './draw.js'
 import { request } from './session.js'
+import { taskOf } from './tasks.js'
 import { figure } from './words.js'
 
 const $ = id => document.getElementById(id)
@@ -39,18 +40,18 @@ export function drawBars(list, bars) {
     })
 }
 
-/** Draws the latest plot. Returns true if it replaces the curves, which are empty when no model is evaluated. */
+/** Draws the latest plot. Returns true if curves belong beside it, which they do not when no model is evaluated. */
 export function drawPlot(state, results) {
   const rounds = [...state.rounds.values()]
   const plot = state.locked ? results?.plot : rounds.findLast(r => r.plot)?.plot
-  const replaces = Boolean(plot) && !rounds.some(r => r.loss !== undefined)
+  const hasCurves = rounds.some(r => r.loss !== undefined) || Boolean(!plot && taskOf(state).hasModel)
   const drawn = (!state.locked || results) && rounds.findLast(r => r.isDrawn)
-  for (const curve of document.querySelectorAll('.curve')) set(curve, { hidden: replaces })
+  for (const curve of document.querySelectorAll('.curve')) set(curve, { hidden: !hasCurves })
   set($('plot'), { hidden: !plot })
-  set($('plot-title'), { hidden: !plot || replaces, text: plot?.title ?? '' })
-  set($('curves-title'), { text: replaces ? plot.title : 'Model quality' })
-  if (replaces) set($('judged'), { text: state.run.reveals })
+  set($('plot-title'), { hidden: !plot || !hasCurves, text: plot?.title ?? '' })
+  set($('curves-title'), { text: hasCurves ? 'Model quality' : plot?.title ?? 'What the server learns' })
+  if (!hasCurves) set($('judged'), { text: state.run.reveals })
   show(drawn ? `console/drawing.svg?run=${state.run.id}&round=${drawn.number}` : null)
   drawBars($('plot'), plot?.bars ?? [])
-  return replaces
+  return hasCurves
 }

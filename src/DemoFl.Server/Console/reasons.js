@@ -31,7 +31,7 @@ export function reasonOf(node, round, run, now) {
     return { kind: 'silent', why: 'leader is not responding', next: 'No action yet: if it stays silent, another node takes its slot. If that happens often, raise heartbeat or missed-beats.' }
   }
   if (does === 'out') return { kind: 'out', why: sentence(node.why ?? 'gave no reason'), next: NEXT[node.cause] ?? NEXT.Declined }
-  if (does === 'late') return { kind: 'late', why: 'update is taking more than twice the median time', next: `No action yet: the round waits for it until its deadline. ${NEXT.Late}` }
+  if (does === 'late') return { kind: 'late', why: 'its answer is taking more than twice the median time', next: `No action yet: the round waits for it until its deadline. ${NEXT.Late}` }
   if (!node.keyed && ['idle', 'spare'].includes(does) && run.leaders > 0 && run.term > 0) {
     return { kind: 'keyless', why: 'no keys with the leaders yet', next: 'No action yet: key agreement completes once it reaches every leader. If this persists, a connection is too slow; raise key-deadline.' }
   }

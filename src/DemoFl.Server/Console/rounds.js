@@ -1,9 +1,10 @@
 // The rounds in a row: how long each part took, who was in, what went wrong.
 
 import { keyed, set, svg, html } from './draw.js'
-import { describe, partOf, time } from './words.js'
+import { taskOf } from './tasks.js'
+import { describe, partOf, progressOf, time } from './words.js'
 
-const PARTS = { train: 'training', close: 'aggregating', save: 'saving', repair: 'replacing a leader' }
+const PARTS = { close: 'aggregating', save: 'saving', repair: 'replacing a leader' }
 const COLUMN = 44
 const HEIGHT = 144
 const TOP = 18
@@ -12,7 +13,9 @@ const TALL = 5
 let chosen = null
 
 export function drawRounds(state, now) {
-  drawStages()
+  const task = taskOf(state)
+  drawStages(task)
+  drawNumbering(state)
   const timeline = document.getElementById('timeline')
   const rounds = [...state.rounds.values()].slice(-Math.max(3, Math.floor(timeline.clientWidth / COLUMN)))
   const spans = new Map(rounds.map(r => [r.number, spansOf(r, now)]))
@@ -24,11 +27,11 @@ export function drawRounds(state, now) {
   if (!rounds.some(r => r.number === chosen)) chosen = null
   const current = rounds.find(r => r.number === chosen) ?? rounds.at(-1)
   keyed(timeline, rounds, r => r.number, round => makeColumn(round, state), (column, round) => {
-    set(column, { 'aria-selected': round === current, tabindex: round === current ? 0 : -1, 'data-state': round.state, 'aria-label': describe(round, now, nameOf) })
+    set(column, { 'aria-selected': round === current, tabindex: round === current ? 0 : -1, 'data-state': round.state, 'aria-label': describe(round, now, nameOf, task) })
     drawColumn(column, round, spans.get(round.number), most)
   })
   timeline.follow = () => drawRounds(state, now)
-  set(document.getElementById('chosen'), { text: current ? describe(current, now, nameOf) : 'None yet.' })
+  set(document.getElementById('chosen'), { text: current ? describe(current, now, nameOf, task) : 'None yet.' })
 }
 
 function makeColumn(round) {
@@ -85,7 +88,15 @@ function spansOf(round, now) {
   return spans
 }
 
-function drawStages() {
-  keyed(document.getElementById('stages'), [...Object.entries(PARTS), ['', 'Above each column: how many parties are in the sum, and seconds']], ([part]) => part,
+/** Explains the columns' numbers once they are ahead of the progress in the heading. */
+function drawNumbering({ run, rounds }) {
+  const { done, unit } = progressOf(run)
+  const isAhead = [...rounds.values()].some(round => round.number > done + (round.state === 'open' ? 1 : 0))
+  const others = unit === 'round' ? 'Preparation, evaluations and aborted rounds have numbers too' : `A ${unit} can take several`
+  set(document.getElementById('numbering'), { hidden: !isAhead, text: `These are the protocol’s rounds, as in the log. ${others}.` })
+}
+
+function drawStages({ work }) {
+  keyed(document.getElementById('stages'), [['train', work], ...Object.entries(PARTS), ['', 'Above each column: how many parties are in the sum, and seconds']], ([, name]) => name,
     ([part, name]) => html('li', {}, ...(part ? [svg('svg', { 'aria-hidden': 'true' }, svg('rect', { class: `part ${part}`, width: 14, height: 14, rx: 3 }))] : []), name), () => {})
 }

@@ -1,6 +1,7 @@
 // What the state of a federation is called, for people who see one for the first time.
 
 import { coordinates, elsewhere, lacksCoordinator } from './servers.js'
+import { SIDE_ROUNDS, taskOf, TRAINING } from './tasks.js'
 
 export const count = (n, one, many = `${one}s`) => `${n} ${n === 1 ? one : many}`
 
@@ -25,6 +26,12 @@ export function progressOf(run) {
   return run.outcome?.succeeded ? { ...progress, total: progress.done } : progress
 }
 
+/** The job's own number of the round, boosting round, call or question under way. The protocol's round numbers also count other rounds. */
+export function stepOf(run) {
+  const { done, total } = progressOf(run)
+  return Math.min(done + 1, total)
+}
+
 /** Whether a run or job is a study plan. */
 export const isPlan = run => run?.progress?.unit === 'question'
 
@@ -40,16 +47,16 @@ export function bytes(n) {
 }
 
 /** The steps of a round as people are shown them, with the coordinator's stages that belong to each. */
-export const STEPS = [
-  { name: 'Parties train', stages: ['Uploading'], part: 'train' },
+export const stepsOf = ({ steps: [first, last] }) => [
+  { name: first, stages: ['Uploading'], part: 'train' },
   { name: 'Leaders agree on participants', stages: ['Intersecting', 'Agreeing'], part: 'close' },
   { name: 'The sum is unmasked', stages: ['Closing', 'Releasing'], part: 'close' },
-  { name: 'New model', stages: ['Committing'], part: 'save' },
+  { name: last, stages: ['Committing'], part: 'save' },
 ]
 
 export const REPAIR = ['Reorganising', 'Resealing']
 
-export const partOf = stage => (REPAIR.includes(stage) ? 'repair' : STEPS.find(s => s.stages.includes(stage))?.part)
+export const partOf = stage => (REPAIR.includes(stage) ? 'repair' : stepsOf(TRAINING).find(s => s.stages.includes(stage))?.part)
 
 export const openRound = state => [...state.rounds.values()].findLast(r => r.state === 'open')
 
@@ -63,12 +70,18 @@ export function doing(node, round, now) {
   return { In: 'in', Out: 'out' }[node.part] ?? 'idle'
 }
 
+/** The words for each result of `doing`. */
+export const doingWords = ({ work, part }) => ({
+  in: `${part} is in`, training: work, late: 'late', out: 'sits out', gone: 'gone', idle: 'not selected for this round', spare: 'without data',
+})
+
 /** The heading, and the line under it. */
 export function headline(state, now) {
   const { run } = state
   if (!run) return betweenJobs(state) ?? elsewhere(state.servers) ?? ['No run is coordinated here', 'Another institution is the coordinator, and its page shows the run. This page shows it if this institution takes over.']
   const { done, total, unit } = progressOf(run)
-  if (run.outcome?.succeeded && isPlan(run)) return ['The plan has ended', `${run.outcome.reason}.`]
+  const task = taskOf(state)
+  if (run.outcome?.succeeded && task.ended) return [task.ended, `${run.outcome.reason}.`]
   if (run.outcome) return [run.outcome.succeeded ? `Done: ${count(done, unit)} committed` : 'The run has ended early', `${run.outcome.reason}.`]
   const nodes = [...state.nodes.values()].filter(n => n.present)
   const keyed = nodes.filter(n => n.keyed).length
@@ -89,7 +102,7 @@ export function headline(state, now) {
     case 'AwaitingCall':
       return ['Waiting for the next call', `The driver has had ${count(done, 'call')} answered. Other jobs can run meanwhile.`]
     case 'Held':
-      return ['Paused', `${done} of ${total} ${unit}s are done. No new round opens until an operator resumes the run${state.servers.length === 0 ? ', or this server restarts' : ''}.`]
+      return ['Paused', `${task.isOpenEnded ? '' : `${done} of ${total} ${unit}s are done. `}No new round opens until an operator resumes the run${state.servers.length === 0 ? ', or this server restarts' : ''}.`]
     default:
       return inRound(state, now)
   }
@@ -110,36 +123,44 @@ function betweenJobs({ jobs, takesJobs, servers, busy }) {
     : ['Waiting for a job', 'Submit one with “demofl job submit”. Nodes that were started with --stay take part in it.']
 }
 
+function titleOf(run, task) {
+  const { done, total, unit } = progressOf(run)
+  if (isPlan(run)) return `Asking question ${stepOf(run)} of ${total}`
+  if (unit === 'call') return `Answering call ${stepOf(run)}`
+  return task.isOpenEnded ? task.activity : `${task.activity}: ${done} of ${total} ${unit}s done`
+}
+
 function inRound({ run, rounds, nodes }, now) {
   const round = openRound({ rounds })
-  const { done, total, unit } = progressOf(run)
-  const trains = run.progress || [...rounds.values()].every(r => ['Training', 'Calibration', 'Evaluation', 'Means', 'Variances'].includes(r.kind))
-  const activity = trains ? 'Learning' : 'Counting'
-  const title = isPlan(run) ? `Asking question ${Math.min(done + 1, total)} of ${total}` : `${activity}: ${done} of ${total} ${unit}s done`
+  const task = taskOf({ run, rounds })
+  const title = titleOf(run, task)
   if (!round) return [title, 'The next round opens.']
   const stage = stageOf(round)
   const late = [...nodes.values()].filter(n => doing(n, round, now) === 'late').map(n => n.name)
   const silent = [...nodes.values()].filter(n => n.silent && n.slot !== undefined).map(n => n.name)
-  if (stage === 'Reorganising') return ['A leader is lost, and another node takes its slot', `Round ${round.number} waits. Nobody has to train again.`]
-  if (stage === 'Resealing') return ['A new leader has taken the slot', `${round.resealed} parties have resealed their mask seeds to it. Round ${round.number} continues.`]
-  if (silent.length > 0) return [title, `Round ${round.number}: no answer from ${list(silent)}, a leader.`]
-  if (late.length > 0) return [title, `Round ${round.number} still waits for ${list(late)}; ${round.in} of ${round.selected} parties are in.`]
-  if (stage === 'Uploading') return [title, `Round ${round.number}: ${round.in} of ${round.selected} parties have sent their masked update.`]
-  return [title, `Round ${round.number}: the updates of ${round.intersection ?? round.in} of ${round.selected} parties are being aggregated.`]
+  if (stage === 'Reorganising') return ['A leader is lost, and another node takes its slot', 'The round waits. Nobody has to repeat any work.']
+  if (stage === 'Resealing') return ['A new leader has taken the slot', `${round.resealed} parties have resealed their mask seeds to it. The round continues.`]
+  const label = round.kind === 'Training' ? `Round ${stepOf(run)}` : SIDE_ROUNDS[round.kind]
+  const part = round.kind in SIDE_ROUNDS ? 'answer' : task.part
+  const say = text => [title, label ? `${label}: ${text}.` : sentence(text)]
+  if (silent.length > 0) return say(`no answer from ${list(silent)}, a leader`)
+  if (late.length > 0) return say(`still waiting for ${list(late)}; ${round.in} of ${round.selected} parties are in`)
+  if (stage === 'Uploading') return say(`${round.in} of ${round.selected} parties have sent their masked ${part}`)
+  return say(`the ${part}s of ${round.intersection ?? round.in} of ${round.selected} parties are being aggregated`)
 }
 
 export const list = names => (names.length > 3 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more` : names.join(', '))
 
 /** A round in a sentence or two. */
-export function describe(round, now, nameOf) {
+export function describe(round, now, nameOf, { part }) {
   const seconds = ((round.state === 'open' ? now : round.stages.at(-1).at) - round.stages[0].at) / 1000
   const what = { Means: ' (the means of all columns)', Variances: ' (the variances of all columns)' }[round.kind] ?? ''
   const parts = [
     round.state === 'open' ? `Round ${round.number}${what} is open for ${time(seconds)}: ${round.in} of ${round.selected} parties are in.`
       : round.state === 'aborted' ? `Round ${round.number}${what} was aborted after ${time(seconds)}: ${round.reason}.`
         : round.state !== 'committed' ? `Round ${round.number}: ${round.kind.toLowerCase()} by ${round.intersection} parties, in ${time(seconds)}.`
-          : `Round ${round.number}${what}: the updates of ${round.intersection} of ${round.selected} parties, in ${time(seconds)}.`,
-    ...round.replacements.map(r => `Slot ${r.slot} was taken over by ${nameOf(r.holder)} in ${time(r.seconds)}; nobody trained again.`),
+          : `Round ${round.number}${what}: the ${part}s of ${round.intersection} of ${round.selected} parties, in ${time(seconds)}.`,
+    ...round.replacements.map(r => `Slot ${r.slot} was taken over by ${nameOf(r.holder)} in ${time(r.seconds)}; nobody repeated any work.`),
   ]
   if (round.figures) parts.push(`${round.figures[0].toUpperCase()}${round.figures.slice(1)}.`)
   else if (round.accuracy !== undefined) parts.push(`Accuracy ${percent(round.accuracy)}, loss ${figure(round.loss)}.`)

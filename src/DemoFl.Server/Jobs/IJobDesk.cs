@@ -39,6 +39,9 @@ public interface IJobDesk
     /// <summary>Writes what happens in a run as JSON objects, one a line, each at once.</summary>
     IRunObserver Observe(TextWriter events);
 
+    /// <summary>The same, with the names of the nodes that an event has by their ids.</summary>
+    internal IRunObserver Observe(TextWriter events, Func<Protocol.NodeId, string> nameOf) => Observe(events);
+
     /// <summary>Likewise the end of a run.</summary>
     void Conclude(TextWriter events, JobOutcome outcome);
 }

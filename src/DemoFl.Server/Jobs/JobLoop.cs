@@ -185,7 +185,7 @@ internal sealed class JobLoop(
         }
 
         var job = PrepareForTurn(entry, loaded, record);
-        var observer = desk.Observe(events.Writer);
+        var observer = desk.Observe(events.Writer, node => listener.Current.Run?.Names.Of(node) ?? $"{node}");
         var turn = new JobTurn(entry, job, record, listener.Current, observer, clock);
         var supervisor = new TurnSupervisor(_schedule, store, _sites, listener.Current, clock);
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -11,6 +11,11 @@ internal sealed partial class JobStore
     /// <summary>Names the jobs ahead of a queued one. This is not stored, so that monitoring does not take it for a stall.</summary>
     public JobEntry WithPlaceInQueue(JobEntry job, DateTimeOffset now)
     {
+        if (StoredWaits.IsSuspended(job))
+        {
+            return new JobEntry(job) { Waiting = DescribeSuspension(job) };
+        }
+
         var queued = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(job.SubmittedUnixMs, job.ResumedUnixMs));
         if (job.State != JobState.Waiting || job.Waiting.Length > 0 || now - queued < JobTurn.Noticeable)
         {
@@ -32,5 +37,19 @@ internal sealed partial class JobStore
         var older = jobs.Where(j => j.State == JobState.Waiting && j.Number < job.Number);
         int others = older.Count(j => j.RunsBetweenRounds || !job.RunsBetweenRounds);
         return new JobEntry(job) { Waiting = behind + (others > 0 ? $" and {others} more" : "") };
+    }
+
+    /// <summary>Replaces the stored mark, which speaks of queries whichever job has the turn.</summary>
+    private string DescribeSuspension(JobEntry job)
+    {
+        if (job.State != JobState.Waiting)
+        {
+            // The mark stays until the job's next turn has loaded it.
+            return "";
+        }
+
+        string state = job.IsDriven ? "suspended between calls" : "suspended";
+        var running = Array.Find(All, other => other.State == JobState.Running);
+        return running is null ? $"{state} until its next turn" : $"{state} while {JobAccess.Mention(job, running)} runs";
     }
 }

@@ -3,7 +3,9 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
+using DemoFl.Relay.Jobs;
 using DemoFl.Reporting;
 using DemoFl.V1;
 
@@ -68,9 +70,32 @@ internal sealed class JobDetails
             fileRows,
             [.. diagnostics.WithoutRepeats()],
             problem
-        );
+        )
+        {
+            Sites = job.HasModel ? report.Content?.Sites : SitesOfQuery(job, folder, result.Content),
+        };
 
         JobFileRow FileRow(JobFileInfo file) => new(file.Name, file.Size, file.Sha256, job.Inputs.Contains(file));
+    }
+
+    /// <summary>A query that was stopped or has failed has no result, and its sites are only in its journal.</summary>
+    private static ModelSites? SitesOfQuery(JobEntry job, string folder, JsonNode? result)
+    {
+        try
+        {
+            var sites = Participation.InResult(result);
+            if (sites is null && JobStore.IsOver(job))
+            {
+                sites = Participation.In(JobFolder.ProgressIn(folder)?.LastCommit);
+            }
+
+            return sites is null ? null : new ModelSites(sites.Asked, sites.NotAsked);
+        }
+        catch (Exception e) when (e is JsonException or InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            // The rest of the page does not depend on them.
+            return null;
+        }
     }
 
     /// <summary>A result of release 3 has its figure and shown tables only in its page. Those tables are added to the result.</summary>

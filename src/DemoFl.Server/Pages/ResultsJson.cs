@@ -60,7 +60,11 @@ internal sealed record JobDetail(
     IReadOnlyList<JobFileRow> Files,
     IReadOnlyList<Diagnostic> Diagnostics,
     string? Problem
-);
+)
+{
+    /// <summary>The sites in the job's sums, and the other members; null if they are not known.</summary>
+    public ModelSites? Sites { get; init; }
+}
 
 /// <summary>A file for download, with its size in bytes.</summary>
 internal sealed record JobFileRow(string Name, ulong Size, string Sha256, bool Input);

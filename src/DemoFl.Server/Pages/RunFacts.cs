@@ -23,6 +23,9 @@ internal sealed record RunFacts(
     /// <summary>The job's number, which operations name; null outside a queue.</summary>
     public uint? Job { get; init; }
 
+    /// <summary>The name of a built-in task; null for a program's own.</summary>
+    public string? Task { get; init; }
+
     /// <summary>The progress in the task's own unit, or null.</summary>
     public Learning.TaskProgress? Progress { get; init; }
 

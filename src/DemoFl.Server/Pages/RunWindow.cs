@@ -84,6 +84,7 @@ internal sealed class RunWindow(Job job, RunFeed feed, CoordinatedRun run, Remov
             rules.EffectiveLeaders, rules.KMin, view.Waiting, view.Holding, operable, view.Outcome)
         {
             Job = job.Submission.Number > 0 ? job.Submission.Number : null,
+            Task = job.Definition.Task.IsBuiltIn ? job.Definition.Task.Name : null,
             Progress = StatusFigures.FromWire(status.Progress),
             Reveals = job.Definition.Declaration.Sentence(rules.Layout),
         };

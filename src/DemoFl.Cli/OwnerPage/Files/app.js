@@ -23,6 +23,9 @@ let timer = null
 let drawnHash = null
 let heard = null
 
+/** Whether a shown entry is still being worked on, so that the panels are read again. */
+let isPending = false
+
 function waitingText(count) {
   if (count === 0) return 'Nothing waits for your decision'
   return count === 1 ? '1 request waits for your decision' : `${count} requests wait for your decision`
@@ -78,15 +81,18 @@ async function refresh() {
   const overdue = setTimeout(() => turn === latest && drawStale(client.away, section), OVERDUE)
   try {
     const node = await call('GET', `api/state?open=${encodeURIComponent(digest)}`)
-    const panels = isOpened && TITLES.has(section) ? await call('GET', `api/${section}`) : []
+    const panels = (isOpened || isPending) && TITLES.has(section) ? await call('GET', `api/${section}`) : []
     if (turn !== latest) return
     heard = Date.now()
     draw(node, section, digest)
+    if (isOpened || isPending) {
+      isPending = panels.some(panel => panel.entries.some(entry => entry.isPending))
+      $('panels').replaceChildren(...panels.map(panelOf))
+      set($('read'), { hidden: panels.length === 0, text: `As of ${timeText(heard)}. Reload the page for later entries.` })
+    }
     if (isOpened) {
       drawnHash = hash
       $('confirm').close()
-      $('panels').replaceChildren(...panels.map(panelOf))
-      set($('read'), { hidden: panels.length === 0, text: `As of ${timeText(heard)}. Reload the page for later entries.` })
       $('title').focus()
     }
   } catch (refusal) {
