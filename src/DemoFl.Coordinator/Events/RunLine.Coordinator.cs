@@ -7,7 +7,7 @@ namespace DemoFl.Coordinator.Events;
 // The coordinator's events, which CoordinatorEvent documents. Nodes appear as their short ids.
 internal abstract partial record RunLine
 {
-    /// <summary>The names of the event's nodes by their short ids. Only a queued job's log has them, whose readers have no roster.</summary>
+    /// <summary>The names of the event's nodes by their short ids; only in a queued job's log, whose readers have no roster.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? NodeNames { get; init; }
 

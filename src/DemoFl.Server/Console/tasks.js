@@ -2,7 +2,7 @@
 
 /**
  * `activity` heads the page, and a party does `work` to send its `part`. `steps` are the first and last step of a round, and `nodes` begins
- * the map's caption. With `isOpenEnded`, the planned rounds are only a limit. `ended` heads the page after a success, in place of the count.
+ * the map's caption. With `isOpenEnded`, the planned rounds are only a limit. `ended` heads the page after a success.
  */
 const OWN = {
   activity: 'Counting', work: 'computing', part: 'answer', steps: ['Parties compute', 'The sum is stored'],
@@ -35,7 +35,10 @@ const TASKS = {
 
 /** The kinds of a training job's rounds that train nothing. */
 export const SIDE_ROUNDS = {
-  Calibration: 'Calibrating the scales', Evaluation: 'Evaluating the model', Means: 'Measuring the columns', Variances: 'Measuring the columns',
+  Calibration: 'Calibrating the scales',
+  Evaluation: 'Evaluating the model',
+  Means: 'Measuring the columns',
+  Variances: 'Measuring the columns',
 }
 
 /** The words for the run. A program's own task has no name here, and is known by its rounds. */

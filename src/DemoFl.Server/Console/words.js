@@ -26,7 +26,7 @@ export function progressOf(run) {
   return run.outcome?.succeeded ? { ...progress, total: progress.done } : progress
 }
 
-/** The job's own number of the round, boosting round, call or question under way. The protocol's round numbers also count other rounds. */
+/** The job's own number of the round, call or question under way. The protocol's round numbers also count other rounds. */
 export function stepOf(run) {
   const { done, total } = progressOf(run)
   return Math.min(done + 1, total)
@@ -72,7 +72,8 @@ export function doing(node, round, now) {
 
 /** The words for each result of `doing`. */
 export const doingWords = ({ work, part }) => ({
-  in: `${part} is in`, training: work, late: 'late', out: 'sits out', gone: 'gone', idle: 'not selected for this round', spare: 'without data',
+  in: `${part} is in`, training: work, late: 'late', out: 'sits out', gone: 'gone',
+  idle: 'not selected for this round', spare: 'without data',
 })
 
 /** The heading, and the line under it. */
