@@ -43,6 +43,11 @@ public sealed class ErrorTableTests
         // Of a file that only a node writes: tested with that node's reader.
         "held-out split",
 
+        // The causes that a call's failure gives for a refused argument: tested beside their check.
+        "it is not one text", "another type or shape", "to get its default", "a text is missing", "it has the number", "' is not plain; ",
+        "the label or key", "characters in a formula", "begin with a bracket", "its brackets are nested", "is a range of numbers",
+        "is no column of the table", "is not allowed there",
+
         // Needs a runner of another release.
         "The reply has an unknown warning",
 

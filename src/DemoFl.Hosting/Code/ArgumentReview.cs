@@ -9,6 +9,7 @@ internal static class ArgumentReview
 {
     private const string CouldBeCode = "A text among them could be code, which runs at your site if a function evaluates it.";
     private const string SinglesOut = "A free number, coefficient or formula can still single out one person";
+    private const string MarksOfCode = "([{`\"';";
     private const int MaxNames = 10;
 
     /// <summary>The keys that say which rows and sites are used, and how much. The others only tune the protocol.</summary>
@@ -68,7 +69,7 @@ internal static class ArgumentReview
     private static string[] NamesLikeCode(TableHandover? table)
     {
         string[] names = table is null ? [] : [.. table.ColumnNames, .. table.CategoryNames];
-        string[] found = [.. names.Where(name => name.AsSpan().ContainsAny("([{`\"';")).Distinct()];
+        string[] found = [.. names.Where(name => name.Any(MarksOfCode.Contains)).Distinct()];
         if (found is [])
         {
             return [];

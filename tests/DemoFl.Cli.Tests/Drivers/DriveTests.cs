@@ -238,6 +238,25 @@ public sealed class DriveTests : FolderTests
             "released is {names}, but the functions that are marked as released are: {names}. Leave the key out, and it is filled in."
         );
 
+        await SaysAsync(Declaring("numbers(2, 1)"), [], "The functions' declarations are invalid: {reason}.");
+        await SaysAsync(
+            Declaring("formula"),
+            ["""--set=argument-rules={"functions":[]}"""],
+            "{key} differs from what the functions declare. Open a new job without the key, which is filled in."
+        );
+        await SaysAsync(
+            Declaring("one_of('x' * 70_000)"),
+            [],
+            "The functions' declarations exceed 64 KiB. Replace long lists of choices by a pattern."
+        );
+        await SaysAsync(
+            Declaring("column"),
+            [],
+            "A parameter is declared as a column or a category, and schema is not set. Set it, or declare choices or a pattern."
+        );
+
+        static string Declaring(string rule) => $"import demofl\n@demofl.summed(x=demofl.{rule})\ndef f(path, x): pass";
+
         async Task SaysAsync(string code, string[] more, string message)
         {
             // No server listens there, so a submission would fail otherwise.

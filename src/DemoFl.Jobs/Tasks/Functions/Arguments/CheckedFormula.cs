@@ -52,7 +52,7 @@ internal sealed partial class CheckedFormula
     {
         if (text.Length > ExpressionParser.MaxLength)
         {
-            throw new FormatException($"a formula has at most {ExpressionParser.MaxLength} characters");
+            throw new FormatException($"there can be at most {ExpressionParser.MaxLength} characters in a formula");
         }
 
         string rendering = new CheckedFormula(text, names).Formula();
@@ -96,7 +96,7 @@ internal sealed partial class CheckedFormula
     {
         if (++_depth > ExpressionParser.MaxDepth)
         {
-            throw new FormatException($"it is nested more than {ExpressionParser.MaxDepth} deep");
+            throw new FormatException($"its brackets are nested more than {ExpressionParser.MaxDepth} deep");
         }
 
         string text = Signed(isInCall);
@@ -159,7 +159,7 @@ internal sealed partial class CheckedFormula
             throw new FormatException($"'{name}' is not plain; {PlainNames.Rule}");
         }
 
-        return _names.IsColumn(name) || !_names.HasSchema ? name : throw new FormatException($"the table has no column '{name}'");
+        return _names.IsColumn(name) || !_names.HasSchema ? name : throw new FormatException($"'{name}' is no column of the table");
     }
 
     private string Constant()
@@ -208,7 +208,7 @@ internal sealed partial class CheckedFormula
         string name = "";
         if (AfterNext == "=")
         {
-            name = ArgumentNames.Contains(Next) ? $"{Take()} = " : throw new FormatException($"the argument '{Next}' is not allowed");
+            name = ArgumentNames.Contains(Next) ? $"{Take()} = " : throw new FormatException($"'{Next}' is not allowed there");
             Require("=");
         }
 

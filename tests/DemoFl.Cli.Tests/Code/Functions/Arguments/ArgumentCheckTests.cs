@@ -30,10 +30,17 @@ public sealed class ArgumentCheckTests
     [InlineData("~ I(age * (1:9 == 1))", "range of numbers")]
     [InlineData("~ I(age %in% c(2, 1)^age)", "another operator")]
     [InlineData("(\"id\") ~ age", "begin with a bracket")]
-    [InlineData("~ weight", "no column 'weight'")]
+    [InlineData("~ weight", "'weight' is no column")]
     [InlineData("~ I(1 < age < 2)", "between two comparisons")]
     public void Apply_FormulaOutsideTheGrammar_IsRefusedWithItsCause(string text, string cause) =>
         Assert.Contains(cause, Refusal(Formula, new TextValue(text)), StringComparison.Ordinal);
+
+    [Fact]
+    public void Apply_FormulaBeyondTheLimits_IsRefused()
+    {
+        Assert.Contains("nested", Refusal(Formula, new TextValue($"~{new string('(', 1_000)}")), StringComparison.Ordinal);
+        Assert.Contains("at most", Refusal(Formula, new TextValue($"~ age{new string(' ', 2_000)}")), StringComparison.Ordinal);
+    }
 
     [Fact]
     public void Apply_SeveralFormulasThatRWouldPasteTogether_AreRefused() =>
