@@ -80,12 +80,29 @@ internal sealed class DisclosurePreview
             .. _questions.SelectMany(question =>
                 new ExpressionFindings(question.Name, question.Study, _table).Find(RowsOf(question.Study).Used)
             ),
+            .. CloseCohorts(),
             .. ExactCurves(),
             .. FittedModels(),
         ];
 
         DisclosureFinding[] After(QuestionWeights[] answers) =>
             new LinearFindings(log, answers, asked, _table, _cancellation).Find(_questions.Max(question => question.Study.MinRows));
+    }
+
+    private IEnumerable<DisclosureFinding> CloseCohorts()
+    {
+        int minRows = _questions.Max(question => question.Study.MinRows);
+        var history = new RowHistory(_source.Book, minRows);
+        foreach (var (name, study) in history.IsEmpty ? [] : _questions)
+        {
+            var cohort = CohortSketch.Of(_table, study.Cohort.Fields, RowsOf(study).Used);
+            foreach (var earlier in history.CloseToPlanned(cohort))
+            {
+                string[] sources = [$"'{name}'", DisclosureKeys.Source(earlier.Text, isEarlier: true)];
+                string key = DisclosureKeys.CloseCohort(name, earlier.Key);
+                yield return new DisclosureFinding(FindingKind.CloseCohort, sources, [], minRows) { Key = key };
+            }
+        }
     }
 
     private IEnumerable<DisclosureFinding> ExactCurves()

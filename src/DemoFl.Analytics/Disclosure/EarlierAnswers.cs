@@ -47,6 +47,10 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         } while (WeightsOf(query) is { } weights && !book.TryEnterWeights(weights.ToJson(), earlier.Length));
     }
 
+    /// <summary>Whether the round's parties must first be adopted, because training or code has had a few more or less.</summary>
+    public bool FollowsOtherSites(RoundOrder order) =>
+        source.AsksOwner && book.CheckedGroup != ExactGroup.Of(order) && new EarlierSets(source).ExposeWithJob(QueryLevels.PartiesOf(order));
+
     /// <summary>Whether the linear test lets these weights pass unasked.</summary>
     public bool Admits(TableQuery query) => ObjectionTo(query, WeightLog.Read(source)) is null;
 
@@ -145,6 +149,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             return true;
         }
 
+        reason ??= FollowsOtherSites(order) ? ExactAnswers.OtherGroup : ObjectionAfterCode(query);
         if (book.CheckedGroup == ExactGroup.Of(order))
         {
             string? ofSites = new SiteHistory(source, book, order).ObjectionTo(query, TestedByNewcomers == query.Text);
@@ -158,6 +163,21 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
 
         RequireApproval(order, query, failed);
         return true;
+    }
+
+    /// <summary>Code could have summed any group of its cohort, so here the question's own groups are compared too.</summary>
+    private string? ObjectionAfterCode(TableQuery query)
+    {
+        if (!source.AsksOwner || new RowHistory(source.Book, query.MinRows) is not { HasCode: true } history)
+        {
+            return null;
+        }
+
+        var sketches = query.Subsets.Prepend(query.Rows).Select(rows => query.Table.SketchOf(query.Fields, rows));
+        return sketches.Any(history.IsCloseToCode)
+            ? $"its rows, or those of a group, differ in fewer than {query.MinRows} persons from a cohort that code has had; "
+                + "use the same rows as before"
+            : null;
     }
 
     /// <summary>Null if the question passes the linear test.</summary>

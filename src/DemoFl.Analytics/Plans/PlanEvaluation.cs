@@ -30,8 +30,10 @@ internal sealed class PlanEvaluation
         _plan = offer.Plan;
         _questions = [.. offer.Own.Where(IsReadable)];
         Unreadable = offer.Own.Count() - _questions.Length;
+        DisclosureFinding[] ofSites = [];
         try
         {
+            ofSites = ChangedSites(offer, source);
             var answered = skipsAnswered ? WeightLog.Read(source) : [];
             _questions = Array.FindAll(_questions, question => !Array.Exists(answered, entry => entry.IsOf(_plan.QuestionOf(question))));
             _preview = _questions is []
@@ -44,7 +46,7 @@ internal sealed class PlanEvaluation
             Findings = [DisclosurePreview.Untested(e)];
         }
 
-        Findings = [.. Findings, .. PlanWords.SiteDifferences(offer), .. PlanWords.OwnEstimates(offer), .. OwnGroups()];
+        Findings = [.. Findings, .. ofSites, .. PlanWords.SiteDifferences(offer), .. PlanWords.OwnEstimates(offer), .. OwnGroups()];
 
         bool IsReadable(PlannedQuestion question) =>
             version.Problems is []
@@ -69,6 +71,13 @@ internal sealed class PlanEvaluation
             where failure is not null
             select $"'{question.Name}': {failure}.",
         ];
+
+    private static DisclosureFinding[] ChangedSites(PlanOffer offer, OwnerTableSource source)
+    {
+        var earlier = new EarlierSets(source);
+        var findings = offer.Own.Select(question => earlier.FindingFor(question.Name, question.Sites, offer.Plan.MinSites));
+        return [.. findings.OfType<DisclosureFinding>()];
+    }
 
     /// <summary>Whether a site's rows all lie in one of the groups that a question compares.</summary>
     private static bool HasOneGroup(Study study, StudyRows rows) =>

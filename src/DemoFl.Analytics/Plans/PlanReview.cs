@@ -48,7 +48,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             {
                 findings =
                 [
-                    .. findings,
+                    .. findings.Where(found => found.Kind != FindingKind.CloseCohort),
                     new(FindingKind.ChangedRows, ["the answers for the approved version"], [], (int)amended.ChangedRows),
                 ];
             }

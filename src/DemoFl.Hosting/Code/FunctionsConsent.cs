@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Learning;
@@ -20,6 +21,10 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
     private volatile string? _joined;
 
     public CodePermit Permit => field ??= new CodePermit(IsApproved, LogStart) { ReadNote = ReadNote };
+
+    public string[] Disclosures => _jobs.Find(OwnerRequest.OfJob(JobRequests.Of(job.Offer)))?.Job!.Disclosures ?? [];
+
+    public bool CoversChangedSites => Disclosures.Contains(DisclosureKeys.ChangedSites(job.Sites));
 
     private CodeStore Store => new(host.Owner.State, job.DataPath!);
 

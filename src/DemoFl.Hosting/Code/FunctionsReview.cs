@@ -36,13 +36,15 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
         string copying = Request.MaxNumbers >= survey.Table?.Cells ? " The limits allow copying your cohort." : "";
         var finding = new RequestFinding(Risk.High, Unprotected + copying, Advice);
         string pair = offer.HasTwoSites ? " Two sites can compute each other's totals." : "";
-        return request with
+        request = request with
         {
             Columns = columns,
             Reveals = [.. request.Reveals, .. Details(offer, survey)],
             Summary = new RequestSummary(finding, survey.Persons, columns, AnswersOf(offer, survey), survey.Sites.Summary + pair),
             Guarantee = new OwnerGuarantee(host, job.Site, offer).OfJob(),
         };
+        request = survey.Sites.AddTo(request, job.Sites);
+        return survey.CloseCohort is { } close ? request.With(close) : request;
     }
 
     private string AnswersOf(JobOffer offer, Survey survey)
@@ -115,7 +117,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
                 return survey;
             }
 
-            string persons = $"{table.Persons:N0} of your {table.AllPersons:N0} persons";
+            string persons = table.Share;
             if (table.Persons < job.MinRows)
             {
                 survey.Remarks.Add($"The cohort has fewer than {job.MinRows} persons. If you approve, the job fails with that reason.");
@@ -125,6 +127,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             return survey with
             {
                 Persons = persons,
+                CloseCohort = job.AnswersOn(table)?.FindingForJob(),
                 Table = new TableSize(table.Value.Rows, table.Value.Columns.Count),
             };
         }
@@ -141,6 +144,8 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
     {
         /// <summary>The cohort's size; null if the node does not read the data.</summary>
         public TableSize? Table { get; init; }
+
+        public JobFinding? CloseCohort { get; init; }
 
         public List<string> Remarks { get; } = [];
     }

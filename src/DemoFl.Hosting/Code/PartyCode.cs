@@ -90,6 +90,6 @@ internal sealed class PartyCode(NodeHost host, JobConsent consent, DatasetCatalo
             throw CodeAdmission.Refusal(host.NameOf(party), "it has only site functions for this dataset");
         }
 
-        return _training.Admit(offer);
+        return _training.Admit(offer, sitePlace);
     }
 }

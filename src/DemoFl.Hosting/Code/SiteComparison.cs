@@ -12,6 +12,9 @@ namespace DemoFl.Hosting.Code;
 /// <param name="Details">The sets in full.</param>
 internal sealed record SiteComparison(string Summary, string[] Details)
 {
+    /// <summary>The names of the sites whose part follows from this job's sums and an earlier one's; empty if they are unknown.</summary>
+    public string[] Exposed { get; init; } = [];
+
     /// <exception cref="InvalidDataException">The record of sites is damaged.</exception>
     public static SiteComparison Of(FunctionsOffer job)
     {
@@ -48,7 +51,9 @@ internal sealed record SiteComparison(string Summary, string[] Details)
             return new SiteComparison(unknown, details);
         }
 
-        return new SiteComparison(Compare(named, NamesIn(earlier), NamesIn(released), job.Offer.Terms.KMin, releases), details);
+        int kMin = job.Offer.Terms.KMin;
+        string summary = Compare(named, NamesIn(earlier), NamesIn(released), kMin, releases);
+        return new SiteComparison(summary, details) { Exposed = ExposedBy(named, NamesIn(earlier), kMin) };
 
         string[][] NamesIn(string[][] sets) => Array.ConvertAll(sets, SiteNames);
 
@@ -81,10 +86,28 @@ internal sealed record SiteComparison(string Summary, string[] Details)
             return "The sites are the same as in an earlier job.";
         }
 
-        var differences = earlier.Select(set => set.Union(sites).Except(set.Intersect(sites)).ToArray());
-        string[] exposed = [.. differences.Where(difference => difference.Length < kMin).SelectMany(difference => difference)];
+        string[] exposed = ExposedBy(sites, earlier, kMin);
         return exposed is []
             ? "The sites differ from those of earlier jobs, by enough to hide each other."
             : $"The sites differ from an earlier job's by {RequestWords.List(exposed, words: 4)}, whose part the difference can reveal.";
+    }
+
+    /// <summary>Adds the finding of exposed sites. An approval of that request is then also one of the changed set.</summary>
+    public JobRequest AddTo(JobRequest request, string[] sites)
+    {
+        if (Exposed is [])
+        {
+            return request;
+        }
+
+        var words = RequestRatings.OfChangedSites("The sites have changed.");
+        return request.With(new JobFinding(words, [DisclosureKeys.ChangedSites(sites)], Details: []));
+    }
+
+    private static string[] ExposedBy(string[] sites, string[][] earlier, int kMin)
+    {
+        bool isKnown = Array.Exists(earlier, set => set.ToHashSet().SetEquals(sites));
+        var differences = earlier.Select(set => set.Union(sites).Except(set.Intersect(sites)).ToArray());
+        return isKnown ? [] : [.. differences.Where(difference => difference.Length < kMin).SelectMany(difference => difference)];
     }
 }

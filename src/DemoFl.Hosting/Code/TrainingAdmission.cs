@@ -17,7 +17,7 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
 
     /// <summary>Null if neither the job nor its dataset is for code.</summary>
     /// <exception cref="NodeRefusedException">Only one of them is, or the policy rules the code out.</exception>
-    public JobMaker? Admit(JobOffer offer)
+    public JobMaker? Admit(JobOffer offer, Func<OwnerTableSource?> sitePlace)
     {
         string spec = host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed];
         if (offer.Terms.CodeSha256 is "")
@@ -40,15 +40,15 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         }
 
         CodeAdmission.RequireEnforceable(host, offer, data, asksForTable);
-        return _ => Make(offer, data);
+        return _ => Make(offer, data, sitePlace);
     }
 
-    private CodeRun Make(JobOffer offer, string data)
+    private CodeRun Make(JobOffer offer, string data, Func<OwnerTableSource?> sitePlace)
     {
         var code = CodeAdmission.ArchiveOf(host.Name, offer);
         try
         {
-            var table = TrainingTable.IsIn(offer) ? new TrainingTable(host, offer) : null;
+            var table = TrainingTable.IsIn(offer) ? new TrainingTable(host, offer, sitePlace) : null;
             var terms = TermsOf(offer, code, data, table);
             var settings = host.Data.CodeFor(host.Owner, data, showsData: table is null);
             var site = new CodeSite(settings, data, terms.Folder.FullName)
@@ -77,7 +77,7 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         var store = new CodeStore(host.Owner.State, data);
         string ofTable = table is null ? "" : $"-{OwnerRequest.IdOf(offer.Terms.Plan)}";
         var folder = new CodeJobFolder(store, host.Name, offer.Run, code.Hash, ofTable);
-        return new TrainingTerms(host.Name, code, store, request, folder);
+        return new TrainingTerms(host.Name, code, store, request, folder) { EnterTable = table is null ? null : table.Log.Enter };
     }
 
     private CodePermit PermitOf(CodeRun run)

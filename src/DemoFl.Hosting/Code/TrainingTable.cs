@@ -18,13 +18,16 @@ internal sealed class TrainingTable
 
     /// <exception cref="InvalidDataException">The announced schema is invalid.</exception>
     /// <exception cref="FormatException">The announced filter does not fit it.</exception>
-    public TrainingTable(NodeHost host, JobOffer offer)
+    public TrainingTable(NodeHost host, JobOffer offer, Func<OwnerTableSource?> sitePlace)
     {
         _host = host;
         _offer = offer;
         _terms = CodeTable.Parse(offer.Terms.Plan);
         _handover = _terms.Bind();
+        Log = new TrainingCodeLog(host, offer, _terms, sitePlace);
     }
+
+    public TrainingCodeLog Log { get; }
 
     private string? Where => _terms.Where;
 
@@ -50,7 +53,7 @@ internal sealed class TrainingTable
     }
 
     /// <summary>Reads the table under the present policy.</summary>
-    /// <exception cref="CodeException">It does not fit the job, has a withheld column, or has too few persons.</exception>
+    /// <exception cref="CodeException">It does not fit the job, has a withheld column or too few persons, or needs an approval.</exception>
     public TableValue Read(CancellationToken cancellation)
     {
         const string Unreadable = "its table cannot be read for the job's code; its owner has the details";
@@ -71,6 +74,12 @@ internal sealed class TrainingTable
         }
 
         string few = TableHandover.TooFew(_host.MinRows);
-        return table.Persons >= _host.MinRows ? table.Value : throw new CodeException(hasNoise ? Unreadable : few, few);
+        if (table.Persons < _host.MinRows)
+        {
+            throw new CodeException(hasNoise ? Unreadable : few, few);
+        }
+
+        Log.Admit(table);
+        return table.Value;
     }
 }

@@ -233,7 +233,8 @@ internal sealed class JobConsent(NodeHost host, string name)
         bool IsLifted() => isOutdated() || HasChanged(approvals, request, state);
     }
 
-    private static bool HasChanged(Approvals approvals, OwnerRequest request, RequestState state)
+    /// <summary>Whether a request has left this state, or cannot be read.</summary>
+    public static bool HasChanged(Approvals approvals, OwnerRequest request, RequestState state)
     {
         try
         {

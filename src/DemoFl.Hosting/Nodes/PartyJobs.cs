@@ -64,6 +64,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         {
             BeforeAnswer = BeforeAnswer,
             SitePlace = () => OpenSitePlace(dataset, offer, log),
+            CodeSites = host.KeepsBook ? CodeSitesOf(code, view) : null,
             HasCodeOf = later => OpenCode(later) == code,
         };
 
@@ -169,6 +170,14 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     /// <summary>Ends the processes of the party's jobs.</summary>
     public ValueTask DisposeAsync() => Code.DisposeAsync();
 
+    private static CodeSites? CodeSitesOf(ISupervisedJob? code, PartyDataset view) =>
+        code switch
+        {
+            FunctionsJob { HasTable: true } job => new(() => !view.IsAudited && !job.Consent.CoversChangedSites, Recorded: () => { }),
+            CodeRun { Terms.EnterTable: { } enter } => new(() => !view.IsAudited, enter),
+            _ => null,
+        };
+
     private void RequireCodeAndJob(JobOffer offer, CodeRun? code)
     {
         var dataset = datasets.Find(offer.Dataset)!;
@@ -235,6 +244,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             return null;
         }
 
+        bool isAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited;
         if (host.KeepsBook && dataset.TableLogOf(party) is { } log)
         {
             // The owner's commands find a table's requests by its log, and a renamed table inherits only with it.
@@ -246,7 +256,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         return PlaceAt(book, request => host.Owner.Notifier?.AnnounceAt(_name, request));
 
         OwnerTableSource PlaceAt(string path, Action<OwnerRequest> announce) =>
-            job.ForJob(OwnerTableSource.WithoutRows(path) with { OnRequest = announce });
+            job.ForJob(OwnerTableSource.WithoutRows(path) with { OnRequest = announce, IsAudited = isAudited });
     }
 
     /// <summary>The path of the disclosure log that the state folder has for the job's dataset.</summary>

@@ -13,9 +13,6 @@ namespace DemoFl.JobCode;
 /// </summary>
 internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 {
-    /// <summary>The level of the job's entry in the disclosure log, as for a study plan.</summary>
-    private const string Level = "approved";
-
     /// <summary>A short call-deadline must still leave time to start the interpreter and load the code.</summary>
     private static readonly TimeSpan LeastTimeToLoad = TimeSpan.FromMinutes(2);
 
@@ -61,6 +58,9 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         get => _job.Offer;
         set => _job.Offer = value;
     }
+
+    /// <summary>Whether the node hands over a table.</summary>
+    public bool HasTable => _job.Data.Handover is not null;
 
     public bool IsRunning => _running.IsBusy || _process is { IsRunning: true };
 
@@ -230,6 +230,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
         if (account.Job is null)
         {
+            RequireToldOfRows();
             account.Begin(_job.ToLog(digest));
         }
 
@@ -240,22 +241,28 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         }
     }
 
+    /// <summary>The table may have changed since the request was worded, or another job may have been answered.</summary>
+    private void RequireToldOfRows()
+    {
+        var answers = _job.AnswersOn(_job.Data.Table);
+        if (answers?.RequestBeyond(Consent.Disclosures, _job.Data.Table!.Share) is { } request)
+        {
+            answers.Require(request);
+        }
+    }
+
     private void EnterInDisclosureLog(RoundOrder order)
     {
         var place = _job.SitePlace()!;
         string run = $"{order.Run}";
-        var book = OwnerBook.Open(place.Book);
         new AskedQuestion(run, place.Author, _job.Text, Request.Schema ?? "").AppendTo(place.Book);
-        if (_job.Data.Table is not { } table)
+        if (_job.AnswersOn(_job.Data.Table) is not { } answers)
         {
-            book.UpdateBeside(() => true);
+            OwnerBook.Open(place.Book).UpdateBeside(() => true);
             return;
         }
 
-        string[] sites = QueryLevels.PartiesOf(order);
-        var names = sites.ToDictionary(site => site, place.NameOfSite);
-        var question = new LoggedQuestion(run, place.Author, _job.Text, Level, _job.MinRows, sites, [table.Sketch]);
-        book.EnterQuestion(question with { SiteNames = names.Values.Any(name => name is not null) ? names : null });
+        answers.Enter(run, QueryLevels.PartiesOf(order));
     }
 
     private void RequireUnchanged(LoggedJob job, CancellationToken cancellation)

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -81,7 +82,8 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
             string code = Code is null ? "" : $" of code {Code.Hash[..12]}";
             string cohort = request.Where is null ? "" : $" where {request.Where}";
             string released = request.Released is [] ? "" : $"; released: {string.Join(", ", request.Released)}";
-            return $"site functions{code}{cohort}: at most {request.MaxCalls:N0} calls and {request.MaxNumbers:N0} numbers{released}";
+            string limits = $"at most {request.MaxCalls:N0} calls and {request.MaxNumbers:N0} numbers";
+            return $"{CodeEntries.Functions}{code}{cohort}: {limits}{released}";
         }
     }
 
@@ -93,6 +95,10 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
 
     /// <summary>The parent of the open jobs' <see cref="Results"/>.</summary>
     public static string ResultsOf(string state, string site) => Path.Combine(CallLog.FolderOf(state, site), OpenFolder);
+
+    /// <summary>The job on this cohort, for the disclosure log; null if the node keeps none.</summary>
+    public CodeAnswers? AnswersOn(HandedTable? table) =>
+        KeepsBook && table is not null && SitePlace() is { } place ? new CodeAnswers(place, Text, table.Sketch.Value, MinRows) : null;
 
     public LoggedJob ToLog(string data) =>
         new()

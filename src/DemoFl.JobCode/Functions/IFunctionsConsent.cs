@@ -7,6 +7,12 @@ internal interface IFunctionsConsent
 {
     CodePermit Permit { get; }
 
+    /// <summary>The keys of the findings in the job's request.</summary>
+    string[] Disclosures { get; }
+
+    /// <summary>Whether that request has named the sites by which the job differs from earlier ones.</summary>
+    bool CoversChangedSites { get; }
+
     /// <summary>Returns if the party may join the job, and otherwise asks the owner.</summary>
     /// <exception cref="Node.NodeRefusedException">A request is denied, or waits for the owner.</exception>
     /// <exception cref="Node.UnreadTableException">The request must first be compared with the table.</exception>

@@ -44,4 +44,7 @@ internal sealed record CodeSettings
 internal sealed class CodeException(string told, string message) : IOException(message)
 {
     public string Told => told;
+
+    /// <summary>The wait for the owner's decision, if that is the cause; otherwise null.</summary>
+    public Node.Standby.Holdup? Holdup { get; init; }
 }

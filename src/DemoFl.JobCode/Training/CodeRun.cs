@@ -76,6 +76,11 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
     public void RequireStarted(JobOffer announced)
     {
         Offer = announced;
+        if (_failure?.Cause.Holdup?.IsLifted!() == true)
+        {
+            _failure = null;
+        }
+
         if (_failure is { } failure)
         {
             if (TimeProvider.System.GetElapsedTime(failure.Time) > RetryInterval)
@@ -83,7 +88,8 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
                 _ = StartAsync();
             }
 
-            throw new Holdup(failure.Cause.Told) { MayPass = true }.ToException(Terms.Node, failure.Cause.Message);
+            var cause = failure.Cause.Holdup ?? new Holdup(failure.Cause.Told) { MayPass = true };
+            throw cause.ToException(Terms.Node, failure.Cause.Message);
         }
 
         var start = StartAsync();

@@ -9,4 +9,8 @@ namespace DemoFl.JobCode;
 /// <param name="Store">The dataset's approvals and folders.</param>
 /// <param name="Request">The request that the owner has to approve.</param>
 /// <param name="Folder">The job's folder in that store.</param>
-internal sealed record TrainingTerms(string Node, CodeArchive Code, CodeStore Store, OwnerRequest Request, CodeJobFolder Folder);
+internal sealed record TrainingTerms(string Node, CodeArchive Code, CodeStore Store, OwnerRequest Request, CodeJobFolder Folder)
+{
+    /// <summary>Enters the job's table in its disclosure log, once the job's sites are recorded; null without a table.</summary>
+    public Action? EnterTable { get; init; }
+}

@@ -5,6 +5,11 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Node.Owner;
 
+/// <summary>The part that code on a table has in a <see cref="SiteRecord"/>.</summary>
+/// <param name="IsStrict">See <see cref="ISiteRecord.IsStrict"/>.</param>
+/// <param name="Recorded">Called once the job's sites are stored, and before its vector leaves.</param>
+internal sealed record CodeSites(Func<bool> IsStrict, Action Recorded);
+
 /// <summary>
 /// A dataset's record of the sites with which it was summed, for one connection to one job. It lies beside the disclosure log, and outlives
 /// jobs and servers. After <see cref="Read"/>, a failure of its files is a <see cref="RecordException"/>. One call at a time.
@@ -14,9 +19,11 @@ internal sealed class SiteRecord : ISiteRecord
     private readonly OwnerTableSource _source;
     private readonly SiteRequests _requests;
     private readonly JobTerms _job;
+    private readonly CodeSites? _code;
 
-    private SiteRecord(OwnerTableSource source, JobTerms job)
+    private SiteRecord(OwnerTableSource source, JobTerms job, CodeSites? code)
     {
+        _code = code;
         _source = source;
         _requests = new SiteRequests(source);
         _job = job;
@@ -27,6 +34,8 @@ internal sealed class SiteRecord : ISiteRecord
     public IReadOnlyList<StoredDigest> Digests { get; private init; } = [];
 
     public bool AsksOwner { get; private init; }
+
+    public bool IsStrict { get; private init; }
 
     public int KMin => _job.KMin;
 
@@ -40,10 +49,16 @@ internal sealed class SiteRecord : ISiteRecord
     /// <param name="job">The job.</param>
     /// <param name="earlier">The digests that the node has stored.</param>
     /// <param name="asksOwner">Whether the policy has <c>fixed-parties</c>.</param>
+    /// <param name="code">Null unless the job's code is handed a table.</param>
     /// <exception cref="InvalidDataException">A file is damaged, or has lost entries.</exception>
-    public static SiteRecord Read(OwnerTableSource source, JobTerms job, PartySetStore earlier, bool asksOwner)
+    public static SiteRecord Read(OwnerTableSource source, JobTerms job, PartySetStore earlier, bool asksOwner, CodeSites? code = null)
     {
-        var record = new SiteRecord(source, job) { Digests = earlier.All(), AsksOwner = asksOwner };
+        var record = new SiteRecord(source, job, code)
+        {
+            Digests = earlier.All(),
+            AsksOwner = asksOwner,
+            IsStrict = code?.IsStrict() == true,
+        };
         try
         {
             record.Entries = [.. record._requests.Questions.Select(SetOf), .. LoggedFit.Read(source.Book).Select(SetOf)];
@@ -64,7 +79,7 @@ internal sealed class SiteRecord : ISiteRecord
         {
             if (!IsApproved(sites))
             {
-                Guarded(() => _requests.Require(IdsOf(sites), ExposedIds(exposed), _job.Table?.ColumnNames ?? [], trains: true));
+                Guarded(() => Require(IdsOf(sites), ExposedIds(exposed)));
             }
 
             return null;
@@ -87,6 +102,7 @@ internal sealed class SiteRecord : ISiteRecord
             IsReported = set.IsReported,
         };
         Guarded(() => entry.AppendTo(_source.Book));
+        Guarded(() => _code?.Recorded());
     }
 
     private static SiteSet SetOf(LoggedFit fit)
@@ -102,7 +118,9 @@ internal sealed class SiteRecord : ISiteRecord
 
     private static SiteSet SetOf(LoggedQuestion question)
     {
-        var kind = PreparationEntries.Include(question) ? SiteSetKind.Preparation : SiteSetKind.Query;
+        // The run of such an entry has a set of its own, which may still grow.
+        bool isOfTraining = PreparationEntries.Include(question) || CodeEntries.IsTraining(question);
+        var kind = isOfTraining ? SiteSetKind.Preparation : SiteSetKind.Query;
         return new SiteSet(RunOf(question.Run), question.Sites.Select(SiteOf), kind, kMin: 0);
     }
 
@@ -113,6 +131,18 @@ internal sealed class SiteRecord : ISiteRecord
     private static string[] IdsOf(ValueList<NodeId> sites) => [.. sites.Select(site => $"{site.Value}")];
 
     private static string[] ExposedIds(ValueList<NodeId> exposed) => exposed.Count > 0 ? IdsOf(exposed) : [SiteRequests.Unrecorded];
+
+    private void Require(string[] parties, string[] exposed)
+    {
+        if (_job.Declaration.CallsFunctions())
+        {
+            _requests.RequireForFunctions(parties, exposed);
+        }
+        else
+        {
+            _requests.Require(parties, exposed, _job.Table?.ColumnNames ?? [], trains: true);
+        }
+    }
 
     private void Guarded(Action work) =>
         Guarded(() =>
@@ -127,7 +157,7 @@ internal sealed class SiteRecord : ISiteRecord
         {
             return work();
         }
-        catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))
+        catch (Exception e) when (e is InvalidDataException or BookRefusalException || RecordException.IsDenial(e))
         {
             throw new RecordException(
                 $"The record of sites beside {_source.Book} cannot be used: {e.Message.TrimEnd('.')}. Fix that, and the node joins again.",

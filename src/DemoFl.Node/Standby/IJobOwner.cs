@@ -71,6 +71,9 @@ internal sealed record JobData(
     /// <summary>Finds the place of the dataset's <see cref="SiteRecord"/>; null for none. That may fail like a read.</summary>
     public Func<OwnerTableSource?> SitePlace { get; init; } = () => null;
 
+    /// <summary>The rules for the sites of code that is handed a table; null for other jobs.</summary>
+    public Owner.CodeSites? CodeSites { get; init; }
+
     /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn.</summary>
     public Action<JobOffer> BeforeAnswer { get; init; } = _ => { };
 }

@@ -71,7 +71,8 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
             }
 
             bool asksOwner = node.Owner is { Policy.FixedParties: true };
-            return node with { Sites = SiteRecord.Read(place, offer.Terms, node.PartySets, asksOwner) };
+            var code = _jobs[offer.Run].Data.CodeSites;
+            return node with { Sites = SiteRecord.Read(place, offer.Terms, node.PartySets, asksOwner, code) };
         }
         catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))
         {

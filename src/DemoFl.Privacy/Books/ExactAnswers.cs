@@ -14,15 +14,38 @@ public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictio
 
     private const string OtherLevels = "or ask at level dp or audited";
 
+    /// <summary>Whether a job's code has answered, to which no minimum count applies.</summary>
+    internal bool IsOfCode => Least == 0 && !Columns.IsEmpty;
+
+    internal bool IsOfPreparation => Columns.Keys.All(SketchKeys.IsFeature);
+
+    internal static ExactAnswers OfCode(string group, ImmutableSortedDictionary<string, ColumnVersion> columns) =>
+        new(group, Least: 0, columns);
+
     /// <summary>Returns a refusal if differencing against the earlier entry would expose a few rows; otherwise null.</summary>
     internal string? RefusalAfter(ExactAnswers earlier)
     {
-        string[] shared = [.. Columns.Keys.Where(key => !SketchKeys.IsByPerson(key) && earlier.Columns.ContainsKey(key))];
-        var compared = shared.Except(shared.SelectMany(SketchKeys.SupersededBy)).ToList();
+        if (RowsRefusalAfter(earlier) is { } refusal)
+        {
+            return refusal;
+        }
 
-        // Features only link a query to the preparation of training, which has no other sketches.
-        bool areQueries = !Columns.Keys.All(SketchKeys.IsFeature) && !earlier.Columns.Keys.All(SketchKeys.IsFeature);
-        compared.RemoveAll(key => areQueries && SketchKeys.IsFeature(key));
+        if (Least == earlier.Least || IsOfPreparation || earlier.IsOfPreparation || earlier.IsOfCode)
+        {
+            return null;
+        }
+
+        var compared = KeysComparedWith(earlier);
+        return compared.Count > 0 && compared.TrueForAll(key => Columns[key].ChangedRows(earlier.Columns[key]) == 0)
+            ? $"its dataset has answered exact sums with --min-rows {earlier.Least}, and differencing against {Least} would expose rows; "
+                + $"ask with --min-rows {earlier.Least}"
+            : null;
+    }
+
+    /// <summary>Returns a refusal if a column differs from the earlier entry's in a few rows or persons; otherwise null.</summary>
+    internal string? RowsRefusalAfter(ExactAnswers earlier)
+    {
+        var compared = KeysComparedWith(earlier);
         var changes = compared.ConvertAll(key => Columns[key].ChangedRows(earlier.Columns[key]));
         if (
             changes.Exists(IsFew)
@@ -39,10 +62,7 @@ public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictio
                 + $"use the same rows, ask again when more have changed, {OtherLevels}";
         }
 
-        return areQueries && changes.Count > 0 && Least != earlier.Least && changes.TrueForAll(rows => rows == 0)
-            ? $"its dataset has answered exact sums with --min-rows {earlier.Least}, and differencing against {Least} would expose rows; "
-                + $"ask with --min-rows {earlier.Least}"
-            : null;
+        return null;
 
         bool IsFew(long rows) => rows > 0 && rows < Least;
     }
@@ -54,6 +74,17 @@ public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictio
 
         bool IsCovered(string key, ColumnVersion sketch) =>
             earlier.Columns.TryGetValue(key, out var known) ? known.ChangedRows(sketch) == 0 : SketchKeys.IsByPerson(key);
+    }
+
+    private List<string> KeysComparedWith(ExactAnswers earlier)
+    {
+        string[] shared = [.. Columns.Keys.Where(key => !SketchKeys.IsByPerson(key) && earlier.Columns.ContainsKey(key))];
+        var compared = shared.Except(shared.SelectMany(SketchKeys.SupersededBy)).ToList();
+
+        // Features only link a query to the preparation of training, which has no other sketches.
+        bool areQueries = !IsOfPreparation && !earlier.IsOfPreparation;
+        compared.RemoveAll(key => areQueries && SketchKeys.IsFeature(key));
+        return compared;
     }
 
     /// <summary>A lower bound on the persons whose values have changed; 0 if neither entry is of a table that repeats persons.</summary>

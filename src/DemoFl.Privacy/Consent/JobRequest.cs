@@ -38,7 +38,31 @@ internal sealed record JobRequest(
 
     [JsonIgnore]
     public string Title => Job == 0 ? "the job" : $"job {Job}";
+
+    /// <inheritdoc cref="OwnerRequest.Disclosures"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Disclosures { get; init; }
+
+    /// <summary>Adds a finding to a rated request. It takes the first screen unless that has a worse one.</summary>
+    public JobRequest With(JobFinding added)
+    {
+        var (finding, keys, details) = added;
+        var known = Summary!.Worst;
+        var (worst, other) = finding.Risk >= known.Risk ? (finding, known) : (known, finding);
+        return this with
+        {
+            Summary = Summary with { Worst = worst },
+            Reveals = [.. Reveals, other.Text, .. details],
+            Disclosures = [.. Disclosures ?? [], .. keys],
+        };
+    }
 }
+
+/// <summary>A finding from comparing a job with earlier ones.</summary>
+/// <param name="Words">The finding.</param>
+/// <param name="Keys">Its entries of <see cref="JobRequest.Disclosures"/>.</param>
+/// <param name="Details">Further lines.</param>
+internal sealed record JobFinding(RequestFinding Words, string[] Keys, string[] Details);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

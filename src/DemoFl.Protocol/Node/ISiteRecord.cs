@@ -18,6 +18,9 @@ internal interface ISiteRecord
     /// <summary>Whether the owner's policy has <c>fixed-parties</c>.</summary>
     bool AsksOwner { get; }
 
+    /// <summary>Whether a changed set needs the owner's approval even without that key, as for code on a table at level strict.</summary>
+    bool IsStrict { get; }
+
     /// <summary>Whether the owner has approved jobs with these sites.</summary>
     bool IsApproved(ValueList<NodeId> sites);
 

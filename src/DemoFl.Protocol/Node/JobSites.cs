@@ -23,12 +23,13 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
     /// <summary>The refusal of a round whose sites need the owner's approval, or null.</summary>
     public Decline? Refusal(RoundOrder round, bool isFixed)
     {
-        if (!record.AsksOwner)
+        if (!record.AsksOwner && !record.IsStrict)
         {
             return null;
         }
 
-        var set = SetOf(round, isFixed)!;
+        // A sample stands for the job's sites if the server has not named them.
+        var set = SetOf(round, isFixed) ?? new SiteSet(run, round.Participants, SiteSetKind.Invited, record.KMin);
         if (ChangeIn(set) is { } exposed && record.Ask(set.Sites, exposed) is { } reason)
         {
             return new Decline(DeclineCause.ChangedSites, reason);

@@ -57,6 +57,8 @@ internal sealed class Site(string name, NodeId id, bool demandsFixedParties)
 
         public bool AsksOwner => site.DemandsFixedParties;
 
+        public bool IsStrict => false;
+
         public bool IsApproved(ValueList<NodeId> sites) => site.Approved.Contains(sites);
 
         public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed)

@@ -12,6 +12,9 @@ internal enum FindingKind
     /// <summary>The table differs from an approved version in a few rows.</summary>
     ChangedRows,
 
+    /// <summary>The cohort differs from that of an earlier answer in fewer than <see cref="DisclosureFinding.Persons"/> persons.</summary>
+    CloseCohort,
+
     /// <summary>The linear test could not run, so anything above may have been missed.</summary>
     Untested,
 
@@ -29,6 +32,9 @@ internal enum FindingKind
     FittedModel,
     CombinedColumns,
     SiteTotals,
+
+    /// <summary>The sites differ from those of an earlier job by a few.</summary>
+    ChangedSites,
 
     /// <summary>A comparison across sites, whose groups may lie at one site each.</summary>
     OwnGroup,

@@ -70,6 +70,12 @@ internal static class FindingWords
                     + "those rows, unless other sites' data has changed too.",
                 "If the earlier version was answered, deny until more rows have changed."
             ),
+            FindingKind.CloseCohort => new(
+                Risk.High,
+                $"Your table or cohort differs in fewer than {fewest} persons from that of an earlier answer. Comparing the answers can "
+                    + "expose their values.",
+                "Deny, and ask for the earlier cohort, or wait until more rows have changed."
+            ),
             FindingKind.Untested => new(
                 Risk.Unrated,
                 "Your node could not test what the answers reveal about single persons.",
@@ -124,6 +130,7 @@ internal static class FindingWords
                 "Two questions differ by your site alone, so all recipients can work out your site's own totals.",
                 "Approve if those totals may be known, or deny and ask for the same sites in every question."
             ),
+            FindingKind.ChangedSites => RequestRatings.OfChangedSites("The sites differ from an earlier job's."),
             FindingKind.OwnGroup => new(
                 Risk.Medium,
                 "A question compares groups across sites. If only your site has a group, as with external controls, its figures are "

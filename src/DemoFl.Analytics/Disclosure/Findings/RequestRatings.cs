@@ -119,7 +119,7 @@ internal static class RequestRatings
         };
     }
 
-    private static RequestFinding OfChangedSites(string change) =>
+    public static RequestFinding OfChangedSites(string change) =>
         new(
             Risk.Medium,
             $"{change} Comparing answers from before and after exposes the own totals of a site that has joined or left.",

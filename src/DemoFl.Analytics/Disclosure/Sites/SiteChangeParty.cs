@@ -52,6 +52,7 @@ internal sealed class SiteChangeParty(OwnerTableSource source, QueryLog log, Sit
     {
         bool isRefused = false;
         ExactGroup.Enter(() => isRefused = log.Book.RefusesGroup(EarlierAnswers.EntryOf(_order, query)));
+        isRefused |= log.Earlier.FollowsOtherSites(_order);
         return isRefused || (log.Book.CheckedGroup == _group && _history.NewcomersTo(query) is not []);
     }
 

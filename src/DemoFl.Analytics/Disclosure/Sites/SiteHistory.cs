@@ -142,12 +142,13 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
 
     private Answer[] ReadAnswers()
     {
-        if (book.Answers.All(entry => entry.Group == _group))
+        Answer[] jobs = [.. new EarlierSets(source).Jobs.Select(job => new Answer(job.Run, job.Sites, []))];
+        if (book.Answers.All(entry => entry.Group == _group) && Array.TrueForAll(jobs, IsCurrent))
         {
             return [];
         }
 
-        return [.. book.Answers.Select(AnswerOf), .. Questions.Select(AnswerTo)];
+        return [.. book.Answers.Select(AnswerOf), .. jobs, .. Questions.Select(AnswerTo)];
     }
 
     private static Answer AnswerTo(LoggedQuestion question) => new(question.Text, question.Sites, [.. question.Subsets[0].Columns.Keys]);
@@ -186,7 +187,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
             answer.Columns.Count > 0 && (columns.IsSupersetOf(answer.Columns) || columns.IsSubsetOf(answer.Columns));
     }
 
-    /// <param name="Text">The question; null for an entry of the disclosure log, which trees leave too.</param>
+    /// <param name="Text">The question or the job; null for an entry of the disclosure log, which trees leave too.</param>
     /// <param name="Parties">The parties' ids.</param>
     /// <param name="Columns">The file's columns.</param>
     private sealed record Answer(string? Text, string[] Parties, HashSet<string> Columns);

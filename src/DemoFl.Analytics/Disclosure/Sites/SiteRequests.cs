@@ -47,6 +47,20 @@ internal sealed class SiteRequests(OwnerTableSource source)
         source.Consent.RequireQuestion(request, rule);
     }
 
+    /// <summary>The same for site functions, which have no epsilon. The request has the terms of that for training.</summary>
+    /// <inheritdoc cref="Require" path="/exception"/>
+    public void RequireForFunctions(string[] parties, string[] exposed)
+    {
+        string rule = $"with an earlier job, site functions reveal the totals of {Told(exposed)}; name the same sites";
+        var request = RequestOf(parties, "training") with
+        {
+            Title = $"site functions with a changed set of {parties.Length} sites",
+            Details = [$"It was refused: {rule}.", $"An approval also covers all training with {NamesOf(parties)}."],
+            Summary = new(RequestRatings.OfChangedSites("These functions use rows that were summed with other sites."), Persons: "", []),
+        };
+        source.Consent.RequireQuestion(request, rule);
+    }
+
     public string? NameOf(string party) =>
         source.NameOfSite(party) ?? Questions.Select(q => q.SiteNames?.GetValueOrDefault(party)).LastOrDefault(name => name is not null);
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Functions;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -13,8 +14,11 @@ namespace DemoFl.Jobs;
 /// <param name="Persons">The persons in the cohort.</param>
 /// <param name="AllPersons">The persons in the whole table.</param>
 /// <param name="Sketch">The cohort for the disclosure log.</param>
-internal sealed record HandedTable(TableValue Value, int Persons, int AllPersons, RowSetSketch Sketch)
+internal sealed record HandedTable(TableValue Value, int Persons, int AllPersons, Lazy<CohortSketch> Sketch)
 {
+    /// <summary>The words for <see cref="RequestSummary.Persons"/>.</summary>
+    public string Share => $"{Persons:N0} of your {AllPersons:N0} persons";
+
     /// <summary>The person of each row of the cohort; null if each row is another person.</summary>
     public Persons? PersonOfRow { get; init; }
 }
@@ -109,7 +113,8 @@ internal sealed class TableHandover
         int[] cohort = CohortOf(table);
         var value = new TableValue(cohort.Length, Array.ConvertAll(_columns, ColumnOf));
         int persons = table.Persons?.CountIn(cohort) ?? cohort.Length;
-        return new HandedTable(value, persons, table.Persons?.Count ?? table.Rows, table.SketchOf(fields, cohort))
+        var sketch = new Lazy<CohortSketch>(() => CohortSketch.Of(table, fields, cohort));
+        return new HandedTable(value, persons, table.Persons?.Count ?? table.Rows, sketch)
         {
             PersonOfRow = table.Persons?.Among(cohort),
         };
