@@ -33,7 +33,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
         string copying = Request.MaxNumbers >= survey.Table?.Cells ? " The limits allow copying your cohort." : "";
         var finding = new RequestFinding(Risk.High, ArgumentReview.FindingOf(Request) + copying, Advice);
         string pair = offer.HasTwoSites ? " Two sites can compute each other's totals." : "";
-        return request with
+        request = request with
         {
             Columns = columns,
             Settings = ArgumentReview.ShownOf(request.Settings),
@@ -42,6 +42,8 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             Summary = new RequestSummary(finding, survey.Persons, columns, AnswersOf(offer, survey), survey.Sites.Summary + pair),
             Guarantee = new OwnerGuarantee(host, job.Site, offer).OfJob(),
         };
+        request = survey.Sites.AddTo(request, job.Sites);
+        return survey.CloseCohort is { } close ? request.With(close) : request;
     }
 
     private string AnswersOf(JobOffer offer, Survey survey)
@@ -114,7 +116,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
                 return survey;
             }
 
-            string persons = $"{table.Persons:N0} of your {table.AllPersons:N0} persons";
+            string persons = table.Share;
             if (table.Persons < job.MinRows)
             {
                 survey.Remarks.Add($"The cohort has fewer than {job.MinRows} persons. If you approve, the job fails with that reason.");
@@ -124,6 +126,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             return survey with
             {
                 Persons = persons,
+                CloseCohort = job.AnswersOn(table)?.FindingForJob(),
                 Table = new TableSize(table.Value.Rows, table.Value.Columns.Count),
             };
         }
@@ -140,6 +143,8 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
     {
         /// <summary>The cohort's size; null if the node does not read the data.</summary>
         public TableSize? Table { get; init; }
+
+        public JobFinding? CloseCohort { get; init; }
 
         public List<string> Remarks { get; } = [];
     }

@@ -75,6 +75,12 @@ internal static class FindingWords
                 "Your node has held this answer back. Alone or compared with an earlier answer, it can expose a few persons or one site's "
                     + "own totals. The failed rule is below.",
                 "Deny and ask for a study plan, unless you trust the recipients with that."
+
+            FindingKind.CloseCohort => new(
+                Risk.High,
+                $"Your table or cohort differs in fewer than {fewest} persons from that of an earlier answer. Comparing the answers can "
+                    + "expose their values.",
+                "Deny, and ask for the earlier cohort, or wait until more rows have changed."
             ),
             FindingKind.Untested => new(
                 Risk.Unrated,
@@ -130,6 +136,7 @@ internal static class FindingWords
                 "Two questions differ by your site alone, so all recipients can work out your site's own totals.",
                 "Approve if those totals may be known, or deny and ask for the same sites in every question."
             ),
+            FindingKind.ChangedSites => RequestRatings.OfChangedSites("The sites differ from an earlier job's."),
             FindingKind.OwnGroup => new(
                 Risk.Medium,
                 "A question compares groups across sites. If only your site has a group, as with external controls, its figures are "
