@@ -150,9 +150,9 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             return true;
         }
 
+        string? ofOtherJobs = FollowsOtherSites(order) ? ExactAnswers.OtherGroup : ObjectionAfterCode(query);
+        reason ??= ofOtherJobs;
         string? ofSites = null;
-
-        reason ??= FollowsOtherSites(order) ? ExactAnswers.OtherGroup : ObjectionAfterCode(query);
         if (book.CheckedGroup == ExactGroup.Of(order))
         {
             ofSites = new SiteHistory(source, book, order).ObjectionTo(query, TestedByNewcomers == query.Text);
@@ -164,7 +164,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             return false;
         }
 
-        RequireApproval(order, query, failed, comparesRows: ofSites is null);
+        RequireApproval(order, query, failed, comparesRows: ofSites is null && ofOtherJobs is null);
         return true;
     }
 

@@ -65,7 +65,6 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             BeforeAnswer = BeforeAnswer,
             SitePlace = () => OpenSitePlace(dataset, offer, log),
             AcceptsUnsignedCode = () => code is CodeRun training && UnsignedCode.IsAccepted(Policy, training),
-
             CodeSites = host.KeepsBook ? CodeSitesOf(code, view) : null,
             HasCodeOf = later => OpenCode(later) == code,
         };

@@ -31,7 +31,6 @@ internal enum Capabilities : long
     SiteFunctions = 1L << 20,
     Derivations = 1L << 21,
     CodeTerms = 1L << 22,
-
     ChecksArguments = 1L << 23,
 }
 

@@ -12,11 +12,11 @@ internal enum FindingKind
     /// <summary>The table differs from an approved version in a few rows.</summary>
     ChangedRows,
 
-    /// <summary>A question has failed a rule for which no other finding accounts.</summary>
-    FailedRule,
-
     /// <summary>The cohort differs from that of an earlier answer in fewer than <see cref="DisclosureFinding.Persons"/> persons.</summary>
     CloseCohort,
+
+    /// <summary>A question has failed a rule for which no other finding accounts.</summary>
+    FailedRule,
 
     /// <summary>The linear test could not run, so anything above may have been missed.</summary>
     Untested,

@@ -75,7 +75,7 @@ internal static class FindingWords
                 "Your node has held this answer back. Alone or compared with an earlier answer, it can expose a few persons or one site's "
                     + "own totals. The failed rule is below.",
                 "Deny and ask for a study plan, unless you trust the recipients with that."
-
+            ),
             FindingKind.CloseCohort => new(
                 Risk.High,
                 $"Your table or cohort differs in fewer than {fewest} persons from that of an earlier answer. Comparing the answers can "
