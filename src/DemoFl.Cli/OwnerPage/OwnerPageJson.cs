@@ -69,7 +69,8 @@ internal sealed record RequestView(
     public static RequestView Of(ShownRequest shown, bool withDetails)
     {
         var request = shown.Request;
-        var text = withDetails ? shown.Text : shown.Text with { Details = [] };
+        var text = shown.Difference is { } difference ? RepeatedRequest.WithWhole(difference, shown.Text) : shown.Text;
+        text = withDetails ? text : text with { Details = [] };
         string title = TitleOf(request);
         string author = RequestWords.Plain(request.Author);
         string place = shown.Place.Name;

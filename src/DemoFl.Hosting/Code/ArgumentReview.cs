@@ -1,12 +1,15 @@
 using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
+using DemoFl.Privacy;
 
 namespace DemoFl.Hosting.Code;
 
 /// <summary>Words the part of a job's request that lists its functions, and what their arguments may be.</summary>
 internal static class ArgumentReview
 {
+    public const string Advice = "Approve if you trust the analyst, and the limits fit the purpose.";
+
     private const string CouldBeCode = "A text among them could be code, which runs at your site if a function evaluates it.";
     private const string SinglesOut = "A free number, coefficient or formula can still single out one person";
     private const string MarksOfCode = "([{`\"';";
@@ -21,12 +24,23 @@ internal static class ArgumentReview
         QueueKeys.Sites,
     ];
 
-    /// <summary>The sentences for the first screen.</summary>
-    public static string FindingOf(FunctionsRequest request) =>
-        request.HasOnlyCheckedArguments
-            ? $"The arguments are checked, but small counts are not suppressed. {SinglesOut}."
-            : "Small counts are not suppressed, and a text argument could be code. With enough calls, the analyst can single out one "
-                + "person.";
+    /// <summary>The finding on the arguments. Its risk is high if a text of the analyst's could run as code.</summary>
+    public static RequestFinding FindingOf(FunctionsOffer job)
+    {
+        const string Unsuppressed = "Small counts are not suppressed";
+        const string WithEnoughCalls = "With enough calls, the analyst can single out one person.";
+        if (!job.Request.HasOnlyCheckedArguments)
+        {
+            return new(Risk.High, $"{Unsuppressed}, and a text argument could be code. {WithEnoughCalls}", Advice);
+        }
+
+        if (NamesLikeCode(job.Data.Handover) is not [])
+        {
+            return new(Risk.High, $"{Unsuppressed}, and some names in the schema could be code. {WithEnoughCalls}", Advice);
+        }
+
+        return new(Risk.Medium, $"The arguments are checked, but small counts are not suppressed. {SinglesOut}.", Advice);
+    }
 
     /// <summary>Of a request's settings as KEY=VALUE, those that concern the owner.</summary>
     public static string[] ShownOf(string[] settings) => Array.FindAll(settings, setting => ShownKeys.Contains(setting.Split('=')[0]));

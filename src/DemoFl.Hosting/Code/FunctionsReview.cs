@@ -12,7 +12,11 @@ namespace DemoFl.Hosting.Code;
 /// <summary>Words the request for a job of site functions. It describes the owner's rows, and never leaves the site.</summary>
 internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
 {
-    private const string Advice = "Approve if you trust the analyst, and the limits fit the purpose.";
+    private static readonly RequestFinding OwnTables = new(
+        Risk.High,
+        "No sum hides a released table, and small counts are not suppressed. With enough calls, the analyst can single out one person.",
+        ArgumentReview.Advice
+    );
 
     private volatile Survey? _survey;
 
@@ -30,8 +34,12 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
         _survey = null;
         var request = JobRequests.Of(offer);
         string[] columns = job.Data.Handover?.ColumnNames ?? [];
-        string copying = Request.MaxNumbers >= survey.Table?.Cells ? " The limits allow copying your cohort." : "";
-        var finding = new RequestFinding(Risk.High, ArgumentReview.FindingOf(Request) + copying, Advice);
+        var finding = ArgumentReview.FindingOf(job);
+        if (Request.Released is not [] && finding.Risk < OwnTables.Risk)
+        {
+            finding = OwnTables;
+        }
+
         string pair = offer.HasTwoSites ? " Two sites can compute each other's totals." : "";
         request = request with
         {
@@ -39,22 +47,17 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             Settings = ArgumentReview.ShownOf(request.Settings),
             Functions = ArgumentReview.LinesOf(job),
             Reveals = [.. request.Reveals, .. Details(offer, survey)],
-            Summary = new RequestSummary(finding, survey.Persons, columns, AnswersOf(offer, survey), survey.Sites.Summary + pair),
+            Summary = new RequestSummary(finding, survey.Persons, columns, AnswersOf(offer), survey.Sites.Summary + pair),
             Guarantee = new OwnerGuarantee(host, job.Site, offer).OfJob(),
         };
         request = survey.Sites.AddTo(request, job.Sites);
         return survey.CloseCohort is { } close ? request.With(close) : request;
     }
 
-    private string AnswersOf(JobOffer offer, Survey survey)
+    private string AnswersOf(JobOffer offer)
     {
         string readers = offer.IsRestricted ? "Its readers and administrators" : "The server's users";
         string limits = $"at most {Request.MaxCalls:N0} calls and {Request.MaxNumbers:N0} numbers.";
-        if (survey.Table is { } table)
-        {
-            limits += $" Copying your {Counted(table.Rows, "row")} of {Counted(table.Columns, "column")} takes {table.Cells:N0} numbers.";
-        }
-
         if (Request.Released is [])
         {
             return $"{readers} get exact totals over all sites: {limits}";
@@ -127,7 +130,6 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             {
                 Persons = persons,
                 CloseCohort = job.AnswersOn(table)?.FindingForJob(),
-                Table = new TableSize(table.Value.Rows, table.Value.Columns.Count),
             };
         }
         catch (Exception e) when (e is NoAnswerException || Refusals.IsExpected(e))
@@ -141,16 +143,8 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
     /// <param name="Sites">The job's sites against the earlier ones.</param>
     private sealed record Survey(string Persons, SiteComparison Sites)
     {
-        /// <summary>The cohort's size; null if the node does not read the data.</summary>
-        public TableSize? Table { get; init; }
-
         public JobFinding? CloseCohort { get; init; }
 
         public List<string> Remarks { get; } = [];
-    }
-
-    private sealed record TableSize(int Rows, int Columns)
-    {
-        public long Cells => (long)Rows * Columns;
     }
 }

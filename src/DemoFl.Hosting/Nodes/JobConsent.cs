@@ -120,6 +120,10 @@ internal sealed class JobConsent(NodeHost host, string name)
         }
 
         _waiting.End(hasEnded, (wait, request) => TellOfWithdrawal(wait.Place, request, wait.Job));
+        foreach (var request in ended.Where(request => request.State == RequestState.Approved))
+        {
+            _jobs.Ended.Submit(request);
+        }
     }
 
     /// <summary>Returns if the owner has approved this version of a job's code for its dataset.</summary>

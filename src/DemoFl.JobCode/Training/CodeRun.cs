@@ -11,6 +11,8 @@ namespace DemoFl.JobCode;
 internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 {
     private const string Failed = "the job's code failed there; its owner has the details";
+    private const string MessagesName = "messages.txt";
+    private const int MaxMessages = 200;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
 
@@ -19,6 +21,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 
     private readonly Lock _gate = new();
     private readonly CodeSite _site;
+    private readonly List<string> _messages = [];
 
     /// <summary>The current or last process's whole life. It never faults.</summary>
     private Task _running = Task.CompletedTask;
@@ -140,6 +143,19 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
             await Task.WhenAny(process.Exit, Task.Delay(Pause));
             Report(process);
         }
+    }
+
+    public string Withhold(string text)
+    {
+        using var scope = _gate.EnterScope();
+        string line = TextTable.Printable(text);
+        if (_messages.Count < MaxMessages && !_messages.Contains(line))
+        {
+            _messages.Add(line);
+            Folder.TryWrite(MessagesName, [.. _messages]);
+        }
+
+        return $"the text is in {Path.Combine(Folder.FullName, MessagesName)}";
     }
 
     public void Halt()

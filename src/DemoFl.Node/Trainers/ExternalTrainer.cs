@@ -125,7 +125,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
             (_measures, HasValidationData) = (description.Statistics, description.Evaluates);
             if (description.Objection.Length > 0)
             {
-                return $"its trainer objects: {TrainerWords.Quote(description.Objection)}";
+                return $"its trainer objects: {Process?.Withhold(description.Objection) ?? TrainerWords.Quote(description.Objection)}";
             }
 
             if (job.CallKind == TrainerCallKind.Gradients && !description.PerExample)
@@ -339,7 +339,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     {
         foreach (var diagnostic in TrainerDiagnostics.Read(sent))
         {
-            _diagnostics.Report(diagnostic);
+            string? place = Process?.Withhold($"{diagnostic.Code}: {diagnostic.Text}");
+            _diagnostics.Report(place is null ? diagnostic : diagnostic with { Subject = "", Text = $"the job's code reports this; {place}" });
         }
     }
 

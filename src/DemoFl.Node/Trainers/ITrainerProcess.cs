@@ -15,6 +15,9 @@ internal interface ITrainerProcess
     /// <inheritdoc cref="RequireRunningAsync" path="/exception"/>
     Task UseModelAsync(string sha256, CancellationToken cancellation);
 
+    /// <summary>Stores a text of the code's, which may quote the data, and returns a clause that tells the owner where it is.</summary>
+    string Withhold(string text);
+
     /// <summary>Shows the owner the output of a failed call.</summary>
     /// <exception cref="Learning.NoAnswerException">The owner has ended the process.</exception>
     Task ReportFailureAsync();

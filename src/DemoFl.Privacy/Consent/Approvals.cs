@@ -31,6 +31,9 @@ internal sealed class Approvals
     /// <summary>The folder of all requests but cohorts.</summary>
     public string Folder => _files.Folder;
 
+    /// <summary>Of a node's jobs, the newest requests that were approved when their jobs ended. They are kept only for comparison.</summary>
+    public Approvals Ended => OfJobs(Path.Combine(Folder, "ended"), capacity: 32);
+
     /// <summary>A dataset's plans, cohorts, questions, readings and filters.</summary>
     /// <param name="disclosureLog">The path of the log, beside which they are stored.</param>
     /// <param name="arrived">Called when a request begins to wait for the owner.</param>

@@ -21,11 +21,12 @@ internal sealed record CodeBinding(Hash256? Terms)
     /// <param name="plan">The announced schema and filter, or an evaluation's request; empty for none.</param>
     /// <param name="dataset">The dataset's name; empty for the unnamed one.</param>
     /// <param name="start">The start model's hash in hex, which selects the local state that the code continues; or empty.</param>
-    public static Hash256 TermsOf(string code, string plan, string dataset, string start)
+    /// <param name="description">All else that the announcement tells the code.</param>
+    public static Hash256 TermsOf(string code, string plan, string dataset, string start, Hash256 description = default)
     {
         var writer = new CanonicalWriter("demofl/v1/code-terms");
         writer.Text(code).Text(plan);
-        writer.Text(dataset).Text(start);
+        writer.Text(dataset).Text(start).Hash(description);
         return writer.ToHash();
     }
 

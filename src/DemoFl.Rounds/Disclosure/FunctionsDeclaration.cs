@@ -7,7 +7,8 @@ namespace DemoFl.Learning;
 internal static class FunctionsDeclaration
 {
     private const string Unprotected =
-        "Small counts are not suppressed, and nobody reviews the arguments. With enough calls, the analyst can single out one person.";
+        "Small counts are not suppressed, and only declared arguments are checked. With enough calls, the analyst can single out one "
+        + "person.";
 
     public static readonly Declaration Calls = new(FunctionsRun.Task, FunctionsRun.Task, Protection.ByName)
     {

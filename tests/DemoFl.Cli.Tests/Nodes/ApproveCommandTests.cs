@@ -53,10 +53,13 @@ public sealed class ApproveCommandTests : FolderTests
 
         string[] differences = ["MEDIUM", "No noise.", "More persons", "No longer: Only adults.", "No longer: settings: where=age > 17"];
         Assert.All(differences, words => Assert.Contains(words, repeated, StringComparison.Ordinal));
-        Assert.Contains("As in request 1, which you approved.", repeated, StringComparison.Ordinal);
+        Assert.Contains("As in the request that you approved for job 1.", repeated, StringComparison.Ordinal);
         Assert.DoesNotMatch("Trust them|The model|Ages", repeated);
         Assert.Matches("(?s)Ages.*Trust them.*The model", ofOtherAuthor);
         Assert.Contains("Trust them", $"{Assert.Single(await ApproveAsync("02", "--show"))["summary"]}", StringComparison.Ordinal);
+        var onPage = Cli.OwnerPage.RequestView.Of(ShownRequest.In(State, new ApprovalPlaces(State).All())[1], withDetails: true).Text;
+        Assert.DoesNotContain(onPage.Summary, line => line.Label == "Advice");
+        Assert.Contains("Advice: Trust them.", onPage.Details.SelectMany(section => section.Lines));
     }
 
     [Fact]

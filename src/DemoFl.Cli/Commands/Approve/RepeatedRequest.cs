@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;
@@ -11,33 +12,48 @@ internal static class RepeatedRequest
     private static readonly string[] AlwaysShown = ["Risk", "From", "Finding"];
 
     /// <summary>The approved request that this one repeats, or null.</summary>
-    /// <param name="shown">Any request.</param>
-    /// <param name="all">The requests of all places, in each the oldest first.</param>
-    public static ShownRequest? EarlierOf(ShownRequest shown, ShownRequest[] all)
+    public static OwnerRequest? EarlierOf(ShownRequest shown)
     {
         if (!shown.IsPending || shown.Request.Kind is not (RequestKind.Job or RequestKind.Code))
         {
             return null;
         }
 
-        var approved = all.Where(other => other.Place.Name == shown.Place.Name && other.Request.State == RequestState.Approved);
-        return approved.LastOrDefault(other => IsAlike(other.Request, shown.Request));
+        var approvals = shown.Place.Approvals;
+        var ofEndedJobs = shown.Request.Job is null ? [] : approvals.Ended.All;
+        var approved = ofEndedJobs.Concat(approvals.All.Where(other => other.State == RequestState.Approved));
+        return approved.LastOrDefault(other => IsAlike(other, shown.Request));
     }
 
     /// <summary>The lines in which a request differs from an earlier one, and a line that points to the rest.</summary>
-    public static RequestText Difference(RequestText later, ShownRequest earlier)
+    public static RequestText Difference(RequestText later, OwnerRequest earlier)
     {
-        var known = RequestText.Of(earlier.Request);
+        var known = RequestText.Of(earlier);
         var summary = later.Summary.Where(line => AlwaysShown.Contains(line.Label) || !known.Summary.Contains(line));
         var dropped = known.Summary.ExceptBy(later.Summary.Select(line => line.Label), line => line.Label);
         var noLonger = dropped.Select(line => line with { Text = NoLonger + line.Text });
-        string name = earlier.Number is { } number ? $"{number}" : earlier.Request.Id;
-        var rest = new RequestLine("Rest", $"As in request {name}, which you approved.");
+        var rest = new RequestLine("Rest", RequestWords.Plain($"As in the request that you approved for {earlier.Title}."));
 
-        var headings = later.Details.Concat(known.Details).Select(section => section.Heading).Distinct();
-        var sections = headings.Select(heading => new RequestSection(heading, Changes(LinesOf(known, heading), LinesOf(later, heading))));
-        var changed = sections.Where(section => section.Lines is not []);
-        return new RequestText(later.Risk, [.. summary, .. noLonger, rest], [.. changed]);
+        List<RequestSection> sections = [];
+        foreach (string heading in later.Details.Concat(known.Details).Select(section => section.Heading).Distinct())
+        {
+            // A request for code has its schema in many lines, each of which means little without the others.
+            string[] lines = Changes(LinesOf(known, heading), LinesOf(later, heading), withContext: earlier.Job is null);
+            if (lines is not [])
+            {
+                sections.Add(new RequestSection(heading, lines));
+            }
+        }
+
+        return new RequestText(later.Risk, [.. summary, .. noLonger, rest], [.. sections]);
+    }
+
+    /// <summary>A difference whose details go on with the whole request, for a page that shows details only on demand.</summary>
+    public static RequestText WithWhole(RequestText difference, RequestText whole)
+    {
+        var changed = difference.Details.Select(section => section with { Heading = $"Changed: {section.Heading}" });
+        var firstScreen = new RequestSection("The whole request", Array.ConvertAll(whole.Summary, line => $"{line.Label}: {line.Text}"));
+        return difference with { Details = [.. changed, firstScreen, .. whole.Details] };
     }
 
     private static bool IsAlike(OwnerRequest one, OwnerRequest other)
@@ -52,10 +68,15 @@ internal static class RepeatedRequest
         return [.. sections.SelectMany(section => section.Lines)];
     }
 
-    /// <summary>The order counts, since a line of a schema means something else under another column. So does a term that is gone.</summary>
-    private static string[] Changes(string[] before, string[] after)
+    /// <summary>The order of the lines counts, and so does a term that is gone.</summary>
+    private static string[] Changes(string[] before, string[] after, bool withContext)
     {
-        var changes = LineDiff.Of(before, after).Where(line => line.Mark is '+' or '-');
-        return [.. changes.Select(line => line.Mark == '-' ? NoLonger + line.Text : line.Text)];
+        if (before.SequenceEqual(after))
+        {
+            return [];
+        }
+
+        var shown = LineDiff.Align(before, after).Where(line => withContext || line.Mark is '+' or '-');
+        return [.. shown.Select(line => line.Mark == '-' ? NoLonger + line.Text : line.Text)];
     }
 }

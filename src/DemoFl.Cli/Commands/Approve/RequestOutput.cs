@@ -35,7 +35,7 @@ internal static class RequestOutput
 
     private static void Write(TextWriter output, ShownRequest shown)
     {
-        var text = shown.Text;
+        var text = shown.Difference ?? shown.Text;
         output.WriteLine(shown.Heading);
         Array.ForEach(text.Summary, line => WriteLabelled(output, line.Label, line.Text));
         output.WriteLine();
@@ -97,7 +97,7 @@ internal static class RequestOutput
     private static JsonObject ToJson(ShownRequest shown)
     {
         var request = shown.Request;
-        var text = RequestText.Of(request);
+        var text = shown.Text;
         var facts = request.Job is { } job ? FactsOf(job, shown.Place.Name) : FactsOf(request, shown.Place.Name);
         facts["state"] = shown.StateName;
         facts["number"] = shown.Number;

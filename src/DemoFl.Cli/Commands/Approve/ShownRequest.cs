@@ -38,11 +38,10 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     public string Heading =>
         RequestWords.Plain($"{(Number is null ? "" : $"Request {Number} for ")}{Place.Name}: {Request.Subject} is {StateName}");
 
-    /// <summary>The approved request that this one repeats, or null.</summary>
-    public ShownRequest? Earlier { get; init; }
+    public RequestText Text => RequestText.Of(Request);
 
-    /// <summary>The words for a person, without those that they have approved before.</summary>
-    public RequestText Text => Earlier is null ? RequestText.Of(Request) : RepeatedRequest.Difference(RequestText.Of(Request), Earlier);
+    /// <summary>The <see cref="Text"/> without what the owner has approved before; null if the request repeats no other.</summary>
+    public RequestText? Difference => RepeatedRequest.EarlierOf(this) is { } earlier ? RepeatedRequest.Difference(Text, earlier) : null;
 
     /// <summary>The requests of these places of a state folder, in each the oldest first.</summary>
     public static ShownRequest[] In(string state, IEnumerable<ApprovalPlace> places)
@@ -50,8 +49,7 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
         var all = Unnumbered(state, places);
         string[] keys = Array.ConvertAll(all, shown => shown.Digest);
         var numbers = new RequestNumbers(state).Assign(keys);
-        ShownRequest[] numbered = [.. all.Zip(keys, Numbered)];
-        return Array.ConvertAll(numbered, shown => shown with { Earlier = RepeatedRequest.EarlierOf(shown, numbered) });
+        return [.. all.Zip(keys, Numbered)];
 
         ShownRequest Numbered(ShownRequest shown, string key) => shown with { Number = NumberOf(key) };
         int? NumberOf(string key) => numbers.TryGetValue(key, out int number) ? number : null;
@@ -82,9 +80,15 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
             );
         }
 
-        if (state == RequestState.Approved && Request.Kind == RequestKind.Code && !new CodeStore(StateFolder, Place.Name).WasShown(Request))
+        if (state == RequestState.Approved && Request.Kind == RequestKind.Code)
         {
-            throw new CliException("Nobody has been shown this code yet. Read it first, with --show or on the owner's page.");
+            var store = new CodeStore(StateFolder, Place.Name);
+            if (!store.WasShown(Request))
+            {
+                throw new CliException("Nobody has been shown this code yet. Read it first, with --show or on the owner's page.");
+            }
+
+            store.MarkAsked(Request);
         }
 
         if (!Place.Approvals.Decide(Request, state, note))
@@ -92,7 +96,7 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
             return null;
         }
 
-        var decided = this with { Request = Request with { State = state }, IsWithdrawn = false, Earlier = null };
+        var decided = this with { Request = Request with { State = state }, IsWithdrawn = false };
         string subject = Request.Job is { Name: not "" } job ? $"{job.Title}, {job.Name}" : Request.Title;
         string title = RequestWords.Plain(
             $"Request {(Number is null ? Request.Id : Number)} for {Path.GetFileName(Place.Name)}: {subject}"

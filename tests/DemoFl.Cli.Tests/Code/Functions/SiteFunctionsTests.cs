@@ -28,11 +28,8 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         var screen = (await federation.PendingAsync(3))[0].Text.Summary.ToDictionary(line => line.Label, line => line.Text);
         Assert.Equal(0, _computed);
         Assert.Equal("20 of your 20 persons; columns age and secret", screen["Data"]);
-        Assert.Matches(
-            @"^Your own tables from oldest \(up to 2 rows each\) .* 4 calls and 1,000,000 numbers. .* 20 rows of 2 columns takes 40 ",
-            screen["Answers"]
-        );
-        Assert.Contains("single out one person. The limits allow copying", screen["Finding"], StringComparison.Ordinal);
+        Assert.Matches(@"^Your own tables from oldest \(up to 2 rows each\) .* 4 calls and 1,000,000 numbers.$", screen["Answers"]);
+        Assert.Equal("HIGH", screen["Risk"]);
         Assert.InRange(screen.Sum(line => 1 + line.Value.Split(' ').Length), 0, 150);
 
         await federation.ApproveAsync();
@@ -66,6 +63,10 @@ public sealed class SiteFunctionsTests : CodeFolderTests
 
         await job.CloseAsync();
         await StandingFederation.PollAsync(() => Directory.GetDirectories(FunctionsOffer.ResultsOf(federation.State, "south")) is []);
+
+        await federation.OpenAsync("released=oldest", "released-rows=2", "max-calls=5", purpose);
+        var repeated = (await federation.PendingAsync(3))[0].Difference!.Summary;
+        Assert.Equal(["Risk", "From", "Answers", "Finding", "Also", "Rest"], repeated.Select(line => line.Label));
     }
 
     [Fact]

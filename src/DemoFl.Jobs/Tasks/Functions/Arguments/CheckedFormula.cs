@@ -13,12 +13,18 @@ internal sealed partial class CheckedFormula
     /// <summary>The functions whose later arguments may be lists of constants.</summary>
     private static readonly string[] TakeLists = ["bs", "cut", "factor", "ns", "splines::bs", "splines::ns"];
 
+    /// <summary>
+    /// The functions whose first argument decides the length of their result. It must depend on a column, or R would recycle that result
+    /// over the rows, and so weight them by their positions.
+    /// </summary>
+    private static readonly string[] TakeColumns = [.. TakeLists, "Surv", "ifelse", "poly"];
+
     /// <summary>None of these evaluates a text, looks up a function by its name, or selects a row by its position.</summary>
     private static readonly string[] Functions =
     [
-        .. TakeLists,
+        .. TakeColumns,
         .. "I abs ceiling exp floor log log10 log1p log2 pmax pmin round sqrt np.abs np.exp np.log np.log10 np.log1p np.log2".Split(' '),
-        .. "np.sqrt C Surv Treatment as.factor as.numeric center cluster ifelse is.na offset poly relevel scale strata".Split(' '),
+        .. "np.sqrt C Treatment as.factor as.numeric center cluster is.na offset relevel scale strata".Split(' '),
     ];
 
     private static readonly string[] ArgumentNames =
@@ -34,6 +40,7 @@ internal sealed partial class CheckedFormula
     private readonly string[] _tokens;
     private int _next;
     private int _depth;
+    private int _variables;
 
     private CheckedFormula(string text, PlainNames names)
     {
@@ -154,6 +161,7 @@ internal sealed partial class CheckedFormula
     private string Variable()
     {
         string name = Take();
+        _variables++;
         if (!PlainNames.IsPlain(name))
         {
             throw new FormatException($"'{name}' is not plain; {PlainNames.Rule}");
@@ -187,7 +195,7 @@ internal sealed partial class CheckedFormula
         }
 
         Require("(");
-        List<string> arguments = [Argument(takesList: false)];
+        List<string> arguments = [FirstArgument(function)];
         while (TakeIf(","))
         {
             // R's C() would call the function that a text names as its contrasts.
@@ -201,6 +209,20 @@ internal sealed partial class CheckedFormula
 
         Require(")");
         return $"{function}({string.Join(", ", arguments)})";
+    }
+
+    private string FirstArgument(string function)
+    {
+        // After a named argument, R would take the next one for the first.
+        bool isFirstParameter = AfterNext != "=" || (function, Next) is ("Surv", "time");
+        int earlierVariables = _variables;
+        string argument = Argument(takesList: false);
+        if (TakeColumns.Contains(function) && (!isFirstParameter || _variables == earlierVariables))
+        {
+            throw new FormatException($"the first argument of {function}() must use a column, and have no name");
+        }
+
+        return argument;
     }
 
     private string Argument(bool takesList)

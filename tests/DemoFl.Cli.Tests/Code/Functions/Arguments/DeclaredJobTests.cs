@@ -28,6 +28,7 @@ public sealed class DeclaredJobTests : CodeFolderTests
         string request = await RequestAsync(federation);
         Assert.Contains("length(model: a formula of DemoFl's grammar; beta: numbers)", request, StringComparison.Ordinal);
         Assert.Contains("A free number, coefficient or formula can still single out one person", request, StringComparison.Ordinal);
+        Assert.StartsWith("MEDIUM", request, StringComparison.Ordinal);
         Assert.DoesNotMatch("could be code|heartbeat|k-min|argument-rules", request);
 
         await federation.ApproveAsync(6);
@@ -43,7 +44,7 @@ public sealed class DeclaredJobTests : CodeFolderTests
         await using var federation = await StartWithCodeAsync();
         var job = await federation.OpenAsync($"code={Folder["code"]}");
         var call = job.CallAsync(Length("~ I(age[1])"), default);
-        Assert.Matches(@"(?s)length\(model, beta\).*checks none. A text among them could be code", await RequestAsync(federation));
+        Assert.Matches(@"(?s)^HIGH.*length\(model, beta\).*checks none. A text among them could be code", await RequestAsync(federation));
 
         await federation.ApproveAsync(6);
         var ended = await Assert.ThrowsAsync<CliException>(() => call);
