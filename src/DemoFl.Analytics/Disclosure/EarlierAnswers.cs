@@ -49,7 +49,9 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
 
     /// <summary>Whether the round's parties must first be adopted, because training or code has had a few more or less.</summary>
     public bool FollowsOtherSites(RoundOrder order) =>
-        source.AsksOwner && book.CheckedGroup != ExactGroup.Of(order) && new EarlierSets(source).ExposeWithJob(QueryLevels.PartiesOf(order));
+        source.AsksOwner
+        && book.CheckedGroup != ExactGroup.Of(order)
+        && new EarlierSets(source).ExposeWithJob(QueryLevels.PartiesOf(order));
 
     /// <summary>Whether the linear test lets these weights pass unasked.</summary>
     public bool Admits(TableQuery query) => ObjectionTo(query, WeightLog.Read(source)) is null;

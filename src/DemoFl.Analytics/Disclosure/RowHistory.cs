@@ -81,7 +81,9 @@ internal sealed class RowHistory(string log, int minRows)
         }
 
         var asked = new ExactAnswers(Group: "", minRows, cohort.Columns);
-        return entries.Any(entry => asked.RowsRefusalAfter(entry) is not null) ? [new CloseAnswer("log", "a job in the disclosure log")] : [];
+        return entries.Any(entry => asked.RowsRefusalAfter(entry) is not null)
+            ? [new CloseAnswer("log", "a job in the disclosure log")]
+            : [];
     }
 
     private bool IsClose(RowSetSketch rows, LoggedQuestion question) => Array.Exists(question.Subsets, earlier => IsClose(rows, earlier));

@@ -18,8 +18,11 @@ internal sealed class TrainingCodeLog(NodeHost host, JobOffer offer, CodeTable t
     private readonly Lock _gate = new();
     private readonly string _run = $"{offer.Run}";
 
-    /// <summary>The job on the table that was read last; null before that, and if the job is not logged.</summary>
-    private CodeAnswers? _answers;
+    /// <summary>The table that was read last; null before that, and if the job is not logged.</summary>
+    private Cohort? _cohort;
+
+    /// <summary>Whether that table is in the log.</summary>
+    private bool _isEntered;
 
     private string Text => $"{CodeEntries.Training} {offer.Terms.CodeSha256[..12]}" + (terms.Where is null ? "" : $" where {terms.Where}");
 
@@ -33,26 +36,48 @@ internal sealed class TrainingCodeLog(NodeHost host, JobOffer offer, CodeTable t
         }
 
         using var scope = _gate.EnterScope();
-        var answers = new CodeAnswers(place, Text, table.Sketch.Value, host.MinRows);
-        if (answers.RequestBeyond(told: [], table.Share) is { } request)
+        var cohort = new Cohort(place, table.Sketch.Value, table.Share);
+        var answers = AnswersOn(cohort);
+        if (answers.RequestBeyond(told: [], cohort.Persons) is { } request)
         {
             Require(answers, request, place.Approvals);
         }
 
         new AskedQuestion(_run, place.Author, Text, terms.Schema).AppendTo(place.Book);
-        _answers = answers;
+        _cohort = cohort;
+        _isEntered = false;
         Enter();
+    }
+
+    /// <summary>Compares the table again before its first update leaves, because other jobs may have been answered meanwhile.</summary>
+    /// <exception cref="NoAnswerException">The owner's approval is missing.</exception>
+    public void RequireStillAdmitted()
+    {
+        using var scope = _gate.EnterScope();
+        if (_cohort is null || _isEntered)
+        {
+            return;
+        }
+
+        var answers = AnswersOn(_cohort);
+        if (answers.RequestBeyond(told: [], _cohort.Persons) is { } request)
+        {
+            answers.Require(request);
+        }
     }
 
     /// <summary>Logs the table with the job's sites, unless either is still unknown.</summary>
     public void Enter()
     {
         using var scope = _gate.EnterScope();
-        if (_answers is not null && new EarlierSets(sitePlace()!).Jobs.LastOrDefault(job => job.Run == _run) is { } own)
+        if (_cohort is not null && new EarlierSets(_cohort.Place).Jobs.LastOrDefault(job => job.Run == _run) is { } own)
         {
-            _answers.Enter(_run, own.Sites);
+            AnswersOn(_cohort).Enter(_run, own.Sites);
+            _isEntered = true;
         }
     }
+
+    private CodeAnswers AnswersOn(Cohort cohort) => new(cohort.Place, Text, cohort.Sketch, host.MinRows);
 
     /// <summary>The server hears only that the party waits or is denied.</summary>
     private static void Require(CodeAnswers answers, OwnerRequest request, Approvals approvals)
@@ -72,4 +97,6 @@ internal sealed class TrainingCodeLog(NodeHost host, JobOffer offer, CodeTable t
             throw new CodeException(holdup.Told, refusal.Message) { Holdup = holdup };
         }
     }
+
+    private sealed record Cohort(OwnerTableSource Place, CohortSketch Sketch, string Persons);
 }

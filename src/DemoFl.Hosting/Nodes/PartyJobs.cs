@@ -86,6 +86,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             }
 
             Consent.RequireStillApproved(current, view);
+            (code as CodeRun)?.Terms.RecheckTable?.Invoke();
 
             // A plan reads the table for each question, and asks again if it has changed.
             if (host.KeepsBook && view.Plan is null && HasChanged())

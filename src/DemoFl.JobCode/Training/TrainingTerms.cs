@@ -13,4 +13,7 @@ internal sealed record TrainingTerms(string Node, CodeArchive Code, CodeStore St
 {
     /// <summary>Enters the job's table in its disclosure log, once the job's sites are recorded; null without a table.</summary>
     public Action? EnterTable { get; init; }
+
+    /// <summary>Throws a <see cref="Learning.NoAnswerException"/> if that table now needs an approval; null without a table.</summary>
+    public Action? RecheckTable { get; init; }
 }

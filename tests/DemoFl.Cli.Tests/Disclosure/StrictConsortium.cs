@@ -25,7 +25,7 @@ internal enum JobKind
     Code,
 }
 
-/// <summary>A job service and four nodes with tables at level strict, in one process. Only training code has processes of its own.</summary>
+/// <summary>A job service and four nodes with tables at level strict, in one process. Only training code starts others.</summary>
 internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
 {
     public const string Four = "north,east,south,west";
@@ -157,7 +157,11 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
     }
 
     private string[] RowsOf(int count) =>
-        [.. Enumerable.Range(0, count).Select(_ => $"{_random.Next(30, 90)},{_random.Next(1, 900)},{(_random.Next(2) == 0 ? "no" : "yes")}")];
+        [
+            .. Enumerable
+                .Range(0, count)
+                .Select(_ => $"{_random.Next(30, 90)},{_random.Next(1, 900)},{(_random.Next(2) == 0 ? "no" : "yes")}"),
+        ];
 
     private async Task RunNodeAsync(string name, ITrustPolicy trust, CodeSettings code)
     {

@@ -114,10 +114,7 @@ internal sealed class TableHandover
         var value = new TableValue(cohort.Length, Array.ConvertAll(_columns, ColumnOf));
         int persons = table.Persons?.CountIn(cohort) ?? cohort.Length;
         var sketch = new Lazy<CohortSketch>(() => CohortSketch.Of(table, fields, cohort));
-        return new HandedTable(value, persons, table.Persons?.Count ?? table.Rows, sketch)
-        {
-            PersonOfRow = table.Persons?.Among(cohort),
-        };
+        return new HandedTable(value, persons, table.Persons?.Count ?? table.Rows, sketch) { PersonOfRow = table.Persons?.Among(cohort) };
 
         // The table keeps only the hashes of texts, so they are taken while the reader is at their row.
         bool TakeIfOwn(long row)
