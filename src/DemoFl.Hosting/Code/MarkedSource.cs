@@ -48,7 +48,8 @@ internal static partial class MarkedSource
             return $"{name}, whose parameters your node cannot find";
         }
 
-        var names = parameters.Select(parameter => parameter.Split('=', ':')[0].Trim()).Where(word => word is not ("" or "*" or "/"));
+        var words = parameters.Select(parameter => parameter.Split('=', ':')[0].Trim());
+        var names = words.Where(word => word is not ("" or "*" or "/"));
         return $"{name}({string.Join(", ", names.Skip(1))})";
     }
 
