@@ -73,6 +73,9 @@ public sealed record NodeOptions
     /// <inheritdoc cref="Standby.JobData.BeforeAnswer"/>
     internal Action? BeforeAnswer { get; init; }
 
+    /// <inheritdoc cref="Standby.JobData.BeforeVector"/>
+    internal Action? BeforeVector { get; init; }
+
     /// <inheritdoc cref="Standby.JobData.AcceptsUnsignedCode"/>
     internal Func<bool> AcceptsUnsignedCode { get; init; } = () => false;
 

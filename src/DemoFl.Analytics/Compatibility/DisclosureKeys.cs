@@ -40,8 +40,9 @@ internal static class DisclosureKeys
     public static string SiteTotals(string question, string[] others) =>
         $"'{question}' differs from {string.Join(", ", others)} by your site alone; together they can reveal your site's own figures.";
 
-    public static string ChangedSites(string[] sites) =>
-        $"The sites {string.Join(", ", sites.Order(StringComparer.Ordinal))} differ from an earlier job's.";
+    public static string ChangedSites(string[] sites, string[] exposed) =>
+        $"The sites {string.Join(", ", sites.Order(StringComparer.Ordinal))} differ from an earlier job's "
+        + $"by {string.Join(", ", exposed.Order(StringComparer.Ordinal))}.";
 
     public static string CloseCohort(string question, string earlier) => $"The cohort of '{question}' is close to that of {earlier}.";
 

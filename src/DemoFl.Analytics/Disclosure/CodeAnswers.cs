@@ -63,19 +63,24 @@ internal sealed class CodeAnswers(OwnerTableSource source, string text, CohortSk
         };
     }
 
-    /// <summary>Returns if the owner has approved a request of <see cref="RequestBeyond"/>.</summary>
+    /// <summary>Returns if the owner has approved a request of <see cref="RequestBeyond"/>. The server is not told its cause.</summary>
     /// <exception cref="NoAnswerException">The approval is missing.</exception>
-    public void Require(OwnerRequest request) =>
-        source.Consent.RequireQuestion(request, $"its cohort differs in fewer than {minRows} persons from that of an earlier answer");
+    public void Require(OwnerRequest request) => source.Consent.RequireFurther(request);
 
     /// <summary>Logs the job before its first result leaves. Repeating that changes nothing.</summary>
+    /// <param name="run">The run's id.</param>
+    /// <param name="sites">Its sites; empty if they are unknown, and then only its rows are compared with later jobs.</param>
     /// <exception cref="BookRefusalException">The log is a stale copy.</exception>
     public void Enter(string run, string[] sites)
     {
         var book = OwnerBook.Open(source.Book);
         var names = sites.ToDictionary(site => site, source.NameOfSite);
         var question = new LoggedQuestion(run, source.Author, text, Level, minRows, sites, [cohort.Rows]);
-        book.Enter(ExactAnswers.OfCode(SiteRequests.GroupOf(sites), cohort.Columns), isApproved: true);
+        if (sites is not [])
+        {
+            book.Enter(ExactAnswers.OfCode(SiteRequests.GroupOf(sites), cohort.Columns), isApproved: true);
+        }
+
         book.EnterQuestion(question with { SiteNames = names.Values.Any(name => name is not null) ? names : null });
     }
 }

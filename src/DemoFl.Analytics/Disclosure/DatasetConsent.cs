@@ -35,6 +35,10 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         Refuse(RefusalOf(question, pending, denied: $"{rule}. Its owner has denied the question"));
     }
 
+    /// <summary>Requires a further approval of a job, for a reason that only the owner may know.</summary>
+    public void RequireFurther(OwnerRequest request) =>
+        Refuse(RefusalOf(request, $"the job needs a further approval; {request.HowToApprove}", denied: "its owner has denied the job"));
+
     /// <summary>Requires approval of a changed set of sites.</summary>
     /// <param name="sites">The request; null if the set is adopted already.</param>
     /// <param name="ofQuestion">The refusal that the question meets even so, or null.</param>

@@ -74,7 +74,7 @@ internal sealed class PlanEvaluation
 
     private static DisclosureFinding[] ChangedSites(PlanOffer offer, OwnerTableSource source)
     {
-        var earlier = new EarlierSets(source);
+        var earlier = new EarlierSets(source, offer);
         var findings = offer.Own.Select(question => earlier.FindingFor(question.Name, question.Sites, offer.Plan.MinSites));
         return [.. findings.OfType<DisclosureFinding>()];
     }

@@ -5,6 +5,7 @@ using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
 
@@ -140,7 +141,9 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
         var dataset = source();
         var own = Offer.Own.Select(Offer.Plan.QuestionOf);
-        int others = WeightLog.Read(dataset).Count(entry => !own.Any(entry.IsOf));
+        int questions = WeightLog.Read(dataset).Count(entry => !own.Any(entry.IsOf));
+        int code = QuestionLog.Read(dataset.Book).Count(CodeEntries.Include);
+        int others = questions + code + new EarlierSets(dataset, Offer).Count;
         if ((isStart || others != (_otherAnswers ?? others)) && new PlanReview(Offer, dataset, cancellation).RevealsMore() is { } request)
         {
             return dataset.Consent.AskAgain(request);

@@ -24,11 +24,11 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
 
     public string[] Disclosures => _jobs.Find(OwnerRequest.OfJob(JobRequests.Of(job.Offer)))?.Job!.Disclosures ?? [];
 
-    public bool CoversChangedSites => Disclosures.Contains(DisclosureKeys.ChangedSites(job.Sites));
-
     private CodeStore Store => new(host.Owner.State, job.DataPath!);
 
     private OwnerRequest CodeApproval => CodeRequest.Of(job.Code!, job.Offer.Brief, job.Settings.Sandbox);
+
+    public bool IsToldOf(string exposed) => Disclosures.Contains(DisclosureKeys.ChangedSites(job.Sites, [exposed]));
 
     /// <remarks>The owner gets both requests at once.</remarks>
     public void RequireToJoin()

@@ -52,8 +52,9 @@ internal sealed record SiteComparison(string Summary, string[] Details)
         }
 
         int kMin = job.Offer.Terms.KMin;
-        string summary = Compare(named, NamesIn(earlier), NamesIn(released), kMin, releases);
-        return new SiteComparison(summary, details) { Exposed = ExposedBy(named, NamesIn(earlier), kMin) };
+        string[] exposed = [.. ExposedBy(named, NamesIn(earlier), kMin).Union(new EarlierSets(place).ExposedToCode(named, kMin))];
+        string summary = Compare(named, NamesIn(earlier), NamesIn(released), kMin, releases, exposed);
+        return new SiteComparison(summary, details) { Exposed = exposed };
 
         string[][] NamesIn(string[][] sets) => Array.ConvertAll(sets, SiteNames);
 
@@ -66,7 +67,8 @@ internal sealed record SiteComparison(string Summary, string[] Details)
     /// <param name="released">Those of the earlier jobs with released functions.</param>
     /// <param name="kMin">The number of sites that hide each other.</param>
     /// <param name="releases">Whether this job has released functions.</param>
-    public static string Compare(string[] sites, string[][] earlier, string[][] released, int kMin, bool releases)
+    /// <param name="exposed">See <see cref="Exposed"/>; null to go by the earlier sets alone.</param>
+    public static string Compare(string[] sites, string[][] earlier, string[][] released, int kMin, bool releases, string[]? exposed = null)
     {
         string[] lacking = [.. earlier.SelectMany(set => set).Except(sites)];
         if (releases && lacking is not [])
@@ -81,12 +83,12 @@ internal sealed record SiteComparison(string Summary, string[] Details)
             return $"The job adds {RequestWords.List(added, words: 4)}, whose part of its sums earlier released tables can reveal.";
         }
 
-        if (Array.Exists(earlier, set => set.ToHashSet().SetEquals(sites)))
+        exposed ??= ExposedBy(sites, earlier, kMin);
+        if (exposed is [] && Array.Exists(earlier, set => set.ToHashSet().SetEquals(sites)))
         {
             return "The sites are the same as in an earlier job.";
         }
 
-        string[] exposed = ExposedBy(sites, earlier, kMin);
         return exposed is []
             ? "The sites differ from those of earlier jobs, by enough to hide each other."
             : $"The sites differ from an earlier job's by {RequestWords.List(exposed, words: 4)}, whose part the difference can reveal.";
@@ -101,7 +103,8 @@ internal sealed record SiteComparison(string Summary, string[] Details)
         }
 
         var words = RequestRatings.OfChangedSites("The sites have changed.");
-        return request.With(new JobFinding(words, [DisclosureKeys.ChangedSites(sites)], Details: []));
+        string[] keys = Array.ConvertAll(Exposed, site => DisclosureKeys.ChangedSites(sites, [site]));
+        return request.With(new JobFinding(words, keys, Details: []));
     }
 
     private static string[] ExposedBy(string[] sites, string[][] earlier, int kMin)

@@ -77,7 +77,11 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         var store = new CodeStore(host.Owner.State, data);
         string ofTable = table is null ? "" : $"-{OwnerRequest.IdOf(offer.Terms.Plan)}";
         var folder = new CodeJobFolder(store, host.Name, offer.Run, code.Hash, ofTable);
-        return new TrainingTerms(host.Name, code, store, request, folder) { EnterTable = table is null ? null : table.Log.Enter };
+        return new TrainingTerms(host.Name, code, store, request, folder)
+        {
+            CompareTable = table is null ? null : table.Log.CompareAgain,
+            EnterTable = table is null ? null : table.Log.Enter,
+        };
     }
 
     private CodePermit PermitOf(CodeRun run)

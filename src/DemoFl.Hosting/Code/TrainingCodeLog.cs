@@ -3,6 +3,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.V1;
@@ -18,8 +19,11 @@ internal sealed class TrainingCodeLog(NodeHost host, JobOffer offer, CodeTable t
     private readonly Lock _gate = new();
     private readonly string _run = $"{offer.Run}";
 
-    /// <summary>The job on the table that was read last; null before that, and if the job is not logged.</summary>
-    private CodeAnswers? _answers;
+    /// <summary>The table that was read last; null before that, and if the job is not logged.</summary>
+    private Admitted? _table;
+
+    /// <summary>The sites with which that table is logged; null until it is.</summary>
+    private string[]? _entered;
 
     private string Text => $"{CodeEntries.Training} {offer.Terms.CodeSha256[..12]}" + (terms.Where is null ? "" : $" where {terms.Where}");
 
@@ -33,24 +37,57 @@ internal sealed class TrainingCodeLog(NodeHost host, JobOffer offer, CodeTable t
         }
 
         using var scope = _gate.EnterScope();
-        var answers = new CodeAnswers(place, Text, table.Sketch.Value, host.MinRows);
-        if (answers.RequestBeyond(told: [], table.Share) is { } request)
+        var admitted = new Admitted(place, table.Sketch.Value, table.Share);
+        var answers = AnswersOn(admitted);
+        if (answers.RequestBeyond(told: [], admitted.Persons) is { } request)
         {
             Require(answers, request, place.Approvals);
         }
 
         new AskedQuestion(_run, place.Author, Text, terms.Schema).AppendTo(place.Book);
-        _answers = answers;
-        Enter();
+        _table = admitted;
+        _entered = null;
     }
 
-    /// <summary>Logs the table with the job's sites, unless either is still unknown.</summary>
+    /// <summary>Returns if the code may answer. Other jobs can be answered between its start and its first vector.</summary>
+    /// <exception cref="NoAnswerException">The owner's approval is missing.</exception>
+    public void CompareAgain()
+    {
+        using var scope = _gate.EnterScope();
+        if (_table is null || _entered is not null)
+        {
+            return;
+        }
+
+        var answers = AnswersOn(_table);
+        if (answers.RequestBeyond(told: [], _table.Persons) is { } request)
+        {
+            answers.Require(request);
+        }
+    }
+
+    /// <summary>Logs the table with the job's recorded sites, or with none. Repeating that changes nothing.</summary>
+    /// <exception cref="RecordException">The log cannot be written, so no vector may leave.</exception>
     public void Enter()
     {
         using var scope = _gate.EnterScope();
-        if (_answers is not null && new EarlierSets(sitePlace()!).Jobs.LastOrDefault(job => job.Run == _run) is { } own)
+        if (_table is null)
         {
-            _answers.Enter(_run, own.Sites);
+            return;
+        }
+
+        try
+        {
+            string[] sites = new EarlierSets(_table.Place).Jobs.LastOrDefault(job => job.Run == _run)?.Sites ?? [];
+            if (_entered?.SequenceEqual(sites) != true)
+            {
+                AnswersOn(_table).Enter(_run, sites);
+                _entered = sites;
+            }
+        }
+        catch (Exception e) when (e is InvalidDataException or BookRefusalException || RecordException.IsDenial(e))
+        {
+            throw SiteRecord.Unusable(_table.Place.Book, e);
         }
     }
 
@@ -72,4 +109,8 @@ internal sealed class TrainingCodeLog(NodeHost host, JobOffer offer, CodeTable t
             throw new CodeException(holdup.Told, refusal.Message) { Holdup = holdup };
         }
     }
+
+    private CodeAnswers AnswersOn(Admitted table) => new(table.Place, Text, table.Cohort, host.MinRows);
+
+    private sealed record Admitted(OwnerTableSource Place, CohortSketch Cohort, string Persons);
 }

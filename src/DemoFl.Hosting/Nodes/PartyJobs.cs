@@ -63,6 +63,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         return new JobData(rules, host.FloorsNow, trainer, handlers, Spending, HasChanged)
         {
             BeforeAnswer = BeforeAnswer,
+            BeforeVector = (code as CodeRun)?.Terms.EnterTable,
             SitePlace = () => OpenSitePlace(dataset, offer, log),
             AcceptsUnsignedCode = () => code is CodeRun training && UnsignedCode.IsAccepted(Policy, training),
             CodeSites = host.KeepsBook ? CodeSitesOf(code, view) : null,
@@ -87,6 +88,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             }
 
             Consent.RequireStillApproved(current, view);
+            (code as CodeRun)?.Terms.CompareTable?.Invoke();
 
             // A plan reads the table for each question, and asks again if it has changed.
             if (host.KeepsBook && view.Plan is null && HasChanged())
@@ -174,8 +176,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     private static CodeSites? CodeSitesOf(ISupervisedJob? code, PartyDataset view) =>
         code switch
         {
-            FunctionsJob { HasTable: true } job => new(() => !view.IsAudited && !job.Consent.CoversChangedSites, Recorded: () => { }),
-            CodeRun { Terms.EnterTable: { } enter } => new(() => !view.IsAudited, enter),
+            FunctionsJob { HasTable: true } job => new(IsStrict: !view.IsAudited, job.Consent.IsToldOf),
+            CodeRun { Terms.EnterTable: not null } => new(IsStrict: !view.IsAudited, IsTold: _ => false),
             _ => null,
         };
 

@@ -10,8 +10,8 @@ internal interface IFunctionsConsent
     /// <summary>The keys of the findings in the job's request.</summary>
     string[] Disclosures { get; }
 
-    /// <summary>Whether that request has named the sites by which the job differs from earlier ones.</summary>
-    bool CoversChangedSites { get; }
+    /// <summary>Whether that request has named this site as one by which the job differs from earlier ones.</summary>
+    bool IsToldOf(string exposed);
 
     /// <summary>Returns if the party may join the job, and otherwise asks the owner.</summary>
     /// <exception cref="Node.NodeRefusedException">A request is denied, or waits for the owner.</exception>

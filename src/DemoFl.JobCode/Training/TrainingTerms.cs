@@ -11,6 +11,9 @@ namespace DemoFl.JobCode;
 /// <param name="Folder">The job's folder in that store.</param>
 internal sealed record TrainingTerms(string Node, CodeArchive Code, CodeStore Store, OwnerRequest Request, CodeJobFolder Folder)
 {
-    /// <summary>Enters the job's table in its disclosure log, once the job's sites are recorded; null without a table.</summary>
+    /// <summary>Throws if the job's table needs an approval because of other answers since the code started; null without one.</summary>
+    public Action? CompareTable { get; init; }
+
+    /// <summary>Enters the job's table in its disclosure log; null without a table.</summary>
     public Action? EnterTable { get; init; }
 }

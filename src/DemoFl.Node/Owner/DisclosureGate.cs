@@ -25,6 +25,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     private Action? BeforeAnswer { get; init; }
 
+    private Action? BeforeVector { get; init; }
+
     private ITrustPolicy? Trust { get; init; }
 
     private NodePolicy Floors { get; init; } = new();
@@ -51,6 +53,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             Self = new NodeId(new Hash256(options.Key.Id.Span)),
             Dataset = options.Dataset,
             BeforeAnswer = options.BeforeAnswer,
+            BeforeVector = options.BeforeVector,
             Trust = options.Trust,
             Floors = options.Policy,
             IsEmbedded = options.Jobs is null,
@@ -188,6 +191,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     /// <exception cref="RecordException">Nothing can be written, so the vector must not leave.</exception>
     public void ReleaseVector(RoundOrder order, bool counts, Func<RecordNote> note, RecordNote? key = null)
     {
+        BeforeVector?.Invoke();
         if (counts)
         {
             _rules.Budget?.Take(isRoundZero: order.Round == default);

@@ -7,8 +7,8 @@ namespace DemoFl.Node.Owner;
 
 /// <summary>The part that code on a table has in a <see cref="SiteRecord"/>.</summary>
 /// <param name="IsStrict">See <see cref="ISiteRecord.IsStrict"/>.</param>
-/// <param name="Recorded">Called once the job's sites are stored, and before its vector leaves.</param>
-internal sealed record CodeSites(Func<bool> IsStrict, Action Recorded);
+/// <param name="IsTold">Whether the job's approved request has said that the site of this name is exposed.</param>
+internal sealed record CodeSites(bool IsStrict, Func<string, bool> IsTold);
 
 /// <summary>
 /// A dataset's record of the sites with which it was summed, for one connection to one job. It lies beside the disclosure log, and outlives
@@ -20,6 +20,9 @@ internal sealed class SiteRecord : ISiteRecord
     private readonly SiteRequests _requests;
     private readonly JobTerms _job;
     private readonly CodeSites? _code;
+
+    /// <summary>The set that the job's own approval has been found to cover, or null.</summary>
+    private ValueList<NodeId>? _told;
 
     private SiteRecord(OwnerTableSource source, JobTerms job, CodeSites? code)
     {
@@ -57,7 +60,7 @@ internal sealed class SiteRecord : ISiteRecord
         {
             Digests = earlier.All(),
             AsksOwner = asksOwner,
-            IsStrict = code?.IsStrict() == true,
+            IsStrict = code is { IsStrict: true },
         };
         try
         {
@@ -71,12 +74,20 @@ internal sealed class SiteRecord : ISiteRecord
         return record;
     }
 
-    public bool IsApproved(ValueList<NodeId> sites) => Guarded(() => _requests.AreApproved(IdsOf(sites)));
+    public static RecordException Unusable(string book, Exception cause) =>
+        new($"The record of sites beside {book} cannot be used: {cause.Message.TrimEnd('.')}. Fix that, and the node joins again.", cause);
+
+    public bool IsApproved(ValueList<NodeId> sites) => sites == _told || Guarded(() => _requests.AreApproved(IdsOf(sites)));
 
     public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed)
     {
         try
         {
+            if (exposed.Count > 0 && Guarded(() => IdsOf(exposed).All(IsTold)))
+            {
+                _told = sites;
+            }
+
             if (!IsApproved(sites))
             {
                 Guarded(() => Require(IdsOf(sites), ExposedIds(exposed)));
@@ -102,7 +113,6 @@ internal sealed class SiteRecord : ISiteRecord
             IsReported = set.IsReported,
         };
         Guarded(() => entry.AppendTo(_source.Book));
-        Guarded(() => _code?.Recorded());
     }
 
     private static SiteSet SetOf(LoggedFit fit)
@@ -132,6 +142,8 @@ internal sealed class SiteRecord : ISiteRecord
 
     private static string[] ExposedIds(ValueList<NodeId> exposed) => exposed.Count > 0 ? IdsOf(exposed) : [SiteRequests.Unrecorded];
 
+    private bool IsTold(string party) => _code is not null && _requests.NameOf(party) is { } name && _code.IsTold(name);
+
     private void Require(string[] parties, string[] exposed)
     {
         if (_job.Declaration.CallsFunctions())
@@ -159,10 +171,7 @@ internal sealed class SiteRecord : ISiteRecord
         }
         catch (Exception e) when (e is InvalidDataException or BookRefusalException || RecordException.IsDenial(e))
         {
-            throw new RecordException(
-                $"The record of sites beside {_source.Book} cannot be used: {e.Message.TrimEnd('.')}. Fix that, and the node joins again.",
-                e
-            );
+            throw Unusable(_source.Book, e);
         }
     }
 }

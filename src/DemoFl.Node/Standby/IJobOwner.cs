@@ -79,4 +79,7 @@ internal sealed record JobData(
 
     /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn.</summary>
     public Action<JobOffer> BeforeAnswer { get; init; } = _ => { };
+
+    /// <summary>Called before each vector leaves, once its sites are recorded. May throw a <see cref="Owner.RecordException"/>.</summary>
+    public Action? BeforeVector { get; init; }
 }

@@ -4,7 +4,8 @@ namespace DemoFl.Protocol;
 
 /// <summary>
 /// Compares a job's sites with those of the dataset's earlier jobs, and records them before a vector leaves (promise P12). A job has one
-/// set: its fixed parties, or else its invited sites. Samples, dropouts, spares and failed roll calls add none.
+/// set: its fixed parties, or else its invited sites, or at level strict those that it has had in a round. Samples, dropouts and failed
+/// roll calls add none.
 /// </summary>
 internal sealed class JobSites(RunId run, ISiteRecord record)
 {
@@ -92,7 +93,9 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
             return null;
         }
 
-        return new SiteSet(run, [.. round.Participants, .. _invited, .. Own?.Sites ?? default], SiteSetKind.Invited, record.KMin);
+        // An invited site that is away would hide the change. Only among samples is there nothing else to go by.
+        var invited = record.IsStrict && !record.SamplesParties ? default : _invited;
+        return new SiteSet(run, [.. round.Participants, .. invited, .. Own?.Sites ?? default], SiteSetKind.Invited, record.KMin);
     }
 
     /// <summary>The sites that a new set exposes; none if only a digest differs. Null if the set is known or far from all others.</summary>

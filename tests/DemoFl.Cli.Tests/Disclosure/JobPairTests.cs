@@ -15,6 +15,8 @@ namespace DemoFl.Cli.Tests.Disclosure;
 /// </summary>
 public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
 {
+    private const string WithoutSouth = "north,east,west";
+
     /// <summary>A node asks its interpreter for this at every start of code, which takes longer than the job.</summary>
     private static readonly Lazy<Task<(int ExitCode, string Output, string Error)>> Installation = new(() =>
         Interpreter.RunAsync("-B", "-m", "demofl._installation")
@@ -100,6 +102,118 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
             }
 
             return !TellsOfRows(request);
+        }
+    }
+
+    [Fact]
+    public async Task Functions_ThatNeedAFurtherApproval_TellTheServerNoReason()
+    {
+        await using var consortium = await StartAsync(seed: 1, hasRoster: true, new CodeSettings());
+        Assert.True(await consortium.RunAsync(JobKind.Functions, Three, _ => true));
+
+        Assert.False(await consortium.RunAsync(JobKind.Functions, Three, ChangeAndApprove));
+
+        Assert.Contains("needs a further approval", consortium.Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain("persons", consortium.Reason, StringComparison.Ordinal);
+
+        bool ChangeAndApprove(OwnerRequest request)
+        {
+            consortium.ChangeRows(request.Kind == RequestKind.Job ? 1 : 0);
+            return true;
+        }
+    }
+
+    [SandboxFact]
+    public async Task Code_ThatHasStartedBeforeAQuestionOnCloseRows_AsksBeforeItsFirstVector()
+    {
+        await using var consortium = await StartAsync(seed: 1, hasRoster: true, new CodeSettings { Python = await WritePythonAsync(1) });
+        bool isTold = false;
+        consortium.Absent = "south";
+        var code = consortium.RunAsync(JobKind.Code, Three, request => !(isTold = TellsOfRows(request)));
+        await Nodes.StandingFederation.PollAsync(() => consortium.IsAsked);
+
+        consortium.ChangeRows(1);
+        Assert.True(await consortium.RunAsync(JobKind.Question, Three, _ => true));
+        consortium.Absent = null;
+
+        Assert.False(await code);
+        Assert.True(isTold, consortium.Reason);
+        Assert.Single(consortium.Answered);
+    }
+
+    [SandboxFact]
+    public async Task Code_WithoutSecureAggregation_EntersItsRows()
+    {
+        await using var consortium = await StartAsync(seed: 1, hasRoster: true, new CodeSettings { Python = await WritePythonAsync(1) });
+
+        Assert.True(await consortium.RunAsync(JobKind.Code, Three, _ => true, "layout=plain"), consortium.Reason);
+
+        Assert.Single(consortium.Answered);
+        Assert.Null(await RepeatAsync(consortium, JobKind.Question, Three));
+    }
+
+    [Fact]
+    public async Task Plan_ApprovedBeforeAPlanWithOneSiteLess_AsksAgain()
+    {
+        await using var consortium = await StartAsync(seed: 1, hasRoster: true, new CodeSettings());
+
+        await AssertAsksAgainAsync(consortium, JobKind.Plan, Four, "west", () => consortium.RunAsync(JobKind.Plan, Three, _ => true));
+    }
+
+    [Theory]
+    [InlineData("Plan")]
+    [InlineData("Functions")]
+    public async Task Run_ApprovedForOneExposedSite_AsksAgainAboutAnother(string name)
+    {
+        var kind = Enum.Parse<JobKind>(name);
+        await using var consortium = await StartAsync(seed: 1, hasRoster: true, new CodeSettings());
+        Assert.True(await consortium.RunAsync(JobKind.Functions, Four, _ => true));
+
+        await AssertAsksAgainAsync(consortium, kind, Three, "south", () => consortium.RunAsync(JobKind.Functions, WithoutSouth, _ => true));
+    }
+
+    [Theory]
+    [InlineData("Plan", "Functions")]
+    [InlineData("Functions", "Training")]
+    public async Task Run_WithTheChangedSitesOfAnotherKindOfJob_LeavesNoSecondRequest(string first, string second)
+    {
+        await using var consortium = await StartAsync(seed: 1, hasRoster: true, new CodeSettings());
+        Assert.True(await consortium.RunAsync(Enum.Parse<JobKind>(first), Four, _ => true));
+        Assert.True(await consortium.RunAsync(Enum.Parse<JobKind>(first), Three, _ => true));
+
+        Assert.True(await consortium.RunAsync(Enum.Parse<JobKind>(second), Three, request => request.Kind != RequestKind.Question));
+    }
+
+    /// <summary>North approves a job, which then waits for the absent owner while another job is answered.</summary>
+    private static async Task AssertAsksAgainAsync(
+        StrictConsortium consortium,
+        JobKind kind,
+        string sites,
+        string absent,
+        Func<Task<bool>> other
+    )
+    {
+        var approved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        bool isLate = false;
+        bool asksAgain = false;
+        consortium.Absent = absent;
+        var waiting = consortium.RunAsync(kind, sites, Approves);
+        await Task.WhenAny(approved.Task, waiting);
+
+        Assert.True(await other(), consortium.Reason);
+        int answered = consortium.Answered.Length;
+        isLate = true;
+        consortium.Absent = null;
+
+        Assert.False(await waiting);
+        Assert.True(asksAgain, consortium.Reason);
+        Assert.Equal(answered, consortium.Answered.Length);
+
+        bool Approves(OwnerRequest request)
+        {
+            approved.TrySetResult();
+            asksAgain = isLate;
+            return !isLate;
         }
     }
 

@@ -47,6 +47,7 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new(Timeouts.Hang);
     private readonly IdentityKey _key = IdentityKey.Create();
     private readonly List<Task> _nodes = [];
+    private readonly Lock _deciding = new();
     private readonly Random _random;
     private JobServer _server = null!;
 
@@ -57,6 +58,12 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
 
     /// <summary>The questions that north has answered exactly.</summary>
     public LoggedQuestion[] Answered => QuestionLog.Read(_folder["north.csv.book"]);
+
+    /// <summary>The site whose owner decides nothing, so that the jobs which need that owner wait; or null.</summary>
+    public string? Absent { get; set; }
+
+    /// <summary>Whether north has read its table for a job.</summary>
+    public bool IsAsked => AskedQuestion.Read(_folder["north.csv.book"]) is not [];
 
     private JobClient Client => field ??= Connect(_stop.Token);
 
@@ -170,6 +177,7 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
         var host = new NodeHost([_server.Address], name, owner, data, trust, this)
         {
             Stays = true,
+            Floors = new() { AllowPlain = true },
             Allowed = ["statistics", "table-one", "functions"],
             Messages = TextWriter.Null,
             OwnFunctions = table => new SumOfAges(table!),
@@ -189,7 +197,8 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
 
     private bool Decide(Func<OwnerRequest, bool> approves)
     {
-        foreach (string name in Four.Split(','))
+        using var scope = _deciding.EnterScope();
+        foreach (string name in Four.Split(',').Where(name => name != Absent))
         {
             var requests = ShownRequest.In(_folder[name], new ApprovalPlaces(_folder[name]).All());
             foreach (var pending in requests.Where(request => request.IsPending))

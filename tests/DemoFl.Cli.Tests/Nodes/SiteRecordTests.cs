@@ -105,6 +105,41 @@ public sealed class SiteRecordTests : FolderTests
     }
 
     [Fact]
+    public void StrictCode_AnInvitedSiteIsNotInTheFirstRound_NeedsAnApproval()
+    {
+        Read().Add(new SiteSet(new RunId(1), SitesOf(4), SiteSetKind.Invited, kMin: 3));
+        var sites = new JobSites(new RunId(2), ReadForStrictCode());
+        sites.Invite(SitesOf(4));
+
+        Assert.Equal(DeclineCause.ChangedSites, sites.Refusal(OrderOf(run: 2, sites: 3), isFixed: false)?.Cause);
+    }
+
+    [Fact]
+    public void StrictCode_ASiteDropsOutLater_RecordsTheFirstRoundAndAsksNothing()
+    {
+        Read().Add(new SiteSet(new RunId(1), SitesOf(4), SiteSetKind.Invited, kMin: 3));
+        var sites = new JobSites(new RunId(2), ReadForStrictCode());
+        List<NodeEffect> effects = [];
+        sites.Invite(SitesOf(5));
+
+        sites.BeforeVector(OrderOf(run: 2, sites: 4), isFixed: false, effects);
+
+        Assert.Equal(SitesOf(4), Assert.IsType<NodeEffect.RecordSites>(Assert.Single(effects)).Set.Sites);
+        Assert.Null(sites.Refusal(OrderOf(run: 2, sites: 3), isFixed: false));
+    }
+
+    [Fact]
+    public void FindingFor_ASiteReplacesOneThatHasLeftTheRoster_IsAChange()
+    {
+        Read().Add(new SiteSet(new RunId(1), SitesOf(4), SiteSetKind.Fixed, kMin: 3));
+        var roster = IdsOf(4).Zip(["north", "east", "south"]).ToDictionary();
+        string[] sites = [.. roster.Values, "west"];
+
+        Assert.NotNull(new EarlierSets(Source with { NameOfSite = roster.GetValueOrDefault }).FindingFor("ages", sites, kMin: 3));
+        Assert.Null(new EarlierSets(Source).FindingFor("ages", sites, kMin: 3));
+    }
+
+    [Fact]
     public void Read_DamagedId_IsAnErrorAndNotAFreshStart()
     {
         File.WriteAllText(LoggedFit.PathOf(Book), """{"run":"01","sites":["zz"],"isEvaluation":false}""" + "\n");
@@ -142,9 +177,11 @@ public sealed class SiteRecordTests : FolderTests
             default
         );
 
-    private SiteRecord Read(OwnerTableSource? source = null)
+    private SiteRecord ReadForStrictCode() => Read(code: new CodeSites(IsStrict: true, IsTold: _ => false));
+
+    private SiteRecord Read(OwnerTableSource? source = null, CodeSites? code = null)
     {
         var job = new JobTerms("linear", default, 2, new ParameterLayout([new TensorShape("w", [2])]), Layout.Masked, 3, 3);
-        return SiteRecord.Read(source ?? Source, job, new PartySetStore(Folder.Path), asksOwner: true);
+        return SiteRecord.Read(source ?? Source, job, new PartySetStore(Folder.Path), asksOwner: code is null, code);
     }
 }

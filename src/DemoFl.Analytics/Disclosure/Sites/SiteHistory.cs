@@ -89,6 +89,13 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
             return;
         }
 
+        // Site functions leave no attempt. Invited sites do not count, because they are only the server's word.
+        var summed = new EarlierSets(source).Jobs.Where(job => job.Kind == FitKind.Fixed);
+        if (!fit.IsEvaluation && summed.Any(job => job.Sites.SequenceEqual(_parties)))
+        {
+            return;
+        }
+
         var ofOtherRuns = fits.Where(other => other.Run != fit.Run);
         List<Answer> earlier = [.. ofOtherRuns.Select(other => new Answer(Text: null, other.Sites, []))];
         if (!fit.IsEvaluation)
