@@ -79,8 +79,8 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         var folder = new CodeJobFolder(store, host.Name, offer.Run, code.Hash, ofTable);
         return new TrainingTerms(host.Name, code, store, request, folder)
         {
+            CompareTable = table is null ? null : table.Log.CompareAgain,
             EnterTable = table is null ? null : table.Log.Enter,
-            RecheckTable = table is null ? null : table.Log.RequireStillAdmitted,
         };
     }
 

@@ -3,6 +3,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.V1;
@@ -19,10 +20,10 @@ internal sealed class TrainingCodeLog(NodeHost host, JobOffer offer, CodeTable t
     private readonly string _run = $"{offer.Run}";
 
     /// <summary>The table that was read last; null before that, and if the job is not logged.</summary>
-    private Cohort? _cohort;
+    private Admitted? _table;
 
-    /// <summary>Whether that table is in the log.</summary>
-    private bool _isEntered;
+    /// <summary>The sites with which that table is logged; null until it is.</summary>
+    private string[]? _entered;
 
     private string Text => $"{CodeEntries.Training} {offer.Terms.CodeSha256[..12]}" + (terms.Where is null ? "" : $" where {terms.Where}");
 
@@ -36,48 +37,59 @@ internal sealed class TrainingCodeLog(NodeHost host, JobOffer offer, CodeTable t
         }
 
         using var scope = _gate.EnterScope();
-        var cohort = new Cohort(place, table.Sketch.Value, table.Share);
-        var answers = AnswersOn(cohort);
-        if (answers.RequestBeyond(told: [], cohort.Persons) is { } request)
+        var admitted = new Admitted(place, table.Sketch.Value, table.Share);
+        var answers = AnswersOn(admitted);
+        if (answers.RequestBeyond(told: [], admitted.Persons) is { } request)
         {
             Require(answers, request, place.Approvals);
         }
 
         new AskedQuestion(_run, place.Author, Text, terms.Schema).AppendTo(place.Book);
-        _cohort = cohort;
-        _isEntered = false;
-        Enter();
+        _table = admitted;
+        _entered = null;
     }
 
-    /// <summary>Compares the table again before its first update leaves, because other jobs may have been answered meanwhile.</summary>
+    /// <summary>Returns if the code may answer. Other jobs can be answered between its start and its first vector.</summary>
     /// <exception cref="NoAnswerException">The owner's approval is missing.</exception>
-    public void RequireStillAdmitted()
+    public void CompareAgain()
     {
         using var scope = _gate.EnterScope();
-        if (_cohort is null || _isEntered)
+        if (_table is null || _entered is not null)
         {
             return;
         }
 
-        var answers = AnswersOn(_cohort);
-        if (answers.RequestBeyond(told: [], _cohort.Persons) is { } request)
+        var answers = AnswersOn(_table);
+        if (answers.RequestBeyond(told: [], _table.Persons) is { } request)
         {
             answers.Require(request);
         }
     }
 
-    /// <summary>Logs the table with the job's sites, unless either is still unknown.</summary>
+    /// <summary>Logs the table with the job's recorded sites, or with none. Repeating that changes nothing.</summary>
+    /// <exception cref="RecordException">The log cannot be written, so no vector may leave.</exception>
     public void Enter()
     {
         using var scope = _gate.EnterScope();
-        if (_cohort is not null && new EarlierSets(_cohort.Place).Jobs.LastOrDefault(job => job.Run == _run) is { } own)
+        if (_table is null)
         {
-            AnswersOn(_cohort).Enter(_run, own.Sites);
-            _isEntered = true;
+            return;
+        }
+
+        try
+        {
+            string[] sites = new EarlierSets(_table.Place).Jobs.LastOrDefault(job => job.Run == _run)?.Sites ?? [];
+            if (_entered?.SequenceEqual(sites) != true)
+            {
+                AnswersOn(_table).Enter(_run, sites);
+                _entered = sites;
+            }
+        }
+        catch (Exception e) when (e is InvalidDataException or BookRefusalException || RecordException.IsDenial(e))
+        {
+            throw SiteRecord.Unusable(_table.Place.Book, e);
         }
     }
-
-    private CodeAnswers AnswersOn(Cohort cohort) => new(cohort.Place, Text, cohort.Sketch, host.MinRows);
 
     /// <summary>The server hears only that the party waits or is denied.</summary>
     private static void Require(CodeAnswers answers, OwnerRequest request, Approvals approvals)
@@ -98,5 +110,7 @@ internal sealed class TrainingCodeLog(NodeHost host, JobOffer offer, CodeTable t
         }
     }
 
-    private sealed record Cohort(OwnerTableSource Place, CohortSketch Sketch, string Persons);
+    private CodeAnswers AnswersOn(Admitted table) => new(table.Place, Text, table.Cohort, host.MinRows);
+
+    private sealed record Admitted(OwnerTableSource Place, CohortSketch Cohort, string Persons);
 }
