@@ -34,7 +34,8 @@ internal sealed class CodeAnswers(OwnerTableSource source, string text, CohortSk
 
     private string[] Keys => Array.ConvertAll(Close, answer => $"{cohort.Version} {answer.Key}");
 
-    private IEnumerable<string> Details => Close.Select(answer => $"The cohort is close to that of: {TextTable.Printable(answer.Text)}.");
+    private IEnumerable<string> Details =>
+        Close.Select(answer => $"The cohort is close to that of: {TextTable.Printable(answer.Text)}.").Distinct();
 
     /// <summary>The finding of a close cohort for the job's own request, or null.</summary>
     public JobFinding? FindingForJob() => Close is [] ? null : new JobFinding(Finding, Keys, [.. Details]);

@@ -160,6 +160,16 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         await AssertAsksAgainAsync(consortium, JobKind.Plan, Four, "west", () => consortium.RunAsync(JobKind.Plan, Three, _ => true));
     }
 
+    [Fact]
+    public async Task Plan_WithoutARosterAfterAnotherSetOfItsSize_StillTellsOfTheChange()
+    {
+        await using var consortium = await StartAsync(seed: 1, hasRoster: false, new CodeSettings());
+        Assert.True(await consortium.RunAsync(JobKind.Plan, Four, _ => true));
+        Assert.True(await consortium.RunAsync(JobKind.Plan, Three, _ => true));
+
+        Assert.False(await consortium.RunAsync(JobKind.Plan, WithoutSouth, request => !TellsOfSites(request)));
+    }
+
     [Theory]
     [InlineData("Plan")]
     [InlineData("Functions")]

@@ -53,7 +53,7 @@ public sealed class ApproveCommandTests : FolderTests
 
         string[] differences = ["MEDIUM", "No noise.", "More persons", "No longer: Only adults.", "No longer: settings: where=age > 17"];
         Assert.All(differences, words => Assert.Contains(words, repeated, StringComparison.Ordinal));
-        Assert.Contains("As in the request that you approved for job 1.", repeated, StringComparison.Ordinal);
+        Assert.Contains("Unchanged since you approved job 1.", repeated, StringComparison.Ordinal);
         Assert.DoesNotMatch("Trust them|The model|Ages", repeated);
         Assert.Matches("(?s)Ages.*Trust them.*The model", ofOtherAuthor);
         Assert.Contains("Trust them", $"{Assert.Single(await ApproveAsync("02", "--show"))["summary"]}", StringComparison.Ordinal);

@@ -27,13 +27,17 @@ internal sealed class EarlierSets(OwnerTableSource source, PlanOffer? plan = nul
     private string[][] OtherQuestions => field ??= ReadOtherQuestions();
 
     /// <summary>Whether these parties are a new set, whose sums and those of such a job expose a site.</summary>
-    public bool ExposeWithJob(string[] parties) =>
-        !All.Any(parties.SequenceEqual) && Array.Exists(Jobs, job => SiteSet.Exposed(job.Sites, parties, KMinOf(job)) is not []);
+    public bool ExposeWithJob(string[] parties)
+    {
+        bool isNew = !All.Any(parties.SequenceEqual);
+        return isNew && Array.Exists(Jobs, job => SiteSet.Exposed(job.Sites, parties, KMinOf(job)) is not []);
+    }
 
     /// <summary>The finding for a plan's question to these named sites, or null.</summary>
     public DisclosureFinding? FindingFor(string question, string[] sites, int kMin)
     {
-        if (All.Any(earlier => DifferenceOf(earlier, sites) == 0))
+        // Without a roster, an earlier set of the same size need not be this one.
+        if (All.Any(earlier => InOnlyOne(earlier, sites) is []))
         {
             return null;
         }
@@ -62,9 +66,11 @@ internal sealed class EarlierSets(OwnerTableSource source, PlanOffer? plan = nul
     /// <summary>The sites by which the close sets differ. Without a roster, each of those sets stands for them.</summary>
     private string[] ExposedBy(string[] sites, int kMin)
     {
-        var ofJobs = Jobs.Where(job => DifferenceOf(job.Sites, sites) < Math.Max(kMin, job.KMin)).Select(job => job.Sites);
-        var close = ofJobs.Concat(OtherQuestions.Where(earlier => DifferenceOf(earlier, sites) < kMin));
-        return [.. close.SelectMany(earlier => InOnlyOne(earlier, sites) ?? [SiteRequests.GroupOf(earlier)]).Distinct()];
+        var ofJobs = Jobs.Where(job => DifferenceOf(job.Sites, sites) < Math.Max(kMin, job.KMin));
+        var ofQuestions = OtherQuestions.Where(earlier => DifferenceOf(earlier, sites) < kMin);
+        var close = ofJobs.Select(job => job.Sites).Concat(ofQuestions);
+        var different = close.Where(earlier => DifferenceOf(earlier, sites) > 0);
+        return [.. different.SelectMany(earlier => InOnlyOne(earlier, sites) ?? [SiteRequests.GroupOf(earlier)]).Distinct()];
     }
 
     /// <summary>The number of sites in only one set. Without a roster, only the sizes of the sets can be compared.</summary>

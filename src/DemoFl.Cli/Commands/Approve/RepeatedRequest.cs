@@ -9,7 +9,7 @@ internal static class RepeatedRequest
     private const string NoLonger = "No longer: ";
 
     /// <summary>A decision never goes without these lines.</summary>
-    private static readonly string[] AlwaysShown = ["Risk", "From", "Finding"];
+    private static readonly string[] AlwaysShown = ["Risk", "From", "Finding", "Also"];
 
     /// <summary>The approved request that this one repeats, or null.</summary>
     public static OwnerRequest? EarlierOf(ShownRequest shown)
@@ -22,23 +22,32 @@ internal static class RepeatedRequest
         var approvals = shown.Place.Approvals;
         var ofEndedJobs = shown.Request.Job is null ? [] : approvals.Ended.All;
         var approved = ofEndedJobs.Concat(approvals.All.Where(other => other.State == RequestState.Approved));
-        return approved.LastOrDefault(other => IsAlike(other, shown.Request));
+        var newestFirst = approved.Where(other => IsAlike(other, shown.Request)).Reverse();
+
+        // Code is compared with its last version, as its files are. An analyst may alternate between jobs, so the closest one counts.
+        return shown.Request.Job is null ? newestFirst.FirstOrDefault() : newestFirst.MinBy(ChangedLines);
+
+        int ChangedLines(OwnerRequest other) => Difference(shown.Text, other).Details.Sum(section => section.Lines.Length);
     }
 
     /// <summary>The lines in which a request differs from an earlier one, and a line that points to the rest.</summary>
     public static RequestText Difference(RequestText later, OwnerRequest earlier)
     {
         var known = RequestText.Of(earlier);
-        var summary = later.Summary.Where(line => AlwaysShown.Contains(line.Label) || !known.Summary.Contains(line));
+        string[] kept = later.Risk == Risk.High ? [.. AlwaysShown, "Advice"] : AlwaysShown;
+        var summary = later.Summary.Where(line => kept.Contains(line.Label) || !known.Summary.Contains(line));
         var dropped = known.Summary.ExceptBy(later.Summary.Select(line => line.Label), line => line.Label);
         var noLonger = dropped.Select(line => line with { Text = NoLonger + line.Text });
-        var rest = new RequestLine("Rest", RequestWords.Plain($"As in the request that you approved for {earlier.Title}."));
+        var rest = new RequestLine("Rest", RequestWords.Plain($"Unchanged since you approved {earlier.Title}."));
 
         List<RequestSection> sections = [];
         foreach (string heading in later.Details.Concat(known.Details).Select(section => section.Heading).Distinct())
         {
             // A request for code has its schema in many lines, each of which means little without the others.
             string[] lines = Changes(LinesOf(known, heading), LinesOf(later, heading), withContext: earlier.Job is null);
+
+            // A finding moves between the details and the first screen when a worse one comes or goes.
+            lines = Array.FindAll(lines, line => !Array.Exists(later.Summary, shown => line == NoLonger + shown.Text));
             if (lines is not [])
             {
                 sections.Add(new RequestSection(heading, lines));

@@ -66,7 +66,7 @@ public sealed class SiteFunctionsTests : CodeFolderTests
 
         await federation.OpenAsync("released=oldest", "released-rows=2", "max-calls=5", purpose);
         var repeated = (await federation.PendingAsync(3))[0].Difference!.Summary;
-        Assert.Equal(["Risk", "From", "Answers", "Finding", "Also", "Rest"], repeated.Select(line => line.Label));
+        Assert.Equal(["Risk", "From", "Answers", "Finding", "Advice", "Also", "Rest"], repeated.Select(line => line.Label));
     }
 
     [Fact]
