@@ -46,7 +46,7 @@ public sealed class ErrorTableTests
         // The causes that a call's failure gives for a refused argument: tested beside their check.
         "it is not one text", "another type or shape", "to get its default", "a text is missing", "it has the number", "' is not plain; ",
         "the label or key", "characters in a formula", "begin with a bracket", "its brackets are nested", "is a range of numbers",
-        "is no column of the table", "is not allowed there",
+        "is no column of the table", "is not allowed there", "must use a column, and have no name",
 
         // Needs a runner of another release.
         "The reply has an unknown warning",

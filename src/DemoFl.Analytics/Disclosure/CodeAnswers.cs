@@ -3,18 +3,6 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Disclosure;
 
-/// <summary>The stored logs of questions mark a job's code only by the start of its text, so that start is part of their format.</summary>
-internal static class CodeEntries
-{
-    public const string Functions = "site functions";
-    public const string Training = "training code";
-
-    public static bool Include(LoggedQuestion question) =>
-        question.Text.StartsWith(Functions, StringComparison.Ordinal) || IsTraining(question);
-
-    public static bool IsTraining(LoggedQuestion question) => question.Text.StartsWith(Training, StringComparison.Ordinal);
-}
-
 /// <summary>
 /// A job's code and the disclosure log of the table that it is handed. The node cannot see into code, so the job counts as exact answers
 /// about all columns of its cohort. Not thread-safe.

@@ -58,7 +58,7 @@ internal sealed class TablePanel(string name, string spec, TimeProvider clock)
         string rows = table.Rows == 1 ? "1 row" : $"{table.Rows:N0} rows";
         string columns = table.Columns.Count == 1 ? "1 column" : $"{table.Columns.Count:N0} columns";
         string source = IsDatabase
-            ? $"The database query {_path} returned these at the time shown. The page repeats it at most once an hour."
+            ? $"The database query {_path} returned these at the time shown. The page repeats it after an hour."
             : $"{_path} was last changed at the time shown.";
         var time = IsDatabase ? pass.Ended.Result : files.Max(File.GetLastWriteTimeUtc);
         return new PanelEntry($"{rows} and {columns}", source, ColumnsOf(table)) { Time = time };

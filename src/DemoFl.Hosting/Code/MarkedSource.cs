@@ -9,6 +9,7 @@ namespace DemoFl.Hosting.Code;
 /// </summary>
 internal static partial class MarkedSource
 {
+    private const string NameGroup = "name";
     private const int MaxFunctions = 100;
     private const int MaxLength = 1_000;
     private const RegexOptions Linear = RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture;
@@ -42,7 +43,7 @@ internal static partial class MarkedSource
 
     private static string SignatureOf(Match function, List<string>? parameters)
     {
-        string name = function.Groups["name"].Value;
+        string name = function.Groups[NameGroup].Value;
         if (parameters is null)
         {
             return $"{name}, whose parameters your node cannot find";
@@ -62,7 +63,7 @@ internal static partial class MarkedSource
         }
 
         string name = argument.Trim();
-        var definition = definitions.LastOrDefault(match => match.Groups["name"].Value == name);
+        var definition = definitions.LastOrDefault(match => match.Groups[NameGroup].Value == name);
         return definition is null ? null : ItemsAfter(source, definition);
     }
 

@@ -129,7 +129,7 @@ internal sealed class SiteRecord : ISiteRecord
     private static SiteSet SetOf(LoggedQuestion question)
     {
         // The run of such an entry has a set of its own, which may still grow.
-        bool isOfTraining = PreparationEntries.Include(question) || CodeEntries.IsTraining(question);
+        bool isOfTraining = PreparationEntries.Include(question) || CodeEntries.IsOfTrainingCode(question);
         var kind = isOfTraining ? SiteSetKind.Preparation : SiteSetKind.Query;
         return new SiteSet(RunOf(question.Run), question.Sites.Select(SiteOf), kind, kMin: 0);
     }

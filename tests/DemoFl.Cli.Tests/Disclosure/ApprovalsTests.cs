@@ -55,7 +55,9 @@ public sealed class ApprovalsTests : FolderTests
     [Fact]
     public void Source_OutsideTheOwnersCommands_ReadsDecisionsOnlyWhereConsentIsEnforced() =>
         Assert.Equal(
-            "CodeStore DatasetConsent FunctionsConsent JobConsent PersonRequest PlanReview RosterFollower SiteOwner".Split(' '),
+            "CodeStore DatasetConsent FunctionsConsent JobConsent PersonRequest PlanReview RosterFollower SiteOwner TrainingCodeLog".Split(
+                ' '
+            ),
             FilesWith(@"\bRequestState\b", "/DemoFl.Cli/Commands/", "/DemoFl.Marketplace/")
         );
 

@@ -89,8 +89,9 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
             return;
         }
 
-        // Site functions leave no attempt. Invited sites do not count, because they are only the server's word.
-        var summed = new EarlierSets(source).Jobs.Where(job => job.Kind == FitKind.Fixed);
+        // Site functions leave no attempt. Invited sites do not count, because they are only the server's word, and neither
+        // does a set of which the owner was only warned.
+        var summed = new EarlierSets(source).Jobs.Where(job => job is { Kind: FitKind.Fixed, IsReported: false });
         if (!fit.IsEvaluation && summed.Any(job => job.Sites.SequenceEqual(_parties)))
         {
             return;

@@ -43,11 +43,13 @@ internal static class RepeatedRequest
         List<RequestSection> sections = [];
         foreach (string heading in later.Details.Concat(known.Details).Select(section => section.Heading).Distinct())
         {
-            // A request for code has its schema in many lines, each of which means little without the others.
-            string[] lines = Changes(LinesOf(known, heading), LinesOf(later, heading), withContext: earlier.Job is null);
-
             // A finding moves between the details and the first screen when a worse one comes or goes.
-            lines = Array.FindAll(lines, line => !Array.Exists(later.Summary, shown => line == NoLonger + shown.Text));
+            string[] after = LinesOf(later, heading);
+            var moved = later.Summary.Select(line => line.Text).Except(after).ToHashSet();
+            string[] before = Array.FindAll(LinesOf(known, heading), line => !moved.Contains(line));
+
+            // A request for code has its schema in many lines, each of which means little without the others.
+            string[] lines = Changes(before, after, withContext: earlier.Job is null);
             if (lines is not [])
             {
                 sections.Add(new RequestSection(heading, lines));

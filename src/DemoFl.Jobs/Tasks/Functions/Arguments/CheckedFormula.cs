@@ -196,6 +196,7 @@ internal sealed partial class CheckedFormula
 
         Require("(");
         List<string> arguments = [FirstArgument(function)];
+        int countedVariables = _variables;
         while (TakeIf(","))
         {
             // R's C() would call the function that a text names as its contrasts.
@@ -207,6 +208,8 @@ internal sealed partial class CheckedFormula
             arguments.Add(function == "C" ? Call() : Argument(TakeLists.Contains(function)));
         }
 
+        // A function such as as.numeric ignores its later arguments, so a column there leaves the result a constant.
+        _variables = function is "pmin" or "pmax" ? _variables : countedVariables;
         Require(")");
         return $"{function}({string.Join(", ", arguments)})";
     }
@@ -217,7 +220,8 @@ internal sealed partial class CheckedFormula
         bool isFirstParameter = AfterNext != "=" || (function, Next) is ("Surv", "time");
         int earlierVariables = _variables;
         string argument = Argument(takesList: false);
-        if (TakeColumns.Contains(function) && (!isFirstParameter || _variables == earlierVariables))
+        _variables = isFirstParameter ? _variables : earlierVariables;
+        if (TakeColumns.Contains(function) && _variables == earlierVariables)
         {
             throw new FormatException($"the first argument of {function}() must use a column, and have no name");
         }

@@ -30,6 +30,8 @@ public sealed class ArgumentCheckTests
     [InlineData("~ I(age * as.numeric(cut(breaks = age, c(0, 0, 1))))", "first argument of cut()")]
     [InlineData("~ I(ifelse(TRUE, age, 0))", "first argument of ifelse()")]
     [InlineData("~ I(age * as.numeric(poly(0.001, 9, raw = TRUE)))", "first argument of poly()")]
+    [InlineData("~ I(ifelse(as.numeric(1, age), age, 0))", "first argument of ifelse()")]
+    [InlineData("~ I(ifelse(as.numeric(df = age, 1), age, 0))", "first argument of ifelse()")]
     [InlineData("~ I(age * (1:9 == 1))", "range of numbers")]
     [InlineData("~ I(age %in% c(2, 1)^age)", "another operator")]
     [InlineData("(\"id\") ~ age", "begin with a bracket")]
