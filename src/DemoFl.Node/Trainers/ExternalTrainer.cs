@@ -340,7 +340,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         foreach (var diagnostic in TrainerDiagnostics.Read(sent))
         {
             string? place = Process?.Withhold($"{diagnostic.Code}: {diagnostic.Text}");
-            _diagnostics.Report(place is null ? diagnostic : diagnostic with { Subject = "", Text = $"the job's code reports this; {place}" });
+            var shown = place is null ? diagnostic : diagnostic with { Subject = "", Text = $"the job's code reports this; {place}" };
+            _diagnostics.Report(shown);
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class Approvals
     /// <summary>The folder of all requests but cohorts.</summary>
     public string Folder => _files.Folder;
 
-    /// <summary>Of a node's jobs, the newest requests that were approved when their jobs ended. They are kept only for comparison.</summary>
+    /// <summary>The newest requests of a node that were approved when their jobs ended. They are kept only for comparison.</summary>
     public Approvals Ended => OfJobs(Path.Combine(Folder, "ended"), capacity: 32);
 
     /// <summary>A dataset's plans, cohorts, questions, readings and filters.</summary>

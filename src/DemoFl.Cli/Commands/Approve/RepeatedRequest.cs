@@ -3,7 +3,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;
 
-/// <summary>Shortens a waiting request for a job or for code to what differs from the last one of its kind that the owner has approved.</summary>
+/// <summary>Shortens a waiting request for a job or for code to what differs from a similar one that the owner has approved.</summary>
 internal static class RepeatedRequest
 {
     private const string NoLonger = "No longer: ";
