@@ -206,7 +206,7 @@ internal sealed class OwnerTable
             Persons = Persons is null ? null : PersonSketch.OfSet(Persons, rows, _salt),
         };
 
-        RowSetSketch.Column ColumnOf(int field) => new(DigestOf(field), RowSetSketch.Pack(ValuesOf(field, rows)));
+        RowSetSketch.Column ColumnOf(int field) => RowSetSketch.Column.Of(DigestOf(field), ValuesOf(field, rows));
     }
 
     /// <summary>The fingerprints recorded for exact sums and cross products over a subset of rows.</summary>

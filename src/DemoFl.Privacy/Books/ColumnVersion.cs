@@ -18,7 +18,11 @@ public sealed class ColumnVersion
 
     /// <param name="salt">The same for all versions that are compared.</param>
     public ColumnVersion(ulong salt)
-        : this(salt, new int[Buckets]) => Blanks = (0, 0);
+        : this(salt, new int[Buckets])
+    {
+        Blanks = (0, 0);
+        Checksum = 0;
+    }
 
     /// <summary>Copies a sketch, typically to <see cref="Remove"/> rows from it.</summary>
     public ColumnVersion(ColumnVersion other)
@@ -26,6 +30,7 @@ public sealed class ColumnVersion
     {
         Digest = other.Digest;
         Blanks = other.Blanks;
+        Checksum = other.Checksum;
     }
 
     internal ColumnVersion(ulong salt, int[] rows)
@@ -42,7 +47,13 @@ public sealed class ColumnVersion
     /// <summary>The numbers of zeros and of empty cells; null in a sketch stored by release 2. A missing category hashes to zero.</summary>
     internal (int Zeros, int Empties)? Blanks { get; set; }
 
-    /// <summary>A digest of the values in any order, without zeros and empty cells.</summary>
+    /// <summary>
+    /// A salted sum of the values, without zeros and empty cells; null in a sketch stored by release 7 or earlier. One changed value in
+    /// 1,024 stays in its bucket, and only this shows the change.
+    /// </summary>
+    internal ulong? Checksum { get; set; }
+
+    /// <summary>A digest of the buckets, without zeros and empty cells.</summary>
     internal ulong ValueDigest => Values(isCounted: false).Aggregate(_salt, (digest, rows) => Mixing.Of(digest + (ulong)rows));
 
     /// <summary>Adds a row's value, or a hash of it.</summary>
@@ -51,6 +62,7 @@ public sealed class ColumnVersion
         ulong mixed = Mixing.Of(value ^ _salt);
         _rows[mixed >> (64 - BucketBits)]++;
         CountBlank(value, 1);
+        Checksum += IsBlank(value) ? 0 : mixed;
         Digest += Mixing.Of(mixed + (ulong)row);
     }
 
@@ -60,20 +72,25 @@ public sealed class ColumnVersion
         ulong mixed = Mixing.Of(value ^ _salt);
         _rows[mixed >> (64 - BucketBits)]--;
         CountBlank(value, -1);
+        Checksum -= IsBlank(value) ? 0 : mixed;
         Digest -= Mixing.Of(mixed + (ulong)row);
     }
 
     /// <summary>
     /// A lower bound on the rows added, removed or modified; 0 if nothing changed. Many changes may partly cancel, but ten rarely do.
     /// </summary>
-    public long ChangedRows(ColumnVersion earlier) => Distance(_rows, earlier._rows);
+    public long ChangedRows(ColumnVersion earlier) =>
+        Math.Max(Distance(_rows, earlier._rows), LeastChanges(Checksum, earlier.Checksum));
 
     /// <summary>As <see cref="ChangedRows"/>, without zeros and empty cells: they add nothing to a sum, so they hide no value.</summary>
     internal long ChangedValues(ColumnVersion earlier)
     {
         bool isCounted = Blanks is not null && earlier.Blanks is not null;
-        return Distance(Values(isCounted), earlier.Values(isCounted));
+        return Math.Max(Distance(Values(isCounted), earlier.Values(isCounted)), LeastChanges(Checksum, earlier.Checksum));
     }
+
+    /// <summary>Returns 1 if two <see cref="Checksum"/>s prove a change, and otherwise 0.</summary>
+    internal static int LeastChanges(ulong? one, ulong? other) => one is not null && other is not null && one != other ? 1 : 0;
 
     /// <summary>Whether a value is a zero or an empty cell.</summary>
     internal static bool IsBlank(ulong value) => value == 0 || value == Empty;

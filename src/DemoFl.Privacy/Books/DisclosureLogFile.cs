@@ -124,7 +124,7 @@ internal sealed record DisclosureLogFile(
     private void WriteTrailer(BinaryWriter writer)
     {
         WriteAnswers(writer, Samples);
-        WriteNumbers(writer, [.. Bins.SelectMany(bins => new[] { bins.Column, bins.Edges })]);
+        WriteNumbers(writer, [.. Bins.Concat(ChecksumsAsBins()).SelectMany(bins => new[] { bins.Column, bins.Edges })]);
         foreach (var (zeros, empties) in Sketches.Select(sketch => sketch.Blanks ?? (-1, -1)))
         {
             writer.Write(zeros);
@@ -160,10 +160,46 @@ internal sealed record DisclosureLogFile(
             inherited.Add(new LogAccount(reader.ReadUInt64(), reader.ReadInt32(), PrivacySpending.FromStored(ReadSpending(reader))));
         }
 
-        return log with
+        return log.WithChecksumsFromBins() with
         {
             Inherited = [.. inherited],
         };
+    }
+
+    /// <summary>Each checksum is stored like the bins of a column that no table has, which earlier releases keep and ignore.</summary>
+    private IEnumerable<ExactBins> ChecksumsAsBins() =>
+        Sketches.Where(sketch => sketch.Checksum is not null).Select(sketch => new ExactBins(KeyOf(sketch), sketch.Checksum!.Value));
+
+    /// <summary>Sketches with the same buckets take their checksums in the order in which they were written.</summary>
+    private DisclosureLogFile WithChecksumsFromBins()
+    {
+        List<ExactBins> bins = [.. Bins];
+        foreach (var sketch in Sketches)
+        {
+            ulong key = KeyOf(sketch);
+            int index = bins.FindIndex(pair => pair.Column == key);
+            if (index >= 0)
+            {
+                sketch.Checksum = bins[index].Edges;
+                bins.RemoveAt(index);
+            }
+        }
+
+        return this with
+        {
+            Bins = [.. bins],
+        };
+    }
+
+    private static ulong KeyOf(ColumnVersion sketch)
+    {
+        ulong key = 0;
+        foreach (int rows in sketch.Rows)
+        {
+            key = Mixing.Of(key + (ulong)rows + 1);
+        }
+
+        return key;
     }
 
     private static bool EndsWithHash(ReadOnlySpan<byte> file, int contentLength)

@@ -45,6 +45,11 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
             distance = valueDistances.Append(distance).Max();
         }
 
+        foreach (var (own, earlier) in shared)
+        {
+            distance = Math.Max(distance, ColumnVersion.LeastChanges(own.Checksum, earlier.Checksum));
+        }
+
         return distance < Math.Min(limit, Math.Max(Rows, other.Rows)) ? distance : null;
     }
 
@@ -57,6 +62,7 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
         }
 
         int distance = Math.Max(Math.Abs(Persons.Count - other.Persons.Count), Distance(Persons.Buckets, other.Persons.Buckets));
+        distance = Math.Max(distance, ColumnVersion.LeastChanges(Persons.Checksum, other.Persons.Checksum));
         return distance > 0 && distance < Math.Min(limit, Math.Max(Persons.Count, other.Persons.Count)) ? distance : null;
     }
 
@@ -74,7 +80,10 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
         return Math.Max(more, fewer);
     }
 
-    internal sealed record Column(ulong Digest, byte[] Values);
+    internal sealed record Column(ulong Digest, byte[] Values, ulong? Checksum = null)
+    {
+        public static Column Of(ulong digest, ColumnVersion values) => new(digest, Pack(values), values.Checksum);
+    }
 
-    internal sealed record PersonSet(int Count, byte[] Buckets);
+    internal sealed record PersonSet(int Count, byte[] Buckets, ulong? Checksum = null);
 }

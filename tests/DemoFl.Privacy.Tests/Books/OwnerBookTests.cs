@@ -42,6 +42,24 @@ public sealed class OwnerBookTests : FolderTests
     }
 
     [Fact]
+    public void Enter_AChangedValueStaysInItsBucket_IsRefused()
+    {
+        Enter("abc");
+        var earlier = Version("age");
+        do
+        {
+            _table["age"][0]++;
+        } while (!Version("age").Rows.SequenceEqual(earlier.Rows));
+
+        Assert.Contains("ask again when more have changed", Refusal("abc"), StringComparison.Ordinal);
+        Assert.Empty(DisclosureLogFile.Read(Path).Bins);
+        Assert.Equal(1, SetOf(Version("age")).DistanceBelow(10, SetOf(earlier)));
+
+        static RowSetSketch SetOf(ColumnVersion ages) =>
+            new(Rows, Rows, Indices: [], new() { ["age"] = RowSetSketch.Column.Of(ages.Digest, ages) });
+    }
+
+    [Fact]
     public void Enter_AsManyNewRowsAsM_IsAllowed()
     {
         Enter("abc");
@@ -137,8 +155,8 @@ public sealed class OwnerBookTests : FolderTests
         Enter("abc");
         if (isOfRelease2)
         {
-            // The trailer has two empty lists and two counts per column.
-            byte[] content = File.ReadAllBytes(Path)[..^(32 + 2 + (2 * 8))];
+            // The trailer has two lists, and for each column a checksum of two numbers and two counts.
+            byte[] content = File.ReadAllBytes(Path)[..^(32 + 2 + (2 * (16 + 8)))];
             File.WriteAllBytes(Path, [.. content, .. System.Security.Cryptography.SHA256.HashData(content)]);
             Assert.Equal([false], OwnerBook.Open(Path).Admit([ExactBins.Of("age", Version("age"), [30, 50])], records: true));
         }

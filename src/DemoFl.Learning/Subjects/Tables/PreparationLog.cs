@@ -223,7 +223,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         book.EnterQuestion(new($"{order.Run}", Author, text, levelName, MinRows, sites, [covered]));
     }
 
-    private static RowSetSketch.Column Packed(ColumnVersion sketch) => new(sketch.Digest, RowSetSketch.Pack(sketch));
+    private static RowSetSketch.Column Packed(ColumnVersion sketch) => RowSetSketch.Column.Of(sketch.Digest, sketch);
 
     private static ColumnVersion SketchByPerson(double[] values, Persons persons, OwnerBook book)
     {
