@@ -5,6 +5,7 @@ using DemoFl.Cli.Commands;
 using DemoFl.Cli.Commands.Drive;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Market;
+using DemoFl.Cli.Commands.Projects;
 using DemoFl.Hosting.Processes;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
@@ -30,6 +31,7 @@ internal static class CommandLine
         ("kit", KitCommand.Create),
         ("health", HealthCommand.Create),
         ("job", JobCommand.Create),
+        ("project", ProjectCommand.Create),
         ("drive", DriveCommand.Create),
         ("plot", PlotCommand.Create),
         ("plan", PlanCommand.Create),

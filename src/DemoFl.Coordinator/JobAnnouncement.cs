@@ -8,7 +8,7 @@ namespace DemoFl.Coordinator;
 internal static class JobAnnouncement
 {
     /// <summary>These name files and processes of the server.</summary>
-    private static readonly string[] ServerKeys = ["code", "data", "models", "schema", "start", "strategy"];
+    private static readonly string[] ServerKeys = ["code", "data", "models", "project", "schema", "start", "strategy"];
 
     private static readonly string[] PlanKeys = ["by-site", "candidates", "on-leader-lost", "parties"];
 
@@ -43,6 +43,7 @@ internal static class JobAnnouncement
             Subject = job.Definition.Handler,
             Table = job.Table?.Text ?? "",
             Plan = job.Description.Plan,
+            Project = job.Description.Project,
             CodeSha256 = job.Description.Code?.Hash ?? "",
             Noise = SubjectOrders.ToWire(job.Rules.Noise),
             HybridOnly = job.Rules.HybridKeys,
@@ -117,6 +118,7 @@ internal static class JobAnnouncement
             Readers = { job.Submission.Readers },
             Purpose = job.Description.Purpose,
             Dataset = job.Description.Dataset,
+            WaitsForOwners = job.Description.WaitsForOwners,
             Declaration = job.Definition.Declaration.Subject,
             Settings = { settings.Order(StringComparer.Ordinal) },
         };

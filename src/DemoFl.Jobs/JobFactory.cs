@@ -14,14 +14,14 @@ public static class JobFactory
     /// <exception cref="IOException">A file cannot be read.</exception>
     public static Job Make(JobValues values)
     {
-        values = SubmittedExpressions.Apply(StartDefaults.Apply(values));
+        values = ProjectKeys.WithCohort(SubmittedExpressions.Apply(StartDefaults.Apply(values)));
         var task = values.Task;
         var job = task.Create(values);
         job = CodeKey.Apply(job, values);
         job = PartyLossKey.Apply(job, values);
         var expressions = new JobExpressions(values);
         var resources = job.HeldOut is null ? [] : task.ServerResources(values);
-        return job with
+        job = job with
         {
             Settings = values.Texts,
             HasTestFile = resources.Any(resource => resource.Path is not null),
@@ -39,6 +39,7 @@ public static class JobFactory
                 Diagnostics = [.. task.Diagnostics(values), .. expressions.Diagnostics, .. job.Description.Diagnostics],
             },
         };
+        return ProjectKeys.Apply(job, values);
     }
 
     /// <summary>Builds a non-training job.</summary>

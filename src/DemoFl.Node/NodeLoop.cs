@@ -314,6 +314,12 @@ internal sealed class NodeLoop : IDisposable
 
     private async Task CarryAsync(NodeEffect effect, CancellationToken cancellation)
     {
+        if (effect is NodeEffect.Tell { Message: NodeMessage.Declined } && _options.Jobs?.TakeWait() is { } wait)
+        {
+            // A decline would end the job. The node leaves instead, and joins again once its owner has decided.
+            throw wait;
+        }
+
         _record?.Note(effect);
         switch (effect)
         {

@@ -73,6 +73,9 @@ public sealed record NodeOptions
     /// <inheritdoc cref="Standby.JobData.BeforeAnswer"/>
     internal Action? BeforeAnswer { get; init; }
 
+    /// <inheritdoc cref="Standby.JobData.ChargeProject"/>
+    internal Func<RoundOrder, Learning.PartyAnswer, Privacy.OwnerBook?>? ChargeProject { get; init; }
+
     /// <inheritdoc cref="Standby.JobData.BeforeVector"/>
     internal Action? BeforeVector { get; init; }
 

@@ -10,4 +10,7 @@ public sealed class NoAnswerException(string message, Exception? inner = null) :
 {
     /// <summary>The cause that the coordinator is told.</summary>
     internal DeclineCause Cause { get; init; } = DeclineCause.Refused;
+
+    /// <summary>Whether the job waits for the owner's decision, and then repeats the round.</summary>
+    internal bool Waits { get; init; }
 }

@@ -1,4 +1,5 @@
 using DemoFl.Hosting.Drivers;
+using DemoFl.Hosting.Projects;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Jobs;
@@ -39,7 +40,8 @@ public sealed class FederationClient
             using var folder = new WorkFolder(null);
             string start = LocalParties.StartIn(folder.Path);
             job.Start?.Save(start);
-            string[] set = job.Overrides(start);
+            using var project = await ProjectSubmission.PrepareAsync(() => client, job.File, job.Overrides(start));
+            string[] set = project.Set;
             var given = JobFile.Peek(job.File, set);
             var values = JobFile.Read(job.File, given.ContainsKey(ModelKeys.Start.Key) ? JobBundle.WithExternalModel(job.File, set) : set);
             if (values.Task.IsDriven)

@@ -4,6 +4,16 @@ using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
+/// <summary>A request for which a job waits.</summary>
+/// <param name="Approvals">Its place.</param>
+/// <param name="Request">The request.</param>
+/// <param name="Reason">The cause for the analyst, which says no more about the rows than a refusal would.</param>
+internal sealed record PendingDecision(Approvals Approvals, OwnerRequest Request, string Reason)
+{
+    /// <summary>Whether the data has changed, so that the job may no longer need the decision.</summary>
+    public Func<bool> IsOutdated { get; init; } = () => false;
+}
+
 /// <summary>
 /// Enforces an owner's decisions about a dataset while a job runs. Tasks describe what they are about to do, and never read a decision
 /// themselves. Each <c>Require</c> method returns if the owner has approved. Otherwise it leaves a request, and throws a
@@ -32,7 +42,7 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     public void RequireQuestion(OwnerRequest question, string rule)
     {
         string pending = $"{rule}. Or ask again once its owner has approved the question, with `demofl approve {question.Id}`";
-        Refuse(RefusalOf(question, pending, denied: $"{rule}. Its owner has denied the question"));
+        Refuse(RefusalOf(question, pending, denied: $"{rule}. Its owner has denied the question", rule));
     }
 
     /// <summary>Requires a further approval of a job, for a reason that only the owner may know.</summary>
@@ -75,9 +85,9 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         }
 
         string? ofFilter = null;
-        if (filter is not null && !source.IsOwnJob)
+        if (filter is not null && !source.IsOwnJob && filter.Text != source.Project?.Terms.Where)
         {
-            var request = DescribedIfNew(RequestOf(filter), describe);
+            var request = source.Project is { } project ? InProject(project, describe(RequestOf(filter))) : DescribedIfNew(RequestOf(filter), describe);
             ofFilter = RefusalOf(request, Unapproved(filter), denied: "its owner has denied the filter");
         }
 
@@ -95,11 +105,49 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     public bool CoversFlowsOf(OwnerRequest plan) =>
         source.Approvals.Find(plan) is { State: RequestState.Approved } approved && DisclosureKeys.MentionsFlows(approved);
 
-    /// <summary>Withdraws the approval of a plan that now reveals more than its owner was told, and returns the refusal.</summary>
-    public string AskAgain(OwnerRequest plan)
+    /// <summary>Approves a plan in place of the owner if its project accepts its findings, and takes that back if it no longer does.</summary>
+    /// <returns>Whether it has approved the plan now.</returns>
+    public bool DecideByProject(OwnerRequest plan)
     {
+        if (source.Project is not { } project)
+        {
+            return false;
+        }
+
+        var stored = source.Approvals.Find(plan);
+        if (stored?.Covers(plan) == true)
+        {
+            if (stored is { State: RequestState.Approved, PassedAt: { } risk } && !project.Accepts(risk))
+            {
+                source.Approvals.Decide(stored, RequestState.Pending);
+            }
+
+            return false;
+        }
+
+        bool passes = stored?.State != RequestState.Denied && project.Passes(plan);
+        if (passes)
+        {
+            source.Approvals.Pass(plan);
+        }
+
+        return passes;
+    }
+
+    /// <summary>Withdraws the approval of a plan that now reveals more than its owner was told.</summary>
+    /// <returns>The refusal; null if the plan's project accepts the new findings.</returns>
+    /// <exception cref="NoAnswerException">The job waits for the owner.</exception>
+    public string? AskAgain(OwnerRequest plan)
+    {
+        const string Reason = "after other answers, the plan needs approval again";
+        if (DecideByProject(plan))
+        {
+            return null;
+        }
+
         source.Approvals.Submit(plan);
-        return $"after other answers, the plan needs approval again; {plan.HowToApprove}";
+        string refusal = $"{Reason}; {plan.HowToApprove}";
+        return Await(plan, Reason) ? throw new NoAnswerException(refusal) { Waits = true } : refusal;
     }
 
     private static OwnerRequest RequestOf(RowFilter filter) =>
@@ -124,11 +172,37 @@ internal sealed class DatasetConsent(OwnerTableSource source)
             Summary = source.HasTwoSites && request.Summary is { } summary ? TwoSites.AddTo(summary) : request.Summary,
         };
 
-    private string? RefusalOf(OwnerRequest request, string pending, string denied) =>
-        source.Approvals.Submit(OfThisJob(request)) switch
+    /// <summary>A filter is rated on today's rows, and counts as a question, because whether it passes depends on them.</summary>
+    private static OwnerRequest InProject(Analytics.Projects.ProjectConsent project, OwnerRequest filter)
+    {
+        project.ChargeQuestion($"{filter.Terms}{filter.Summary!.Persons}");
+        return filter with { PassesAt = filter.Summary.Worst.Risk };
+    }
+
+    private string? RefusalOf(OwnerRequest request, string pending, string denied, string? rule = null)
+    {
+        // The owner's own denial holds in a project too.
+        if (source.Project is { } project && source.Approvals.Find(request)?.State != RequestState.Denied && project.Passes(request))
         {
-            RequestState.Approved => null,
-            RequestState.Denied => DenialNote.AddTo(denied, source.Approvals.NoteOf(request)),
-            _ => pending,
-        };
+            return null;
+        }
+
+        switch (source.Approvals.Submit(OfThisJob(request)))
+        {
+            case RequestState.Approved:
+                return null;
+            case RequestState.Denied:
+                return DenialNote.AddTo(denied, source.Approvals.NoteOf(request));
+            default:
+                Await(request, rule ?? $"the request is about {request.Subject}");
+                return pending;
+        }
+    }
+
+    /// <summary>Returns whether the job waits for a pending request.</summary>
+    private bool Await(OwnerRequest request, string reason)
+    {
+        source.Await?.Invoke(new PendingDecision(source.Approvals, request, reason + source.Project?.EarlierQuestionsOf(request)));
+        return source.Await is not null;
+    }
 }

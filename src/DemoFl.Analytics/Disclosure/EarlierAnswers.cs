@@ -76,6 +76,14 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             Disclosures = DisclosureFinding.KeysOf(findings),
             Summary = RequestRatings.OfQuestion(query, findings),
         };
+        if (source.Project is not null)
+        {
+            // Only a difference between groups of one version of the table can pass.
+            var cohort = CohortSketch.Of(query.Table, query.Fields, query.Rows);
+            bool mayPass = comparesRows && new RowHistory(source.Book, query.MinRows).CloseToPlanned(cohort) is [];
+            request = request with { PassesAt = mayPass ? FindingWords.RiskUnasked(findings) : null, Concerns = FindingWords.Concerns(findings) };
+        }
+
         source.Consent.RequireQuestion(request, reason);
     }
 

@@ -99,9 +99,12 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
             source.Consent.RequireReading(reading, filter, request => Describe(request, filter!, rows, fields, cancellation));
         }
 
-        new AskedQuestion($"{run}", source.Author, text, rows.Schema.ToJson()) { ChangedReadings = reading?.Details ?? [] }.AppendTo(
-            source.Book
-        );
+        var asked = new AskedQuestion($"{run}", source.Author, text, rows.Schema.ToJson())
+        {
+            ChangedReadings = reading?.Details ?? [],
+            Project = source.Project?.Id,
+        };
+        asked.AppendTo(source.Book);
     }
 
     private static OwnerRequest Describe(

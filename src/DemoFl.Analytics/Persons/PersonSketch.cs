@@ -40,9 +40,6 @@ internal static class PersonSketch
     public static string KeyOf(string column) => SketchKeys.ByPerson(column);
 
     /// <summary>Sketches who is in a set of rows, and with how many. That holds across versions of a table, in any order.</summary>
-    public static RowSetSketch.PersonSet OfSet(Persons persons, int[] rows, ulong salt)
-    {
-        var sketch = Of(persons, rows, persons.KeyOf, salt);
-        return new RowSetSketch.PersonSet(persons.CountIn(rows), RowSetSketch.Pack(sketch), sketch.Checksum);
-    }
+    public static RowSetSketch.PersonSet OfSet(Persons persons, int[] rows, ulong salt) =>
+        RowSetSketch.PersonSet.Of(persons.CountIn(rows), Of(persons, rows, persons.KeyOf, salt));
 }

@@ -66,7 +66,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         {
             return plan.Asks(planned, Offer.Site) ? await AnswerAsync((SubjectOrder)order, state, cancellation) : new BlankAnswer();
         }
-        catch (Exception e) when (e is UnapprovedException or NoAnswerException || TableVersion.IsUnreadable(e))
+        catch (Exception e) when (e is UnapprovedException or NoAnswerException { Waits: false } || TableVersion.IsUnreadable(e))
         {
             _question = null;
             _parties.TryRemove(planned.Name, out _);
@@ -144,9 +144,11 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         int questions = WeightLog.Read(dataset).Count(entry => !own.Any(entry.IsOf));
         int code = QuestionLog.Read(dataset.Book).Count(CodeEntries.Include);
         int others = questions + code + new EarlierSets(dataset, Offer).Count;
-        if ((isStart || others != (_otherAnswers ?? others)) && new PlanReview(Offer, dataset, cancellation).RevealsMore() is { } request)
+        bool hasNews = isStart || others != (_otherAnswers ?? others);
+        var request = hasNews ? new PlanReview(Offer, dataset, cancellation).RevealsMore() : null;
+        if (request is not null && dataset.Consent.AskAgain(request) is { } refusal)
         {
-            return dataset.Consent.AskAgain(request);
+            return refusal;
         }
 
         _otherAnswers = others;
@@ -245,9 +247,9 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
     private void RequireOwnEstimates()
     {
-        if (Offer.NeedsApproval && new PlanReview(Offer, source(), CancellationToken.None).WithOwnEstimates() is { } request)
+        var request = Offer.NeedsApproval ? new PlanReview(Offer, source(), CancellationToken.None).WithOwnEstimates() : null;
+        if (request is not null && source().Consent.AskAgain(request) is not null)
         {
-            source().Consent.AskAgain(request);
             throw new UnapprovedException($"few sites inform an estimate, which the approval did not mention; {request.HowToApprove}");
         }
     }

@@ -27,7 +27,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             return WithNewDisclosures(known, version) ?? known;
         }
 
-        var earlier = SketchOfApproval(known) is "" ? source.Approvals.OfKind(RequestKind.Plan).LastOrDefault(IsAmended) : known;
+        var earlier = SketchOfApproval(known) is "" ? FindAmended() : known;
         var evaluation = Evaluate(offer, version);
         var (readings, doubtful) = Readings(_plan, version);
         var findings = WithReadings(evaluation.Findings, doubtful);
@@ -87,6 +87,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             Disclosures = HasFlows ? [.. disclosures, DisclosureKeys.CohortFlows] : disclosures,
             Sketch = version.Sketch,
             ApprovedSketch = SketchOfApproval(known),
+            PassesAt = FindingWords.RiskUnasked(findings),
+            Concerns = _plan.Project is null ? null : FindingWords.Concerns(findings),
         };
     }
 
@@ -138,6 +140,9 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             },
             Details = [.. lines.Select(TextTable.Printable)],
             Disclosures = [.. known.Disclosures ?? [], .. DisclosureFinding.KeysOf(added)],
+            PassesAt = known.State == RequestState.Approved ? FindingWords.RiskUnasked(added) : null,
+            PassedAt = null,
+            Concerns = _plan.Project is null ? null : FindingWords.Concerns(added),
         };
     }
 
@@ -167,10 +172,13 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
     private static string NotesOf(StudyPlan plan) => JsonSerializer.Serialize(plan.Notes, StudyJson.Default.ColumnNotesArray);
 
+    /// <summary>A project's questions share their purpose, and amend nothing.</summary>
+    private OwnerRequest? FindAmended() => _plan.Project is null ? source.Approvals.OfKind(RequestKind.Plan).LastOrDefault(IsAmended) : null;
+
     /// <summary>Whether a request is for an approved plan with the same purpose, or with one of the same questions.</summary>
     private bool IsAmended(OwnerRequest request)
     {
-        if (SketchOfApproval(request) is "" || StudyPlan.Find(request.Terms) is not { } other)
+        if (SketchOfApproval(request) is "" || StudyPlan.Find(request.Terms) is not { Project: null } other)
         {
             return false;
         }
@@ -188,7 +196,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
                 $"The answers are exact, and cells under {_plan.MinRows} {(version.HasRepeats ? "persons" : "rows")} are suppressed:",
                 PlanWords.Results(offer.Own)
             ),
-            "Every site of the plan receives the sums of all questions. Any analyst can run it again until you revoke your approval.",
+            "Every site of the plan receives the sums of all questions. "
+                + $"{(_plan.Project is null ? "Any analyst" : "The project's analysts")} can run it again until you revoke your approval.",
         ];
 
     private Amended AmendedBy(OwnerRequest earlier, TableVersion version)

@@ -28,20 +28,26 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
     [JsonIgnore]
     public PlannedQuestion? Current => Plan.Questions.ElementAtOrDefault(Finished.Length);
 
+    /// <summary>The final state of a plan's one question, as if it had been asked by itself; null for any other plan.</summary>
+    [JsonIgnore]
+    public StudyState? OnlyQuestion =>
+        Plan.Questions is [var planned] && Finished is [var finished] ? StateOf(planned, finished.Sums) with { BySite = BySite } : null;
+
     public static PlanState Of(StudyPlan plan) => new(StudyState.Current, plan, [], [], []);
 
     /// <exception cref="InvalidDataException">The content is not a plan's state of this release.</exception>
-    public static PlanState In(ReadOnlyMemory<byte> content)
+    public static PlanState In(ReadOnlyMemory<byte> content) => Find(content) ?? throw StudyState.Invalid();
+
+    /// <summary>Null if the content is not a plan's state of this release.</summary>
+    public static PlanState? Find(ReadOnlyMemory<byte> content)
     {
         try
         {
-            return JsonSerializer.Deserialize(content.Span, StudyJson.Default.PlanState) is { Format: StudyState.Current } state
-                ? state
-                : throw StudyState.Invalid();
+            return JsonSerializer.Deserialize(content.Span, StudyJson.Default.PlanState) is { Format: StudyState.Current } state ? state : null;
         }
         catch (JsonException)
         {
-            throw StudyState.Invalid();
+            return null;
         }
     }
 

@@ -14,10 +14,16 @@ internal static class PlanWords
     /// <summary>The members that the plan supplies, or that the sentence begins with.</summary>
     private static readonly string[] NoKeys = ["task", "schema", "isStrict", "isApproved", "minRows"];
 
-    public static string Title(StudyPlan plan) =>
-        TextTable.Printable(
-            $"A study plan with {Count(plan.Questions.Length, "question")}{(plan.Purpose is "" ? "" : $": {plan.Purpose}")}"
-        );
+    public static string Title(StudyPlan plan)
+    {
+        if (plan is { Project: not null, Questions: [var only] })
+        {
+            return TextTable.Printable($"{plan.QuestionOf(only)}");
+        }
+
+        string purpose = plan.Purpose is "" ? "" : $": {plan.Purpose}";
+        return TextTable.Printable($"A study plan with {Count(plan.Questions.Length, "question")}{purpose}");
+    }
 
     public static string Count(long number, string unit) => $"{number:N0} {unit}{(number == 1 ? "" : "s")}";
 

@@ -27,6 +27,9 @@ internal sealed record StudyPlan(
     /// <summary>The same if the job sets it; otherwise null. See <see cref="StudyState.MinSites"/>.</summary>
     public int? NamedKMin { get; init; }
 
+    /// <summary>The ID of its project's request, or null. The approval of a project's plan thus covers no job outside it.</summary>
+    public string? Project { get; init; }
+
     /// <summary>The task's name, and the subject of its rounds.</summary>
     public const string Name = "study";
 

@@ -42,20 +42,15 @@ internal sealed record TableVersion(string Digest, string Sketch, int[] Fields, 
 
         void ReadRows()
         {
-            using var rows = source.Open(schema, [.. fields]);
+            int[] read = [.. fields];
+            using var rows = source.Open(schema, read);
             rows.TrackPersons(source.Person);
             for (long row = 0; rows.Read(); row++)
             {
                 cancellation.ThrowIfCancellationRequested();
                 if (row % source.Parts == source.Part)
                 {
-                    ulong hash = 0;
-                    foreach (int field in fields)
-                    {
-                        hash = Mixing.Of(hash + 1) ^ OwnerTable.HashOf(rows[field], levels: null);
-                    }
-
-                    sketch.Add(row: 0, hash);
+                    sketch.Add(row: 0, HashOf(rows, read));
                 }
             }
 
@@ -74,6 +69,18 @@ internal sealed record TableVersion(string Digest, string Sketch, int[] Fields, 
                 problems.AddRange(e.Message.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
             }
         }
+    }
+
+    /// <summary>A hash of these fields of the current row.</summary>
+    public static ulong HashOf(SchemaRows rows, int[] fields)
+    {
+        ulong hash = 0;
+        foreach (int field in fields)
+        {
+            hash = Mixing.Of(hash + 1) ^ OwnerTable.HashOf(rows[field], levels: null);
+        }
+
+        return hash;
     }
 
     /// <summary>Whether the exception says that a table is missing, malformed or does not fit its schema.</summary>

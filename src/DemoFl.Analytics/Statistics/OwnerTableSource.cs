@@ -54,6 +54,12 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>Tells the owner of a new request.</summary>
     internal Action<OwnerRequest>? OnRequest { get; init; }
 
+    /// <summary>The job's project, or null.</summary>
+    internal Analytics.Projects.ProjectConsent? Project { get; init; }
+
+    /// <summary>Makes the job wait for a request, instead of failing; null for a job that does not wait.</summary>
+    internal Action<PendingDecision>? Await { get; init; }
+
     /// <summary>Shows the owner a line that never leaves the site.</summary>
     internal Action<string> Tell { get; init; } = _ => { };
 

@@ -144,6 +144,7 @@ internal sealed class NodeCommand
         command.Add(NodeApproveCommand.Create());
         command.Add(NodeLogCommand.Create());
         command.Add(NodeCallsCommand.Create());
+        command.Add(Projects.NodeProjectCommand.Create());
         command.Add(NodeStewardCommand.Create());
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;

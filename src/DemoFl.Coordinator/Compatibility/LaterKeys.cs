@@ -22,11 +22,13 @@ internal static class LaterKeys
         ["max-numbers"] = "1000000",
         ["models"] = "none",
         ["on-party-lost"] = "auto",
+        ["project"] = "none",
         ["readers"] = "auto",
         ["released"] = "none",
         ["released-rows"] = "100",
         ["text-columns"] = "none",
         ["two-sites"] = "false",
+        ["wait-for-owners"] = "false",
     };
 
     public static Dictionary<string, string> WithoutUnused(IEnumerable<KeyValuePair<string, string>> settings) =>

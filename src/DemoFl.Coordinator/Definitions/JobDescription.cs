@@ -27,6 +27,12 @@ internal sealed record JobDescription
     /// <summary>The study plan or evaluation that is announced for the owners' approval; empty if the job has none.</summary>
     public string Plan { get; init; } = "";
 
+    /// <summary>The terms of the job's project; empty if it has none.</summary>
+    public string Project { get; init; } = "";
+
+    /// <summary>Whether a node leaves the run until its owner has decided on a request, instead of declining the round.</summary>
+    public bool WaitsForOwners { get; init; }
+
     /// <summary>The files that parties fetch by their hashes, because they are too large to repeat in every round's state.</summary>
     public IReadOnlyList<Learning.Blob> Files { get; init; } = [];
 

@@ -13,6 +13,11 @@ internal sealed record NodeRequirement(Capabilities Needs, string Cause, string 
     public static IEnumerable<NodeRequirement> AllOf(Job job)
     {
         var definition = job.Definition;
+        if (job.Description.Project.Length > 0)
+        {
+            yield return new(Capabilities.Projects, "PROJECTS_UNKNOWN", "belongs to a project") { IsOnlyForParties = true };
+        }
+
         foreach (var requirement in definition.Task.Requirements)
         {
             yield return requirement;

@@ -9,6 +9,7 @@ namespace DemoFl.Coordinator.Storage;
 internal sealed record JobInput(string Key, string Name, string Absent)
 {
     public static readonly JobInput Schema = new("schema", "inputs/schema.json", "none");
+    public static readonly JobInput Project = new("project", "inputs/project.json", "none");
     public static readonly JobInput Code = new("code", "inputs/code.txt", "none");
     public static readonly JobInput Start = new("start", "inputs/start.safetensors", "random");
     public static readonly JobInput Fitted = new("fitted", "inputs/fitted.model", "none");
@@ -16,7 +17,7 @@ internal sealed record JobInput(string Key, string Name, string Absent)
     [
         .. Enumerable.Range(0, 8).Select(item => new JobInput("models", $"inputs/model-{item + 1}.safetensors", "none") { Item = item }),
     ];
-    public static readonly IReadOnlyList<JobInput> All = [Schema, Start, Fitted, Code, .. Models];
+    public static readonly IReadOnlyList<JobInput> All = [Schema, Start, Fitted, Code, Project, .. Models];
 
     /// <summary>The file's position, if the key is a list of <see cref="NamedFile"/>; otherwise null.</summary>
     public int? Item { get; private init; }

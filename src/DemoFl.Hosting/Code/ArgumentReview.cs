@@ -42,6 +42,19 @@ internal static class ArgumentReview
         return new(Risk.Medium, $"The arguments are checked, but small counts are not suppressed. {SinglesOut}.", Advice);
     }
 
+    /// <summary>Whether a project lets a job's functions run unasked: no text can reach them as code, and they get no identifiers.</summary>
+    public static bool AreCovered(FunctionsOffer job, ProjectScope scope)
+    {
+        var request = job.Request;
+        if (!request.HasOnlyCheckedArguments || request.TextColumns is not [] || NamesLikeCode(job.Data.Handover) is not [])
+        {
+            return false;
+        }
+
+        bool hasFreeArguments = request.Rules!.Has(ParameterKind.Numbers) || request.Rules.Has(ParameterKind.Formula);
+        return scope.FreeArguments || (!hasFreeArguments && request.Derive is null);
+    }
+
     /// <summary>Of a request's settings as KEY=VALUE, those that concern the owner.</summary>
     public static string[] ShownOf(string[] settings) => Array.FindAll(settings, setting => ShownKeys.Contains(setting.Split('=')[0]));
 

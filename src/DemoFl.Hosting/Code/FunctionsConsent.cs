@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Projects;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Learning;
@@ -9,8 +10,8 @@ using DemoFl.Protocol;
 namespace DemoFl.Hosting.Code;
 
 /// <summary>
-/// Enforces the two approvals of a job of site functions: that of its code's version, and that of the job itself, which nothing else
-/// replaces. Until both are given, the server hears only that the party waits or is denied, whatever its table holds. Thread-safe.
+/// Enforces the two approvals of a job of site functions: that of its code's version, and that of the job itself, which only a project
+/// can replace. Until both are given, the server hears only that the party waits or is denied. Thread-safe.
 /// </summary>
 internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, FunctionsOffer job) : IFunctionsConsent
 {
@@ -19,6 +20,11 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
 
     /// <summary>The id of the announcement with which the party has joined; null before that.</summary>
     private volatile string? _joined;
+
+    /// <summary>The id of the announcement that the job's project has approved in place of the owner, or null.</summary>
+    private volatile string? _passed;
+
+    public ProjectConsent? Project => consent.Projects.Of(job.Offer);
 
     public CodePermit Permit => field ??= new CodePermit(IsApproved, LogStart) { ReadNote = ReadNote };
 
@@ -41,9 +47,18 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
             return;
         }
 
-        var request = _jobs.Find(OwnerRequest.OfJob(JobRequests.Of(offer)))?.Job ?? _review.RequestOf(offer);
+        var stored = _jobs.Find(OwnerRequest.OfJob(JobRequests.Of(offer)))?.Job;
+        var request = stored ?? _review.RequestOf(offer);
+        bool passes = stored is null && request.FitsProject && IsCoveredByProject();
+        _passed = passes ? request.Id : null;
+        if (stored is null && Project is not null)
+        {
+            // Whether the job needs the owner depends on the rows that its filter keeps, so each filter counts like a question.
+            consent.Projects.ChargeFilter(offer, job.Request.Where, $"{job.Request.Derive}\n{job.Request.Complete}");
+        }
+
         var ofCode = job.Code is { } code ? HoldOf(() => consent.RequireCode(offer, Store, code, CodeApproval)) : null;
-        var ofJob = HoldOf(() => consent.RequireJob(offer, request));
+        var ofJob = passes ? null : HoldOf(() => consent.RequireJob(offer, request));
         NodeRefusedException[] holds = [.. new[] { ofCode, ofJob }.OfType<NodeRefusedException>()];
         if (holds is [])
         {
@@ -91,8 +106,22 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
             return true;
         }
 
-        bool isJobApproved = _jobs.StateOf(JobRequests.IdOf(job.Offer)) == RequestState.Approved;
-        return isJobApproved && (job.Code is null || Store.Approves(CodeApproval));
+        string id = JobRequests.IdOf(job.Offer);
+        bool isJobApproved = _passed == id ? IsCoveredByProject() : _jobs.StateOf(id) == RequestState.Approved;
+        return isJobApproved && consent.Projects.Allows(job.Offer) && (job.Code is null || Store.Approves(CodeApproval));
+    }
+
+    /// <summary>Whether the job's project lets these functions run unasked, as its owner has it now.</summary>
+    private bool IsCoveredByProject()
+    {
+        try
+        {
+            return Project?.RequireScope() is { } scope && ArgumentReview.AreCovered(job, scope);
+        }
+        catch (NoAnswerException)
+        {
+            return false;
+        }
     }
 
     private string ReadNote() => _jobs.NoteOf(OwnerRequest.OfJob(JobRequests.Of(job.Offer)));

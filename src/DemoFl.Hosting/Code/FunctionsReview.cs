@@ -48,6 +48,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             Functions = ArgumentReview.LinesOf(job),
             Reveals = [.. request.Reveals, .. Details(offer, survey)],
             Summary = new RequestSummary(finding, survey.Persons, columns, AnswersOf(offer), survey.Sites.Summary + pair),
+            FitsProject = survey is { Sites.IsHarmless: true, CloseCohort: null },
             Guarantee = new OwnerGuarantee(host, job.Site, offer).OfJob(),
         };
         request = survey.Sites.AddTo(request, job.Sites);

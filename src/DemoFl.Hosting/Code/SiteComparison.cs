@@ -15,6 +15,9 @@ internal sealed record SiteComparison(string Summary, string[] Details)
     /// <summary>The names of the sites whose part follows from this job's sums and an earlier one's; empty if they are unknown.</summary>
     public string[] Exposed { get; init; } = [];
 
+    /// <summary>Whether no site's part follows from this job and an earlier one, unless the first call finds so.</summary>
+    public bool IsHarmless { get; init; }
+
     /// <exception cref="InvalidDataException">The record of sites is damaged.</exception>
     public static SiteComparison Of(FunctionsOffer job)
     {
@@ -39,7 +42,7 @@ internal sealed record SiteComparison(string Summary, string[] Details)
         ];
         if (earlier is [])
         {
-            return new SiteComparison("Your data has not been summed with any sites before.", details);
+            return new SiteComparison("Your data has not been summed with any sites before.", details) { IsHarmless = true };
         }
 
         if (named is [] || earlier.Any(ids => ids.Any(id => requests.NameOf(id) is null)))
@@ -48,13 +51,14 @@ internal sealed record SiteComparison(string Summary, string[] Details)
                 releases || released is not []
                     ? "Your node cannot compare the sites with earlier jobs'. Released tables can reveal a differing site's part."
                     : "Your node can compare the sites with earlier jobs' only at the first call.";
-            return new SiteComparison(unknown, details);
+            return new SiteComparison(unknown, details) { IsHarmless = !releases && released is [] };
         }
 
         int kMin = job.Offer.Terms.KMin;
         string[] exposed = [.. ExposedBy(named, NamesIn(earlier), kMin).Union(new EarlierSets(place).ExposedToCode(named, kMin))];
         string summary = Compare(named, NamesIn(earlier), NamesIn(released), kMin, releases, exposed);
-        return new SiteComparison(summary, details) { Exposed = exposed };
+        bool isHarmless = exposed is [] && ExposureByTables(named, NamesIn(earlier), NamesIn(released), kMin, releases) is null;
+        return new SiteComparison(summary, details) { Exposed = exposed, IsHarmless = isHarmless };
 
         string[][] NamesIn(string[][] sets) => Array.ConvertAll(sets, SiteNames);
 
@@ -70,17 +74,9 @@ internal sealed record SiteComparison(string Summary, string[] Details)
     /// <param name="exposed">See <see cref="Exposed"/>; null to go by the earlier sets alone.</param>
     public static string Compare(string[] sites, string[][] earlier, string[][] released, int kMin, bool releases, string[]? exposed = null)
     {
-        string[] lacking = [.. earlier.SelectMany(set => set).Except(sites)];
-        if (releases && lacking is not [])
+        if (ExposureByTables(sites, earlier, released, kMin, releases) is { } exposure)
         {
-            return $"The job lacks {RequestWords.List(lacking, words: 4)}, whose part of earlier sums the released tables can reveal.";
-        }
-
-        var additions = released.Select(set => sites.Except(set).ToArray());
-        string[] added = [.. additions.Where(addition => addition.Length < kMin).SelectMany(addition => addition)];
-        if (added is not [])
-        {
-            return $"The job adds {RequestWords.List(added, words: 4)}, whose part of its sums earlier released tables can reveal.";
+            return exposure;
         }
 
         exposed ??= ExposedBy(sites, earlier, kMin);
@@ -105,6 +101,25 @@ internal sealed record SiteComparison(string Summary, string[] Details)
         var words = RequestRatings.OfChangedSites("The sites have changed.");
         string[] keys = Array.ConvertAll(Exposed, site => DisclosureKeys.ChangedSites(sites, [site]));
         return request.With(new JobFinding(words, keys, Details: []));
+    }
+
+    /// <summary>The sentence on a site whose part released tables can reveal, or null.</summary>
+    private static string? ExposureByTables(string[] sites, string[][] earlier, string[][] released, int kMin, bool releases)
+    {
+        string[] lacking = [.. earlier.SelectMany(set => set).Except(sites)];
+        if (releases && lacking is not [])
+        {
+            return $"The job lacks {RequestWords.List(lacking, words: 4)}, whose part of earlier sums the released tables can reveal.";
+        }
+
+        var additions = released.Select(set => sites.Except(set).ToArray());
+        string[] added = [.. additions.Where(addition => addition.Length < kMin).SelectMany(addition => addition)];
+        if (added is not [])
+        {
+            return $"The job adds {RequestWords.List(added, words: 4)}, whose part of its sums earlier released tables can reveal.";
+        }
+
+        return null;
     }
 
     private static string[] ExposedBy(string[] sites, string[][] earlier, int kMin)

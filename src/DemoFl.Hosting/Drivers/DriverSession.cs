@@ -23,6 +23,7 @@ internal sealed class DriverSession : IAsyncDisposable
     private SampleFunctions _sample = new();
     private CodeEdits? _edits;
     private DrivenJob? _job;
+    private Projects.ProjectSubmission? _project;
     private Task _following = Task.CompletedTask;
 
     // The calls that were sent, and the numbers that they asked of each site. Failed ones count, as they do at a site.
@@ -56,7 +57,8 @@ internal sealed class DriverSession : IAsyncDisposable
         CancellationToken stop
     )
     {
-        var session = new DriverSession(options, connect, stop);
+        var project = await Projects.ProjectSubmission.PrepareAsync(() => connect(stop), options.File, options.Set);
+        var session = new DriverSession(options with { Set = project.Set }, connect, stop) { _project = project };
         await session.StartAsync(session.AttachAsync);
         return session;
     }
@@ -159,6 +161,7 @@ internal sealed class DriverSession : IAsyncDisposable
 
         await Task.WhenAll(_sample.DisposeAsync().AsTask(), _rehearsal?.DisposeAsync().AsTask() ?? Task.CompletedTask);
         _stop.Dispose();
+        _project?.Dispose();
     }
 
     private static Storage.CodeArchive? CodeOf(JobValues values) =>

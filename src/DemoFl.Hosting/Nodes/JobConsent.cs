@@ -1,5 +1,6 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
+using DemoFl.Hosting.Projects;
 using DemoFl.Identity;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
@@ -17,7 +18,7 @@ namespace DemoFl.Hosting.Nodes;
 /// Enforces the approvals that one party needs before it joins a job: that of its study plan, or with <c>--require-approval</c> that of the
 /// job itself. The server hears only that the party waits or is denied, whatever its table holds.
 /// </summary>
-internal sealed class JobConsent(NodeHost host, string name)
+internal sealed class JobConsent(NodeHost host, string name, PartyProjects projects)
 {
     private static readonly Holdup Waiting = new("it waits for its owner's approval", HoldKind.Approval);
 
@@ -29,6 +30,8 @@ internal sealed class JobConsent(NodeHost host, string name)
     private readonly WaitingJobs _waiting = new(host.Owner.State, name);
 
     private Review? _review;
+
+    public PartyProjects Projects => projects;
 
     /// <summary>The job's plan; null if it has none.</summary>
     /// <exception cref="NodeRefusedException">The plan is invalid, or has tasks that the owner rules out.</exception>
@@ -49,7 +52,14 @@ internal sealed class JobConsent(NodeHost host, string name)
             throw Refusal($"its owner has allowed neither '{other}' nor '{StudyPlan.Name}'");
         }
 
-        bool asksFreely = other is null && host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited && !host.RequiresApproval;
+        if (plan.Project is not null && job.Project is "")
+        {
+            throw Refusal("the plan belongs to a project, and its job does not");
+        }
+
+        // In a project every plan is rated and counted, whatever the level.
+        bool isAudited = host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited;
+        bool asksFreely = other is null && isAudited && !host.RequiresApproval && plan.Project is null;
         return new PlanOffer(plan, name) { NeedsApproval = host.KeepsBook && !asksFreely, IsListed = IsListed };
     }
 
@@ -103,7 +113,8 @@ internal sealed class JobConsent(NodeHost host, string name)
     }
 
     /// <summary>Whether a job without a plan is approved, or needs no approval.</summary>
-    public bool Allows(JobOffer job) => !NeedsApproval(job) || _jobs.StateOf(JobRequests.IdOf(job)) == RequestState.Approved;
+    public bool Allows(JobOffer job) =>
+        projects.Allows(job) && (!NeedsApproval(job) || _jobs.StateOf(JobRequests.IdOf(job)) == RequestState.Approved);
 
     /// <summary>
     /// Deletes the requests about the jobs that have ended, given by run and number, and withdraws those about their plans and code.
@@ -148,6 +159,11 @@ internal sealed class JobConsent(NodeHost host, string name)
 
     private bool NeedsApproval(JobOffer job)
     {
+        if (job.Project is not "")
+        {
+            return false;
+        }
+
         bool isAllowed = host.Owner.Subjects.Union(host.Allowed).Contains(job.Declaration.Task);
         bool asksFreely = isAllowed && (!host.KeepsBook || host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited);
         return host.RequiresApproval || (job.Declaration.NeedsApproval && !asksFreely);
@@ -183,7 +199,14 @@ internal sealed class JobConsent(NodeHost host, string name)
         }
 
         var place = new ApprovalPlace(Path.GetFullPath(source.Path), source.Approvals);
-        RequireApproved(job, place, review.Request, isOutdated: () => lastWrite() != written);
+        if (source.Project is { } project)
+        {
+            project.Charge(new ProjectCounts(Questions: offer.Own.Count()), $"{review.Request.Id}\n{review.Request.Version}");
+            source.Consent.DecideByProject(review.Request);
+        }
+
+        string concerns = source.Project?.EarlierQuestionsOf(review.Request) ?? "";
+        RequireApproved(job, place, review.Request, isOutdated: () => lastWrite() != written, concerns);
 
         void Evaluate(CancellationToken cancellation)
         {
@@ -207,7 +230,12 @@ internal sealed class JobConsent(NodeHost host, string name)
     }
 
     /// <summary>Submits a request. Without approval, the party stays away until the decision changes or the request is outdated.</summary>
-    private void RequireApproved(JobOffer job, ApprovalPlace place, OwnerRequest request, Func<bool> isOutdated)
+    /// <param name="job">The job.</param>
+    /// <param name="place">The place of the request.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="isOutdated">Whether the request must be worded again.</param>
+    /// <param name="concerns">A further clause for the analyst, or empty.</param>
+    public void RequireApproved(JobOffer job, ApprovalPlace place, OwnerRequest request, Func<bool> isOutdated, string concerns = "")
     {
         var approvals = place.Approvals;
         var state = approvals.Submit(request);
@@ -233,7 +261,9 @@ internal sealed class JobConsent(NodeHost host, string name)
 
         string review = $"review it with {new RequestNumbers(host.Owner.State).CommandFor(place.Name, approvals.Find(request) ?? request)}";
         string title = request.Job?.Title ?? $"the {request.Kind}";
-        throw (Waiting with { IsLifted = IsLifted }).ToException(name, $"{title} waits for approval; {review}");
+        string subject = job.Project is "" ? "" : $" of {(request.Kind == RequestKind.Plan ? "this question" : title)}";
+        var waiting = Waiting with { Told = Waiting.Told + subject + concerns, IsLifted = IsLifted };
+        throw waiting.ToException(name, $"{title} waits for approval; {review}");
 
         bool IsLifted() => isOutdated() || HasChanged(approvals, request, state);
     }
@@ -255,7 +285,8 @@ internal sealed class JobConsent(NodeHost host, string name)
     public string? NameOf(string party) =>
         (host.Trust as RosterTrust)?.Roster.Entries.FirstOrDefault(entry => $"{Hash256.Of(entry.PublicKey.Span)}" == party)?.Name;
 
-    private bool IsListed(string site, NodeId party)
+    /// <summary>Whether the roster gives a party this name, or cannot tell.</summary>
+    public bool IsListed(string site, NodeId party)
     {
         if (host.Trust is not RosterTrust trust)
         {

@@ -19,6 +19,9 @@ internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
 
     public string[] OfJob() => Sentences(QueueKeys.SitesIn(TextOf(QueueKeys.Sites)));
 
+    /// <summary>The same for a job with these sites.</summary>
+    public string[] OfJob(IReadOnlyList<string> sites) => Sentences(sites);
+
     /// <summary>The approval of a plan also covers later jobs, with any leaders and aggregation mode that the node accepts.</summary>
     public string[] OfPlan(IReadOnlyList<string> sites)
     {

@@ -1,5 +1,6 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Hosting.Code;
+using DemoFl.Hosting.Projects;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -16,7 +17,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 {
     private readonly string _name = host.NameOf(party);
 
-    private JobConsent Consent { get; } = new(host, host.NameOf(party));
+    private readonly PendingDecisions _pending = new(host.NameOf(party));
+
+    /// <summary>Created at first use, because a project finds its dataset's place through this object.</summary>
+    private JobConsent Consent =>
+        LazyInitializer.EnsureInitialized(ref field, () => new JobConsent(host, _name, new PartyProjects(host, datasets, party, PlaceOf)));
 
     /// <summary>Supervises the code of the party's jobs. Created at first use, because it needs <see cref="Consent"/>.</summary>
     private PartyCode Code => LazyInitializer.EnsureInitialized(ref field, () => new PartyCode(host, Consent, datasets, party, logging));
@@ -30,6 +35,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public bool KeepsModels => host.KeepsModels;
 
     public bool TakesCode => host.Data.TakesCode || host.OwnFunctions is not null;
+
+    public IReadOnlyList<V1.ProjectStanding> Projects => Consent.Projects.Reports.All;
 
     public OwnerPolicy? Policy => host.Owner.Policy;
 
@@ -58,11 +65,18 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var keptLog = host.KeepsBook ? log : null;
         var trainer = code is CodeRun run ? run.Trainer : dataset.TrainerFor(party, offer.Run, host.MinRows, keptLog);
         var handlers = TaskRegistry.HandlersFor(AllowedTasks(offer, view), view);
+        if (view.Project is not null)
+        {
+            // The rounds of release 2 would not be counted.
+            handlers = handlers.Where(handler => Declarations.Find(handler.Key)?.Protection != Protection.Release2).ToDictionary();
+        }
+
         var rules = host.Owner.RulesOf(_name);
         SpendingRule? spending = null;
         return new JobData(rules, host.FloorsNow, trainer, handlers, Spending, HasChanged)
         {
             BeforeAnswer = BeforeAnswer,
+            ChargeProject = (current, order, answer) => Consent.Projects.Release(current, Consent, order, answer),
             BeforeVector = (code as CodeRun)?.Terms.EnterTable,
             SitePlace = () => OpenSitePlace(dataset, offer, log),
             AcceptsUnsignedCode = () => code is CodeRun training && UnsignedCode.IsAccepted(Policy, training),
@@ -104,6 +118,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     public void RequireApproval(JobOffer offer)
     {
+        Consent.Projects.RequireToJoin(offer, Consent);
         var code = OpenCode(offer);
         if (code is FunctionsJob functions)
         {
@@ -130,6 +145,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             }
         }
     }
+
+    public Node.NodeRefusedException? TakeWait(JobOffer offer) => _pending.Take(offer);
 
     public void Close(Func<string, uint, bool> hasEnded)
     {
@@ -178,6 +195,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         {
             FunctionsJob { HasTable: true } job => new(IsStrict: !view.IsAudited, job.Consent.IsToldOf),
             CodeRun { Terms.EnterTable: not null } => new(IsStrict: !view.IsAudited, IsTold: _ => false),
+            _ when view.Project is not null => new(IsStrict: !view.IsAudited, IsTold: _ => false),
             _ => null,
         };
 
@@ -196,6 +214,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     /// <summary>The job's training code or site functions; null if it has neither.</summary>
     private ISupervisedJob? OpenCode(JobOffer offer)
     {
+        if (offer.Declaration == ProjectDeclaration.Proposal)
+        {
+            return null;
+        }
+
         var dataset = datasets.Find(offer.Dataset)!;
         return Code.Open(offer, () => OpenSitePlace(dataset, offer, CreateLog(dataset, offer)));
     }
@@ -210,7 +233,16 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Purpose = offer.Brief.Purpose,
+            Project = Consent.Projects.Of(offer),
+            Await = _pending.Of(offer),
         };
+    }
+
+    /// <summary>The disclosure log and the requests of a job's dataset, for a node that keeps logs.</summary>
+    private OwnerTableSource PlaceOf(JobOffer offer)
+    {
+        var dataset = datasets.Find(offer.Dataset)!;
+        return OpenSitePlace(dataset, offer, CreateLog(dataset, offer))!;
     }
 
     private Node.NodeRefusedException MissingDataset(string? name)
@@ -231,7 +263,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         List<string> allowed = [.. host.Owner.Subjects, .. host.Allowed];
         var withOwnApproval = TaskRegistry.All.Where(task => task.HasOwnApproval(view));
         allowed.AddRange(withOwnApproval.Select(task => task.Name));
-        if (offer.Declaration is { IsAllowedByDefault: true } or { NeedsApproval: true })
+        if (offer.Declaration is { IsAllowedByDefault: true } or { NeedsApproval: true } || view.Project is not null)
         {
             allowed.Add(offer.Declaration.Task);
         }
@@ -298,6 +330,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
+            Project = Consent.Projects.Of(offer),
+            Await = _pending.Of(offer),
             IsAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited,
             Owner = new SiteOwner(_name)
             {

@@ -53,6 +53,18 @@ internal static class PolicySettings
                 Plans = b,
             }
         ),
+        PolicySetting.Truth("projects", "accept projects, each of which then needs the owner's approval. Default: true", (p, b) =>
+            p with
+            {
+                Projects = b,
+            }
+        ),
+        PolicySetting.Integer("max-project-days", 1, 36_500, "maximum number of days from today to a project's last day", (p, n) =>
+            p with
+            {
+                MaxProjectDays = (int)n,
+            }
+        ),
         PolicySetting.Truth(
             SiteRelease.Key,
             "release this site's own figures to jobs that set by-site, if all sites do. If unset, the owner is asked about each question",

@@ -21,6 +21,12 @@ internal sealed class JobBundle
             Request = $"{Guid.NewGuid():N}",
             Settings = { Release2Submission.SettingsOf(SubmittedExpressions.Apply(StartDefaults.Apply(values))) },
         };
+        if (ProjectKeys.TermsOf(values) is { } project)
+        {
+            // The file is this client's own, so the job's record has the name instead.
+            Submission.Settings[JobInput.Project.Key] = project.Name;
+        }
+
         foreach (var (input, path) in _files)
         {
             CheckReadable(input, path, values);
@@ -108,7 +114,7 @@ internal sealed class JobBundle
         {
             _ = EvaluatedFile.Read(path);
         }
-        else
+        else if (input != JobInput.Project)
         {
             _ = StartModel.Of(values);
         }

@@ -88,6 +88,32 @@ internal sealed class JobClient(
             }
         );
 
+    /// <summary>The projects that the caller may see, oldest first, and the caller's name.</summary>
+    /// <param name="name">A project's name, or the number of its proposal; empty for all.</param>
+    public Task<(string Caller, ProjectEntry[] Projects)> ProjectsAsync(string name) =>
+        RepeatAsync(
+            async (jobs, options) =>
+            {
+                using var call = jobs.Projects(new ProjectsRequest { Name = name }, options);
+                List<ProjectEntry> entries = [];
+                try
+                {
+                    while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
+                    {
+                        entries.Add(call.ResponseStream.Current);
+                    }
+                }
+                catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+                {
+                    // A server without a queue fails here, with its own message.
+                    await jobs.ListAsync(new JobListRequest(), options);
+                    throw new CliException("The server's release has no projects. Upgrade it.", ExitCode.Refused, e);
+                }
+
+                return (entries.FirstOrDefault()?.Caller ?? "", entries.Skip(1).ToArray());
+            }
+        );
+
     /// <summary>Every job, oldest first.</summary>
     public Task<List<JobEntry>> ListAsync() =>
         OnceAsync(

@@ -85,8 +85,12 @@ internal sealed class CallAccount
     }
 
     /// <summary>Counts and logs a call. The last call is not charged again if it was interrupted before it had any outcome.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="arguments">Its checked arguments.</param>
+    /// <param name="author">The job's author.</param>
+    /// <param name="chargeProject">Charges the call of this number to the job's project, or throws.</param>
     /// <exception cref="CallFaultException">It would exceed a limit.</exception>
-    public void Charge(FunctionCall call, MapValue arguments, string author)
+    public void Charge(FunctionCall call, MapValue arguments, string author, Action<int>? chargeProject = null)
     {
         if (IsLast(call) && _last!.Outcome is null)
         {
@@ -102,6 +106,7 @@ internal sealed class CallAccount
             );
         }
 
+        chargeProject?.Invoke(Calls + 1);
         var kept = KeptArguments.Of(arguments);
         var logged = new LoggedCall
         {

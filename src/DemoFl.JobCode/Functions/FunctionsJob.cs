@@ -129,7 +129,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
             var sent = call.ArgumentsFor(_job.Site);
             var arguments = _check?.Apply(call.Function, sent) ?? sent;
             Enter(_account, order, abandon);
-            _account.Charge(call, arguments, Offer.Brief.Author);
+            _account.Charge(call, arguments, Offer.Brief.Author, ChargeProject);
             return await ComputeAsync(_account, call, arguments, order.Participants.Length, abandon);
         }
         catch (CallFaultException failure)
@@ -142,7 +142,12 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
             Tell(nameof(CodeException), failure.Message, details: failure.Message);
             throw new NoAnswerException(failure.Told, failure);
         }
+
+        void ChargeProject(int number) => Consent.Project?.Charge(new ProjectCounts(Calls: 1, Numbers: call.Layout.Numbers), KeyOf(call, number));
     }
+
+    /// <summary>Identifies a call's charge, which a crash can make the node repeat.</summary>
+    private string KeyOf(FunctionCall call, int number) => $"{FunctionsOffer.IdOf(Offer)} {number} {call.Hash}";
 
     private async Task<CallValue> ComputeAsync(
         CallAccount account,
@@ -166,6 +171,12 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
             // Code that reads its own files may have seen a part of a change.
             RequireUnchanged(account.Job!, stop);
+            if (result is TableValue released)
+            {
+                string key = $"{KeyOf(call, account.Calls)} {SiteData.DigestOf(released)}";
+                Consent.Project?.Charge(new ProjectCounts(ReleasedRows: released.Rows), key);
+            }
+
             account.Store(result!);
             return result!;
 

@@ -7,6 +7,9 @@ internal interface IFunctionsConsent
 {
     CodePermit Permit { get; }
 
+    /// <summary>The job's project, or null.</summary>
+    Analytics.Projects.ProjectConsent? Project { get; }
+
     /// <summary>The keys of the findings in the job's request.</summary>
     string[] Disclosures { get; }
 

@@ -10,6 +10,7 @@ internal static class JobSettings
         .. TaskRegistry.All.SelectMany(task => task.Groups),
         CohortKeys.Group,
         QueueKeys.Group,
+        ProjectKeys.Group,
         AggregationKeys.Group,
         LeaderKeys.Group,
         DeadlineKeys.Group,

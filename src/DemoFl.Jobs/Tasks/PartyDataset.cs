@@ -1,5 +1,6 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
+using DemoFl.Analytics.Projects;
 using DemoFl.Learning;
 
 namespace DemoFl.Jobs;
@@ -27,8 +28,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     public Func<bool> HasPrivateJobs { get; init; } = () => false;
 
     /// <summary>The table for a <see cref="QueryLog"/>.</summary>
-    public OwnerTableSource LoggedSource() =>
-        Source() with
+    public OwnerTableSource LoggedSource()
+    {
+        var table = Source() with
         {
             Author = Author,
             Purpose = Purpose,
@@ -37,7 +39,16 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
             IsOwnJob = IsOwnJob,
             NameOfSite = NameOfSite,
             HasPrivateJobs = HasPrivateJobs,
+            Await = Await,
         };
+        return Project?.Confine(table) ?? table;
+    }
+
+    /// <inheritdoc cref="OwnerTableSource.Project"/>
+    public ProjectConsent? Project { get; init; }
+
+    /// <inheritdoc cref="OwnerTableSource.Await"/>
+    public Action<PendingDecision>? Await { get; init; }
 
     /// <summary>The row filter of training or trees that the job announced, and the owner has seen; null for none.</summary>
     public string? Filter { get; init; }
@@ -75,6 +86,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
             Purpose = Purpose,
             NameOfSite = NameOfSite,
             HasPrivateJobs = HasPrivateJobs,
+            Await = Await,
         };
     }
 

@@ -22,6 +22,7 @@ internal static class TaskRegistry
         new EvaluateTask(),
         new PlanTask(),
         new FunctionsTask(),
+        new ProposalTask(),
         new LedgerTask(),
     ];
 
@@ -31,7 +32,8 @@ internal static class TaskRegistry
     public static IEnumerable<QueryTask> Queries => All.OfType<QueryTask>();
 
     /// <summary>The names that owners can allow.</summary>
-    public static IEnumerable<string> Consents => Handlers.Select(handler => handler.Consent).Distinct().Order(StringComparer.Ordinal);
+    public static IEnumerable<string> Consents =>
+        Handlers.Select(handler => handler.Consent).Except([Privacy.ProjectTerms.Key]).Order(StringComparer.Ordinal);
 
     public static IEnumerable<PartyHandler> Handlers => All.SelectMany(task => task.Handlers);
 

@@ -27,6 +27,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     private Action? BeforeVector { get; init; }
 
+    private Func<RoundOrder, PartyAnswer, OwnerBook?>? ChargeProject { get; init; }
+
     private ITrustPolicy? Trust { get; init; }
 
     private NodePolicy Floors { get; init; } = new();
@@ -54,6 +56,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             Dataset = options.Dataset,
             BeforeAnswer = options.BeforeAnswer,
             BeforeVector = options.BeforeVector,
+            ChargeProject = options.ChargeProject,
             Trust = options.Trust,
             Floors = options.Policy,
             IsEmbedded = options.Jobs is null,
@@ -170,9 +173,10 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     {
         BeforeAnswer?.Invoke();
         RequireEntry(Declarations.Of(order), answer);
+        var ofProject = ChargeProject?.Invoke(order, answer);
         if (order.Noise is not { } noise || spending is null)
         {
-            return answer.Book;
+            return answer.Book ?? ofProject;
         }
 
         var book = OwnerBook.Open(spending.Book);

@@ -39,6 +39,9 @@ public sealed record JobFacts
     /// <summary>Whether the job trains a model's weights.</summary>
     internal bool Trains { get; init; }
 
+    /// <summary>Whether the job only proposes a project. The policy's tasks and levels apply to the project's other jobs.</summary>
+    internal bool IsProposal { get; init; }
+
     /// <summary>The declared protection of the aggregates.</summary>
     internal Protection Protection { get; init; }
 
@@ -60,7 +63,8 @@ public sealed record JobFacts
     /// <summary>The facts that follow from a declaration.</summary>
     internal static JobFacts Of(Declaration declared, Layout layout) => new()
     {
-        Subject = declared.IsAllowedByDefault ? null : declared.Task, Layout = layout, Protection = declared.Protection,
+        Subject = declared.IsAllowedByDefault || declared == ProjectDeclaration.Proposal ? null : declared.Task,
+        IsProposal = declared == ProjectDeclaration.Proposal, Layout = layout, Protection = declared.Protection,
         Standardizes = declared.Standardizes, HasNoise = declared.Protection == Protection.Dp,
         Trains = declared.TrainsWeights, Model = ModelOf(declared),
     };

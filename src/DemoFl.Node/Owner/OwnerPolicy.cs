@@ -93,6 +93,12 @@ public sealed record OwnerPolicy
     /// <summary>Whether study plans may be brought before the owner.</summary>
     internal bool Plans { get; init; } = true;
 
+    /// <summary>Whether projects may be brought before the owner.</summary>
+    internal bool Projects { get; init; } = true;
+
+    /// <summary>The most days from today to the end of a project.</summary>
+    internal int? MaxProjectDays { get; init; }
+
     /// <summary>The weakest accepted level by dataset name; the empty name stands for all other datasets.</summary>
     internal IReadOnlyDictionary<string, ProtectionLevel>? Levels { get; init; }
 
@@ -107,7 +113,7 @@ public sealed record OwnerPolicy
     internal NodePolicy Applied(NodePolicy floors) => AllowsTwoSites ? floors with { MinKMin = TwoSites.Lowered(floors.MinKMin) } : floors;
 
     /// <summary>What is wrong with a job or a round, setting by setting.</summary>
-    public IEnumerable<PolicyRefusal> Refuses(JobFacts job) => RefusesTerms(job).Concat(RefusesProtection(job));
+    public IEnumerable<PolicyRefusal> Refuses(JobFacts job) => RefusesTerms(job).Concat(job.IsProposal ? [] : RefusesProtection(job));
 
     /// <summary>The refusals by all settings but the level and the privacy budget.</summary>
     internal IEnumerable<PolicyRefusal> RefusesTerms(JobFacts job)

@@ -19,6 +19,9 @@ internal interface IJobOwner
     /// <summary>Whether a dataset is offered to jobs' own code.</summary>
     bool TakesCode => false;
 
+    /// <summary>The projects that the owner has been asked about. Called every second, from any thread.</summary>
+    IReadOnlyList<V1.ProjectStanding> Projects => [];
+
     /// <summary>The policy for the next job; null without a policy file.</summary>
     OwnerPolicy? Policy { get; }
 
@@ -29,6 +32,9 @@ internal interface IJobOwner
     /// <exception cref="NodeRefusedException">The job needs an approval and has none.</exception>
     /// <exception cref="UnreadTableException">The owner's request depends on the dataset, which must be read first.</exception>
     void RequireApproval(JobOffer offer);
+
+    /// <summary>The wait that replaces a refusal, if the job has just left a request and waits for owners; otherwise null.</summary>
+    NodeRefusedException? TakeWait(JobOffer offer) => null;
 
     /// <summary>
     /// Ends the code, the requests and the approvals of the jobs that have ended, given by run id and job number. Called from any thread,
@@ -79,6 +85,9 @@ internal sealed record JobData(
 
     /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn.</summary>
     public Action<JobOffer> BeforeAnswer { get; init; } = _ => { };
+
+    /// <summary>Checks and counts an answer in the job's project, and returns the log of the counts; null outside a project.</summary>
+    public Func<JobOffer, RoundOrder, PartyAnswer, OwnerBook?> ChargeProject { get; init; } = (_, _, _) => null;
 
     /// <summary>Called before each vector leaves, once its sites are recorded. May throw a <see cref="Owner.RecordException"/>.</summary>
     public Action? BeforeVector { get; init; }

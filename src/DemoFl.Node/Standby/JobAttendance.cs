@@ -179,6 +179,9 @@ internal sealed class JobAttendance : IAsyncDisposable
         Owner.RequireApproval(Offer);
     }
 
+    /// <inheritdoc cref="IJobOwner.TakeWait"/>
+    public NodeRefusedException? TakeWait() => Offer is null ? null : Owner.TakeWait(Offer);
+
     /// <summary>Tells the server that the node will join after a read. During a retry, the earlier refusal stands.</summary>
     public void BeginLoading()
     {
@@ -220,8 +223,9 @@ internal sealed class JobAttendance : IAsyncDisposable
                 var turn = _link.Turn;
                 await WaitAsync([turn], _link.Now?.Run == finished ? RetryInterval : TimeSpan.Zero, stop);
             }
-            catch (NodeRefusedException refusal)
+            catch (NodeRefusedException thrown)
             {
+                var refusal = TakeWait() ?? thrown;
                 bool isNews = Hold(refusal);
                 bool waits = refusal.Holdup?.Kind is HoldKind.Approval or HoldKind.Loading;
                 if (!_stays && !waits && (!_jobs.HasSuspended || IsAboutOpenJob(refusal)))

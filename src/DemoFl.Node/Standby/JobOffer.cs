@@ -21,6 +21,12 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     /// <summary>The archive of the job's code, not yet verified; or empty.</summary>
     public ReadOnlyMemory<byte> Code { get; init; }
 
+    /// <summary>The terms of the job's project, not yet verified; or empty.</summary>
+    public string Project { get; init; } = "";
+
+    /// <summary>Whether a request that arises in a round makes the job wait. Only a queue can.</summary>
+    public bool WaitsForOwners => Brief.Number > 0 && (Project is not "" || Brief.WaitsForOwners);
+
     /// <summary>The name of the job's dataset; null for the unnamed one.</summary>
     public string? Dataset => Brief.Dataset.Length > 0 ? Brief.Dataset : null;
 
@@ -45,10 +51,16 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
             Readers = { Field.List(sent.Readers, "brief.readers", MaxReaders, name => Field.Text(name, "brief.readers")) },
             Purpose = Field.Text(sent.Purpose, "brief.purpose"),
             Dataset = sent.Dataset.Length > 0 ? NodeReports.DatasetName(sent.Dataset) : "",
+            WaitsForOwners = sent.WaitsForOwners,
             Declaration = Field.Text(sent.Declaration, "brief.declaration"),
             Settings = { Field.List(sent.Settings, "brief.settings", MaxSettings, setting => setting) },
         };
         byte[] announcement = [.. Field.Of(run).Span, .. accepted.Job.ToByteArray()];
-        return new JobOffer(run, terms, brief, Hash256.Of(announcement)) { HasStandBy = accepted.StandBy, Code = accepted.Code.Memory };
+        return new JobOffer(run, terms, brief, Hash256.Of(announcement))
+        {
+            HasStandBy = accepted.StandBy,
+            Code = accepted.Code.Memory,
+            Project = accepted.Job.Project,
+        };
     }
 }

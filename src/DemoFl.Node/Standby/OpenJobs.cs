@@ -33,7 +33,9 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects };
         node = node with { Owner = data.Rules, Policy = data.Floors, BeforeAnswer = () => data.BeforeAnswer(offer) };
         node = node with { AcceptsUnsignedCode = data.AcceptsUnsignedCode, BeforeVector = data.BeforeVector };
-        return owner.ApprovesJobs || offer.Declaration.NeedsApproval ? Confined(node, offer) : node;
+        node = node with { ChargeProject = (order, answer) => data.ChargeProject(offer, order, answer) };
+        bool isApproved = owner.ApprovesJobs || offer.Declaration.NeedsApproval || offer.Project is not "";
+        return isApproved ? Confined(node, offer) : node;
     }
 
     /// <summary>Adds the privacy budget of an equipped job. Finding it may read the table, so the owner's consent comes first.</summary>
@@ -125,7 +127,9 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
     {
         bool isSameCohort = known.Dataset == offer.Dataset && known.Terms.Filter == offer.Terms.Filter;
         bool isSamePlan = known.Terms.Plan == offer.Terms.Plan;
-        return isSameCohort && isSamePlan && known.Declaration.NeedsApproval == offer.Declaration.NeedsApproval;
+        bool isSameProject = known.Project == offer.Project && (offer.Project is "" || known.Declaration == offer.Declaration);
+        bool isSameApproval = isSameProject && known.Declaration.NeedsApproval == offer.Declaration.NeedsApproval;
+        return isSameCohort && isSamePlan && isSameApproval;
     }
 
     /// <summary>The data that was opened for this run, if it still serves the offer; otherwise null.</summary>

@@ -150,8 +150,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         {
             var policy = owner.Policy ?? here.Owner?.Policy;
             bool isRefused = policy?.RefusesServer(RosterExchange.NameOf(identity, here.Trust, policy), key).Any() == true;
-            var datasets = isRefused ? [] : owner.ListedDatasets;
-            var first = await ReportAsync(call.RequestStream, datasets, sent: null, stop);
+            var first = await ReportAsync(call.RequestStream, isRefused, sent: null, stop);
             if (once)
             {
                 await call.RequestStream.CompleteAsync();
@@ -163,7 +162,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
             Task[] both =
             [
                 ListenAsync(call.ResponseStream, roster, identity, ended.Token),
-                KeepReportingAsync(kept, datasets, first, ended.Token),
+                KeepReportingAsync(kept, isRefused, first, ended.Token),
             ];
             var finished = await Task.WhenAny(both);
             await ended.CancelAsync();
@@ -179,7 +178,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
 
     private async Task KeepReportingAsync(
         KeptStream<NodeFrame> stream,
-        IReadOnlyList<string> datasets,
+        bool isRefused,
         NodeReport sent,
         CancellationToken stop
     )
@@ -187,15 +186,15 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         while (true)
         {
             var change = holds.Change;
-            sent = await ReportAsync(stream, datasets, sent, stop);
-            bool followsFiles = sent.Roster is not null || sent.AuthorityEndsUnixS > 0;
+            sent = await ReportAsync(stream, isRefused, sent, stop);
+            bool followsFiles = sent.Roster is not null || sent.AuthorityEndsUnixS > 0 || sent.Projects.Count > 0;
             await ChangeSignal.AnyAsync([change], followsFiles ? RosterPace : Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
         }
     }
 
     private async Task<NodeReport> ReportAsync(
         IAsyncStreamWriter<NodeFrame> stream,
-        IReadOnlyList<string> datasets,
+        bool isRefused,
         NodeReport? sent,
         CancellationToken stop
     )
@@ -204,7 +203,8 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         {
             Report = new NodeReport
             {
-                Datasets = { datasets },
+                Datasets = { isRefused ? [] : owner.ListedDatasets },
+                Projects = { isRefused ? [] : owner.Projects },
                 Holds = { holds.ToWire() },
                 Roster = RosterExchange.StandingOf(options.Trust),
                 Version = ProgramVersion,

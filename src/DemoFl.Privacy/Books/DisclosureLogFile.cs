@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using System.Text.Json;
 
 namespace DemoFl.Privacy;
 
@@ -27,6 +28,12 @@ internal sealed record DisclosureLogFile(
 
     /// <summary>The header once budget is spent. Older releases reject it, so they cannot rewrite the log without the spending.</summary>
     private static ReadOnlySpan<byte> HeadOfSpending => "demofl book 2\n"u8;
+
+    /// <summary>The header once a project has used the dataset, for the same reason.</summary>
+    private static ReadOnlySpan<byte> HeadOfProjects => "demofl book 3\n"u8;
+
+    /// <summary>The use by each project.</summary>
+    public ProjectUse[] Projects { get; init; } = [];
 
     /// <summary>The exact preparations of training on a sample of the rows. They restrict only each other.</summary>
     public ImmutableArray<ExactAnswers> Samples { get; init; } = [];
@@ -62,7 +69,8 @@ internal sealed record DisclosureLogFile(
     public static DisclosureLogFile Parse(byte[] file, string path)
     {
         int length = file.Length - SHA256.HashSizeInBytes;
-        bool hasSpending = file.AsSpan().StartsWith(HeadOfSpending);
+        bool hasProjects = file.AsSpan().StartsWith(HeadOfProjects);
+        bool hasSpending = hasProjects || file.AsSpan().StartsWith(HeadOfSpending);
         bool hasHead = hasSpending || file.AsSpan().StartsWith(Head);
         if (length < Head.Length || !hasHead || !EndsWithHash(file, length))
         {
@@ -80,7 +88,8 @@ internal sealed record DisclosureLogFile(
         var noised = ReadNumbers(reader);
         ImmutableArray<ExactAnswers> answers = [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => ReadAnswers(reader, salt))];
         var spent = hasSpending ? PrivacySpending.FromStored(ReadSpending(reader)) : [];
-        var log = new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, spent);
+        var projects = hasProjects ? JsonSerializer.Deserialize(reader.ReadString(), ProjectJson.Default.ProjectUseArray)! : [];
+        var log = new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, spent) { Projects = projects };
         if (reader.BaseStream.Position < reader.BaseStream.Length)
         {
             return log.ReadTrailer(reader, salt);
@@ -95,11 +104,17 @@ internal sealed record DisclosureLogFile(
     /// <summary>Whether both logs salt their sketches and noise alike.</summary>
     public bool HasKeyOf(DisclosureLogFile other) => Key.AsSpan().SequenceEqual(other.Key);
 
+    public ProjectUse UseOf(string project) => Array.Find(Projects, use => use.Id == project) ?? ProjectUse.None(project);
+
+    public DisclosureLogFile With(ProjectUse use) => this with { Projects = [.. Projects.Where(other => other.Id != use.Id), use] };
+
     public void Write(Stream stream)
     {
         using var content = new MemoryStream();
         using var writer = new BinaryWriter(content);
-        writer.Write(Spent.IsEmpty ? Head : HeadOfSpending);
+        bool hasProjects = Projects is not [];
+        var withoutProjects = Spent.IsEmpty ? Head : HeadOfSpending;
+        writer.Write(hasProjects ? HeadOfProjects : withoutProjects);
         writer.Write(Key);
         writer.Write7BitEncodedInt(Signer.Length);
         writer.Write(Signer);
@@ -108,9 +123,14 @@ internal sealed record DisclosureLogFile(
         WriteNumbers(writer, Noised);
 
         WriteAnswers(writer, Answers);
-        if (!Spent.IsEmpty)
+        if (hasProjects || !Spent.IsEmpty)
         {
             WriteSpending(writer, Spent);
+        }
+
+        if (hasProjects)
+        {
+            writer.Write(JsonSerializer.Serialize(Projects, ProjectJson.Default.ProjectUseArray));
         }
 
         WriteTrailer(writer);

@@ -49,6 +49,7 @@ internal sealed record LogAccount(ulong Id, int Entries, ImmutableArray<PrivacyS
 
         newer.ForEach(account => accounts[account.Id] = account);
         var merged = heir with { Inherited = [.. accounts.Values], Spent = Sum(own.Spent, accounts.Values, sign: 1) };
+        merged = merged with { Projects = ProjectUse.Merge(heir.Projects, earlier.Projects) };
         if (!heir.HasKeyOf(earlier))
         {
             return merged;

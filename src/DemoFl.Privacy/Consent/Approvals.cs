@@ -61,8 +61,11 @@ internal sealed class Approvals
     /// <summary>The stored request with the same terms, for any version of the data; null if there is none.</summary>
     public OwnerRequest? Find(OwnerRequest request) => FilesOf(request.Kind).Find(request.Id);
 
-    /// <summary>The state of a request other than a cohort. An unknown job is pending, and any other unknown request has null.</summary>
-    public RequestState? StateOf(string id) => _files.StateOf(id);
+    /// <summary>The stored request with this ID, unless it is a cohort; null if there is none.</summary>
+    public OwnerRequest? Find(string id) => _files.Find(id);
+
+    /// <summary>The state of a request. An unknown job is pending, and any other unknown request has null.</summary>
+    public RequestState? StateOf(string id) => _files.StateOf(id) ?? _cohorts?.Find(id)?.State;
 
     /// <summary>The owner's decision. A request that no earlier one covers is kept as pending, and announced.</summary>
     public RequestState Submit(OwnerRequest request)
@@ -106,6 +109,14 @@ internal sealed class Approvals
         WriteBeside(request, WithdrawnExtension, "");
         return true;
     }
+
+    /// <summary>Stores a plan as approved by its project, unless the owner has denied it. The owner is not told.</summary>
+    public void Pass(OwnerRequest plan) => new RequestFiles(Folder).Pass(plan);
+
+    /// <summary>Sets the scope of a project at this site. The proposed terms stay its outer bound.</summary>
+    /// <returns>False, and nothing is changed, if the request has since gone.</returns>
+    public bool Narrow(OwnerRequest project, ProjectScope scope) =>
+        new RequestFiles(Folder).Change(project, found => found with { Narrowed = scope });
 
     /// <summary>Marks a pending request as one that no job waits for, until it is submitted again or decided.</summary>
     /// <returns>The request; null if it is not pending, or was withdrawn already.</returns>

@@ -40,6 +40,10 @@ internal sealed record JobRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RequestSummary? Summary { get; init; }
 
+    /// <summary>Whether the comparison with earlier jobs has found nothing that a project's owner must be asked about.</summary>
+    [JsonIgnore]
+    public bool FitsProject { get; init; }
+
     [JsonIgnore]
     public string Title => Job == 0 ? "the job" : $"job {Job}";
 

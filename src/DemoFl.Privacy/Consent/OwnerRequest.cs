@@ -26,6 +26,7 @@ internal static class RequestKind
     public const string Sites = "sites";
     public const string Figures = "figures";
     public const string Person = "person";
+    public const string Project = "project";
 }
 
 /// <summary>Something that happens only if an owner approves.</summary>
@@ -81,8 +82,14 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
 
     /// <summary>Identifies all that the owner is shown and that an approval covers.</summary>
     [JsonIgnore]
-    public string Digest =>
-        IdOf(JsonSerializer.Serialize(this with { State = default, Time = default }, QuestionLogJson.Default.OwnerRequest));
+    public string Digest
+    {
+        get
+        {
+            var undecided = this with { State = default, Time = default, Narrowed = null };
+            return IdOf(JsonSerializer.Serialize(undecided, QuestionLogJson.Default.OwnerRequest));
+        }
+    }
 
     /// <summary>What the owner reads before deciding. It may describe their rows, and never leaves the site.</summary>
     public string[] Details { get; init; } = [];
@@ -93,6 +100,22 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     /// <summary>Sentences on collusion and on a lost leader, or null. They are no part of the terms or the ID.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Guarantee { get; init; }
+
+    /// <summary>The scope to which the owner has narrowed a project, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ProjectScope? Narrowed { get; init; }
+
+    /// <summary>The risk that a project must accept for this to pass without its owner; null if it always needs them.</summary>
+    [JsonIgnore]
+    public Risk? PassesAt { get; init; }
+
+    /// <summary>The risk at which a project has approved a plan in place of its owner, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Risk? PassedAt { get; init; }
+
+    /// <summary>In a project, the sources of the worst finding; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Concerns { get; init; }
 
     public RequestState State { get; init; }
 

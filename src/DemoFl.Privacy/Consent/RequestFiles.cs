@@ -41,7 +41,10 @@ internal sealed class RequestFiles(string folder) : IRequestFiles
         return (RequestState.Pending, IsNew: true);
     }
 
-    public bool Decide(OwnerRequest request, RequestState state)
+    public bool Decide(OwnerRequest request, RequestState state) => Change(request, found => found with { State = state, PassedAt = null });
+
+    /// <summary>Changes the stored request; false if it is no longer the version that was read.</summary>
+    public bool Change(OwnerRequest request, Func<OwnerRequest, OwnerRequest> change)
     {
         using var fileLock = OwnerBook.AcquireLock(folder);
         if (Find(request.Id) is not { } found || found.Digest != request.Digest)
@@ -49,8 +52,18 @@ internal sealed class RequestFiles(string folder) : IRequestFiles
             return false;
         }
 
-        Write(found with { State = state });
+        Write(change(found));
         return true;
+    }
+
+    /// <inheritdoc cref="Approvals.Pass"/>
+    public void Pass(OwnerRequest request)
+    {
+        using var fileLock = OwnerBook.AcquireLock(folder);
+        if (Find(request.Id) is not { State: RequestState.Denied })
+        {
+            Write(request with { State = RequestState.Approved, PassedAt = request.PassesAt, Time = TimeProvider.System.GetUtcNow() });
+        }
     }
 
     public void Remove(OwnerRequest request) => File.Delete(PathOf(request.Id));

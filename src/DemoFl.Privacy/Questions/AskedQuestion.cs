@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace DemoFl.Privacy;
 
@@ -19,6 +20,14 @@ internal sealed record AskedQuestion(string Run, string Author, string Text, str
     /// <summary>The reason for refusing it; empty if it was admitted.</summary>
     public string Refusal { get; init; } = "";
 
+    /// <summary>The ID of its project's request, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Project { get; init; }
+
+    /// <summary>The finding that its project has let pass, in an entry of its own; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Finding { get; init; }
+
     public static string PathOf(string book) => $"{book}.asked";
 
     /// <summary>The entries beside a disclosure log, oldest first.</summary>
@@ -38,5 +47,5 @@ internal sealed record AskedQuestion(string Run, string Author, string Text, str
     }
 
     private bool Repeats(AskedQuestion other) =>
-        other.Run == Run && other.Text == Text && other.Schema == Schema && other.Refusal == Refusal;
+        other.Run == Run && other.Text == Text && other.Schema == Schema && other.Refusal == Refusal && other.Finding == Finding;
 }

@@ -61,8 +61,7 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
             return null;
         }
 
-        int distance = Math.Max(Math.Abs(Persons.Count - other.Persons.Count), Distance(Persons.Buckets, other.Persons.Buckets));
-        distance = Math.Max(distance, ColumnVersion.LeastChanges(Persons.Checksum, other.Persons.Checksum));
+        int distance = Persons.DistanceTo(other.Persons);
         return distance > 0 && distance < Math.Min(limit, Math.Max(Persons.Count, other.Persons.Count)) ? distance : null;
     }
 
@@ -85,5 +84,15 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
         public static Column Of(ulong digest, ColumnVersion values) => new(digest, Pack(values), values.Checksum);
     }
 
-    internal sealed record PersonSet(int Count, byte[] Buckets, ulong? Checksum = null);
+    internal sealed record PersonSet(int Count, byte[] Buckets, ulong? Checksum = null)
+    {
+        public static PersonSet Of(int count, ColumnVersion persons) => new(count, Pack(persons), persons.Checksum);
+
+        /// <summary>A lower bound on the persons who were added, removed or changed.</summary>
+        public int DistanceTo(PersonSet other)
+        {
+            int byCounts = Math.Max(Math.Abs(Count - other.Count), Distance(Buckets, other.Buckets));
+            return Math.Max(byCounts, ColumnVersion.LeastChanges(Checksum, other.Checksum));
+        }
+    }
 }

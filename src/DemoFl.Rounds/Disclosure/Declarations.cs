@@ -17,6 +17,7 @@ internal static class Declarations
         .. AnalyticsDeclarations.All,
         .. StudyDeclarations.All,
         FunctionsDeclaration.Calls,
+        ProjectDeclaration.Proposal,
         .. TreeDeclarations.All,
         .. PeerDeclarations.All,
     ];

@@ -38,6 +38,7 @@ internal static class AccessTable
         ["/demofl.v1.Jobs/Drive"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/Submit"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/List"] = new(Idle: Role.Viewer, Running: Role.Viewer),
+        ["/demofl.v1.Jobs/Projects"] = new(Idle: Role.Viewer, Running: Role.Viewer),
         ["/demofl.v1.Jobs/Show"] = new(Idle: Role.Viewer, Running: Role.Viewer),
         ["/demofl.v1.Jobs/Stop"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/Follow"] = new(Idle: Role.Viewer, Running: Role.Viewer),

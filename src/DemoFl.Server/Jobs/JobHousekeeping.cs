@@ -22,7 +22,7 @@ internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobResults 
         while (keptJobs is { } kept)
         {
             var change = store.Change;
-            foreach (var job in store.All.Where(JobStore.IsOver).OrderBy(j => j.EndedUnixMs).SkipLast(kept))
+            foreach (var job in store.All.Where(MayExpire).OrderBy(j => j.EndedUnixMs).SkipLast(kept))
             {
                 await TryAsync(job, () => ExpireAsync(job));
             }
@@ -43,6 +43,10 @@ internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobResults 
             }
         }
     }
+
+    /// <summary>A project's jobs find its terms in its proposal, which therefore stays until the project has ended.</summary>
+    private bool MayExpire(JobEntry job) =>
+        JobStore.IsOver(job) && Proposals.TermsOf(store, job)?.Scope.HasEndedAt(TimeProvider.System.GetUtcNow()) != false;
 
     private async Task ExpireAsync(JobEntry job)
     {

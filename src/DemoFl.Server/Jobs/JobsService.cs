@@ -27,7 +27,12 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
 
     public static JobsService Create(JobStore store, IJobDesk desk, IServiceProvider services) => new(
         store, desk, services.GetRequiredService<ReaderPolicy>(), services.GetRequiredService<KeepAlives>(),
-        services.GetRequiredService<TimeProvider>());
+        services.GetRequiredService<TimeProvider>())
+    {
+        Presence = services.GetRequiredService<Hosting.CurrentRun>().Presence,
+    };
+
+    private Presence.NodePresence Presence { get; init; } = new();
 
     public override Task<JobEntry> Submit(JobSubmission request, ServerCallContext context) =>
         QueueAsync(Caller.Of(context), "submit", "", _ => Task.FromResult(request), context.CancellationToken);
@@ -59,6 +64,22 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
         int room = WireLimits.MaxMessageBytes * 3 / 4;
         int fitting = Enumerable.Reverse(jobs).TakeWhile((job, i) => (room -= job.CalculateSize()) > 0 || i == 0).Count();
         return new JobList { Jobs = { jobs[^fitting..] }, HasOlder = fitting < jobs.Length };
+    }
+
+    public override async Task Projects(ProjectsRequest request, IServerStreamWriter<ProjectEntry> responseStream, ServerCallContext context)
+    {
+        var cancellation = context.CancellationToken;
+        await RequireCoordinatorAsync(cancellation);
+        var caller = Caller.Of(context);
+        await responseStream.WriteAsync(new ProjectEntry { Caller = caller.Name }, cancellation);
+        foreach (var job in book.Shown.Where(job => Proposals.IsNamed(job, request.Name)))
+        {
+            await FetchAsync(job, job.Inputs, cancellation);
+            if (Proposals.TermsOf(book, job) is { } terms && (JobAccess.MaySee(caller, job) || terms.Scope.Analysts.Contains(caller.Name)))
+            {
+                await responseStream.WriteAsync(Proposals.EntryOf(job, terms, Presence), cancellation);
+            }
+        }
     }
 
     public override async Task<JobEntry> Show(JobNumber request, ServerCallContext context) =>

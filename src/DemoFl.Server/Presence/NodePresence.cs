@@ -16,6 +16,9 @@ internal sealed class NodePresence
     private readonly Dictionary<NodeId, (Session Session, OnlineNode Node)> _online = [];
     private readonly OrderedDictionary<NodeId, OnlineNode> _departed = [];
     private readonly Dictionary<NodeId, HashSet<RunId>> _exposures = [];
+
+    /// <summary>The projects of the connected nodes. They are kept apart, because not every reader of the nodes may see them.</summary>
+    private readonly Dictionary<NodeId, ProjectStanding[]> _projects = [];
     private long _openings;
 
     /// <summary>Completes at the next change. Take it before reading.</summary>
@@ -57,6 +60,22 @@ internal sealed class NodePresence
         return holds;
     }
 
+    /// <summary>The standing of a project at each connected site that reports one, by the site's name.</summary>
+    public Dictionary<string, ProjectStanding> StandingsOf(string project)
+    {
+        using var scope = _gate.EnterScope();
+        Dictionary<string, ProjectStanding> standings = [];
+        foreach (var (node, projects) in _projects)
+        {
+            if (Array.Find(projects, standing => standing.Id == project) is { } found)
+            {
+                standings[_online[node].Node.Name] = found;
+            }
+        }
+
+        return standings;
+    }
+
     /// <summary>Stores a node's report, closes its older session, and returns the holds that are new.</summary>
     public JobHold[] Report(Session session, NodeReport report)
     {
@@ -91,6 +110,7 @@ internal sealed class NodePresence
                 WithoutData = !session.HasData,
             };
             _online[session.Node] = (session, node);
+            _projects[session.Node] = [.. report.Projects];
             _departed.Remove(session.Node);
             _change.Raise();
             return [.. report.Holds.Except(isKnown ? before.Node.Holds : [])];
@@ -108,6 +128,7 @@ internal sealed class NodePresence
             }
 
             _online.Remove(session.Node);
+            _projects.Remove(session.Node);
             if (entry.Node.Holds.Where(hold => hold.Kind == HoldKind.Refused).ToArray() is { Length: > 0 } refusals)
             {
                 _departed[session.Node] = new OnlineNode

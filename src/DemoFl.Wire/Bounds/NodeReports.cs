@@ -9,6 +9,9 @@ internal static class NodeReports
     public const int MaxDatasets = 64;
     public const int MaxHolds = 256;
     public const int MaxReasonLength = 400;
+    public const int MaxProjects = 64;
+
+    private const int MaxScopeLength = 16_384;
 
     /// <summary>A copy without unknown fields, whose text is safe to print.</summary>
     /// <exception cref="WireFormatException">The report is missing or exceeds a bound.</exception>
@@ -17,9 +20,20 @@ internal static class NodeReports
         {
             Datasets = { Field.List(Field.Present(report, "report").Datasets, "report.datasets", MaxDatasets, DatasetName) },
             Holds = { Field.List(report!.Holds, "report.holds", MaxHolds, hold => Hold(hold.Job, hold.Kind, hold.Reason)) },
+            Projects = { Field.List(report.Projects, "report.projects", MaxProjects, Checked) },
             Roster = report.Roster is { } roster ? RosterMessages.Checked(roster) : null,
             Version = Version.TryParse(report.Version, out var version) ? version.ToString() : "",
             AuthorityEndsUnixS = report.AuthorityEndsUnixS,
+        };
+
+    /// <summary>Drops a scope that is too long. An unknown state counts as pending.</summary>
+    /// <exception cref="WireFormatException">The ID is too long.</exception>
+    public static ProjectStanding Checked(ProjectStanding project) =>
+        new()
+        {
+            Id = Field.Text(project.Id, "report.projects.id"),
+            State = Enum.IsDefined(project.State) ? project.State : ProjectState.Pending,
+            Scope = project.Scope.Length <= MaxScopeLength ? project.Scope : "",
         };
 
     /// <summary>Shortens the reason to one line. An unknown kind counts as a refusal.</summary>

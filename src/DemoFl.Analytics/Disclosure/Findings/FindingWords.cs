@@ -19,6 +19,17 @@ internal static class FindingWords
 
     public static RequestFinding? Worst(IEnumerable<DisclosureFinding> findings) => Ranked(findings).Select(Of).FirstOrDefault();
 
+    /// <summary>The value of <see cref="OwnerRequest.PassesAt"/>. A set of sites that could isolate one always needs the owner.</summary>
+    public static Risk? RiskUnasked(DisclosureFinding[] findings)
+    {
+        bool isolatesSite = findings.Any(found => found.Kind is FindingKind.ChangedSites or FindingKind.SiteTotals);
+        return isolatesSite ? null : (Worst(findings) ?? None).Risk;
+    }
+
+    /// <summary>The value of <see cref="OwnerRequest.Concerns"/>.</summary>
+    public static string[] Concerns(DisclosureFinding[] findings) =>
+        [.. Ranked(findings).Take(1).SelectMany(group => group).SelectMany(found => found.Sources).Distinct()];
+
     /// <summary>Counts the findings besides the worst; empty if there are none.</summary>
     public static string Others(IEnumerable<DisclosureFinding> findings) =>
         Ranked(findings).Count() - 1 is > 0 and int others ? $"{others} lesser finding{(others == 1 ? "" : "s")}." : "";

@@ -46,8 +46,8 @@ internal sealed class ApproveCommand
         var command = new Command(
             "approve",
             """
-            List, show, approve, deny or revoke what analysts have asked of your data: jobs, study plans, cohorts, single questions,
-            filters, a job's code, and a schema's reading of columns; also a roster's new members.
+            List, show, approve, deny or revoke what analysts have asked of your data: projects, jobs, study plans, cohorts, single
+            questions, filters, a job's code, and a schema's reading of columns; also a roster's new members.
             A number stands for exactly the text that you were shown. The node needs no restart, and its policy still applies.
 
             Examples:

@@ -59,6 +59,7 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
         [
             .. from place in places
             from request in place.Approvals.All
+            where request is not { State: RequestState.Approved, PassedAt: not null }
             select new ShownRequest(place, request, null) { StateFolder = state, IsWithdrawn = place.Approvals.IsWithdrawn(request) },
         ];
 

@@ -4,6 +4,7 @@ using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Projects;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 
@@ -47,13 +48,14 @@ internal sealed class JobSubmit
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        string[] set = parsed.GetValue(_set)!;
+        string? path = parsed.GetValue(_jobPath)?.FullName;
+        using var project = await ProjectSubmission.PrepareAsync(() => _server.Connect(parsed, cancellation), path, parsed.GetValue(_set)!);
+        string[] set = project.Set;
         if (parsed.GetValue(_sampleData) is not { } sample)
         {
             return await SubmitAsync(parsed, set, cancellation);
         }
 
-        string? path = parsed.GetValue(_jobPath)?.FullName;
         var given = JobFile.Peek(path, set);
         var settings = _code.Read(parsed, runsCode: true, _sampleData.Name);
         if (TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key)) is { IsDriven: true })

@@ -47,6 +47,7 @@ internal static class QuestionLines
                 ["schema"] = q.Schema,
                 ["changedReadings"] = JsonOutput.ArrayOf(q.ChangedReadings),
                 ["refusal"] = q.Refusal is "" ? null : q.Refusal,
+                ["finding"] = q.Finding,
             }),
         ]);
 

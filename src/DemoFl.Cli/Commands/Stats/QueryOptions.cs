@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using DemoFl.Cli.Commands.Job;
+using DemoFl.Hosting.Projects;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Commands.Stats;
@@ -62,13 +63,13 @@ internal sealed class QueryOptions(string task)
         keys = [.. keys, (LevelKey.Key, parsed.GetValue(_level)), (PrivateJob.Key, parsed.GetValue(_epsilon))];
         var settings = keys.Where(k => k.Value is not (null or ""))
             .Select(k => string.Create(CultureInfo.InvariantCulture, $"{k.Key}={k.Value}"));
-        var values = JobFile.Read(path, [.. settings, .. parsed.GetValue(_set)!]);
-        Hosting.Runs.JobPaths.Warn(path, [.. settings, .. parsed.GetValue(_set)!]);
-
+        string[] set = [.. settings, .. parsed.GetValue(_set)!];
         if (isRemote)
         {
-            return Termination.RunAsync(cancellation => SubmitAsync(parsed, values, cancellation));
+            return Termination.RunAsync(cancellation => SubmitAsync(parsed, path, set, cancellation));
         }
+
+        var values = Read(path, set);
 
         // Refuse a wrong query before anything is created. A stored run decides how its schema is read.
         if (!_server.MayResume(parsed))
@@ -90,8 +91,17 @@ internal sealed class QueryOptions(string task)
         });
     }
 
-    private async Task<int> SubmitAsync(ParseResult parsed, JobValues values, CancellationToken cancellation)
+    private static JobValues Read(string? path, string[] set)
     {
+        var values = JobFile.Read(path, set);
+        Hosting.Runs.JobPaths.Warn(path, set);
+        return values;
+    }
+
+    private async Task<int> SubmitAsync(ParseResult parsed, string? path, string[] set, CancellationToken cancellation)
+    {
+        using var project = await ProjectSubmission.PrepareAsync(() => Service.Connect(parsed, cancellation), path, set);
+        var values = Read(path, project.Set);
         var client = Service.Connect(parsed, cancellation);
         bool json = _server.IsJson(parsed);
         var output = new JobOutput(parsed, client, json);

@@ -13,6 +13,12 @@ internal sealed class TableQueryOptions(string task, string minRows)
         Description = "Schema file shared by all data owners (see `demofl data describe`).",
     };
 
+    private readonly Option<string?> _project = new("--project")
+    {
+        HelpName = "NAME",
+        Description = "Ask within this project of the service, which supplies the schema and the sites.",
+    };
+
     private readonly Option<int> _minRows = new("--min-rows")
     {
         Description = $"Minimum number of rows behind {minRows}. Data owners may require more.",
@@ -26,8 +32,8 @@ internal sealed class TableQueryOptions(string task, string minRows)
 
     public void AddTo(Command command)
     {
-        _schema.Required = Cohort is null;
         command.Options.Add(_schema);
+        command.Options.Add(_project);
         Cohort?.AddTo(command);
         command.Options.Add(_minRows);
         _query.AddTo(command);
@@ -38,13 +44,15 @@ internal sealed class TableQueryOptions(string task, string minRows)
     {
         string? file = Cohort?.FileOf(parsed);
         string? path = parsed.GetValue(_schema)?.FullName;
-        if ((file ?? path) is null)
+        string? project = parsed.GetValue(_project);
+        if ((file ?? path ?? project) is null)
         {
-            throw new CliException("Option '--schema' is required. Give it, or a --cohort file that names the schema.");
+            string others = Cohort is null ? "a --project" : "a --project, or a --cohort file that names the schema";
+            throw new CliException($"Option '--schema' is required. Give it, or {others}.");
         }
 
         int? rows = parsed.GetResult(_minRows) is { Implicit: false } ? OwnData.InRange(parsed, _minRows, 1, 1_000_000) : null;
         var cohortKeys = Cohort?.KeysOf(parsed, path) ?? [];
-        return _query.RunFileAsync(parsed, file, [("schema", path), ("min-rows", rows), .. cohortKeys, .. keys]);
+        return _query.RunFileAsync(parsed, file, [("schema", path), ("project", project), ("min-rows", rows), .. cohortKeys, .. keys]);
     }
 }

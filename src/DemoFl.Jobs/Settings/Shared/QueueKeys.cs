@@ -11,6 +11,7 @@ internal static class QueueKeys
     public const string Sites = "sites";
     public const string Dataset = "dataset";
     public const string Purpose = "purpose";
+    public const string Patience = "gather-deadline";
     public const string Readers = JobKeyNames.Readers;
 
     private const string AllSites = "all";
@@ -18,7 +19,7 @@ internal static class QueueKeys
     private const int MaxReadersLength = 1000;
 
     private static readonly JobSetting<TimeSpan> GatherDeadline = JobSetting.Duration(
-        "gather-deadline",
+        Patience,
         "24h",
         TimeSpan.Zero,
         TimeSpan.FromDays(365),

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Plans;
+using DemoFl.Analytics.Projects;
 using DemoFl.Analytics.Studies;
 using DemoFl.Relay;
 using DemoFl.Reporting;
@@ -82,16 +83,29 @@ internal sealed class PlanTask : QueryTask
     public override StudyPlan PlanOf(JobValues values)
     {
         values = SubmittedExpressions.Apply(values);
+        return PlanOf(values, Array.ConvertAll(QuestionsOf(values), question => Naming(question.Name, question.ToPlanned)));
+    }
+
+    /// <summary>The plan of a job with these questions. In a project, each is limited to the cohort.</summary>
+    public static StudyPlan PlanOf(JobValues values, PlannedQuestion[] questions)
+    {
+        var project = ProjectKeys.TermsOf(values);
         var schema = values.ReadSchema(values.Schema);
         string purpose = values.TextOf(QueueKeys.Purpose) ?? "";
         ColumnNotes[] notes = [.. schema.Fields.Select(ColumnNotes.Of)];
         int minRows = values.Get(TreeKeys.MinRows);
-        string[] sites = [.. SitesOf(values).Order(StringComparer.Ordinal)];
-        var questions = Array.ConvertAll(QuestionsOf(values), question => Naming(question.Name, question.ToPlanned));
-        return new StudyPlan(purpose, schema.ToJson(), notes, minRows, values.KMin, sites, questions)
+        string[] sites = [.. values.Task.SitesOf(values).Order(StringComparer.Ordinal)];
+        return new StudyPlan(purpose, schema.ToJson(), notes, minRows, values.KMin, sites, Array.ConvertAll(questions, InCohort))
         {
             NamedKMin = StudyTask.NamedKMin(values),
+            Project = project?.Request.Id,
         };
+
+        PlannedQuestion InCohort(PlannedQuestion question) =>
+            question with
+            {
+                Keys = question.Keys with { Where = ProjectRows.Within(project?.Where, question.Keys.Where) },
+            };
     }
 
     public override IEnumerable<(string? Name, JobValues Values)> QuestionsIn(JobValues values) =>
@@ -113,9 +127,11 @@ internal sealed class PlanTask : QueryTask
         ];
     }
 
-    public override Job Create(JobValues values)
+    public override Job Create(JobValues values) => JobOf(values, PlanOf(values));
+
+    /// <summary>The job that answers a plan.</summary>
+    public static Job JobOf(JobValues values, StudyPlan plan)
     {
-        var plan = PlanOf(values);
         int longest = AnswerHeader.LengthOf(plan) + plan.Questions.Max(question => Naming(question.Name, () => CheckedWordsOf(question)));
         var run = new PlanRun { IsBySite = values.Get(SiteKeys.BySite), Where = values.TextOf(CohortKeys.Where) };
         if (run.IsBySite && !Array.Exists(plan.Questions, planned => PlanSheets.Covers(plan, planned)))
@@ -132,7 +148,7 @@ internal sealed class PlanTask : QueryTask
             throw new SettingsException("The plan and its schema are larger than 1 MiB. Remove unused columns from the schema.");
         }
 
-        var job = JobFactory.Make(values, run, PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts);
+        var job = JobFactory.Make(values, run, PlanState.Of(plan).ToState(), longest, rounds, values.Task.Name, Attempts);
         return job with
         {
             Description = new()

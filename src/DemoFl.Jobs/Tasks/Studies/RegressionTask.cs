@@ -54,7 +54,7 @@ internal sealed class RegressionTask : StudyTask
             StudyKeys.MaxWeight,
         ];
         bool hasFlag = values.Get(StudyKeys.Robust) || values.Get(SiteKeys.BySite) || values.Get(StudyKeys.Estimand) != Propensity.Ate;
-        if (hasFlag || needFormula.Any(setting => values.TextOf(setting.Key) is not null))
+        if (hasFlag || values.IsInProject() || needFormula.Any(setting => values.TextOf(setting.Key) is not null))
         {
             return base.Create(values);
         }
@@ -73,7 +73,7 @@ internal sealed class RegressionTask : StudyTask
     }
 
     public override TaskResult Result(string checkpoint) =>
-        File.ReadAllBytes(checkpoint) is var state && StudyState.Find(state) is null
+        File.ReadAllBytes(checkpoint) is var state && FindState(state) is null
             ? Release3Regression.In(state).ToResult()
             : base.Result(checkpoint);
 

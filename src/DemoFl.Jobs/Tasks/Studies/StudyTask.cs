@@ -1,4 +1,5 @@
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Relay;
@@ -49,8 +50,25 @@ internal abstract class StudyTask : QueryTask
     /// <summary>Null unless the job sets k-min. Its default for a query is every party, since all must answer.</summary>
     public static int? NamedKMin(JobValues values) => values.IsGiven(AggregationKeys.KMin.Key) ? values.KMin : null;
 
+    /// <summary>A project answers each question as a plan of its own, which the node rates and, within the project's risk, approves.</summary>
+    public override StudyPlan? PlanOf(JobValues values)
+    {
+        if (!values.IsInProject() || values.NamedLevel() is not null)
+        {
+            return null;
+        }
+
+        values = SubmittedExpressions.Apply(values);
+        return PlanTask.PlanOf(values, [PlannedQuestion.Of(Name, SitesOf(values), QuestionOf(values))]);
+    }
+
     public override Job Create(JobValues values)
     {
+        if (PlanOf(values) is { } plan)
+        {
+            return PlanTask.JobOf(values, plan);
+        }
+
         var question = QuestionOf(values);
         ComparedTreatment.Require(question);
         var run = new StudyRun(question, [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)], NamedKMin(values))
@@ -60,7 +78,11 @@ internal abstract class StudyTask : QueryTask
         return JobOf(values, run, run.Begin, SiteKeys.LongestAnswer(values, run.LongestAnswer), StudyRun.Rounds, Name);
     }
 
-    public override TaskResult Result(string checkpoint) => StudySheets.ResultOf(StudyState.In(File.ReadAllBytes(checkpoint)));
+    public override TaskResult Result(string checkpoint) =>
+        StudySheets.ResultOf(FindState(File.ReadAllBytes(checkpoint)) ?? throw StudyState.Invalid());
+
+    /// <summary>The state of a job's one question, also if that was answered as a plan; null for any other content.</summary>
+    protected static StudyState? FindState(byte[] content) => PlanState.Find(content)?.OnlyQuestion ?? StudyState.Find(content);
 
     private PartyHandler HandlerFor(bool isStrict)
     {

@@ -36,7 +36,15 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             NameOfSite = NameOfSite,
             HasTwoSites = HasTwoSites,
             HasPrivateJobs = HasPrivateJobs,
+            Project = Project,
+            Await = Await,
         };
+
+    /// <inheritdoc cref="OwnerTableSource.Project"/>
+    public Analytics.Projects.ProjectConsent? Project { get; init; }
+
+    /// <inheritdoc cref="OwnerTableSource.Await"/>
+    public Action<PendingDecision>? Await { get; init; }
 
     /// <inheritdoc cref="OwnerTableSource.HasPrivateJobs"/>
     public Func<bool> HasPrivateJobs { get; init; } = () => false;

@@ -1,0 +1,90 @@
+using System.Text;
+using DemoFl.Analytics.Studies;
+using DemoFl.Privacy;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Projects;
+
+/// <summary>Holds a job to the columns and the cohort of its project. It reads no data.</summary>
+internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
+{
+    /// <exception cref="InvalidDataException">The schema is invalid.</exception>
+    public static TableSchema SchemaOf(string text) => TableSchema.Parse(Encoding.UTF8.GetBytes(text));
+
+    /// <summary>The fields that a job can read.</summary>
+    public static int[] FieldsOf(TableSchema schema) =>
+        [.. Enumerable.Range(0, schema.Fields.Length).Where(field => !schema.Fields[field].IsExcluded)];
+
+    /// <summary>A filter that keeps only rows of the cohort. One that has the cohort's conditions already stays as it is.</summary>
+    public static string? Within(string? cohort, string? filter)
+    {
+        if (cohort is null || filter is null)
+        {
+            return cohort ?? filter;
+        }
+
+        var conditions = ExpressionParser.Parse(filter).Conjuncts.Select(part => part.Source);
+        var whole = ExpressionParser.Parse(cohort);
+        bool hasCohort = !whole.Conjuncts.Select(part => part.Source).Except(conditions).Any();
+        return hasCohort ? filter : $"{whole.AsOperand} and {ExpressionParser.Parse(filter).AsOperand}";
+    }
+
+    /// <summary>Null if the project has these fields, and reads each in the same way. A job's schema may have fewer.</summary>
+    public string? ObjectionToColumns(TableSchema schema, IEnumerable<int> fields)
+    {
+        if (terms.Schema is null)
+        {
+            return "the job has a schema, and its project has none; propose a project with that schema";
+        }
+
+        var approved = SchemaOf(terms.Schema);
+        if (IdentifierOf(schema) != IdentifierOf(approved))
+        {
+            return "the job's schema has another primaryKey than the project's; leave schema out";
+        }
+
+        foreach (var field in fields.Select(index => schema.Fields[index]))
+        {
+            if (!scope.Columns.Contains(field.Name))
+            {
+                return $"the project does not have the column '{field.Name}' here; do without it, or set a schema that lacks it";
+            }
+
+            if (!approved.Fields.Any(own => own.Name == field.Name && ReadingOf(own) == ReadingOf(field)))
+            {
+                return $"the job's schema reads '{field.Name}' otherwise than the project's; leave schema out";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Null if a filter joins every condition of the cohort to its others by <c>and</c>.</summary>
+    /// <exception cref="FormatException">An expression does not fit the schema.</exception>
+    public string? ObjectionToFilter(TableSchema schema, string? filter, string? derive)
+    {
+        if (terms.Where is not { } cohort)
+        {
+            return null;
+        }
+
+        // The cohort is bound without the job's derived columns, one of which could take the name of a column that its schema lacks.
+        var needed = ConditionsOf(new ExpressionScope(schema), cohort);
+        var withDerived = new ExpressionScope(schema);
+        if (derive is not null)
+        {
+            withDerived.Define(derive);
+        }
+
+        var given = filter is null ? [] : ConditionsOf(withDerived, filter);
+        return needed.Except(given).Any() ? "the job's rows are not limited to the project's cohort" : null;
+    }
+
+    private static string[] ConditionsOf(ExpressionScope names, string filter) =>
+        [.. FilterSteps.Of(names, filter).SelectMany(step => step.Conditions).Select(condition => condition.Key)];
+
+    private static string? IdentifierOf(TableSchema schema) => schema.Identifier is { } field ? ReadingOf(schema.Fields[field]) : null;
+
+    private static string ReadingOf(SchemaField field) => SchemaText.Of(field with { FixedScale = null });
+}

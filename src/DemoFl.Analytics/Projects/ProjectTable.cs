@@ -1,0 +1,103 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Plans;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Tables;
+
+namespace DemoFl.Analytics.Projects;
+
+/// <summary>
+/// One version of a table as a project's schema reads it. The rules on earlier answers compare one question with another, and so miss two
+/// subgroups of a new version that add up to an earlier total. A project therefore also compares the versions as wholes.
+/// </summary>
+/// <param name="Fields">The schema's fields that the owner's policy and mapping let the node read, without the identifier.</param>
+/// <param name="Persons">A sketch with one entry for each person, of all their values.</param>
+/// <param name="Problems">Sentences for the owner about what does not fit.</param>
+internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons, string[] Problems)
+{
+    /// <summary>Reads the table once. Values that do not fit count as missing, so that other columns can still be asked about.</summary>
+    /// <exception cref="InvalidDataException">The file is malformed.</exception>
+    public static ProjectTable Read(OwnerTableSource source, TableSchema schema, CancellationToken cancellation)
+    {
+        List<string> problems = [];
+
+        // An export may change all identifiers, and no approval of a project accepts them as values.
+        var values = ProjectRows.FieldsOf(schema).Where(field => field != schema.Identifier);
+        int[] fields = [.. values.Where(field => Succeeds(() => source.Open(schema, [field]).Dispose()))];
+        using var rows = source.Open(schema, fields);
+        rows.Warns = false;
+        rows.TrackPersons(source.Person);
+        List<ulong> hashes = [];
+        while (rows.Read())
+        {
+            cancellation.ThrowIfCancellationRequested();
+            hashes.Add(TableVersion.HashOf(rows, fields));
+        }
+
+        Succeeds(() => rows.Misfits.RequireNone(source.Path));
+        int[] own = [.. Enumerable.Range(0, hashes.Count).Where(row => row % source.Parts == source.Part)];
+        var persons = SketchOf(own, hashes, rows.FindPersons(), OwnerBook.Open(source.Book).Salt);
+        return new ProjectTable(fields, persons, [.. problems.Distinct()]);
+
+        bool Succeeds(Action read)
+        {
+            try
+            {
+                read();
+                return true;
+            }
+            catch (Exception e) when (DisclosurePreview.IsFailure(e))
+            {
+                problems.AddRange(e.Message.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+                return false;
+            }
+        }
+    }
+
+    /// <summary>The request that must be approved before the project gets answers from this version; null if none is needed.</summary>
+    /// <param name="project">The project.</param>
+    /// <param name="answered">The versions that it has had answers from.</param>
+    /// <param name="minRows">The fewest persons who hide each other.</param>
+    public OwnerRequest? RequestAfter(ProjectConsent project, RowSetSketch.PersonSet[] answered, int minRows)
+    {
+        if (answered.Any(earlier => earlier.Checksum == Persons.Checksum))
+        {
+            return null;
+        }
+
+        int[] close = [.. answered.Select(Persons.DistanceTo).Where(persons => persons < minRows)];
+        if (close is [])
+        {
+            return null;
+        }
+
+        var finding = new RequestFinding(
+            Risk.High,
+            $"Your table has changed in as few as {close.Min()} of its persons since the project got answers from it. Comparing old and "
+                + "new answers exposes their values, unless other sites' data has changed too.",
+            "Deny until more persons have changed, or put the earlier table back."
+        );
+        string title = $"The project {project.Terms.Name} on a changed table";
+        return new OwnerRequest(RequestKind.Question, $"question: changed table\nproject: {project.Id}\n", title)
+        {
+            Version = $"{Persons.Checksum:x16}",
+            Summary = new RequestSummary(finding, $"{Persons.Count:N0} persons", Columns: [])
+            {
+                Also = "Approval lets the project go on with this version of your table.",
+            },
+        };
+    }
+
+    private static RowSetSketch.PersonSet SketchOf(int[] rows, List<ulong> hashes, Persons? persons, ulong salt)
+    {
+        if (persons is not null)
+        {
+            var ofPersons = PersonSketch.Of(persons, rows, row => hashes[row], salt);
+            return RowSetSketch.PersonSet.Of(persons.CountIn(rows), ofPersons);
+        }
+
+        var ofRows = new ColumnVersion(salt);
+        Array.ForEach(rows, row => ofRows.Add(row: 0, hashes[row]));
+        return RowSetSketch.PersonSet.Of(rows.Length, ofRows);
+    }
+}

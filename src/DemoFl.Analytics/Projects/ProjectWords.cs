@@ -1,0 +1,149 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Privacy;
+
+namespace DemoFl.Analytics.Projects;
+
+/// <summary>Describes a project for its owners and its analysts.</summary>
+internal static class ProjectWords
+{
+    /// <summary>The request for a project, without what depends on the owner's table.</summary>
+    /// <param name="terms">The project.</param>
+    /// <param name="persons">See <see cref="RequestSummary.Persons"/>.</param>
+    public static OwnerRequest RequestOf(ProjectTerms terms, string persons)
+    {
+        var scope = terms.Scope;
+        string analysts = RequestWords.List(scope.Analysts, words: 3);
+        string sites = terms.MinSites == terms.Sites.Length ? $"all {terms.MinSites}" : $"at least {terms.MinSites}";
+        var summary = new RequestSummary(FindingOf(scope), persons, scope.Columns)
+        {
+            Answers = $"Until {scope.Ends:O}, {analysts} can start {WorkOf(scope)} unasked. The server's users get totals of {sites} sites.",
+            Also = "High risks, code, and changed tables or sites still wait for you. You can narrow or end the project at any time.",
+        };
+        string[] details =
+        [
+            .. Section("The project's terms:", Terms(terms, scope).Append(Limits(scope))),
+            .. Section("What runs without asking you:", Unasked(scope)),
+            .. Section("What still waits for you:", Asked(scope)),
+            .. Section("What you trust:", Trusted),
+        ];
+        return terms.Request with
+        {
+            Purpose = terms.Purpose,
+            Summary = terms.MinSites == TwoSites.Count ? summary with { Also = $"{TwoSites.Finding.Text} {summary.Also}" } : summary,
+            Details = details,
+        };
+    }
+
+    /// <summary>A line for each term but the limits.</summary>
+    public static IEnumerable<string> Terms(ProjectTerms terms, ProjectScope scope)
+    {
+        yield return $"analysts: {string.Join(", ", scope.Analysts)}";
+        yield return $"sites: {string.Join(", ", terms.Sites)}; at least {terms.MinSites} are in every sum";
+        if (terms.Dataset is not "")
+        {
+            yield return $"dataset: {terms.Dataset}";
+        }
+
+        yield return terms.Schema is null ? "columns: all of the dataset" : $"columns: {string.Join(", ", scope.Columns)}";
+        yield return $"cohort: {terms.Where ?? "all rows"}";
+        yield return $"work: {WorkOf(scope)}";
+        yield return $"last day: {scope.Ends:O} (UTC)";
+        yield return $"highest risk that passes unasked: {$"{scope.Risk}".ToLowerInvariant()}";
+        if (scope.Work.Contains(ProjectWork.Functions))
+        {
+            yield return $"free numbers and formulas as arguments: {(scope.FreeArguments ? "yes" : "no")}";
+        }
+    }
+
+    public static string Limits(ProjectScope scope) => $"limits over all its jobs: {Counts(scope.Limits, scope)}";
+
+    /// <summary>The counts that a project's kinds of work can use.</summary>
+    public static string Counts(ProjectCounts counts, ProjectScope scope)
+    {
+        bool trains = scope.Work.Contains(ProjectWork.Training);
+        bool calls = scope.Work.Contains(ProjectWork.Functions);
+        bool[] applies = [true, calls, calls, calls, trains];
+        var used = counts.Named().Where((_, index) => applies[index]);
+        return string.Join(", ", used.Select(count => $"{count.Count:N0} {count.Noun}"));
+    }
+
+    public static string[] Section(string heading, IEnumerable<string> lines)
+    {
+        string[] indented = [.. lines.Select(line => $"  {TextTable.Printable(line)}")];
+        return indented is [] ? [] : [heading, .. indented];
+    }
+
+    private static string[] Trusted =>
+        [
+            "The analyst's name is the server's word, so the server's operator could also act within this project.",
+            "Whether a question waits for you depends on your rows. It can tell the analyst that one or a few of your persons meet its "
+                + "conditions. Each such question counts towards the limit, and you see it as a request.",
+            "Your policy still applies. Restoring a backup of the table's folder also restores the counts and your decisions; other "
+                + "nodes notice the older counts, but not an older decision.",
+        ];
+
+    private static string WorkOf(ProjectScope scope) =>
+        scope.Work is [] ? "nothing" : Prose.List(scope.Work.Select(work => ProjectScope.NameOf(work)));
+
+    private static RequestFinding FindingOf(ProjectScope scope)
+    {
+        const string Advice = "Approve if a data-use agreement binds these analysts. Otherwise narrow it, or deny and ask for a plan.";
+        if (scope.Work.Contains(ProjectWork.Functions))
+        {
+            return new(Risk.High, "Reviewed code escapes the rules on small cells. With enough calls, it can single out one person.", Advice);
+        }
+
+        return new(
+            Risk.Medium,
+            "Answers are exact. Rare or missing values, small differences between groups, and survival curves can expose single "
+                + "persons' values, without names.",
+            Advice
+        );
+    }
+
+    private static IEnumerable<string> Unasked(ProjectScope scope)
+    {
+        if (scope.Work.Contains(ProjectWork.Studies))
+        {
+            yield return "Summaries, tables, models and curves. Your node tests each question on your rows and against earlier answers. "
+                + "Small cells are suppressed in results, but the server sees them in order to do so.";
+        }
+
+        if (scope.Work.Contains(ProjectWork.Studies) && scope.Risk == Risk.Medium)
+        {
+            yield return "Findings of medium risk, which are logged: persons set apart by a missing, rare or extreme value; groups or "
+                + "conditions that differ by two or more persons; single events in a survival curve; estimates that may be your site's "
+                + "own; and computed columns or supplied models that your node cannot fully test.";
+            yield return "Such a finding exposes a person's values if the other sites have no similar person. An analyst who designs a "
+                + "computed column or a model for that purpose can also read a chosen person's values.";
+        }
+
+        if (scope.Work.Contains(ProjectWork.Training))
+        {
+            yield return "Training, trees and the evaluation of models, also without noise. A model can reveal rare categories and "
+                + "single persons' outcomes.";
+        }
+
+        if (scope.Work.Contains(ProjectWork.Functions))
+        {
+            yield return "Site functions whose code you have approved, and whose arguments your node checks. Reviewed code escapes the "
+                + "rules on small cells.";
+            yield return scope.FreeArguments
+                ? "They may take any number, coefficient or formula. That can single out one person, for example by moving a threshold."
+                : "They may take only fixed choices and plain names.";
+        }
+
+        if (scope.Work.Contains(ProjectWork.Functions) && scope.Limits.ReleasedRows > 0)
+        {
+            yield return $"Released functions, whose tables leave your site unmasked: {scope.Limits.ReleasedRows:N0} rows in all.";
+        }
+    }
+
+    private static IEnumerable<string> Asked(ProjectScope scope)
+    {
+        yield return $"A question of {(scope.Risk == Risk.Low ? "medium or " : "")}high risk, or one that your node cannot test.";
+        yield return "Wider terms, a set of sites that could isolate one, and a table that has changed in only a few persons.";
+        yield return "Each version of a job's code, and code on nearly the same rows as an earlier answer.";
+        yield return "The release of your site's own figures, unless your policy sets by-site.";
+    }
+}

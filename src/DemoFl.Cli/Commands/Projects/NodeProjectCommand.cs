@@ -1,0 +1,148 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Analytics.Projects;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Jobs;
+using DemoFl.Privacy;
+
+namespace DemoFl.Cli.Commands.Projects;
+
+/// <summary><c>demofl node project</c>: shows an owner each project's use, and narrows or ends one.</summary>
+internal sealed class NodeProjectCommand
+{
+    private readonly Argument<string?> _name = new("NAME")
+    {
+        Description = "The project's name, or the number or ID of its request. Without it, all projects are shown.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private readonly Option<string[]> _set = new("--set")
+    {
+        HelpName = "KEY=VALUE",
+        Description = $"Narrow the project (repeatable). The keys are {string.Join(", ", ProjectFile.OwnerKeys)}.",
+        DefaultValueFactory = _ => [],
+    };
+    private readonly Option<bool> _end = new("--end") { Description = "End the project, and its running jobs." };
+    private readonly Option<bool> _json = Facts.JsonOption();
+    private readonly StateFolderOptions _state = new();
+
+    public static Command Create() => new NodeProjectCommand().Build();
+
+    private Command Build()
+    {
+        var command = new Command(
+            "project",
+            """
+            Show the use of each project, with the findings that have passed unasked, or narrow or end one. You can narrow a project
+            before you approve it with `demofl approve`. The node needs no restart.
+
+            Examples:
+              demofl node project --config node.yaml
+              demofl node project breast --set risk=low --set max-questions=50
+              demofl node project breast --end
+            """
+        )
+        {
+            _name,
+            _set,
+            _end,
+            _state.Folder,
+            _state.Config,
+            _json,
+        };
+        command.SetRefusingAction((parsed, _) => Run(parsed));
+        return command;
+    }
+
+    private static JsonObject ToJson(StewardedProject stewarded)
+    {
+        var (shown, project) = stewarded;
+        var json = ProjectOutput.ToJson(project.Terms, project.Scope);
+        json["request"] = shown.Number;
+        json["table"] = shown.Place.Name;
+        json["state"] = StateOf(stewarded);
+        json["used"] = ProjectOutput.ToJson(project.ReadUse());
+        json["findings"] = new JsonArray([.. project.ReadFindings().Select(ToJson)]);
+        return json;
+    }
+
+    private static JsonObject ToJson(AskedQuestion asked) =>
+        new()
+        {
+            ["time"] = asked.Time,
+            ["author"] = asked.Author,
+            ["question"] = asked.Text,
+            ["finding"] = asked.Finding,
+        };
+
+    private static string StateOf(StewardedProject stewarded) => $"{stewarded.Project.StateAt(TimeProvider.System.GetUtcNow())}".ToLowerInvariant();
+
+    private static void Write(TextWriter output, StewardedProject stewarded)
+    {
+        var (shown, project) = stewarded;
+        var scope = project.Scope;
+        string[] terms =
+        [
+            $"purpose: {project.Terms.Purpose}",
+            .. ProjectWords.Terms(project.Terms, scope),
+            ProjectWords.Limits(scope),
+            $"used: {ProjectWords.Counts(project.ReadUse(), project.Terms.Scope)}",
+        ];
+        var findings = project.ReadFindings().Select(asked => $"{asked.Time:u} {asked.Author}, {asked.Text}: {asked.Finding}");
+        string heading = TextTable.Printable($"{project.Request.Title} (request {shown.Number}) for {shown.Place.Name} is {StateOf(stewarded)}");
+        string[] lines = [.. ProjectWords.Section(heading, terms), .. ProjectWords.Section("Findings that have passed unasked:", findings)];
+        Array.ForEach(lines, output.WriteLine);
+    }
+
+    private void Run(ParseResult parsed)
+    {
+        string state = _state.Read(parsed);
+        string? name = parsed.GetValue(_name);
+        string[] changes = parsed.GetValue(_set)!;
+        var found = Find(state, name);
+        if (name is not null && found is [])
+        {
+            throw new CliException($"There is no project {TextTable.Printable(name)} in {state}. Pass the node's --config or --state.");
+        }
+
+        if (changes is not [] || parsed.GetValue(_end))
+        {
+            Change(name is null ? [] : found, changes, parsed.GetValue(_end));
+            found = Find(state, name);
+        }
+
+        Facts.Write(parsed, _json, new JsonObject { ["projects"] = new JsonArray([.. found.Select(ToJson)]) }, output =>
+        {
+            Array.ForEach(found, project => Write(output, project));
+            output.Write(found is [] ? TextTable.Printable($"No project has been proposed to the nodes of {state}.") + output.NewLine : "");
+        });
+    }
+
+    private static StewardedProject[] Find(string state, string? name)
+    {
+        var all = StewardedProject.In(ShownRequest.In(state, new ApprovalPlaces(state).All()));
+        return Array.FindAll(all, found => found.Project.Terms.Name == name || ApproveCommand.IsNamed(found.Shown, name));
+    }
+
+    /// <summary>Ending covers every version of a name, because an earlier one that stayed approved would let the analyst go on.</summary>
+    private static void Change(StewardedProject[] chosen, string[] changes, bool ends)
+    {
+        if (chosen is [] || (ends && changes is not []))
+        {
+            throw new CliException("Give the name of a project, and either --set or --end.");
+        }
+
+        if (ends)
+        {
+            Array.ForEach(chosen, project => project.End());
+            return;
+        }
+
+        if (chosen is not [var only])
+        {
+            string numbers = string.Join(", ", chosen.Select(project => project.Shown.Number));
+            throw new CliException($"Several projects have this name. Choose one by the number of its request: {numbers}.");
+        }
+
+        only.Narrow(changes);
+    }
+}

@@ -1,0 +1,37 @@
+using DemoFl.Privacy;
+using DemoFl.V1;
+
+namespace DemoFl.Hosting.Projects;
+
+/// <summary>A project as one owner's files have it, for the owner's commands and page, and for the node's report.</summary>
+/// <param name="Approvals">The requests of its dataset.</param>
+/// <param name="Request">Its stored request.</param>
+/// <param name="Terms">The terms as they were proposed.</param>
+internal sealed record OwnedProject(Approvals Approvals, OwnerRequest Request, ProjectTerms Terms)
+{
+    /// <summary>The terms that hold here.</summary>
+    public ProjectScope Scope => Terms.Scope.Within(Request.Narrowed ?? Terms.Scope);
+
+    private string Book => Path.ChangeExtension(Approvals.Folder, extension: null);
+
+    /// <summary>Null unless the request is for a project that this release understands.</summary>
+    public static OwnedProject? Of(Approvals approvals, OwnerRequest? request) =>
+        request is { Kind: RequestKind.Project } && ProjectTerms.Find(request.Terms) is { } terms ? new(approvals, request, terms) : null;
+
+    public static OwnedProject? Find(Approvals approvals, string id) => Of(approvals, approvals.Find(id));
+
+    public ProjectState StateAt(DateTimeOffset now) =>
+        Request.State switch
+        {
+            _ when Scope.HasEndedAt(now) => ProjectState.Expired,
+            RequestState.Approved => ProjectState.Approved,
+            RequestState.Denied => ProjectState.Denied,
+            _ => ProjectState.Pending,
+        };
+
+    /// <exception cref="InvalidDataException">The disclosure log is damaged.</exception>
+    public ProjectCounts ReadUse() => File.Exists(Book) ? DisclosureLogFile.Read(Book).UseOf(Request.Id).Used : new ProjectCounts();
+
+    /// <summary>The findings that have passed without the owner, oldest first.</summary>
+    public AskedQuestion[] ReadFindings() => [.. AskedQuestion.Read(Book).Where(asked => asked.Project == Request.Id && asked.Finding is not null)];
+}

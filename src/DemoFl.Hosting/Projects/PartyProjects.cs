@@ -1,0 +1,298 @@
+using System.Collections.Concurrent;
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Projects;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Node.Standby;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Hosting.Projects;
+
+/// <summary>
+/// Holds one party's jobs to their projects: before it joins one, and again before each answer leaves. The server may have invented the
+/// job, so only the announced terms and the owner's own files count. Thread-safe.
+/// </summary>
+/// <param name="host">The node.</param>
+/// <param name="datasets">Its datasets.</param>
+/// <param name="party">The party's index.</param>
+/// <param name="placeOf">Finds the disclosure log and the requests of a job's dataset.</param>
+internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int party, Func<JobOffer, OwnerTableSource> placeOf)
+{
+    private const int MaxTables = 64;
+
+    private readonly string _name = host.NameOf(party);
+
+    /// <summary>The table of each project as it was last read, by the project's ID.</summary>
+    private readonly ConcurrentDictionary<string, ReadTable> _tables = new();
+
+    public ProjectReports Reports { get; } = new(host.Owner.State, host.NameOf(party), host.Clock ?? TimeProvider.System);
+
+    private TimeProvider Clock => host.Clock ?? TimeProvider.System;
+
+    /// <summary>The job's project, which the owner need not have approved; null if it has none.</summary>
+    /// <exception cref="NodeRefusedException">The terms are invalid, or the node cannot keep a project's counts.</exception>
+    public ProjectConsent? Of(JobOffer offer)
+    {
+        if (offer.Project is "")
+        {
+            return offer.Declaration == ProjectDeclaration.Proposal ? throw Refusal("the proposal has no terms") : null;
+        }
+
+        var terms = ProjectTerms.Find(offer.Project) ?? throw Refusal("the project is invalid, or of a later release; upgrade the node");
+        return host.KeepsBook
+            ? new ProjectConsent(terms, () => placeOf(offer), offer.Run, Clock)
+            : throw Refusal("it keeps no disclosure log, in which a project's use is counted");
+    }
+
+    /// <summary>Returns if the job has no project, or lies within one that the owner has approved. A new project leaves a request.</summary>
+    /// <exception cref="NodeRefusedException">The job is refused, or waits for the owner.</exception>
+    /// <exception cref="UnreadTableException">The table must be read first.</exception>
+    public void RequireToJoin(JobOffer offer, JobConsent consent)
+    {
+        if (Of(offer) is not { } project)
+        {
+            return;
+        }
+
+        if (ObjectionBeforeAsking(offer, project.Terms) is { } objection)
+        {
+            throw Refusal(objection);
+        }
+
+        try
+        {
+            RequireApproved(offer, project, consent);
+            RequireWithinScope(offer, project);
+            if (project.Terms.Schema is { } schema && !JobOf(offer).IsProposal)
+            {
+                var table = TableAtJoin(offer, project);
+                ColumnReadings.AcceptWith(project.Terms.Request, OpenTable(offer), ProjectRows.SchemaOf(schema), table.Fields);
+                RequireKnownVersion(offer, project, table);
+            }
+        }
+        catch (NoAnswerException refusal)
+        {
+            var seen = Reports.Of(project.Id);
+            var holdup = new Holdup(refusal.Message) { IsLifted = () => Reports.Of(project.Id)?.Equals(seen) == false };
+            throw holdup.ToException(_name, refusal.Message);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            throw Unreadable(e);
+        }
+    }
+
+    /// <summary>Counts a filter of a job's code as a question, unless it is the project's cohort.</summary>
+    /// <exception cref="NodeRefusedException">The project has no question left.</exception>
+    public void ChargeFilter(JobOffer offer, string? filter, string otherTerms)
+    {
+        try
+        {
+            if (Of(offer) is { } project && (filter != project.Terms.Where || !string.IsNullOrWhiteSpace(otherTerms)))
+            {
+                project.ChargeQuestion($"{filter}\n{otherTerms}\n{LastWrite(offer):O}");
+            }
+        }
+        catch (NoAnswerException refusal)
+        {
+            throw Refusal(refusal.Message);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            throw Unreadable(e);
+        }
+    }
+
+    /// <summary>Whether the job has no project, or still lies within it.</summary>
+    public bool Allows(JobOffer offer)
+    {
+        try
+        {
+            if (Of(offer) is { } project)
+            {
+                RequireWithinScope(offer, project);
+            }
+
+            return true;
+        }
+        catch (NoAnswerException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Checks and counts an answer before it leaves. Questions and calls have been charged before they were computed.</summary>
+    /// <returns>The disclosure log with the project's counts, whose head the leaders keep; null outside a project.</returns>
+    /// <exception cref="NoAnswerException">The answer lies outside the project, or needs the owner.</exception>
+    public OwnerBook? Release(JobOffer offer, JobConsent consent, RoundOrder order, PartyAnswer answer)
+    {
+        if (Of(offer) is not { } project)
+        {
+            return null;
+        }
+
+        RequireWithinScope(offer, project);
+        var sites = project.Terms.Sites;
+        bool hasStranger = order.Participants.Any(other => !sites.Any(site => consent.IsListed(site, other)));
+        if (hasStranger || order.Participants.Length > sites.Length)
+        {
+            throw new NoAnswerException("the round has a party that is not among the project's sites");
+        }
+
+        var book = OwnerBook.Open(project.Place.Book);
+        var job = JobOf(offer);
+        if (project.Terms.Schema is not null && !job.IsProposal)
+        {
+            var table = CurrentTable(offer, project) ?? Read(offer, project, CancellationToken.None);
+            RequireKnownVersion(offer, project, table);
+            if (answer is not BlankAnswer && answer.Exemption != LogExemption.NoData && offer.Terms.Noise is null)
+            {
+                ExactGroup.Enter(() => book.EnterTable(project.Id, table.Persons));
+            }
+        }
+
+        if (job.Work == ProjectWork.Training && answer is not BlankAnswer)
+        {
+            project.Charge(new ProjectCounts(Rounds: 1), key: null);
+        }
+
+        return book;
+    }
+
+    private static ProjectJob JobOf(JobOffer offer)
+    {
+        var terms = offer.Terms;
+        int leaders = terms.Delivery.HasLeaders ? terms.Leaders : 0;
+        return new ProjectJob(offer.Declaration, offer.Brief.Dataset, terms.KMin, leaders, terms.Plan, terms.Table);
+    }
+
+    private static string? ObjectionTo(JobOffer offer, ProjectTerms terms, ProjectScope scope)
+    {
+        var rules = new ProjectRules(terms, scope);
+        var job = JobOf(offer);
+        return (job.IsProposal ? null : rules.ObjectionToAuthor(offer.Brief.Author)) ?? rules.ObjectionTo(job);
+    }
+
+    private static void RequireWithinScope(JobOffer offer, ProjectConsent project)
+    {
+        if (ObjectionTo(offer, project.Terms, project.RequireScope()) is { } objection)
+        {
+            throw new NoAnswerException(objection);
+        }
+    }
+
+    /// <summary>An owner is never asked to approve what the policy or the project itself rules out.</summary>
+    private string? ObjectionBeforeAsking(JobOffer offer, ProjectTerms terms)
+    {
+        var policy = host.Owner.Policy;
+        var now = Clock.GetUtcNow();
+        if (policy is { Projects: false })
+        {
+            return "its owner's policy accepts no projects";
+        }
+
+        if (policy?.MaxProjectDays is { } days && !terms.Scope.HasEndedAt(now.AddDays(days + 1)))
+        {
+            return "its owner's policy accepts only shorter projects (max-project-days); propose an earlier end";
+        }
+
+        if (terms.Scope.HasEndedAt(now))
+        {
+            return $"the project ended on {terms.Scope.Ends:O}";
+        }
+
+        if (!terms.Sites.Contains(_name))
+        {
+            return "it is not among the project's sites";
+        }
+
+        bool isTable = Datasets.IsTable(host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed]);
+        if (terms.Schema is not null && !isTable)
+        {
+            return "the project has a schema, and its owner does not offer this dataset as a table";
+        }
+
+        return ObjectionTo(offer, terms, terms.Scope);
+    }
+
+    private void RequireApproved(JobOffer offer, ProjectConsent project, JobConsent consent)
+    {
+        var source = project.Place;
+        var request = source.Approvals.Find(project.Terms.Request);
+        if (request is null)
+        {
+            var table = project.Terms.Schema is null ? null : TableAtJoin(offer, project);
+            request = new ProjectReview(project, table is null ? null : OpenTable(offer), table).ToRequest() with
+            {
+                Author = offer.Brief.Author,
+                Guarantee = new OwnerGuarantee(host, _name, offer).OfJob(project.Terms.Sites),
+            };
+        }
+
+        Reports.Add(project.Id, source.Book);
+        string place = datasets.Find(offer.Dataset)!.TableLogOf(party)?.Table ?? _name;
+        consent.RequireApproved(offer, new ApprovalPlace(place, source.Approvals), request, isOutdated: () => false);
+    }
+
+    /// <summary>An answer with noise hides a few changed persons, and is bounded by the privacy budget.</summary>
+    private void RequireKnownVersion(JobOffer offer, ProjectConsent project, ProjectTable table)
+    {
+        var source = project.Place;
+        RowSetSketch.PersonSet[] answered = [];
+        ExactGroup.Enter(() => answered = OwnerBook.Open(source.Book).UseOf(project.Id).Tables);
+        if (offer.Terms.Noise is null && table.RequestAfter(project, answered, host.MinRows) is { } request)
+        {
+            // Putting the earlier table back, or changing more of it, also ends the wait.
+            var written = LastWrite(offer);
+            var waiting = source with { Await = pending => source.Await?.Invoke(pending with { IsOutdated = () => LastWrite(offer) != written }) };
+            waiting.Consent.RequireFurther(request);
+        }
+    }
+
+    private ProjectTable TableAtJoin(JobOffer offer, ProjectConsent project)
+    {
+        return CurrentTable(offer, project) ?? throw new UnreadTableException(null, offer.Terms) { Work = ReadOrRefuse };
+
+        void ReadOrRefuse(CancellationToken cancellation)
+        {
+            try
+            {
+                Read(offer, project, cancellation);
+            }
+            catch (Exception e) when (e is NoAnswerException || Refusals.IsExpected(e))
+            {
+                throw Unreadable(e);
+            }
+        }
+    }
+
+    private ProjectTable? CurrentTable(JobOffer offer, ProjectConsent project) =>
+        _tables.GetValueOrDefault(project.Id) is { } read && read.Written == LastWrite(offer) ? read.Table : null;
+
+    private ProjectTable Read(JobOffer offer, ProjectConsent project, CancellationToken cancellation)
+    {
+        var written = LastWrite(offer);
+        var table = ProjectTable.Read(OpenTable(offer), ProjectRows.SchemaOf(project.Terms.Schema!), cancellation);
+        if (_tables.Count >= MaxTables)
+        {
+            _tables.Clear();
+        }
+
+        _tables[project.Id] = new ReadTable(written, table);
+        return table;
+    }
+
+    private OwnerTableSource OpenTable(JobOffer offer) =>
+        datasets.Find(offer.Dataset)!.ViewFor(party, host.MinRows, host.KeepsBook).LoggedSource();
+
+    private DateTime? LastWrite(JobOffer offer) => datasets.Find(offer.Dataset)!.LastWrite();
+
+    private NodeRefusedException Refusal(string reason) => new Holdup(reason).ToException(_name, reason);
+
+    private NodeRefusedException Unreadable(Exception cause) => Holdup.Unreadable.ToException(_name, Refusals.Line(cause).TrimEnd('.'));
+
+    private sealed record ReadTable(DateTime? Written, ProjectTable Table);
+}

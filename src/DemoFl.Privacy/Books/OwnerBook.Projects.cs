@@ -1,0 +1,53 @@
+namespace DemoFl.Privacy;
+
+// The use of projects. It is stored in the log itself, so that a rollback is detected exactly when one of the privacy budget is.
+public sealed partial class OwnerBook
+{
+    /// <summary>A project's use so far.</summary>
+    /// <exception cref="BookRefusalException">The log is a stale copy.</exception>
+    internal ProjectUse UseOf(string project) => LoadUsable().UseOf(project);
+
+    /// <summary>Charges a project before its answer is computed or sent. There are no refunds.</summary>
+    /// <param name="project">The ID of its request.</param>
+    /// <param name="cost">The answer's cost.</param>
+    /// <param name="limits">The project's limits at this site.</param>
+    /// <param name="key">Identifies an answer that is the same whenever it is repeated; null for any other.</param>
+    /// <exception cref="BookRefusalException">A limit would be exceeded.</exception>
+    internal void Charge(string project, ProjectCounts cost, ProjectCounts limits, string? key)
+    {
+        using var fileLock = Lock();
+        var log = LoadUsable();
+        var use = log.UseOf(project);
+        if (key is not null && use.Charged.Contains(key))
+        {
+            return;
+        }
+
+        foreach (var (asked, left) in cost.Named().Zip(limits.After(use.Used).Named()))
+        {
+            if (asked.Count > left.Count)
+            {
+                throw new BookRefusalException(
+                    $"the project's limit on {asked.Noun} leaves {left.Count:N0} at this site, and this needs {asked.Count:N0}; "
+                        + "propose the project again with a higher limit"
+                );
+            }
+        }
+
+        var used = ProjectCounts.Combine(use.Used, cost, (before, added) => before + added);
+        string[] charged = key is null ? use.Charged : [.. use.Charged.Append(key).TakeLast(ProjectUse.MaxCharged)];
+        WriteNext(log.With(use with { Used = used, Charged = charged }));
+    }
+
+    /// <summary>Records a version of the table before a project gets an answer from it.</summary>
+    internal void EnterTable(string project, RowSetSketch.PersonSet table)
+    {
+        using var fileLock = Lock();
+        var log = LoadUsable();
+        var use = log.UseOf(project);
+        if (!use.Tables.Any(known => known.Checksum == table.Checksum))
+        {
+            WriteNext(log.With(use with { Tables = [.. use.Tables, table] }));
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using System.Text.Json;
+
+namespace DemoFl.Privacy;
+
+/// <summary>The kinds of job in a project.</summary>
+internal enum ProjectWork
+{
+    /// <summary>Summaries, built-in studies and plans.</summary>
+    Studies,
+
+    /// <summary>Training, trees, and the evaluation of models.</summary>
+    Training,
+
+    /// <summary>Site functions.</summary>
+    Functions,
+}
+
+/// <summary>The terms of a project that each owner can narrow.</summary>
+/// <param name="Analysts">The users who may submit its jobs, as the server names them.</param>
+/// <param name="Work">The kinds of job.</param>
+/// <param name="Columns">The schema's columns that jobs may read; empty without a schema.</param>
+/// <param name="Ends">The last day (UTC) on which a node answers.</param>
+/// <param name="Risk">The highest risk of a finding that passes unasked: low or medium.</param>
+/// <param name="FreeArguments">Whether site functions that take any number or formula run unasked.</param>
+/// <param name="Limits">The most that all its jobs together may use.</param>
+internal sealed record ProjectScope(
+    string[] Analysts,
+    ProjectWork[] Work,
+    string[] Columns,
+    DateOnly Ends,
+    Risk Risk,
+    bool FreeArguments,
+    ProjectCounts Limits
+)
+{
+    /// <summary>Null if the text is malformed.</summary>
+    public static ProjectScope? Find(string text)
+    {
+        try
+        {
+            var scope = JsonSerializer.Deserialize(text, ProjectJson.Default.ProjectScope);
+            return scope?.IsValid() == true ? scope : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public static string NameOf(ProjectWork work) => $"{work}".ToLowerInvariant();
+
+    public string ToJson() => JsonSerializer.Serialize(this, ProjectJson.Default.ProjectScope);
+
+    public bool HasEndedAt(DateTimeOffset now) => DateOnly.FromDateTime(now.UtcDateTime) > Ends;
+
+    /// <summary>The scope that allows only what both allow.</summary>
+    public ProjectScope Within(ProjectScope other) =>
+        new(
+            [.. Analysts.Intersect(other.Analysts)],
+            [.. Work.Intersect(other.Work)],
+            [.. Columns.Intersect(other.Columns)],
+            Ends < other.Ends ? Ends : other.Ends,
+            Risk < other.Risk ? Risk : other.Risk,
+            FreeArguments && other.FreeArguments,
+            ProjectCounts.Combine(Limits, other.Limits, Math.Min)
+        );
+
+    public bool IsValid()
+    {
+        bool hasNames = Analysts.Concat(Columns).All(name => !string.IsNullOrEmpty(name));
+        bool hasLimits = Limits.Named().All(limit => limit.Count is >= 0 and <= ProjectCounts.Most);
+        return hasNames && hasLimits && Work.All(Enum.IsDefined) && Risk is Risk.Low or Risk.Medium;
+    }
+}
+
+/// <summary>A project's limits, its use, or the cost of one answer.</summary>
+/// <param name="Questions">The different questions, summaries and filters of training, whether or not they were answered.</param>
+/// <param name="Calls">The calls of site functions, including failed ones.</param>
+/// <param name="Numbers">The numbers that those calls have asked for.</param>
+/// <param name="ReleasedRows">The rows of the site's own tables from released functions.</param>
+/// <param name="Rounds">The rounds of training, trees and evaluation.</param>
+internal sealed record ProjectCounts(long Questions = 0, long Calls = 0, long Numbers = 0, long ReleasedRows = 0, long Rounds = 0)
+{
+    /// <summary>The highest limit. No sum of a few such numbers overflows.</summary>
+    public const long Most = 1_000_000_000_000;
+
+    public static ProjectCounts Combine(ProjectCounts one, ProjectCounts other, Func<long, long, long> combine) =>
+        new(
+            combine(one.Questions, other.Questions),
+            combine(one.Calls, other.Calls),
+            combine(one.Numbers, other.Numbers),
+            combine(one.ReleasedRows, other.ReleasedRows),
+            combine(one.Rounds, other.Rounds)
+        );
+
+    /// <summary>What these limits leave after a use.</summary>
+    public ProjectCounts After(ProjectCounts used) => Combine(this, used, (limit, count) => Math.Max(0, limit - count));
+
+    /// <summary>Each count with its noun.</summary>
+    public (string Noun, long Count)[] Named() =>
+        [("questions", Questions), ("calls", Calls), ("numbers", Numbers), ("released rows", ReleasedRows), ("rounds", Rounds)];
+}

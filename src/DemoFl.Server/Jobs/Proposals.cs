@@ -1,0 +1,60 @@
+using DemoFl.Coordinator;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Privacy;
+using DemoFl.Relay.Presence;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>A service's projects. Each is the job that has proposed it, and the nodes report how it stands at their sites.</summary>
+internal static class Proposals
+{
+    /// <summary>Whether a job is the proposal of this name or number. An empty name stands for every proposal.</summary>
+    public static bool IsNamed(JobEntry job, string name)
+    {
+        bool isProposal = job.Settings.GetValueOrDefault(JobKeyNames.Task) == ProjectTerms.Key;
+        return isProposal && (name is "" || name == $"{job.Number}" || name == job.Settings.GetValueOrDefault(JobInput.Project.Key));
+    }
+
+    /// <summary>The terms that a job proposes; null for any other job, and if they cannot be read.</summary>
+    public static ProjectTerms? TermsOf(JobStore store, JobEntry job)
+    {
+        try
+        {
+            string? path = IsNamed(job, name: "") ? JobInput.Project.CopyIn(store.FolderOf(job.Number)) : null;
+            return path is null ? null : ProjectTerms.Find(File.ReadAllText(path));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    public static ProjectEntry EntryOf(JobEntry job, ProjectTerms terms, NodePresence presence)
+    {
+        var entry = new ProjectEntry
+        {
+            Number = job.Number,
+            Author = job.Author,
+            Terms = terms.Text,
+        };
+        var standings = presence.StandingsOf(terms.Request.Id);
+        var online = presence.Online.Select(node => node.Name).ToHashSet();
+        var refusals = presence.HoldsOf(job.Number).Where(site => site.Hold.Kind == HoldKind.Refused);
+        var reasons = refusals.ToLookup(site => site.Name, site => site.Hold.Reason);
+        foreach (string site in terms.Sites)
+        {
+            entry.Sites.Add(
+                new ProjectSite
+                {
+                    Name = site,
+                    Online = online.Contains(site),
+                    Standing = standings.GetValueOrDefault(site),
+                    Refusal = reasons[site].FirstOrDefault() ?? "",
+                }
+            );
+        }
+
+        return entry;
+    }
+}
