@@ -18,8 +18,10 @@ public abstract class CodeFolderTests : FolderTests
     /// <summary>An interpreter that counts its starts in the file <c>starts</c>.</summary>
     private protected CodeSettings Settings => field ??= new() { Python = WritePython() };
 
+    internal static JobConsent ConsentAt(NodeHost host, string name) => new(host, name, new(host, datasets: null!, party: 0, placeOf: null!));
+
     private protected static PartyCode CodeAt(NodeHost host) =>
-        new(host, new JobConsent(host, host.Name), datasets: null!, party: 0, NullLoggerFactory.Instance);
+        new(host, ConsentAt(host, host.Name), datasets: null!, party: 0, NullLoggerFactory.Instance);
 
     private protected string Write(string name, string text)
     {

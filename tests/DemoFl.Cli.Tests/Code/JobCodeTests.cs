@@ -259,7 +259,7 @@ public sealed class JobCodeTests : CodeFolderTests
 
         Assert.Throws<NodeRefusedException>(() => runs.Open(offer with { Code = Pack("#2").Bytes }, () => null));
         var run = (CodeRun)runs.Open(offer, () => null)!;
-        Assert.Throws<NodeRefusedException>(() => new JobConsent(host, "alice").RequireCode(run));
+        Assert.Throws<NodeRefusedException>(() => ConsentAt(host, "alice").RequireCode(run));
         await ApproveCommand.Create().RefusesAsync([run.Terms.Request.Id, "--state", Folder["state"]], ExitCode.Usage, "Read it first");
         Approve(Requests[0]);
         run.Permit.Require();

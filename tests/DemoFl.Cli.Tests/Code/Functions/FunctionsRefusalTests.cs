@@ -82,7 +82,7 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
             SitePlace = () => null,
         };
 
-        var consent = new FunctionsConsent(host, new JobConsent(host, "a"), job);
+        var consent = new FunctionsConsent(host, CodeFolderTests.ConsentAt(host, "a"), job);
 
         Assert.Throws<NoAnswerException>(() => consent.RequireSites(OrderOf(Layout.Masked, kMin: 3, ringBits: 64)));
     }

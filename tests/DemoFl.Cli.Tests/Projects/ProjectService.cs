@@ -1,0 +1,235 @@
+using DemoFl.Cli.Commands.Projects;
+using DemoFl.Cli.Tests.Code;
+using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Functions;
+using DemoFl.Hosting.Drivers;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Projects;
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.Node;
+using DemoFl.Node.Connections;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Relay;
+using DemoFl.Relay.Jobs;
+using DemoFl.V1;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace DemoFl.Cli.Tests.Projects;
+
+/// <summary>A job service and nodes that allow no task by name, as a kit's do, in one process.</summary>
+internal sealed class ProjectService : INodeObserver, IAsyncDisposable
+{
+    public static readonly string[] Names = ["east", "north", "south", "west"];
+
+    private const string Schema = """
+        {"fields": [{"name": "age", "type": "number"}, {"name": "dose", "type": "number"},
+                    {"name": "died", "type": "string", "categories": ["no", "yes"]}], "target": "died"}
+        """;
+
+    private static readonly string[] Quick = ["election-window=0ms", "heartbeat=20s"];
+
+    private static readonly MarkedFunction[] Marks =
+    [
+        new("ages", IsReleased: false, 0) { Parameters = [new("shift", ParameterKind.Numbers)], HasDeclarations = true },
+    ];
+
+    private readonly CancellationTokenSource _stop = new(Timeouts.Hang);
+    private readonly IdentityKey _key = IdentityKey.Create();
+    private readonly List<Task> _running = [];
+    private JobServer _server = null!;
+
+    private ProjectService() { }
+
+    public TemporaryFolder Folder { get; } = TemporaryFolder.InMemory();
+
+    /// <summary>The sites with a node.</summary>
+    public string[] Sites { get; private init; } = [];
+
+    /// <summary>The options with which a command reaches the service.</summary>
+    public string[] Connection => ["--server", $"{_server.Address}", "--token-file", Folder["token"], "--proxy", "none"];
+
+    /// <summary>Every request that waits for an owner.</summary>
+    public ShownRequest[] Pending => [.. Sites.SelectMany(RequestsAt).Where(request => request.IsPending)];
+
+    /// <param name="sites">The number of sites with a node.</param>
+    /// <param name="policy">Every owner's policy.</param>
+    public static async Task<ProjectService> StartAsync(int sites = 3, OwnerPolicy? policy = null)
+    {
+        var service = new ProjectService { Sites = Names[..sites] };
+        await service.StartAsync(policy ?? new OwnerPolicy());
+        return service;
+    }
+
+    /// <summary>The ages of a site's 120 patients. Only north has one of 55.</summary>
+    public static int[] AgesAt(string site) => [.. Enumerable.Range(0, 120).Select(i => site == "north" && i == 0 ? 55 : 30 + (2 * (i % 29)))];
+
+    public ShownRequest[] RequestsAt(string site) => ShownRequest.In(Folder[site], new ApprovalPlaces(Folder[site]).All());
+
+    /// <summary>Proposes the project trial, and has every owner approve it.</summary>
+    public async Task ApproveAsync(params string[] keys)
+    {
+        await ProposeAsync(keys);
+        await StandingFederation.PollAsync(() => Pending.Length == Sites.Length);
+        Assert.All(Pending, request => Assert.Equal(RequestKind.Project, request.Approve()!.Request.Kind));
+    }
+
+    public Task<JsonObject> ProposeAsync(params string[] keys)
+    {
+        string[] usual = ["name=trial", "purpose=A trial", $"sites={string.Join(',', Sites)}", $"schema={Folder["schema.json"]}"];
+        string[] set = [.. usual.Append("ends=2999-12-31").Concat(keys).SelectMany(key => new[] { "--set", key })];
+        return ProjectCommand.Create().FactsAsync(["propose", .. set, .. Connection]);
+    }
+
+    /// <summary>Waits until the service shows this for the project at a site.</summary>
+    public async Task UntilStandingAsync(string site, Func<JsonNode, bool> holds)
+    {
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        while (!holds(await StandingAsync()))
+        {
+            await pace.WaitForNextTickAsync(_stop.Token);
+        }
+
+        async Task<JsonNode> StandingAsync()
+        {
+            var project = await ProjectCommand.Create().FactsAsync(["show", "trial", .. Connection]);
+            return project["standing"]!.AsArray().Single(standing => (string?)standing!["site"] == site)!;
+        }
+    }
+
+    public Task StewardAsync(string site, params string[] arguments) =>
+        NodeProjectCommand.Create().RunAsync(["trial", .. arguments, "--state", Folder[site]]);
+
+    /// <summary>Submits a job in the project trial, unless the keys set another.</summary>
+    public async Task<uint> SubmitAsync(params string[] keys)
+    {
+        var client = Connect(_stop.Token);
+        using var project = await ProjectSubmission.PrepareAsync(() => client, path: null, ["project=trial", .. Quick, .. keys]);
+        return (await client.SubmitAsync(JobFile.Read(null, project.Set), "job")).Number;
+    }
+
+    public Task<JobEntry> EndOfAsync(uint job) => Connect(_stop.Token).FollowAsync(job, endsAtRefusal: false, (_, _) => { });
+
+    /// <summary>The result of a job that must succeed.</summary>
+    public async Task<string> ResultAsync(uint number)
+    {
+        var job = await EndOfAsync(number);
+        Assert.True(job.State == JobState.Succeeded, job.Reason);
+        return await Connect(_stop.Token).ReadAsync(job, RunResults.Text) ?? "";
+    }
+
+    public async Task<string> AskAsync(params string[] keys) => await ResultAsync(await SubmitAsync(keys));
+
+    /// <summary>Waits until a job's account of its wait has these words, and returns it.</summary>
+    public async Task<string> UntilWaitingAsync(uint number, string words)
+    {
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (true)
+        {
+            var job = await Connect(_stop.Token).ShowAsync(number);
+            Assert.False(JobStore.IsOver(job), job.Reason);
+            if (job.Waiting.Contains(words, StringComparison.Ordinal))
+            {
+                return job.Waiting;
+            }
+
+            await pace.WaitForNextTickAsync(_stop.Token);
+        }
+    }
+
+    /// <summary>Opens a job of site functions in the project.</summary>
+    public Task<DriverSession> OpenAsync(params string[] keys)
+    {
+        var options = new DriverOptions(null, ["project=trial", .. Quick, .. keys])
+        {
+            Functions = new OwnFunctions(Marks, table => new SumOfAges(table!)),
+        };
+        return DriverSession.OpenAsync(options, Connect, _stop.Token);
+    }
+
+    public async Task<double> CallAsync(DriverSession session, double shift)
+    {
+        var request = new DriverRequest("ages", new MapValue { ["shift"] = ArrayValue.Of(shift) });
+        return FunctionsFederation.NumberIn((await session.CallAsync(request, _stop.Token)).Value);
+    }
+
+    /// <summary>Corrects the dose of north's first patient.</summary>
+    public void CorrectOnePatient()
+    {
+        string[] lines = File.ReadAllLines(Folder["north.csv"]);
+        lines[1] = "55,777,no";
+        File.WriteAllLines(Folder["next"], lines);
+        File.Move(Folder["next"], Folder["north.csv"], overwrite: true);
+    }
+
+    public void On(string node, NodeEvent happened) { }
+
+    public async ValueTask DisposeAsync()
+    {
+        _server.Stop();
+        await _stop.CancelAsync();
+        await Task.WhenAll(_running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _server.DisposeAsync();
+        _key.Dispose();
+        _stop.Dispose();
+        Folder.Dispose();
+    }
+
+    private async Task StartAsync(OwnerPolicy policy)
+    {
+        Folder.Write("schema.json", Schema);
+        var roster = Roster.Empty.With(new RosterEntry("hub", _key.PublicKey, IsServer: true));
+        var random = new Random(7);
+        foreach (string name in Names)
+        {
+            var rows = AgesAt(name).Select(age => $"{age},{random.Next(1, 700)},{(random.Next(2) == 0 ? "no" : "yes")}");
+            File.WriteAllLines(Folder[$"{name}.csv"], ["age,dose,died", .. rows]);
+            Directory.CreateDirectory(Folder[name]);
+            using var key = IdentityKey.LoadOrCreate(Folder[name, $"{name}.key"]);
+            roster = roster.With(new RosterEntry(name, key.PublicKey));
+        }
+
+        var settings = new ServerSettings
+        {
+            Key = _key,
+            Trust = new RosterTrust(roster),
+            AdminToken = AdminToken.LoadOrCreate(Folder["token"]),
+            Folder = Directory.CreateDirectory(Folder["server"]).FullName,
+            Port = 0,
+        };
+        _server = await JobServer.StartAsync(settings, new JobDesk(), _ => { });
+        var strict = policy with { Levels = new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict } };
+        _running.AddRange(Sites.Select(name => Task.Run(() => RunNodeAsync(name, new RosterTrust(roster), strict))));
+    }
+
+    private async Task RunNodeAsync(string name, ITrustPolicy trust, OwnerPolicy policy)
+    {
+        using var owner = new DataOwner(policy, Folder[name]);
+        var data = new DataSettings(new Dictionary<string, string> { [""] = Folder[$"{name}.csv"] }, new(), 1);
+        var host = new NodeHost([_server.Address], name, owner, data, trust, this)
+        {
+            Stays = true,
+            Messages = TextWriter.Null,
+            OwnFunctions = table => new SumOfAges(table!),
+            OwnMarks = Marks,
+        };
+        await host.RunAsync(NullLoggerFactory.Instance, _stop.Token);
+    }
+
+    private JobClient Connect(CancellationToken cancellation)
+    {
+        var connection = new OperatorConnection([_server.Address]) { Proxy = ServerProxy.None, LocalTokenFile = Folder["token"] };
+        return connection.Jobs(TextWriter.Null, cancellation);
+    }
+
+    private sealed class SumOfAges(TableValue table) : ISiteFunctions
+    {
+        public Task<CallValue?> CallAsync(string function, bool isReleased, MapValue arguments, MapValue? labels, CancellationToken stop)
+        {
+            double shift = ((double[])((ArrayValue)arguments["shift"]!).Elements)[0];
+            return Task.FromResult<CallValue?>(FunctionsFederation.Number(table.Columns[0].Numbers.Sum(age => age + shift)));
+        }
+    }
+}

@@ -1,0 +1,216 @@
+using DemoFl.Cli.Commands.Projects;
+using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+using DemoFl.V1;
+
+namespace DemoFl.Cli.Tests.Projects;
+
+/// <summary>Projects on a real service, whose owners decide only where a test says so.</summary>
+public sealed class ProjectServiceTests
+{
+    private static readonly string[] Doses = ["task=table-one", "columns=dose"];
+    private static readonly string[] Training = ["model=linear", "solver=sgd", "evaluate=false"];
+
+    [Fact]
+    public async Task Project_ApprovedOnce_RunsStudiesTrainingAndFunctionsOnItsCohort()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("work=studies,training,functions", "where=age >= 40");
+        int[] ages = [.. service.Sites.SelectMany(ProjectService.AgesAt).Where(age => age >= 40)];
+
+        Assert.Contains($"{ages.Length}", await service.AskAsync(Doses), StringComparison.Ordinal);
+        string ofSubgroup = await service.AskAsync("task=regression", "formula=died ~ log(dose)", "where=age < 70 | dose < 0");
+        Assert.Contains($"{ages.Count(age => age < 70)}", ofSubgroup, StringComparison.Ordinal);
+        await service.AskAsync([.. Training, "rounds=2"]);
+        for (int job = 0; job < 2; job++)
+        {
+            await using var session = await service.OpenAsync();
+            Assert.Equal(ages.Sum() + (job * ages.Length), await service.CallAsync(session, shift: job));
+        }
+
+        Assert.All(service.Sites, site => Assert.Equal(RequestKind.Project, Assert.Single(service.RequestsAt(site)).Request.Kind));
+        await service.UntilStandingAsync("north", standing => standing["remaining"] is { } left && (int)left["calls"]! == 998);
+        var used = (await NodeProjectCommand.Create().FactsAsync("--state", service.Folder["north"]))["projects"]![0]!["used"]!;
+        Assert.Equal((2, 2, 2), ((int)used["questions"]!, (int)used["calls"]!, (int)used["numbers"]!));
+        Assert.InRange((int)used["rounds"]!, 2, 8);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Question_IsolatesAPerson_WaitsForThatOwnerWhileOthersRun(bool approves)
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync();
+        await service.AskAsync(Doses);
+        await service.AskAsync([.. Doses, "where=age < 55"]);
+
+        uint job = await service.SubmitAsync([.. Doses, "where=age > 55"]);
+        string wait = await service.UntilWaitingAsync(job, "north (it waits for its owner's approval of this question");
+        Assert.Contains("'table-one dose; where age < 55'", wait, StringComparison.Ordinal);
+        await service.AskAsync("task=table-one", "columns=died");
+
+        var request = Assert.Single(service.Pending);
+        Assert.Equal(Risk.High, request.Text.Risk);
+        request.Decide(approves ? RequestState.Approved : RequestState.Denied);
+        await (approves ? service.ResultAsync(job) : service.UntilWaitingAsync(job, "its owner has denied the plan"));
+    }
+
+    [Fact]
+    public async Task Table_OnePatientCorrected_TheNextQuestionWaitsEvenOnOtherColumns()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync();
+        await service.AskAsync("task=table-one", "columns=age");
+        service.CorrectOnePatient();
+
+        uint job = await service.SubmitAsync("task=table-one", "columns=age", "where=age > 50");
+        await service.UntilWaitingAsync(job, "north (it waits for its owner's approval");
+        var request = Assert.Single(service.Pending);
+        Assert.Contains("on a changed table", request.Request.Title, StringComparison.Ordinal);
+        request.Approve();
+        await service.ResultAsync(job);
+    }
+
+    [Fact]
+    public async Task Sites_OneFewerThanBefore_ASummaryWaitsInItsRoundAndGoesOn()
+    {
+        await using var service = await ProjectService.StartAsync(sites: 4);
+        await service.ApproveAsync("min-sites=3");
+        await service.AskAsync("task=statistics");
+
+        uint job = await service.SubmitAsync("task=statistics", "sites=east,north,south");
+        await service.UntilWaitingAsync(job, "it waits for its owner's approval");
+        await service.AskAsync("task=table-one", "columns=died");
+        await ApproveUntilAnsweredAsync(service, job);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Summary_OutsideAProjectNeedsAnOwner_WaitsOnlyIfItAsksTo(bool waits)
+    {
+        await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics"] });
+        string[] keys = ["project=none", "task=statistics", $"schema={service.Folder["schema.json"]}", $"wait-for-owners={waits}"];
+        await service.AskAsync(keys);
+        service.CorrectOnePatient();
+
+        uint job = await service.SubmitAsync(keys);
+        if (waits)
+        {
+            await service.UntilWaitingAsync(job, "north (it waits for its owner's approval: a column of its dataset differs");
+            await ApproveUntilAnsweredAsync(service, job);
+        }
+        else
+        {
+            Assert.Equal(JobState.Failed, (await service.EndOfAsync(job)).State);
+        }
+    }
+
+    [Fact]
+    public async Task Steward_NarrowsAndWidensAgain_JobsAndTheAnalystsViewFollow()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync();
+        await service.StewardAsync("north", "--set", "columns=age,died", "--set", "max-questions=1");
+        await service.UntilStandingAsync("north", standing => standing["narrowed"]!.AsArray() is [var line] && $"{line}" == "columns: age, died");
+
+        await service.AskAsync("task=table-one", "columns=age");
+        uint job = await service.SubmitAsync(Doses);
+        await service.UntilWaitingAsync(job, "the project does not have the column 'dose' here");
+        await service.StewardAsync("north", "--set", "columns=age,dose,died");
+        await service.UntilWaitingAsync(job, "the project's limit on questions leaves 0");
+        await service.StewardAsync("north", "--set", "max-questions=2");
+        await service.ResultAsync(job);
+        await Assert.ThrowsAsync<DemoFl.Jobs.SettingsException>(() => service.StewardAsync("north", "--set", "max-questions=201"));
+    }
+
+    [Fact]
+    public async Task Steward_EndsTheProject_EndsItsRunningJobs()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("work=training,functions", "max-rounds=100000");
+        await using var session = await service.OpenAsync();
+        await service.CallAsync(session, shift: 0);
+        uint training = await service.SubmitAsync([.. Training, "rounds=100000"]);
+        await service.UntilStandingAsync("north", standing => (int)standing["remaining"]!["rounds"]! < 99_995);
+
+        await service.StewardAsync("north", "--end");
+        Assert.Contains("withdrawn the project's approval", (await service.EndOfAsync(training)).Reason, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<CliException>(() => service.CallAsync(session, shift: 1));
+        await service.UntilStandingAsync("north", standing => (string?)standing["state"] == "denied");
+    }
+
+    [Fact]
+    public async Task Functions_OwnerAcceptsNoFreeNumbers_TheJobAsksThatOwnerAlone()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("work=functions", "max-calls=1");
+        await service.StewardAsync("north", "--set", "free-arguments=false");
+        await using var session = await service.OpenAsync();
+        var call = service.CallAsync(session, shift: 0);
+
+        await service.UntilWaitingAsync(session.Job.Number, "2 of 3 parties joined; north (it waits");
+        Assert.Equal(RequestKind.Job, Assert.Single(service.Pending).Approve()!.Request.Kind);
+        await call;
+        var refusal = await Assert.ThrowsAsync<CliException>(() => service.CallAsync(session, shift: 1));
+        Assert.Contains("limit on calls leaves 0", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("task=table-one|columns=age|level=audited", "leave level out")]
+    [InlineData("task=table-one|columns=age|sites=east,north,west", "its sites are east, north, south")]
+    [InlineData("task=statistics", "use table-one")]
+    [InlineData("model=linear|evaluate=false", "does not include training")]
+    public async Task Submit_OutsideTheTerms_IsRefusedAtOnce(string keys, string words)
+    {
+        await using var service = await ProjectService.StartAsync(sites: 0);
+        await service.ProposeAsync("sites=east,north,south", "where=age > 40");
+
+        var refusal = await Assert.ThrowsAsync<CliException>(() => service.SubmitAsync(keys.Split('|')));
+        Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "accepts no projects")]
+    [InlineData(true, "max-project-days")]
+    public async Task Policy_RulesTheProjectOut_NoOwnerIsAsked(bool acceptsShortOnes, string words)
+    {
+        await using var service = await ProjectService.StartAsync(policy: new() { Projects = acceptsShortOnes, MaxProjectDays = 400 });
+        await service.ProposeAsync();
+
+        await service.UntilStandingAsync("north", standing => $"{standing["reason"]}".Contains(words, StringComparison.Ordinal));
+        Assert.Empty(service.RequestsAt("north"));
+    }
+
+    [Fact]
+    public async Task Propose_TheSameAgainAndThenWider_KeepsOneAndThenAddsAVersion()
+    {
+        await using var service = await ProjectService.StartAsync(sites: 0);
+        const string Sites = "sites=east,north,south";
+        int[] numbers =
+        [
+            (await service.ProposeAsync(Sites)).Number("number"),
+            (await service.ProposeAsync(Sites)).Number("number"),
+            (await service.ProposeAsync(Sites, "max-questions=300")).Number("number"),
+        ];
+
+        Assert.Equal([1, 1, 2], numbers);
+        var newest = await ProjectCommand.Create().FactsAsync(["show", "trial", .. service.Connection]);
+        Assert.Equal(300, (int)newest["limits"]!["questions"]!);
+        Assert.Equal("age", (string?)newest["schema"]!["fields"]![0]!["name"]);
+        Assert.Equal("offline", (string?)newest["standing"]![0]!["state"]);
+    }
+
+    private static async Task ApproveUntilAnsweredAsync(ProjectService service, uint job)
+    {
+        var result = service.ResultAsync(job);
+        await StandingFederation.PollAsync(() =>
+        {
+            Array.ForEach(service.Pending, request => request.Approve());
+            return result.IsCompleted;
+        });
+        await result;
+    }
+}
