@@ -24,6 +24,9 @@ internal sealed class NodeLoop : IDisposable
     /// <summary>The time between two checks whether a changed roster lists a refused peer.</summary>
     private static readonly TimeSpan RosterPace = TimeSpan.FromSeconds(1);
 
+    /// <summary>The longest time until an idle loop notices that the owner has paused the node or left the job.</summary>
+    private static readonly TimeSpan ControlPace = TimeSpan.FromMilliseconds(250);
+
     private readonly NodeInbox _inbox;
     private readonly List<NodeEffect> _effects = [];
     private readonly NodeOptions _options;
@@ -126,7 +129,9 @@ internal sealed class NodeLoop : IDisposable
             while (_outcome is null && !_suspended)
             {
                 var deadline = _peers.HasStrangers ? new[] { _machine.NextDeadline, _inbox.Now + RosterPace }.Min() : _machine.NextDeadline;
+                deadline = _options.Jobs?.Controls is null ? deadline : new[] { deadline, _inbox.Now + ControlPace }.Min();
                 object item = await _inbox.NextAsync(deadline, ended.Token);
+                _options.Jobs?.RequireNotStopped();
                 await StepAsync(item, ended.Token);
                 Renew();
                 await (_peers.HasStrangers ? ReviewStrangersAsync() : Task.CompletedTask);

@@ -67,6 +67,58 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         Assert.DoesNotContain("north", await _page.ContentAsync(), StringComparison.Ordinal);
     }
 
+    [BrowserFact]
+    public async Task Steward_InABrowser_PausesResumesAndLeavesAJob()
+    {
+        await _sites.StartAsync(new Uri("https://north.example"));
+        await using var steward = await chromium.OpenAsync(_sites.Page, prepare: context => context.Clock.InstallAsync());
+        await using var analyst = await chromium.OpenAsync(_sites.Console, prepare: context => context.Clock.InstallAsync());
+        _page = steward.Page;
+        _console = analyst.Page;
+        await _page.GetByLabel("Your sign-in key").FillAsync(_sites.Key);
+        await _page.Keyboard.PressAsync("Enter");
+        await ShowsAsync(_page, "#link", "Connected");
+
+        await ClickAsync("Pause the node");
+        await LookAsync(_page, "pause");
+        await ClickAsync("Back");
+        Assert.Contains(
+            "\"paused\":false",
+            (await _sites.RunAsync("node leave --config node.yaml")).Replace(" ", ""),
+            StringComparison.Ordinal
+        );
+        await ConfirmAsync("Pause the node", "pause");
+        await ShowsAsync(_page, "#paused:visible", "Your node is paused");
+        await ShowsAsync(_console, "#online-list", "paused by its owner");
+
+        await _sites.SubmitAsync("<i>long</i>", "model: mlp:2\nrounds: 100000\nsites: [north, east, south]");
+        await ShowsAsync(_console, "body", "north (its owner has paused the node)");
+        await LookAsync(_page, "paused");
+        await LookAsync(_console, "console-paused");
+        await ConfirmAsync("Resume the node", "resume");
+        await ShowsAsync(_page, "#title", "1 request waits");
+        await CountsAsync(_page.Locator("#paused:visible"), 0);
+        await _page.Locator("#list a").ClickAsync();
+        await DecideAsync("Approve");
+        await _page.Locator("nav").GetByText("Requests").ClickAsync();
+        await ShowsAsync(_page, "#jobs", "<i>long</i>");
+        await LookAsync(_page, "running");
+
+        await ClickAsync("Leave job 1");
+        await ShowsAsync(_page, "#consequence", "reveal your site’s update");
+        await LookAsync(_page, "leave");
+        await ClickAsync("Yes, leave");
+        await ShowsAsync(_page, "#refusals", "its owner has left job 1");
+        await ShowsAsync(_page, "#idle:visible", "no job");
+        await ShowsAsync(_page, "#link", "Connected");
+        await ShowsAsync(_console, "body", "north (refused: its owner has left the job)");
+        await OpenAsync("Decisions", "Past decisions");
+        foreach (string action in new[] { "Paused", "Resumed", "Left" })
+        {
+            await ShowsAsync(_page, "#panels", $"{action} by maria");
+        }
+    }
+
     public void Dispose() => _sites.Dispose();
 
     private async Task SignInAsync()
@@ -244,10 +296,12 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
 
     private Task ClickAsync(string button) => _page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
 
-    private async Task DecideAsync(string action)
+    private Task DecideAsync(string action) => ConfirmAsync(action, action.ToLowerInvariant());
+
+    private async Task ConfirmAsync(string button, string verb)
     {
-        await ClickAsync(action);
-        await ClickAsync($"Yes, {action.ToLowerInvariant()}");
+        await ClickAsync(button);
+        await ClickAsync($"Yes, {verb}");
         await CountsAsync(_page.Locator("dialog[open]"), 0);
     }
 

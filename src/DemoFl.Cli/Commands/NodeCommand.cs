@@ -145,6 +145,9 @@ internal sealed class NodeCommand
         command.Add(NodeLogCommand.Create());
         command.Add(NodeCallsCommand.Create());
         command.Add(NodeStewardCommand.Create());
+        command.Add(NodeControlCommands.Pause());
+        command.Add(NodeControlCommands.Resume());
+        command.Add(NodeControlCommands.Leave());
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }

@@ -38,6 +38,7 @@ internal static class SiteLines
             { InRun: true } => "in the run",
             _ when member is { Removed: true } => "removed",
             { Left: true } => "offline",
+            { Paused: true } => "paused by its owner",
             _ => "online",
         };
         if (node.WithoutData || member is { WithoutData: true })

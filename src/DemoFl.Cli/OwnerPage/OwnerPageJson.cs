@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Cli.Commands;
+using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.OwnerPage;
@@ -18,6 +19,7 @@ namespace DemoFl.Cli.OwnerPage;
 [JsonSerializable(typeof(Panel[]))]
 [JsonSerializable(typeof(SignInCall))]
 [JsonSerializable(typeof(DecisionCall))]
+[JsonSerializable(typeof(LeaveCall))]
 [JsonSerializable(typeof(Marketplace.Complaint))]
 internal sealed partial class OwnerPageJson : JsonSerializerContext;
 
@@ -30,24 +32,27 @@ internal sealed class SignInCall
 /// <summary>A decision, with the digest and the state of the request that the steward saw.</summary>
 internal sealed record DecisionCall(string Digest, string State, string Action, string Note = "");
 
+/// <summary>Names a job by its run id, because a server can reuse a number.</summary>
+internal sealed record LeaveCall(string Run);
+
 /// <summary>The polled part of the page. <paramref name="Absence"/> is null while the node is connected.</summary>
 internal sealed record NodeView(
     string Name,
     string Steward,
     string? Absence,
-    JobView? Job,
+    RunningJob[] Jobs,
     string[] Refusals,
     RequestView[] Requests,
     List<string> Problems,
     JsonArray Diagnostics
 )
 {
+    public bool IsPaused { get; init; }
+
     public string NoteReaders { get; } = DenialNote.Readers;
 
     public int NoteLength { get; } = DenialNote.MaxLength;
 }
-
-internal sealed record JobView(uint Number, string Name, string Task, string Author, string Purpose);
 
 /// <summary>A <see cref="ShownRequest"/>. All versions of a request have the same <paramref name="Place"/> and ID.</summary>
 internal sealed record RequestView(

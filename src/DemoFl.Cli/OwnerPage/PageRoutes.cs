@@ -2,6 +2,7 @@ using System.Text.Json;
 using DemoFl.Cli.Commands;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Marketplace;
+using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using Microsoft.AspNetCore.Http;
 
@@ -13,6 +14,7 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
     public const string Session = "/api/session";
 
     private readonly LogPanels _log = new(node.Host);
+    private readonly NodeControls _controls = new(node.Host.Owner.State, node.Host.Name);
     private readonly TablePanel[] _tables = TablePanel.Of(node.Host);
 
     /// <summary>The node's sink, which a web server's handlers do not inherit.</summary>
@@ -78,6 +80,9 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
         {
             ("GET", "/api/state") => http.Response.WriteAsJsonAsync(StateFor(steward, http.Request.Query["open"]), Json.NodeView),
             ("POST", "/api/decisions") => DecideAsync(http, steward),
+            ("POST", "/api/pause") => ActAsync(steward, actions => actions.Pause()),
+            ("POST", "/api/resume") => ActAsync(steward, actions => actions.Resume()),
+            ("POST", "/api/leave") => LeaveAsync(http, steward),
             ("GET", "/api/decisions") => WriteAsync([_log.Decisions()]),
             ("GET", "/api/sent") => WriteAsync([
                 .. datasets.Select(dataset => dataset.Questions()).OfType<Panel>(),
@@ -138,16 +143,55 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
         }
     }
 
+    private async Task LeaveAsync(HttpContext http, string steward)
+    {
+        var call = await JsonSerializer.DeserializeAsync(http.Request.Body, Json.LeaveCall, http.RequestAborted)
+            ?? throw new JsonException();
+        if (Array.Find(RunningJobs(problems: []), running => running.Run == call.Run) is not { } job)
+        {
+            await RefuseAsync(http, StatusCodes.Status409Conflict, "Your node no longer takes part in this job.");
+            return;
+        }
+
+        await ActAsync(steward, actions => actions.Leave(job));
+    }
+
+    private Task ActAsync(string steward, Action<OwnerActions> act)
+    {
+        act(new OwnerActions(node.Host.Owner.State, node.Host.Name, steward));
+        node.Decisions.Collect();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Includes the job that has its turn even if the node could not store it, or its file is damaged.</summary>
+    private RunningJob[] RunningJobs(List<string> problems)
+    {
+        var joined = node.Parties.Select(party => party.Node.Joined).OfType<JobOffer>();
+        List<RunningJob> jobs = [.. joined.Select(RunningJob.Of).Where(job => !_controls.HasLeft(job.Run))];
+        try
+        {
+            jobs.AddRange(_controls.RunningJobs());
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            problems.Add(Refusals.Line(e));
+        }
+
+        return [.. jobs.DistinctBy(job => job.Run).OrderBy(job => job.Number)];
+    }
+
     private NodeView StateFor(string steward, string? open)
     {
         List<string> problems = [];
         RequestView[] requests = [.. Requests(problems).Select(shown => RequestView.Of(shown, withDetails: shown.Digest == open))];
         string? absence = node.Parties.Select(party => party.Node.Absence).OfType<string>().FirstOrDefault();
-        var job = node.Parties.Select(party => party.Node.Joined?.Brief).FirstOrDefault(brief => brief is not null);
-        var joined = job is null ? null : new JobView(job.Number, job.Name, job.Task, job.Author, job.Purpose);
+        var jobs = RunningJobs(problems);
         string[] refusals = [.. node.Parties.SelectMany(party => party.Jobs.RefusedJobs)];
         var diagnostics = new DiagnosticPanel(_sink).ToJson();
-        return new NodeView(node.Host.Name, steward, absence, joined, refusals, requests, problems, diagnostics);
+        return new NodeView(node.Host.Name, steward, absence, jobs, refusals, requests, problems, diagnostics)
+        {
+            IsPaused = _controls.IsPaused,
+        };
     }
 
     /// <summary>A damaged request hides only those of its own place.</summary>

@@ -86,6 +86,11 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
 
     private bool IsApproved()
     {
+        if (host.Controls?.HoldupOf(job.Offer.Run) is not null)
+        {
+            return false;
+        }
+
         if (host.Rehearsal is not null)
         {
             return true;

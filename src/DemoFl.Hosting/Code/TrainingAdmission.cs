@@ -89,7 +89,9 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         var terms = run.Terms;
         return new CodePermit(IsApproved, LogStart);
 
-        bool IsApproved() => terms.Store.Approves(terms.Request) && consent.Allows(run.Offer);
+        bool IsApproved() => !IsStopped() && terms.Store.Approves(terms.Request) && consent.Allows(run.Offer);
+
+        bool IsStopped() => host.Controls?.HoldupOf(run.Offer.Run) is not null;
 
         void LogStart() => CodeAdmission.LogStart(host, run.Offer, terms.Code, terms.Store.Data);
     }

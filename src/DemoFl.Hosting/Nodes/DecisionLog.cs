@@ -85,7 +85,7 @@ internal sealed class DecisionLog : IAsyncDisposable
     }
 }
 
-/// <summary>A decision on a request of an <see cref="ApprovalPlace"/>. Its outcome is approved, denied or revoked.</summary>
+/// <summary>A decision on a request of an <see cref="ApprovalPlace"/>, or one of the <see cref="OwnerActions"/>.</summary>
 internal sealed record OwnerDecision(string Place, string Id, string Title, string Outcome, string By, string Note, DateTimeOffset Time);
 
 [JsonSourceGenerationOptions(

@@ -32,7 +32,11 @@ internal sealed partial record NodeHost
     {
         var options = OpenState(CreateOptions(party, key, shared));
         IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : partyJobs;
-        var jobs = new JobAttendance(options, shared.Connections, owner, Stays) { Announced = shared.Boundaries.Announce };
+        var jobs = new JobAttendance(options, shared.Connections, owner, Stays)
+        {
+            Announced = shared.Boundaries.Announce,
+            Controls = Controls,
+        };
         var logger = logging.CreateLogger<Node.Node>();
         var node = new Node.Node(options with { Jobs = jobs }, shared.FirstServer, Observer, logger, Clock);
         return new RunningParty(node, jobs);

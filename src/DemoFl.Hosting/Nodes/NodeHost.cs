@@ -126,6 +126,9 @@ internal sealed partial record NodeHost(
         }
     }
 
+    /// <summary>The owner's pause and left jobs. Null if the node runs one job and has no owner of its own, as in a local run.</summary>
+    public NodeControls? Controls => Stays || KeepsBook || RequiresApproval || OpenPage is not null ? new(Owner.State, Name) : null;
+
     private IEnumerable<string> PartyNames => Enumerable.Range(0, Count).Select(NameOf);
 
     /// <summary>Null unless the node follows a signed roster, which may change while it runs.</summary>
@@ -183,10 +186,11 @@ internal sealed partial record NodeHost(
                 parties.Add(CreateParty(party, keys[party], owners[party], shared, logging));
             }
 
+            Controls?.Register();
             using var export = ExportsTelemetry ? new OtlpExport("demofl-node", Name) : null;
             var absences = parties.Select(party => party.Node.Absence).OfType<string>();
             Probe(absences.FirstOrDefault);
-            await using var metrics = await MetricsPort.OpenAsync(Metrics, Events, absences.FirstOrDefault);
+            await using var metrics = await MetricsPort.OpenAsync(Metrics, Events, absences.FirstOrDefault, Controls);
             await using var decisions = new DecisionLog(this);
             await using var page = OpenPage is null ? null : await OpenPage(new RunningNode(this, parties, decisions));
             await ServerContact.RequireCommonGroundAsync(connections, WaitsForever, stop);
@@ -221,7 +225,7 @@ internal sealed partial record NodeHost(
     /// </summary>
     public bool Owns(string place)
     {
-        if (PartyNames.Contains(place))
+        if (place == Name || PartyNames.Contains(place))
         {
             return true;
         }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using DemoFl.Hosting.Runs;
+using DemoFl.Node.Standby;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Telemetry;
 using Microsoft.AspNetCore.Builder;
@@ -35,13 +36,24 @@ internal sealed class MetricsPort : IAsyncDisposable
         _web.Run(AnswerAsync);
     }
 
+    private NodeControls? Controls { get; init; }
+
+    /// <summary>A paused node stays ready: a load balancer would otherwise cut off the page on which its owner resumes it.</summary>
+    private string ReadyText => Controls is { IsPaused: true } ? "ready, but paused by its owner\n" : "ready\n";
+
     private Uri Address => new(new Uri(_web.Urls.Single()), Page);
 
     /// <summary>Listens, measures from now on, and says where; null where no port is asked for.</summary>
     /// <param name="place">Where to listen.</param>
     /// <param name="events">Where that is said as JSON; null for a plain line.</param>
     /// <param name="objection">What probes are told: why the process is not ready now, in one line, or null where it is. Without it there is nothing for probes.</param>
-    public static async Task<MetricsPort?> OpenAsync(IPEndPoint? place, EventLines? events, Func<string?>? objection = null)
+    /// <param name="controls">The owner's pause, which probes are also told of.</param>
+    public static async Task<MetricsPort?> OpenAsync(
+        IPEndPoint? place,
+        EventLines? events,
+        Func<string?>? objection = null,
+        NodeControls? controls = null
+    )
     {
         if (place is null)
         {
@@ -50,7 +62,7 @@ internal sealed class MetricsPort : IAsyncDisposable
 
         PortCheck.Require("--metrics-port", place);
 
-        var port = new MetricsPort(place, objection);
+        var port = new MetricsPort(place, objection) { Controls = controls };
         port._metrics.Begin();
         await port._web.StartAsync();
         if (events is not null)
@@ -80,7 +92,7 @@ internal sealed class MetricsPort : IAsyncDisposable
             "/healthz" when _objection is not null => WriteAsync(http, StatusCodes.Status200OK, "text/plain", "ok\n"),
             "/readyz" when _objection is not null => _objection() is { } objection
                 ? WriteAsync(http, StatusCodes.Status503ServiceUnavailable, "text/plain", $"{objection.ReplaceLineEndings(" ")}\n")
-                : WriteAsync(http, StatusCodes.Status200OK, "text/plain", "ready\n"),
+                : WriteAsync(http, StatusCodes.Status200OK, "text/plain", ReadyText),
             _ => WriteAsync(
                 http,
                 StatusCodes.Status404NotFound,

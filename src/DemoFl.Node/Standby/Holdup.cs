@@ -9,6 +9,10 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
 {
     public static readonly Holdup Loading = new("it is reading its dataset", HoldKind.Loading) { MayPass = true };
 
+    public static readonly Holdup Paused = new("its owner has paused the node", HoldKind.Paused);
+
+    public static readonly Holdup Left = new("its owner has left the job");
+
     public static readonly Holdup Unreadable = new("its dataset cannot be read or does not fit the job; its own output has the details")
     {
         MayPass = true,

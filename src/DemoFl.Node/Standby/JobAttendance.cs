@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Trainers;
@@ -26,6 +27,10 @@ internal sealed class JobAttendance : IAsyncDisposable
     private readonly PresenceLink _link;
     private readonly OpenJobs _jobs;
     private readonly bool _stays;
+    private readonly string _name;
+
+    /// <summary>Completes when a pause first keeps the node out of a job. Any node then needs a presence stream.</summary>
+    private readonly TaskCompletionSource _firstPause = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The job that has passed every check, until it ends or is refused. <see cref="FollowQueueAsync"/> also clears it.</summary>
     private volatile JobOffer? _previewed;
@@ -40,6 +45,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     {
         Owner = owner;
         _stays = stays;
+        _name = options.Name;
         _link = new PresenceLink(options, servers, owner, _holds);
         _jobs = new OpenJobs(owner, _memories);
         Turn = _link.Turn;
@@ -49,6 +55,9 @@ internal sealed class JobAttendance : IAsyncDisposable
 
     /// <summary>Called with each announcement of a job, before its dataset is opened.</summary>
     public Action<RunId>? Announced { get; init; }
+
+    /// <summary>The owner's pause and the jobs that the owner has left; null in a local run.</summary>
+    public NodeControls? Controls { get; init; }
 
     /// <summary>The job of the current attempt to join; null until it is announced.</summary>
     public JobOffer? Offer { get; private set; }
@@ -83,7 +92,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     public async Task<(bool Succeeded, string Reason)> RunAsync(Node node, CancellationToken stop)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var presence = HasPresence ? Task.WhenAll(_link.RunAsync(over.Token), FollowQueueAsync(over.Token)) : Task.CompletedTask;
+        var presence = KeepPresenceAsync(over.Token);
         try
         {
             return await AttendAsync(node, stop);
@@ -114,7 +123,7 @@ internal sealed class JobAttendance : IAsyncDisposable
 
             _holds.Remove(now.HasEnded);
             ForgetEndedPreview(now);
-            await _jobs.CloseAsync((_, job) => now.HasEnded(job));
+            await CloseAsync((_, job) => now.HasEnded(job));
             if (now.Run is { } run && !_holds.Bars(run, now.Connection))
             {
                 return waited;
@@ -125,7 +134,30 @@ internal sealed class JobAttendance : IAsyncDisposable
     }
 
     /// <summary>Whether to see a run's job before joining, so that the run does not count on a node that then refuses.</summary>
-    public bool Previews(RunId run) => (HasPresence || Owner.HasNamedDatasets || _holds.Has(run)) && run != _previewed?.Run;
+    public bool Previews(RunId run)
+    {
+        bool mayRefuse = HasPresence || Owner.HasNamedDatasets || _holds.Has(run);
+        return (mayRefuse && run != _previewed?.Run) || Controls?.HoldupOf(run) is not null;
+    }
+
+    /// <summary>
+    /// Returns unless the owner has paused the node or left the announced job. The exception ends the connection to the run, without a
+    /// refusal of the round, which would end the job for all. To the protocol the node is then lost, as a party and as a leader.
+    /// </summary>
+    /// <exception cref="NodeRefusedException">The owner keeps the node out.</exception>
+    public void RequireNotStopped()
+    {
+        var run = Offer!.Run;
+        if (Controls?.HoldupOf(run) is not { } holdup)
+        {
+            return;
+        }
+
+        string job = Offer.Brief.Number > 0 ? $"job {Offer.Brief.Number}" : "the job";
+        string reason = holdup == Holdup.Left ? $"its owner has left {job}" : holdup.Told;
+        var lasting = holdup with { IsLifted = () => Controls.HoldupOf(run) != holdup };
+        throw lasting.ToException(_name, reason);
+    }
 
     /// <summary>The number of other training jobs that may come between two rounds of a run without changing its result.</summary>
     public uint KeptJobsOf(RunId run)
@@ -149,9 +181,13 @@ internal sealed class JobAttendance : IAsyncDisposable
     {
         Offer = offer;
         Announced?.Invoke(offer.Run);
+        RequireNotStopped();
         var equipped = _jobs.Equip(node, offer);
         LastRules = equipped.Owner ?? new OwnerRules(new OwnerPolicy());
-        return equipped;
+
+        // Answers are charged and sent beside the node's loop, which may not have noticed the owner's action yet.
+        Action withhold = () => WithholdIfStopped(offer.Run);
+        return equipped with { BeforeAnswer = withhold + equipped.BeforeAnswer, BeforeVector = withhold + equipped.BeforeVector };
     }
 
     /// <summary>The rules for the job that the node saw last, which may be of a reloaded policy; null before the first job.</summary>
@@ -169,8 +205,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     {
         // A queue can wait for other parties. A single job fails in its first round instead, with the reason.
         // An owner is never asked to approve a plan that the policy refuses.
-        bool refusesNow =
-            Offer!.Brief.Number > 0 || Offer.Declaration is { Protection: Learning.Protection.Approved } or { NeedsApproval: true };
+        bool refusesNow = Offer!.Brief.Number > 0 || Offer.Declaration is { Protection: Protection.Approved } or { NeedsApproval: true };
         if (refusesNow && node.HasData && DisclosureGate.Of(node).AsParty(Offer.Terms) is { } refusal)
         {
             throw new Holdup(refusal.Told).ToException(node.Name, refusal.Reason);
@@ -196,6 +231,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     {
         _previewed = Offer;
         _rejection = null;
+        Controls?.Add(Offer!);
         _holds.Remove(job => job == Offer!.Brief.Number);
     }
 
@@ -210,7 +246,7 @@ internal sealed class JobAttendance : IAsyncDisposable
                 var outcome = await node.RunAsync(_memories, stop);
                 var finished = Offer!.Run;
                 _previewed = null;
-                await _jobs.CloseAsync((run, _) => run == finished.ToString());
+                await CloseAsync((run, _) => run == finished.ToString());
                 if (!_stays && !_jobs.HasSuspended)
                 {
                     return outcome;
@@ -223,7 +259,7 @@ internal sealed class JobAttendance : IAsyncDisposable
             catch (NodeRefusedException refusal)
             {
                 bool isNews = Hold(refusal);
-                bool waits = refusal.Holdup?.Kind is HoldKind.Approval or HoldKind.Loading;
+                bool waits = refusal.Holdup?.Kind is HoldKind.Approval or HoldKind.Loading or HoldKind.Paused;
                 if (!_stays && !waits && (!_jobs.HasSuspended || IsAboutOpenJob(refusal)))
                 {
                     throw;
@@ -239,6 +275,41 @@ internal sealed class JobAttendance : IAsyncDisposable
         }
     }
 
+    private async Task KeepPresenceAsync(CancellationToken stop)
+    {
+        if (!HasPresence)
+        {
+            await _firstPause.Task.WaitAsync(stop);
+        }
+
+        FollowPause();
+        await Task.WhenAll(_link.RunAsync(stop), FollowQueueAsync(stop));
+    }
+
+    private void FollowPause()
+    {
+        bool isPaused = Controls is { IsPaused: true };
+        if (isPaused != _holds.IsPaused)
+        {
+            _holds.IsPaused = isPaused;
+            Owner.Tell(isPaused ? $"{_name} is paused, and answers nothing until `demofl node resume`." : $"{_name} is resumed.");
+        }
+    }
+
+    private void WithholdIfStopped(RunId run)
+    {
+        if (Controls?.HoldupOf(run) is { } holdup)
+        {
+            throw new NoAnswerException(holdup.Told);
+        }
+    }
+
+    private Task CloseAsync(Func<string, uint, bool> hasEnded)
+    {
+        Controls?.Remove(hasEnded);
+        return _jobs.CloseAsync(hasEnded);
+    }
+
     private static bool IsNotASite(NodeRefusedException refusal) =>
         (refusal.InnerException as RpcException)?.GetRpcStatus()?.GetDetail<ErrorInfo>()?.Reason == "NOT_A_SITE";
 
@@ -251,6 +322,23 @@ internal sealed class JobAttendance : IAsyncDisposable
         if (Offer is null || refusal.Holdup is not { } holdup)
         {
             return !IsNotASite(refusal) && Interlocked.Exchange(ref _rejection, refusal.Message) != refusal.Message;
+        }
+
+        if (holdup.Kind == HoldKind.Loading)
+        {
+            // The job's code is starting, so the owner can already leave the job.
+            Controls?.Add(Offer);
+        }
+
+        if (holdup.Kind == HoldKind.Paused)
+        {
+            _firstPause.TrySetResult();
+        }
+
+        if (Controls?.HoldupOf(Offer.Run) is not null)
+        {
+            // A training outlasts its connection, and may belong to a job that has lost its turn.
+            _ = _memories.Training.CancelAsync(Controls.IsPaused ? null : Offer.Run);
         }
 
         var hasChanged = _jobs.DataOf(Offer.Run)?.HasChanged;
@@ -302,6 +390,7 @@ internal sealed class JobAttendance : IAsyncDisposable
         long swept = TimeProvider.System.GetTimestamp();
         while (await timer.WaitForNextTickAsync(stop))
         {
+            FollowPause();
             _holds.RemoveLifted();
 
             // A deleted job's state stays for some days, so its removal can fall due without a new notice.
@@ -311,6 +400,7 @@ internal sealed class JobAttendance : IAsyncDisposable
                 applied = now;
                 swept = TimeProvider.System.GetTimestamp();
                 ForgetEndedPreview(now);
+                Controls?.Remove((_, job) => now.HasEnded(job));
                 Owner.Close((_, job) => now.HasEnded(job));
                 Owner.RemoveState(now.IsGone);
             }

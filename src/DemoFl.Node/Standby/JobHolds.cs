@@ -9,9 +9,21 @@ internal sealed class JobHolds
     private readonly Lock _gate = new();
     private readonly ChangeSignal _change = new();
     private readonly OrderedDictionary<uint, Entry> _holds = [];
+    private volatile bool _isPaused;
 
-    /// <summary>Completes when a hold is set or removed.</summary>
+    /// <summary>Completes when a hold is set or removed, and when <see cref="IsPaused"/> changes.</summary>
     public Task Change => _change.Next;
+
+    /// <summary>Whether the server is told that the owner has paused the node, also while there is no job.</summary>
+    public bool IsPaused
+    {
+        get => _isPaused;
+        set
+        {
+            _isPaused = value;
+            _change.Raise();
+        }
+    }
 
     public JobHold[] ToWire() => [.. Snapshot().Select(entry => entry.ToWire())];
 

@@ -208,6 +208,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
                 Holds = { holds.ToWire() },
                 Roster = RosterExchange.StandingOf(options.Trust),
                 Version = ProgramVersion,
+                Paused = holds.IsPaused,
                 AuthorityEndsUnixS = uint.CreateSaturating(Servers.Min(server => server.AuthorityEnd)?.ToUnixTimeSeconds() ?? 0),
             },
         };

@@ -7,6 +7,7 @@ import { count, isPlan } from './words.js'
 const OWNERS = {
   deciding: 'has not decided yet',
   loading: 'its node checks the plan against its table',
+  paused: 'has paused its node',
   joined: 'takes part',
   online: 'is online',
   offline: 'is offline',
@@ -27,7 +28,7 @@ function openPlans(jobs, results) {
 }
 
 /** The owners who hold up a plan. A job without a plan has none. */
-export const awaitedOwners = plan => (plan?.owners ?? []).filter(owner => ['deciding', 'refused'].includes(owner.state))
+export const awaitedOwners = plan => (plan?.owners ?? []).filter(owner => ['deciding', 'paused', 'refused'].includes(owner.state))
 
 const item = (state, name, ...lines) =>
   html('li', { 'data-state': state }, html('strong', { text: name }), ...lines.filter(Boolean).map(text => html('span', { text })))

@@ -11,7 +11,7 @@ const [REASONS, NAMES] = [6, 4]
 const NEXT = {
   Declined: 'Its owner’s settings refuse this round, for the reason shown. The node takes part again in the next round that they allow.',
   Left: 'It reconnects automatically while its process runs. Its last log line tells its owner whether it waits for an approval or needs a restart.',
-  Held: 'It is online, and joins by itself once its owner has approved or fixed this.',
+  Held: 'It is online, and joins by itself once its owner has approved, fixed or resumed it, unless its owner has left the job.',
   Returned: 'No action needed: it takes part again from the next round.',
   Late: 'If this happens in every round, raise upload-deadline to twice what the slowest owner needs and set deadline-cap above it, or lower fraction.',
   Unheld: 'No action needed if it happened once. Otherwise its connection to a leader is slow or broken; the node’s log names the leader.',

@@ -63,6 +63,7 @@ internal sealed class SiteReasons(QueuedJob record, KnownSites sites, CurrentRun
         {
             HoldKind.Approval => JobWait.Approval,
             HoldKind.Loading => JobWait.Loading,
+            HoldKind.Paused => JobWait.Paused,
             _ => JobWait.Refused,
         };
 }

@@ -62,7 +62,7 @@ internal sealed record PlanRow(IReadOnlyList<string> Sites, IReadOnlyList<Questi
 /// <summary>A question with its keys, as the analyst wrote them.</summary>
 internal sealed record QuestionRow(string Name, IReadOnlyDictionary<string, string> Keys);
 
-/// <summary>A site of an open plan. Its state is deciding, loading, refused, joined, online, offline or excluded.</summary>
+/// <summary>A site of an open plan. Its state is deciding, loading, paused, refused, joined, online, offline or excluded.</summary>
 internal sealed record OwnerRow(string Name, string State, string? Reason = null)
 {
     public static OwnerRow Of(string name, OnlineNode? node, JobEntry job) =>
@@ -70,6 +70,7 @@ internal sealed record OwnerRow(string Name, string State, string? Reason = null
         {
             { Kind: HoldKind.Refused } hold => new(name, "refused", hold.Reason),
             _ when node is null or { Left: true } => new(name, "offline"),
+            _ when node.Paused => new(name, "paused"),
             { Kind: HoldKind.Approval } => new(name, "deciding"),
             { Kind: HoldKind.Loading } => new(name, "loading"),
             _ => new(name, node is { InRun: true } && job.State == JobState.Running ? "joined" : "online"),

@@ -75,8 +75,9 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
 
     private static OnlineRow ToRow(OnlineNode node)
     {
-        var holds = node.Holds.Select(hold => $"job {hold.Job}: {hold.Reason}");
-        var reasons = holds.Append(Wire.RosterMessages.Words(node.Roster)).Where(text => text != "");
+        string pause = node.Paused ? "paused by its owner" : "";
+        var holds = node.Holds.Where(hold => hold.Kind != HoldKind.Paused).Select(hold => $"job {hold.Job}: {hold.Reason}");
+        var reasons = holds.Prepend(pause).Append(Wire.RosterMessages.Words(node.Roster)).Where(text => text != "");
         return new OnlineRow(node.Name, node.Datasets, node.InRun, [.. reasons], node.WithoutData);
     }
 

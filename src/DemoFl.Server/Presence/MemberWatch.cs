@@ -61,7 +61,7 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
                 return [];
             }
 
-            var refusals = Holds.Where(hold => hold.Value.Kind == HoldKind.Refused);
+            var refusals = Holds.Where(hold => hold.Value.Kind is HoldKind.Refused or HoldKind.Paused);
             return [.. members.Except(refusals.Select(hold => hold.Key))];
         }
     }

@@ -89,6 +89,7 @@ internal sealed class NodePresence
                 Holds = { report.Holds },
                 Roster = report.Roster,
                 WithoutData = !session.HasData,
+                Paused = report.Paused,
             };
             _online[session.Node] = (session, node);
             _departed.Remove(session.Node);

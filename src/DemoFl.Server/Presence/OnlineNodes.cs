@@ -36,6 +36,7 @@ internal static class OnlineNodes
                 Holds = { node.Holds.Where(hold => shows(hold.Job) && IsOpen(hold.Job)) },
                 InRun = inRun.Contains(node.Name),
                 Left = node.Left,
+                Paused = node.Paused,
                 WithoutData = node.WithoutData || spares.Contains(node.Name),
                 Roster = doubts.GetValueOrDefault(node.Name) ?? node.Roster,
             };

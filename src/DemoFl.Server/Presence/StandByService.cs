@@ -139,7 +139,7 @@ internal sealed class StandByService(
                 string job = held.Job == 0 ? "the job" : $"job {held.Job}";
 
                 // A queue shows each wait to the job's author. A server with a single job prints only this line.
-                var level = held is { Kind: HoldKind.Approval, Job: > 0 } ? LogLevel.Information : LogLevel.Warning;
+                var level = held is { Kind: HoldKind.Approval or HoldKind.Paused, Job: > 0 } ? LogLevel.Information : LogLevel.Warning;
                 Log.JobHeld(logger, level, session.Credentials.Name, job, held.Reason);
             }
         }

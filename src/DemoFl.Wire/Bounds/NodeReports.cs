@@ -20,6 +20,7 @@ internal static class NodeReports
             Roster = report.Roster is { } roster ? RosterMessages.Checked(roster) : null,
             Version = Version.TryParse(report.Version, out var version) ? version.ToString() : "",
             AuthorityEndsUnixS = report.AuthorityEndsUnixS,
+            Paused = report.Paused,
         };
 
     /// <summary>Shortens the reason to one line. An unknown kind counts as a refusal.</summary>

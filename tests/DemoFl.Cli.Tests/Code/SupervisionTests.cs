@@ -32,6 +32,8 @@ public sealed class SupervisionTests : CodeFolderTests
         JobEnded,
         JobReplaced,
         NodeStopped,
+        NodePaused,
+        JobLeft,
     }
 
     public static IEnumerable<object[]> Cases =>
@@ -73,6 +75,12 @@ public sealed class SupervisionTests : CodeFolderTests
                 break;
             case Ending.JobReplaced:
                 party.Open(OfferOf(isTraining, run: 2));
+                break;
+            case Ending.NodePaused:
+                host.Controls!.Pause();
+                break;
+            case Ending.JobLeft:
+                host.Controls!.Leave(RunningJob.Of(offer));
                 break;
             default:
                 await party.DisposeAsync();

@@ -72,6 +72,12 @@ internal static class CasesOfRuns
             f => [.. NodeLine(f), "--page", "0.0.0.0:0"],
         ["There is no steward '{name}' in {folder}. `demofl node steward` lists them."] =
             f => ["node", "steward", "maria", "--remove", "--state", f.Path],
+        ["No such node of this release has run with the state folder {folder}. Check --config and --name."] =
+            f => ["node", "pause", "--name", "nobody", "--state", StateOf(f, "north")],
+        ["Several nodes share the state folder: {names}. Choose one with --name."] =
+            f => ["node", "pause", "--state", StateOf(f, "north", "south")],
+        ["The node does not take part in job {n}. `demofl node leave` lists its running jobs."] =
+            f => ["node", "leave", "7", "--state", StateOf(f, "north")],
         ["The steward's name is not valid; use {rule}."] =
             f => ["node", "steward", "../maria", "--state", f["state"]],
         ["--tls-cert and --tls-key go together."] =
@@ -116,5 +122,11 @@ internal static class CasesOfRuns
         Directory.CreateDirectory(Path.GetDirectoryName(f["hub", file])!);
         File.WriteAllText(f["hub", file], "");
         return f["hub"];
+    }
+
+    private static string StateOf(TemporaryFolder folder, params string[] nodes)
+    {
+        Array.ForEach(nodes, node => new Node.Standby.NodeControls(folder["state"], node).Register());
+        return folder["state"];
     }
 }

@@ -77,6 +77,45 @@ public sealed class OwnerPageAccessTests : FolderTests
     }
 
     [Theory]
+    [InlineData("pause", 200)]
+    [InlineData("resume", 200)]
+    [InlineData("leave", 409)]
+    public async Task Control_WithoutSessionOrFromAnotherOrigin_ChangesNothing(string action, int statusIfAllowed)
+    {
+        using var owner = new DataOwner(policy: null, Folder.Path);
+        var host = HostOf(owner) with { Events = new EventLines(TextWriter.Null) };
+        var controls = new Node.Standby.NodeControls(Folder.Path, host.Name);
+        if (action == "resume")
+        {
+            controls.Pause();
+        }
+
+        string key = new Stewards(Folder.Path).Add("maria");
+        await using var decisions = new DecisionLog(host);
+        await using var page = (WebApplication)await PageHost.StartAsync(new(host, [], decisions), new(IPAddress.Loopback, 0), null);
+        using var http = new HttpClient { BaseAddress = new Uri(page.Urls.Single()) };
+        using var signedIn = await http.PostAsJsonAsync("api/session", new { key });
+
+        Assert.Equal(401, await ActAsync());
+        http.DefaultRequestHeaders.Add(PageSessions.Header, await signedIn.Content.ReadFromJsonAsync<string>());
+        Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync($"api/{action}")).StatusCode);
+        http.DefaultRequestHeaders.Add("Origin", "https://other.example");
+        Assert.Equal(403, await ActAsync());
+        Assert.Equal(action == "resume", controls.IsPaused);
+
+        http.DefaultRequestHeaders.Remove("Origin");
+        Assert.Equal(statusIfAllowed, await ActAsync());
+        Assert.Equal(action == "pause", controls.IsPaused);
+        Assert.False(controls.HasLeft("../unknown"));
+
+        async Task<int> ActAsync()
+        {
+            using var answer = await http.PostAsJsonAsync($"api/{action}", new LeaveCall("../unknown"));
+            return (int)answer.StatusCode;
+        }
+    }
+
+    [Theory]
     [InlineData("node.example", "https://node.example", 200)]
     [InlineData("127.0.0.1", "https://node.example", 200)]
     [InlineData("localhost", "http://localhost", 200)]

@@ -15,7 +15,9 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     public required string StateFolder { get; init; }
 
     /// <summary>The person whom the node log names for a decision.</summary>
-    public string Decider { get; init; } = $"{Environment.UserName} (command line)";
+    public string Decider { get; init; } = CommandLineUser;
+
+    public static string CommandLineUser => $"{Environment.UserName} (command line)";
 
     /// <summary>The code to print with the request. Lists leave it out, because it can be long.</summary>
     public RequestSection[] Code { get; init; } = [];

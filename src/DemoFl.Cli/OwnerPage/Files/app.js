@@ -2,9 +2,10 @@
 
 import { set } from '../console/draw.js'
 import { call, client, onSubmit, Refusal } from '../pages/api.js'
-import { drawFacts, drawNotes } from '../pages/parts.js'
+import { listenToConfirmations } from './confirm.js'
 import { panelOf, timeText } from './panels.js'
-import { closeRequest, drawList, drawRequest, listenToDecisions } from './requests.js'
+import { closeRequest, drawList, drawRequest } from './requests.js'
+import { drawStatus, listenToPauses } from './status.js'
 
 const POLL = 2000
 const OVERDUE = 8000
@@ -29,14 +30,6 @@ let isPending = false
 function waitingText(count) {
   if (count === 0) return 'Nothing waits for your decision'
   return count === 1 ? '1 request waits for your decision' : `${count} requests wait for your decision`
-}
-
-function drawStatus({ absence, job, refusals }) {
-  set($('link'), { text: absence ? 'Not connected' : 'Connected', 'data-kind': absence ? 'bad' : 'good' })
-  set($('absence'), { text: absence ?? 'Your node is connected to the federation’s server.' })
-  set($('idle'), { hidden: Boolean(job) })
-  drawFacts($('job'), [['Job', job?.number], ['Name', job?.name], ['Task', job?.task], ['Analyst', job?.author], ['Purpose', job?.purpose]])
-  drawNotes($('refusals'), refusals)
 }
 
 function draw(node, section, digest) {
@@ -66,7 +59,7 @@ function draw(node, section, digest) {
 function drawStale(reason, section) {
   document.title = 'Out of date · DemoFl'
   set($('problem'), { text: heard ? `${reason} Last update: ${timeText(heard)}.` : reason })
-  for (const id of ['status', 'waiting']) set($(id), { hidden: true })
+  for (const id of ['status', 'waiting', 'paused']) set($(id), { hidden: true })
   if (section === 'requests') set($('title'), { text: 'This page is out of date' })
   if (TITLES.has(section)) drawnHash = null
 }
@@ -126,6 +119,7 @@ onSubmit($('sign-in'), async form => {
   begin()
 })
 $('sign-out').addEventListener('click', () => call('DELETE', 'api/session').then(forget, forget))
-listenToDecisions(refresh)
+listenToConfirmations(refresh)
+listenToPauses()
 addEventListener('hashchange', refresh)
 begin()

@@ -1,10 +1,11 @@
 // Lists of requests, one request in full, and deciding. A request's address has its digest, so its text never changes under the reader.
 
 import { card } from '../console/cards.js'
-import { html, keyed, set } from '../console/draw.js'
-import { call, onSubmit } from '../pages/api.js'
+import { html, keyed } from '../console/draw.js'
+import { call } from '../pages/api.js'
 import { drawFacts } from '../pages/parts.js'
 import { codeOf } from './code.js'
+import { ask } from './confirm.js'
 import { timeText } from './panels.js'
 
 const CHIPS = {
@@ -42,9 +43,6 @@ const $ = id => document.getElementById(id)
 /** The request that was last shown in full. */
 let read = null
 
-/** The decision that the dialog asks to confirm. */
-let intended = null
-
 export const nameOf = ({ number, kind }) => `Request${number ? ` ${number}` : ''}: ${KINDS[kind] ?? `a ${kind}`}`
 
 const addressOf = request => `#/request/${request.digest}`
@@ -71,16 +69,14 @@ export const drawList = requests => keyed($('list'), requests, keyOf, linkTo, ()
 function buttonFor(request, action) {
   const { label, consequence } = ACTIONS[action]
   const button = html('button', { type: 'button', text: label })
-  button.addEventListener('click', () => {
-    intended = { digest: request.digest, state: request.state, action }
-    $('decide').reset()
-    set($('decide').querySelector('.wrong'), { text: '' })
-    set($('question'), { text: action === 'revoke' ? 'Revoke this decision?' : `${label} this request?` })
-    set($('consequence'), { text: (action === 'approve' && request.text.risk === 'High' ? 'Its risk is high. ' : '') + consequence })
-    set($('note-field'), { hidden: action !== 'deny' || !request.takesNote })
-    set($('yes'), { text: `Yes, ${action}` })
-    $('confirm').showModal()
-  })
+  const dialog = {
+    question: action === 'revoke' ? 'Revoke this decision?' : `${label} this request?`,
+    consequence: (action === 'approve' && request.text.risk === 'High' ? 'Its risk is high. ' : '') + consequence,
+    verb: action,
+    takesNote: action === 'deny' && request.takesNote,
+  }
+  const decide = note => call('POST', 'api/decisions', { digest: request.digest, state: request.state, action, note })
+  button.addEventListener('click', () => ask(dialog, decide))
   return button
 }
 
@@ -120,12 +116,3 @@ export function drawRequest(digest, requests) {
 }
 
 export const closeRequest = () => keyed($('request'), [])
-
-export function listenToDecisions(refresh) {
-  $('cancel').addEventListener('click', () => $('confirm').close())
-  onSubmit($('decide'), async () => {
-    await call('POST', 'api/decisions', { ...intended, note: $('note').value.trim() }).finally(refresh)
-    $('confirm').close()
-    $('title').focus()
-  })
-}
