@@ -79,7 +79,8 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
         }
         catch (NodeRefusedException e)
         {
-            _absence = e.Message;
+            // A node that only sits a job out is still at its server, also while it looks at that job again.
+            _absence = e.Holdup is not null && options.Jobs is { IsConnected: true } ? null : e.Message;
             throw;
         }
     }

@@ -111,6 +111,40 @@ public sealed class NodeControlTests : FolderTests
     }
 
     [Fact]
+    public async Task Pause_InAnApprovedPlan_NeedsNoSecondDecision()
+    {
+        const string Questions = """{"a":{"task":"table-one","by":"ill"},"b":{"task":"regression","formula":"x~ill"}}""";
+        await using var federation = await StartTrainingAsync(host => host with { KeepsBook = true, Allowed = [] });
+        var sent = ActOnceAfterRound(federation, 1, Alice.Pause);
+        var job = federation.RunAsync(1, $"task=study dataset=trial sites=alice,bob,carol questions={Questions}");
+        await federation.HoldAsync(1, HoldKind.Approval);
+        Assert.Single(ShownRequest.In(Folder["state"], new ApprovalPlaces(Folder["state"]).All())).Approve();
+        await federation.HoldAsync(1, HoldKind.Paused);
+        Assert.Equal(await sent, Vectors("alice"));
+
+        Alice.Resume();
+
+        Assert.NotNull(await job);
+        Assert.Single(ShownRequest.In(Folder["state"], new ApprovalPlaces(Folder["state"]).All()));
+    }
+
+    [Fact]
+    public async Task Leave_OfOneOfFourSites_LetsTheOthersFinishWithKMinParties()
+    {
+        await using var federation = await StartTrainingAsync(host => host);
+        File.Copy(Folder["bob-trial.csv"], Folder["dora-trial.csv"]);
+        File.Copy(Folder["bob-registry.csv"], Folder["dora-registry.csv"]);
+        _ = federation.Start("dora");
+        var sent = ActOnceAfterRound(federation, 2, () => Alice.Leave(Alice.Controls.RunningJobs().Single()));
+
+        Assert.NotNull(await federation.RunAsync(1, $"{Training} parties=4"));
+
+        Assert.Equal(await sent, Vectors("alice"));
+        var commits = LogOf("bob").Where(line => line.Event == LogKind.Ended && line.Text(LogField.Outcome) == "committed");
+        Assert.Equal(["4", "3"], commits.Select(line => line.Text(LogField.Parties)).Distinct());
+    }
+
+    [Fact]
     public async Task Readiness_OfAPausedNode_SaysSoAndStaysReady()
     {
         var events = new StringWriter();
@@ -176,7 +210,7 @@ public sealed class NodeControlTests : FolderTests
         federation.WriteTables("trial", 1);
         federation.WriteTables("registry", 1);
         _ = federation.Start("alice", ofAlice);
-        Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name));
+        Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name, host => host with { Allowed = ["study"] }));
         return federation;
     }
 
