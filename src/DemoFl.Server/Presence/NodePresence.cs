@@ -108,6 +108,7 @@ internal sealed class NodePresence
                 Holds = { report.Holds },
                 Roster = report.Roster,
                 WithoutData = !session.HasData,
+                Paused = report.Paused,
             };
             _online[session.Node] = (session, node);
             _projects[session.Node] = [.. report.Projects];

@@ -24,6 +24,7 @@ internal static class NodeReports
             Roster = report.Roster is { } roster ? RosterMessages.Checked(roster) : null,
             Version = Version.TryParse(report.Version, out var version) ? version.ToString() : "",
             AuthorityEndsUnixS = report.AuthorityEndsUnixS,
+            Paused = report.Paused,
         };
 
     /// <summary>Drops a scope that is too long. An unknown state counts as pending.</summary>
