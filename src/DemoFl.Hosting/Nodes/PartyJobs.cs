@@ -151,6 +151,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public void Close(Func<string, uint, bool> hasEnded)
     {
         Code.Close(hasEnded);
+        Consent.Projects.Close(hasEnded);
         try
         {
             Consent.Forget(hasEnded);

@@ -28,6 +28,9 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
     /// <summary>The table of each project as it was last read, by the project's ID.</summary>
     private readonly ConcurrentDictionary<string, ReadTable> _tables = new();
 
+    /// <summary>The open jobs that have had an answer, with their numbers.</summary>
+    private readonly ConcurrentDictionary<RunId, uint> _begun = new();
+
     public ProjectReports Reports { get; } = new(host.Owner.State, host.NameOf(party), host.Clock ?? TimeProvider.System);
 
     private TimeProvider Clock => host.Clock ?? TimeProvider.System;
@@ -64,7 +67,12 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
 
         try
         {
-            RequireApproved(offer, project, consent);
+            // A job that has begun ends with the approval, and does not wait for a new one.
+            if (!_begun.ContainsKey(offer.Run))
+            {
+                RequireApproved(offer, project, consent);
+            }
+
             RequireWithinScope(offer, project);
             if (project.Terms.Schema is { } schema && !JobOf(offer).IsProposal)
             {
@@ -159,7 +167,17 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
             project.Charge(new ProjectCounts(Rounds: 1), key: null);
         }
 
+        _begun[offer.Run] = offer.Brief.Number;
         return book;
+    }
+
+    /// <summary>Forgets the jobs that have ended, given by run id and number. One that is resumed can wait for a new approval.</summary>
+    public void Close(Func<string, uint, bool> hasEnded)
+    {
+        foreach (var job in _begun.Where(job => hasEnded($"{job.Key}", job.Value)))
+        {
+            _begun.TryRemove(job);
+        }
     }
 
     private static ProjectJob JobOf(JobOffer offer)

@@ -47,7 +47,10 @@ internal sealed class JobHolds
         lock (_gate)
         {
             _holds.Remove(offer.Brief.Number, out var before);
-            _holds[offer.Brief.Number] = new Entry(offer.Brief.Number, offer.Run, holdup, message, connection);
+            _holds[offer.Brief.Number] = new Entry(offer.Brief.Number, offer.Run, holdup, message, connection)
+            {
+                IsFinal = IsFinal(offer, holdup),
+            };
             if (_holds.Count > NodeReports.MaxHolds)
             {
                 _holds.RemoveAt(0);
@@ -63,6 +66,10 @@ internal sealed class JobHolds
     public void RemoveLoading() => Remove(Snapshot().Where(e => e.Holdup.Kind == HoldKind.Loading));
 
     public void RemoveLifted() => Remove(Snapshot().Where(e => e.Holdup.IsLifted?.Invoke() == true));
+
+    /// <summary>A project's job has weeks to find its sites, so a refusal ends it. A proposal stays, because other owners still decide.</summary>
+    private static bool IsFinal(JobOffer offer, Holdup holdup) =>
+        offer.Project is not "" && offer.Declaration != Learning.ProjectDeclaration.Proposal && holdup is { Kind: HoldKind.Refused, MayPass: false };
 
     private void Remove(IEnumerable<Entry> entries)
     {
@@ -89,6 +96,8 @@ internal sealed class JobHolds
 
     private sealed record Entry(uint Job, RunId Run, Holdup Holdup, string Message, int Connection)
     {
-        public JobHold ToWire() => NodeReports.Hold(Job, Holdup.Kind, Holdup.Told);
+        public bool IsFinal { get; init; }
+
+        public JobHold ToWire() => NodeReports.Hold(Job, Holdup.Kind, Holdup.Told, IsFinal);
     }
 }

@@ -189,7 +189,18 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         bool hasFixedParties = run.WaitsForParties && wait.Lack is CoordinatorEvent.WaitingForParties;
         string untimed = hasFixedParties && run.Contacts.IsEmpty ? "party-deadline counts once a node has joined" : NoDeadline;
         account = account with { GatherDeadline = GatherDeadline(run), WithoutDeadline = isBlocked ? untimed : null };
-        return state with { Wait = account, Deadline = account.GatherDeadline, IsBlocked = isBlocked };
+        return state with { Wait = account, Deadline = account.GatherDeadline, IsBlocked = isBlocked, Refusal = FinalRefusal(account, run) };
+    }
+
+    /// <summary>The final refusals, if they leave too few of the job's sites. Only training that has begun can do with its k-min.</summary>
+    private string? FinalRefusal(WaitAccount account, LiveRun run)
+    {
+        var refusing = Array.FindAll(account.Sites, site => site.IsFinal);
+        bool mayLoseSites = job.Definition.Task.HasModel && !run.WaitsForParties && run.Rounds.Committed > 0;
+        int needed = mayLoseSites ? job.Rules.KMin : job.Rules.MinimumNodes;
+        bool isHopeless = refusing is not [] && job.Description.Sites.Count - refusing.Length < needed;
+        var clauses = SiteClauses.Of(refusing.Select(site => KeyValuePair.Create(site.Site, site.Reason)));
+        return isHopeless ? $"a site that the job needs does not take part{clauses}" : null;
     }
 
     private TurnState AwaitingKeys(TurnState state, LiveRun run, CoordinatorWait wait, JobWait[] doubts)

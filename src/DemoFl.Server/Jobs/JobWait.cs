@@ -22,4 +22,7 @@ internal sealed record JobWait(string Site, string Cause, string Reason)
 
     /// <summary>Whether only the job's run can tell that the reason is gone, so that it stands until the job's next turn.</summary>
     public bool IsFromRun { get; init; }
+
+    /// <summary>Whether the site says that it will not join.</summary>
+    public bool IsFinal { get; init; }
 }

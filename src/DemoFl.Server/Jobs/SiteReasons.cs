@@ -31,7 +31,7 @@ internal sealed class SiteReasons(QueuedJob record, KnownSites sites, CurrentRun
 
         if (_holds.TryGetValue(name, out var hold))
         {
-            return new JobWait(name, CauseOf(hold), SiteObstacles.Words(hold));
+            return new JobWait(name, CauseOf(hold), SiteObstacles.Words(hold)) { IsFinal = hold.IsFinal };
         }
 
         return _online.Contains(name)

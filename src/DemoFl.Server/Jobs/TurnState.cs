@@ -18,6 +18,9 @@ internal sealed record TurnState(bool HasAdvanced, TimeSpan Stalled, bool IsBloc
     /// <summary>Whether it backs off between aborts that count towards its limit.</summary>
     public bool CountsAborts { get; init; }
 
+    /// <summary>The reason why it cannot go on, if a site that it needs has refused for good; otherwise null.</summary>
+    public string? Refusal { get; init; }
+
     /// <summary>Whether an operator has paused it.</summary>
     public bool IsPaused { get; init; }
 

@@ -37,6 +37,12 @@ internal sealed class TurnSupervisor(JobSchedule schedule, JobStore store, Known
                 await PublishAsync(record, state.Wait);
             }
 
+            if (state.Refusal is { } refusal)
+            {
+                run.Stop(TimeSpan.Zero);
+                return new TurnEnd(JobState.Failed, refusal);
+            }
+
             var queued = Array.FindAll(store.All, job => job.State == JobState.Waiting);
             await RefreshWaitsAsync(queued);
             var decision = schedule.Decide(entry, state, queued, census);

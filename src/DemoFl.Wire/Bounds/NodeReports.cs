@@ -19,7 +19,7 @@ internal static class NodeReports
         new()
         {
             Datasets = { Field.List(Field.Present(report, "report").Datasets, "report.datasets", MaxDatasets, DatasetName) },
-            Holds = { Field.List(report!.Holds, "report.holds", MaxHolds, hold => Hold(hold.Job, hold.Kind, hold.Reason)) },
+            Holds = { Field.List(report!.Holds, "report.holds", MaxHolds, hold => Hold(hold.Job, hold.Kind, hold.Reason, hold.IsFinal)) },
             Projects = { Field.List(report.Projects, "report.projects", MaxProjects, Checked) },
             Roster = report.Roster is { } roster ? RosterMessages.Checked(roster) : null,
             Version = Version.TryParse(report.Version, out var version) ? version.ToString() : "",
@@ -38,10 +38,11 @@ internal static class NodeReports
         };
 
     /// <summary>Shortens the reason to one line. An unknown kind counts as a refusal.</summary>
-    public static JobHold Hold(uint job, HoldKind kind, string reason) =>
+    public static JobHold Hold(uint job, HoldKind kind, string reason, bool isFinal = false) =>
         new()
         {
             Job = job,
+            IsFinal = isFinal,
             Kind = Enum.IsDefined(kind) ? kind : HoldKind.Refused,
             Reason = string.Concat(reason.Take(MaxReasonLength).Select(c => char.IsControl(c) || char.IsSurrogate(c) ? ' ' : c)),
         };

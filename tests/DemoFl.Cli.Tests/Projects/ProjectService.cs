@@ -120,6 +120,14 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         return await Connect(_stop.Token).ReadAsync(job, RunResults.Text) ?? "";
     }
 
+    /// <summary>Waits for a job that must fail with these words.</summary>
+    public async Task FailureAsync(uint number, string words)
+    {
+        var job = await EndOfAsync(number);
+        Assert.Equal(JobState.Failed, job.State);
+        Assert.Contains(words, job.Reason, StringComparison.Ordinal);
+    }
+
     public async Task<string> AskAsync(params string[] keys) => await ResultAsync(await SubmitAsync(keys));
 
     /// <summary>Waits until a job's account of its wait has these words, and returns it.</summary>

@@ -54,7 +54,7 @@ public sealed class ProjectServiceTests
         var request = Assert.Single(service.Pending);
         Assert.Equal(Risk.High, request.Text.Risk);
         request.Decide(approves ? RequestState.Approved : RequestState.Denied);
-        await (approves ? service.ResultAsync(job) : service.UntilWaitingAsync(job, "its owner has denied the plan"));
+        await (approves ? service.ResultAsync(job) : service.FailureAsync(job, "its owner has denied the plan"));
     }
 
     [Fact]
@@ -117,12 +117,11 @@ public sealed class ProjectServiceTests
         await service.UntilStandingAsync("north", standing => standing["narrowed"]!.AsArray() is [var line] && $"{line}" == "columns: age, died");
 
         await service.AskAsync("task=table-one", "columns=age");
-        uint job = await service.SubmitAsync(Doses);
-        await service.UntilWaitingAsync(job, "the project does not have the column 'dose' here");
+        await service.FailureAsync(await service.SubmitAsync(Doses), "the project does not have the column 'dose' here");
         await service.StewardAsync("north", "--set", "columns=age,dose,died");
-        await service.UntilWaitingAsync(job, "the project's limit on questions leaves 0");
+        await service.FailureAsync(await service.SubmitAsync(Doses), "the project's limit on questions leaves 0");
         await service.StewardAsync("north", "--set", "max-questions=2");
-        await service.ResultAsync(job);
+        await service.AskAsync(Doses);
         await Assert.ThrowsAsync<DemoFl.Jobs.SettingsException>(() => service.StewardAsync("north", "--set", "max-questions=201"));
     }
 
@@ -137,7 +136,7 @@ public sealed class ProjectServiceTests
         await service.UntilStandingAsync("north", standing => (int)standing["remaining"]!["rounds"]! < 99_995);
 
         await service.StewardAsync("north", "--end");
-        Assert.Contains("withdrawn the project's approval", (await service.EndOfAsync(training)).Reason, StringComparison.Ordinal);
+        await service.FailureAsync(training, "withdrawn the project's approval");
         await Assert.ThrowsAsync<CliException>(() => service.CallAsync(session, shift: 1));
         await service.UntilStandingAsync("north", standing => (string?)standing["state"] == "denied");
     }
