@@ -55,6 +55,7 @@ nav:
   - Studies:
       - guides/tables.md
       - guides/schemas.md
+      - guides/projects.md
       - guides/plans.md
       - guides/expressions.md
       - guides/statistics.md
@@ -114,6 +115,7 @@ nav:
       - develop/studies.md
       - develop/sites.md
       - develop/disclosure.md
+      - develop/projects.md
       - develop/learning.md
       - develop/ledger-and-market.md
       - develop/operation.md

@@ -50,7 +50,7 @@ internal sealed record SiteOwner(string Name)
             Details =
             [
                 "A figure that rests on too few persons at any site is withheld for all sites.",
-                "No job waits for this request. Your approval holds for the same question and sites, until you revoke it.",
+                "Only a project's job waits for this. Your approval holds for the same question and sites, until you revoke it.",
             ],
         };
     }

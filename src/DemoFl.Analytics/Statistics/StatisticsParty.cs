@@ -53,7 +53,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
         query = query with { Level = state.Level.ToProtection(), MinRows = state.Least, Text = TextOf(plan) };
         log.Earlier.Cancellation = cancellation;
         ulong question = plan.Fields.Aggregate(plan.Question, (digest, field) => digest + query.Table.DigestOf(field));
-        source().Project?.ChargeQuestion($"{query.Text}\n{question}\n{query.Level} {query.MinRows}\n{ExactGroup.Of(order)}");
+        source().Project?.ChargeQuestion($"{query.Text}\n{query.Version}\n{query.Level} {query.MinRows}\n{ExactGroup.Of(order)}");
         if (first is not null)
         {
             return log.Begin(first, query with { HasBins = true }, question);

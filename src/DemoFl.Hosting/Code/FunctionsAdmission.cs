@@ -44,7 +44,7 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
             throw Refusal("the job has no code, and this party has no functions of its own; set code in the job");
         }
 
-        if (!hasCode && !ArgumentRules.AreSame(request.Rules, ArgumentRules.Of(host.OwnMarks ?? [])))
+        if (!hasCode && !ArgumentRules.Match(request.Rules, host.OwnMarks ?? [], isInProject: offer.Project is not ""))
         {
             throw Refusal(ArgumentRules.Mismatch);
         }

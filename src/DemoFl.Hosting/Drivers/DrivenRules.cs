@@ -10,7 +10,7 @@ internal static class DrivenRules
     /// <exception cref="CliException">A declaration is invalid, or the key contradicts the marks.</exception>
     public static JobValues Apply(JobValues values, IReadOnlyList<MarkedFunction> marks)
     {
-        var declared = ArgumentRules.Of(marks);
+        var declared = ArgumentRules.Of(marks, values.IsInProject());
         if (declared?.Objection() is { } invalid)
         {
             throw new CliException($"The functions' declarations are invalid: {invalid}.");

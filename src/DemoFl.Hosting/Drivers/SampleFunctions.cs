@@ -63,7 +63,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
         {
             var request = FunctionKeys.RequestOf(values);
             await sample.LoadAsync(request, code, options, cancellation);
-            if (ArgumentRules.Of(sample.Marks ?? []) is { } rules)
+            if (ArgumentRules.Of(sample.Marks ?? [], values.IsInProject()) is { } rules)
             {
                 sample._arguments = new ArgumentCheck(rules, request.Schema is null ? null : new TableHandover(request));
             }

@@ -154,8 +154,8 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
 
     /// <summary>Returns if the owner has approved this announcement of a job.</summary>
     /// <exception cref="NodeRefusedException">The job is denied, or waits for the owner.</exception>
-    public void RequireJob(JobOffer job, JobRequest request) =>
-        Storing(() => RequireApproved(job, new ApprovalPlace(name, _jobs), OwnerRequest.OfJob(request), isOutdated: () => false));
+    public void RequireJob(JobOffer job, JobRequest request, string concerns = "") =>
+        Storing(() => RequireApproved(job, new ApprovalPlace(name, _jobs), OwnerRequest.OfJob(request), isOutdated: () => false, concerns));
 
     private bool NeedsApproval(JobOffer job)
     {
@@ -208,19 +208,29 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
         string concerns = source.Project?.EarlierQuestionsOf(review.Request) ?? "";
         RequireApproved(job, place, review.Request, isOutdated: () => lastWrite() != written, concerns);
 
+        // A project's question may have passed at once, which left the owner no time for this request. Either decision ends the wait.
+        if (source.Project is not null && review.Figures is { } figures && owner.Of(source).Decide(figures) == SiteConsent.Pending)
+        {
+            var waiting = Waiting with { Told = $"{Waiting.Told} of its own figures" };
+            waiting = waiting with { IsLifted = () => HasChanged(place.Approvals, figures, RequestState.Pending) };
+            throw waiting.ToException(name, $"{figures.Subject} waits for approval; review it with `demofl approve {figures.Id} --show`");
+        }
+
         void Evaluate(CancellationToken cancellation)
         {
             try
             {
                 var request = new PlanReview(offer, source, cancellation).ToRequest();
+                OwnerRequest? figures = null;
                 if (job.Brief.Settings.Contains($"{SiteRelease.Key}=true"))
                 {
-                    // The job will not wait for this request, so the owner gets it before the plan's.
-                    owner.Of(source).Decide(PlanSheets.RequestOf(offer.Plan, request.Version, parties: ""));
+                    // Outside a project the job will not wait for this request, so the owner gets it before the plan's.
+                    figures = PlanSheets.RequestOf(offer.Plan, request.Version, parties: "");
+                    owner.Of(source).Decide(figures);
                 }
 
                 string[] guarantee = new OwnerGuarantee(host, name, job).OfPlan(offer.Plan.Sites);
-                _review = new Review(job.Digest, written, request with { Guarantee = guarantee });
+                _review = new Review(job.Digest, written, request with { Guarantee = guarantee }, figures);
             }
             catch (Exception e) when (Refusals.IsExpected(e))
             {
@@ -307,6 +317,6 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
     private NodeRefusedException Unfiled(Exception cause) =>
         (Waiting with { MayPass = true }).ToException(name, $"it cannot ask for the plan's approval: {Refusals.Line(cause).TrimEnd('.')}");
 
-    /// <summary>The request for one announcement and one version of the dataset.</summary>
-    private sealed record Review(Hash256 Job, DateTime? Written, OwnerRequest Request);
+    /// <summary>The request for one announcement and one version of the dataset, and that for the site's own figures, if any.</summary>
+    private sealed record Review(Hash256 Job, DateTime? Written, OwnerRequest Request, OwnerRequest? Figures);
 }

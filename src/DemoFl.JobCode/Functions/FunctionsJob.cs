@@ -212,7 +212,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
             await _process.StartAsync(limit);
 
             // The owner has read the declarations in the code, and the analyst could have put others into the terms.
-            bool isAsDeclared = ArgumentRules.AreSame(Request.Rules, ArgumentRules.Of(_process.Functions));
+            bool isAsDeclared = ArgumentRules.Match(Request.Rules, _process.Functions, isInProject: Offer.Project is not "");
             return isAsDeclared ? _process : throw new NoAnswerException(ArgumentRules.Mismatch);
         }
     }

@@ -100,7 +100,8 @@ internal sealed class ProjectRules(ProjectTerms terms, ProjectScope scope)
         // Built-in training would read the table of the announcement, whatever else that has.
         if (job.Table is { } table)
         {
-            return job.Plan is "" && table.IsAgreed ? ObjectionToTable(table.Schema, table.FilterText, derive: null) : WithoutSchema();
+            bool usesSchema = job.Plan is "" && (table.IsAgreed || !job.Declaration.TrainsWeights);
+            return usesSchema ? ObjectionToTable(table.Schema, table.FilterText, derive: null) : WithoutSchema();
         }
 
         if (job.Declaration.TrainsWeights && job.Plan is not "")

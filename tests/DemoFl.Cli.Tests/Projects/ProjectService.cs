@@ -31,10 +31,8 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
 
     private static readonly string[] Quick = ["election-window=0ms", "heartbeat=20s"];
 
-    private static readonly MarkedFunction[] Marks =
-    [
-        new("ages", IsReleased: false, 0) { Parameters = [new("shift", ParameterKind.Numbers)], HasDeclarations = true },
-    ];
+    /// <summary>A function that declares nothing, as one needs not that takes only numbers.</summary>
+    private static readonly MarkedFunction[] Marks = [new("ages", IsReleased: false, 0) { Parameters = [new("shift", ParameterKind.Numbers)] }];
 
     private readonly CancellationTokenSource _stop = new(Timeouts.Hang);
     private readonly IdentityKey _key = IdentityKey.Create();

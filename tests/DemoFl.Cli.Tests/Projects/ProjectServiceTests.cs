@@ -1,7 +1,10 @@
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Coordinator.Definitions;
+using DemoFl.Jobs;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.V1;
 
 namespace DemoFl.Cli.Tests.Projects;
@@ -23,6 +26,7 @@ public sealed class ProjectServiceTests
         string ofSubgroup = await service.AskAsync("task=regression", "formula=died ~ log(dose)", "where=age < 70 | dose < 0");
         Assert.Contains($"{ages.Count(age => age < 70)}", ofSubgroup, StringComparison.Ordinal);
         await service.AskAsync([.. Training, "rounds=2"]);
+        await service.AskAsync("task=trees", "rounds=1", "max-depth=1", "evaluate=false");
         for (int job = 0; job < 2; job++)
         {
             await using var session = await service.OpenAsync();
@@ -33,7 +37,7 @@ public sealed class ProjectServiceTests
         await service.UntilStandingAsync("north", standing => standing["remaining"] is { } left && (int)left["calls"]! == 998);
         var used = (await NodeProjectCommand.Create().FactsAsync("--state", service.Folder["north"]))["projects"]![0]!["used"]!;
         Assert.Equal((2, 2, 2), ((int)used["questions"]!, (int)used["calls"]!, (int)used["numbers"]!));
-        Assert.InRange((int)used["rounds"]!, 2, 8);
+        Assert.InRange((int)used["rounds"]!, 4, 20);
     }
 
     [Theory]
@@ -58,6 +62,18 @@ public sealed class ProjectServiceTests
     }
 
     [Fact]
+    public async Task Question_AsksForFiguresBySite_WaitsForEveryOwnersConsent()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync();
+
+        uint job = await service.SubmitAsync([.. Doses, "by-site=true"]);
+        await service.UntilWaitingAsync(job, "east, north, south (it waits for its owner's approval of its own figures)");
+        Array.ForEach(service.Pending, request => request.Approve());
+        Assert.Contains("By site", await service.ResultAsync(job), StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Fact]
     public async Task Table_OnePatientCorrected_TheNextQuestionWaitsEvenOnOtherColumns()
     {
         await using var service = await ProjectService.StartAsync();
@@ -79,6 +95,7 @@ public sealed class ProjectServiceTests
         await using var service = await ProjectService.StartAsync(sites: 4);
         await service.ApproveAsync("min-sites=3");
         await service.AskAsync("task=statistics");
+        await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["questions"] == 199);
 
         uint job = await service.SubmitAsync("task=statistics", "sites=east,north,south");
         await service.UntilWaitingAsync(job, "it waits for its owner's approval");
@@ -122,7 +139,7 @@ public sealed class ProjectServiceTests
         await service.FailureAsync(await service.SubmitAsync(Doses), "the project's limit on questions leaves 0");
         await service.StewardAsync("north", "--set", "max-questions=2");
         await service.AskAsync(Doses);
-        await Assert.ThrowsAsync<DemoFl.Jobs.SettingsException>(() => service.StewardAsync("north", "--set", "max-questions=201"));
+        await Assert.ThrowsAsync<CliException>(() => service.StewardAsync("north", "--set", "max-questions=201"));
     }
 
     [Fact]
@@ -150,7 +167,7 @@ public sealed class ProjectServiceTests
         await using var session = await service.OpenAsync();
         var call = service.CallAsync(session, shift: 0);
 
-        await service.UntilWaitingAsync(session.Job.Number, "2 of 3 parties joined; north (it waits");
+        await service.UntilWaitingAsync(session.Job.Number, "2 of 3 parties joined; north (it waits for its owner's approval of job 2, because");
         Assert.Equal(RequestKind.Job, Assert.Single(service.Pending).Approve()!.Request.Kind);
         await call;
         var refusal = await Assert.ThrowsAsync<CliException>(() => service.CallAsync(session, shift: 1));
@@ -200,6 +217,20 @@ public sealed class ProjectServiceTests
         Assert.Equal(300, (int)newest["limits"]!["questions"]!);
         Assert.Equal("age", (string?)newest["schema"]!["fields"]![0]!["name"]);
         Assert.Equal("offline", (string?)newest["standing"]![0]!["state"]);
+    }
+
+    [Fact]
+    public async Task Job_InAProject_RequiresTheCapabilityThatEarlierNodesLack()
+    {
+        await using var service = await ProjectService.StartAsync(sites: 0);
+        await service.ProposeAsync("sites=east,north,south");
+        string terms = Directory.GetFiles(service.Folder["server"], "project.json", SearchOption.AllDirectories).Single();
+        string[] keys = [.. Doses, $"schema={service.Folder["schema.json"]}", "sites=east,north,south"];
+
+        Assert.Equal([false, true], [NeedsProjects(keys), NeedsProjects([.. keys, $"project={terms}"])]);
+
+        static bool NeedsProjects(string[] keys) =>
+            NodeRequirement.AllOf(JobFactory.Make(JobFile.Read(null, keys))).Any(needed => needed.Needs == Capabilities.Projects);
     }
 
     private static async Task ApproveUntilAnsweredAsync(ProjectService service, uint job)

@@ -13,9 +13,11 @@ internal sealed record ArgumentRules(FunctionRules[] Functions)
         "its functions declare other arguments than the job's argument-rules; open the job from a machine that can run the same functions";
 
     /// <summary>The rules of marked functions; null if none of them declares a parameter.</summary>
-    public static ArgumentRules? Of(IReadOnlyList<MarkedFunction> marks)
+    /// <param name="marks">The functions.</param>
+    /// <param name="isForProject">Whether they have rules even then, because a project runs only checked functions unasked.</param>
+    public static ArgumentRules? Of(IReadOnlyList<MarkedFunction> marks, bool isForProject = false)
     {
-        if (!marks.Any(mark => mark.HasDeclarations))
+        if (marks is [] || !(isForProject || marks.Any(mark => mark.HasDeclarations)))
         {
             return null;
         }
@@ -40,6 +42,10 @@ internal sealed record ArgumentRules(FunctionRules[] Functions)
     /// <summary>Whether valid rules equal others, which may be invalid. Null stands for no declarations.</summary>
     public static bool AreSame(ArgumentRules? valid, ArgumentRules? others) =>
         others?.Objection() is null && valid?.ToJson() == others?.ToJson();
+
+    /// <summary>Whether a job's rules, or its lack of them, are those of a site's functions.</summary>
+    public static bool Match(ArgumentRules? rules, IReadOnlyList<MarkedFunction> marks, bool isInProject) =>
+        AreSame(rules, Of(marks, isForProject: isInProject && rules is not null));
 
     public string ToJson() => JsonSerializer.Serialize(this, FunctionsJson.Default.ArgumentRules);
 
