@@ -19,6 +19,7 @@ import importlib as _importlib
 from . import arrays, client, scaling, trees
 from .local import describe, run
 from .partitions import partition
+from .projects import Project
 from .results import Result
 from .remote import RemoteJob, Service, connect
 from .node import Node, join
@@ -35,10 +36,10 @@ from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, Tr
 
 # Without ``open``, which would hide the built-in function.
 __all__ = [
-    "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob",
-    "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy", "Trainer",
-    "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "numbers", "one_of", "partition",
-    "plain_name", "released", "rng", "run", "scaling", "serve", "start", "summed", "table", "trees", "unchecked",
+    "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "Project",
+    "RemoteJob", "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy",
+    "Trainer", "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "numbers", "one_of",
+    "partition", "plain_name", "released", "rng", "run", "scaling", "serve", "start", "summed", "table", "trees", "unchecked",
 ]
 
 

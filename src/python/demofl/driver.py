@@ -81,7 +81,8 @@ class _Opening:
             self.host.close()
 
     def data(self, data: Any, name: str) -> str:
-        if is_table(data) and not _settings.is_path(data) and "schema" not in self._keys:
+        has_schema = "schema" in self._keys or "project" in self._keys
+        if is_table(data) and not _settings.is_path(data) and not has_schema:
             raise TypeError("A DataFrame reaches a site function through a schema. Give schema=, which demofl.describe drafts.")
         return self.host.table(data, name)
 

@@ -24,6 +24,7 @@ from ._warnings import JobWarnings, Notice, Notices, deliver, sent_to, warn
 from .diagnostics import Diagnostic
 from .driver import Sites, _Opening
 from .errors import Error
+from .projects import Project
 from .results import Result, Table, _table
 
 _QUIET_SECONDS = 5
@@ -119,6 +120,30 @@ class Service:
         """An earlier job."""
         return RemoteJob(self._client, self._client.look_up("job", "show", str(number))["number"], self._new_warnings())
 
+    def propose(self, file: Optional[PathLike] = None, **settings: Any) -> Project:
+        """Asks the owners of some sites to approve a project, for which :meth:`Project.wait` waits.
+
+        ``settings`` are the keys of ``demofl project propose``, with ``_`` for ``-``, and override those of a project ``file``. A project
+        needs a ``name``, a ``purpose``, its ``sites`` and the date on which it ``ends``. ``schema`` is a file, or a dict from
+        :func:`describe`. Proposing the same terms again returns the earlier project, and asks nobody.
+        """
+        with Host() as host:
+            arguments = _settings.job_arguments(file, _settings.keys_of(file, settings), host.folder)
+            return self._new_project(self._ask("project", "propose", *arguments)[0])
+
+    def projects(self) -> Table:
+        """Each project's ``number``, ``name``, ``author``, ``ends``, how many ``sites`` it has and have ``approved``, and ``purpose``."""
+        rows = []
+        for shown in self._ask("project", "list")[0]["projects"]:
+            ends = datetime.date.fromisoformat(shown["ends"])
+            approved = sum(site["state"] == "approved" for site in shown["standing"])
+            rows.append([shown["number"], shown["name"], shown["author"], ends, len(shown["sites"]), approved, shown["purpose"]])
+        return _table(["number", "name", "author", "ends", "sites", "approved", "purpose"], rows)
+
+    def project(self, name: Union[str, int]) -> Project:
+        """The newest project of a name, or the project of a number."""
+        return self._new_project(self._client.look_up("project", "show", str(name)))
+
     def submit(
         self, job: JobLike = None, *, name: Optional[str] = None, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (),
         sample_data: Optional[PathLike] = None, **settings: Any,
@@ -131,6 +156,8 @@ class Service:
         With the job key ``code``, ``sample_data`` can replace ``start``: the code starts here on that file or folder, which is not sent,
         and writes the start model.
 
+        ``project`` is a :class:`Project`, or its name or number. It supplies the job's sites, schema, cohort, dataset and purpose.
+
         An argument that needs the trainers or the server in this process raises :class:`Error`, with the reason.
 
         ``fail_on_warning`` and ``ignore_warnings`` also hold when you wait for the job. If submitting warns, the job is queued all the
@@ -138,7 +165,7 @@ class Service:
         """
         issued = self._new_warnings(fail_on_warning, ignore_warnings)
         with sent_to(issued.add):
-            keys = service_keys(job, _settings.keys_of(job, settings))
+            keys = service_keys(job, self._with_project_number(_settings.keys_of(job, settings)))
             resolve_again(keys.get("start"))
             entry = self._submit(job, name, _settings.with_defaults(keys.get("start"), job, keys), sample_data)
         with sent_to(lambda notice: issued.add(_for_analyst(notice))):
@@ -149,6 +176,19 @@ class Service:
 
     def _new_warnings(self, fail_on_warning: bool = False, ignore_warnings: Iterable[str] = ()) -> JobWarnings:
         return JobWarnings(fail_on_warning, self._warnings.ignored | known_codes(ignore_warnings))
+
+    def _new_project(self, shown: Event) -> Project:
+        return Project(RemoteJob(self._client, shown["number"], self._new_warnings()), shown)
+
+    def _with_project_number(self, keys: Dict[str, Any]) -> Dict[str, Any]:
+        """Every service has its own numbers, so the program could not tell that a project was found at another one."""
+        project = keys.get("project")
+        if not isinstance(project, Project):
+            return keys
+        is_own = project._proposal._client is self._client or self.project(project.number)._id == project._id
+        if not is_own:
+            raise Error(f"The project {project.name} is of another service. Propose it to this one, or give its name.", 2)
+        return {**keys, "project": project.number}
 
     def _ask(self, *arguments: str) -> List[Event]:
         with sent_to(self._warnings.add):
@@ -189,8 +229,10 @@ class Service:
         """Submits a job of site functions, or with ``job`` resumes one. The first call waits until every owner has approved the job.
 
         ``sites`` names the sites, all of which answer every call. The other arguments are as for :func:`open`, which rehearses the job.
+        With ``project``, as for :meth:`submit`, the job needs neither ``sites`` nor a ``schema``.
         """
-        with _Opening(self._new_warnings(fail_on_warning, ignore_warnings), {**settings, "schema": schema, "sites": sites}) as opening:
+        keys = self._with_project_number({**settings, "schema": schema, "sites": sites})
+        with _Opening(self._new_warnings(fail_on_warning, ignore_warnings), keys) as opening:
             connection = opening.host.enter_context(self._client.flags())
             return opening.start(code, sample, connection, {**(options or {}), "job": job, "name": name}, progress, resume_with="")
 
@@ -329,11 +371,14 @@ class RemoteJob:
     def __repr__(self) -> str:
         return f"<demofl.RemoteJob {self.number}>"
 
-    def _check_refusal(self, event: Event) -> None:
+    def _is_current_refusal(self, event: Event) -> bool:
         """Events are replayed from the job's start, so the job's record says whether a refusal still holds."""
-        if event.get("event") != "waiting" or not event.get("refused") or self._has_told_refusal:
-            return
-        if self.info()["waiting"] == event["reason"]:
+        if event.get("event") != "waiting" or not event.get("refused"):
+            return False
+        return bool(self.info()["waiting"] == event["reason"])
+
+    def _check_refusal(self, event: Event) -> None:
+        if not self._has_told_refusal and self._is_current_refusal(event):
             self._has_told_refusal = True
             raise Error(
                 f"Job {self.number} cannot begin: {event['reason']}. It stays queued in case the owners allow it. "

@@ -71,10 +71,10 @@ unquoted_value <- function(name, expression, env) {
   stats::setNames(values, names(items))
 }
 
-new_request <- function(job, keys, env, parties = NULL) {
+new_request <- function(job, keys, env, parties = NULL, service = NULL) {
   request <- list(file = if (is_text(job)) job, keys = merged_keys(job, keys), values = list(), spellings = list())
-  request$keys <- merged_keys(job, settled_keys(keys, known_columns(request, parties)))
-  filled_request(request, env, parties)
+  request$keys <- merged_keys(job, settled_keys(keys, known_columns(request, parties, service)))
+  filled_request(request, env, parties, service)
 }
 
 # Turns each bare name into the column of that name, or else into its variable's value. This precedes the merging of keys, in which NULL
@@ -89,27 +89,27 @@ settled_keys <- function(keys, columns) {
 }
 
 # The names that are certain to be columns, in a job or in one of its questions.
-known_columns <- function(request, parties, question = NULL) {
+known_columns <- function(request, parties, service, question = NULL) {
   of_question <- if (!is.null(question)) request$keys[["questions"]][[question]][["derive"]]
-  c(known_tables(request, parties)$columns, derived_names(request$keys[["derive"]]), derived_names(of_question))
+  c(known_tables(request, parties, service)$columns, derived_names(request$keys[["derive"]]), derived_names(of_question))
 }
 
-filled_request <- function(request, env, parties) {
+filled_request <- function(request, env, parties, service) {
   record <- list2env(request[c("values", "spellings")])
-  scope <- list(env = env, tables = known_tables(request, parties), derived = character(), record = record)
+  scope <- list(env = env, tables = known_tables(request, parties, service), derived = character(), record = record)
   request$keys <- filled_keys(request$keys, scope)
   request[c("values", "spellings")] <- list(record$values, record$spellings)
   request$own_functions <- record$own_functions
   request
 }
 
-# What is known of the sites' columns. The files are read only if the analyst has a variable whose name could be a column.
-known_tables <- function(request, parties) {
+# What is known of the sites' columns. Files and projects are read only if the analyst has a variable whose name could be a column.
+known_tables <- function(request, parties, service) {
   tables <- new.env()
   frames <- frames_of(parties, request)
   tables$frames <- frames
   delayedAssign("keys", with_file_keys(request))
-  delayedAssign("schema", read_schema(keys[["schema"]]))
+  delayedAssign("schema", job_schema(keys, service))
   delayedAssign("fields", fields_of(schema), assign.env = tables)
   delayedAssign("identifiers", identifiers_of(schema), assign.env = tables)
   # A derive that R has not given is the job file's.

@@ -78,12 +78,13 @@ nodes <- function(service) {
 
 submit <- function(service, job = NULL, ..., name = NULL) {
   caller <- list(call = sys.call(), env = parent.frame())
-  request <- new_request(job, captured_keys(caller, ...), caller$env)
+  request <- new_request(job, captured_keys(caller, ...), caller$env, service = service)
   request$origin <- service_origin(substitute(service), name)
   submit_request(service, request, name, progress = TRUE)
 }
 
 submit_request <- function(service, request, name, progress) {
+  require_own_project(service, request)
   scratch <- new_scratch()
   on.exit(unlink(scratch, recursive = TRUE))
   if (is.null(name) && is.null(request$file)) {
@@ -163,9 +164,13 @@ follow <- function(job, folder = NULL, progress = TRUE, timeout = Inf) {
 }
 
 # Events are replayed from the job's start, so the job's record says whether a refusal still holds.
-check_refusal <- function(job, event) {
+is_current_refusal <- function(job, event) {
   is_refusal <- is_event(event, "waiting") && isTRUE(event[["refused"]])
-  if (is_refusal && is.null(job$told$refusal) && identical(job_record(job)[["waiting"]], event[["reason"]])) {
+  is_refusal && identical(job_record(job)[["waiting"]], event[["reason"]])
+}
+
+check_refusal <- function(job, event) {
+  if (is.null(job$told$refusal) && is_current_refusal(job, event)) {
     job$told$refusal <- TRUE
     fail(
       "Job ", job$number, " cannot begin: ", event[["reason"]], ". It stays queued in case the owners allow it. ",

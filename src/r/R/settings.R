@@ -102,6 +102,9 @@ setting_text <- function(value, key) {
   if (inherits(value, "demofl_result")) {
     return(model_file(value))
   }
+  if (is_project(value)) {
+    return(number_text(value$number))
+  }
   if (!is.atomic(value) || anyNA(value)) {
     given <- if (is.atomic(value)) "NA" else class(value)[1]
     fail("The job key ", key, " takes text, numbers, TRUE, FALSE or a formula, and no ", given, ".")

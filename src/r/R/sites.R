@@ -9,7 +9,10 @@ open_sites <- function(code, parties = NULL, ..., service = NULL, sample = NULL,
     fail("code is the path of a folder with the file sites.R or sites.py.")
   }
   caller <- list(call = sys.call(), env = parent.frame())
-  request <- new_request(NULL, c(list(code = path.expand(code)), captured_keys(caller, ...)), caller$env, parties)
+  request <- new_request(NULL, c(list(code = path.expand(code)), captured_keys(caller, ...)), caller$env, parties, service)
+  if (!is.null(service)) {
+    require_own_project(service, request)
+  }
   if (progress) {
     show_filled(request)
   }

@@ -1,7 +1,7 @@
 # Asks a question again with changes, in the way in which it was asked: as a rehearsal, or on a service.
 
 # Keys that a plan has once, and not for each question.
-plan_keys <- c("schema", "data", "dataset", "fitted", "k-min", "level", "min-rows", "purpose")
+plan_keys <- c("schema", "data", "dataset", "fitted", "k-min", "level", "min-rows", "project", "purpose")
 
 # nolint start: object_name_linter. The argument has R's name.
 update.demofl_result <- function(object, formula., ..., question = NULL, parties = NULL, service = NULL, folder = NULL, progress = NULL,
@@ -24,7 +24,7 @@ update.demofl_result <- function(object, formula., ..., question = NULL, parties
   if (!is.null(origin$data) && is.null(changes[["data"]])) {
     changes[["data"]] <- original(origin, "data", caller$env)
   }
-  request <- updated_request(request, answer, if (!missing(formula.)) formula., changes, caller$env, parties)
+  request <- updated_request(request, answer, if (!missing(formula.)) formula., changes, caller$env, parties, service)
   question <- attr(answer, "question")
   # A handler of a warning finds the plan's result in the condition, and the caller gets the question's.
   result <- if (is.null(service)) {
@@ -71,7 +71,7 @@ original <- function(origin, name, env) {
   })
 }
 
-updated_request <- function(request, answer, formula, changes, env, parties) {
+updated_request <- function(request, answer, formula, changes, env, parties, service = NULL) {
   if (length(changes) > 0 && !is_named(changes)) {
     fail("Every job key needs a name, as in update(fit, where = ~ age >= 55).")
   }
@@ -85,14 +85,14 @@ updated_request <- function(request, answer, formula, changes, env, parties) {
   if (!is.null(question)) {
     request$keys[["questions"]] <- request$keys[["questions"]][question]
   }
-  changes <- settled_keys(changes, known_columns(with_changes(request, changes, question), parties, question))
+  changes <- settled_keys(changes, known_columns(with_changes(request, changes, question), parties, service, question))
   if (is.null(formula)) {
-    return(filled_request(with_changes(request, changes, question), env, parties))
+    return(filled_request(with_changes(request, changes, question), env, parties, service))
   }
   old <- stats::formula(answer)
   changes[["formula"]] <- if (is.character(formula)) stats::as.formula(formula, env) else formula
   # Filled in first, so that a term with a variable can remove the same term of the old formula.
-  request <- filled_request(with_changes(request, changes, question), env, parties)
+  request <- filled_request(with_changes(request, changes, question), env, parties, service)
   own_keys <- if (is.null(question)) request$keys else request$keys[["questions"]][[question]]
   with_changes(request, list(formula = updated_formula(old, own_keys[["formula"]])), question)
 }

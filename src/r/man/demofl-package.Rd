@@ -19,7 +19,7 @@ As for \code{lm}, \code{subset} and \code{weights} need no tilde. A subset narro
 narrows every question.
 
 \code{derive} takes a named list of expressions, \code{questions} a named list of lists of keys, \code{family} one of R's families,
-\code{schema} a file or a list, and \code{fitted} a file or a result.
+\code{schema} a file or a list, \code{fitted} a file or a result, and \code{project} a \link[=propose_project]{project} or its name.
 }
 \section{Conditions}{
 Errors have the class \code{demofl_error} and an \code{exit_code}: 1 for a failed job, 2 for wrong input, 3 for a refusal, and 4 for a

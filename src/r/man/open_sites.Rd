@@ -25,7 +25,8 @@ site_versions(sites)
 \arguments{
 \item{code}{A folder with \file{sites.R} or \file{sites.py}.}
 \item{parties}{For a rehearsal, a list with a data frame or a file for each site.}
-\item{\dots}{For \code{open_sites}, job keys such as \code{schema}, \code{sites} and \code{max_calls}. See \link{demofl-package}.}
+\item{\dots}{For \code{open_sites}, job keys such as \code{schema}, \code{sites} and \code{max_calls}. See \link{demofl-package}. On a
+service, a \code{\link[=propose_project]{project}} supplies the first two.}
 \item{service}{For real sites, the value of \code{\link{connect}}.}
 \item{sample}{A data frame or a path of your own, on which the shape of each result is learned. The default is rows drawn from the schema.}
 \item{folder}{A folder that keeps a rehearsal, so that it can be resumed.}

@@ -23,7 +23,8 @@ resume(job)
 \arguments{
 \item{service}{The value of \code{\link{connect}}.}
 \item{job}{For \code{submit}, a job file or a list of job keys. Otherwise the value of \code{submit} or \code{get_job}.}
-\item{\dots}{Job keys, which override those of \code{job}. See \link{demofl-package}.}
+\item{\dots}{Job keys, which override those of \code{job}. See \link{demofl-package}. With a \code{\link[=propose_project]{project}}, the
+job needs neither \code{sites} nor a \code{schema}.}
 \item{name}{The job's name in the queue.}
 \item{number}{The job's number, as \code{\link{jobs}} lists it.}
 \item{folder}{A new or empty folder for the result. The default is a new one under \file{runs}.}

@@ -7,6 +7,21 @@ local_real_program <- function(frame = parent.frame()) {
   withr::local_envvar(DEMOFL = Sys.getenv("DEMOFL_REAL", Sys.getenv("DEMOFL")), .local_envir = frame)
 }
 
+local_program <- function(..., frame = parent.frame()) {
+  program <- start_program(c(..., "--exit-with-input"), new_diagnostics())
+  withr::defer(stop_program(program), frame)
+  program
+}
+
+address_of <- function(server) {
+  while (has_output(server)) {
+    for (event in read_events(server)) {
+      if (is_event(event, "listening")) return(event$address)
+    }
+  }
+  check_exit(server)
+}
+
 # Three unlike sites. The levels of `arm` are not in alphabetical order, and `ward` is text that looks like numbers.
 trial_sites <- function() {
   site_of <- function(rows, mean_age) {

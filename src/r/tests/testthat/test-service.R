@@ -2,21 +2,6 @@ skip_without_program()
 withr::local_dir(withr::local_tempdir())
 sites <- trial_sites()
 
-local_program <- function(..., frame = parent.frame()) {
-  program <- start_program(c(..., "--exit-with-input"), new_diagnostics())
-  withr::defer(stop_program(program), frame)
-  program
-}
-
-address_of <- function(server) {
-  while (has_output(server)) {
-    for (event in read_events(server)) {
-      if (is_event(event, "listening")) return(event$address)
-    }
-  }
-  check_exit(server)
-}
-
 file_frame <- environment()
 address <- address_of(local_program("server", "--service", "--port=0", "--folder=service"))
 service <- connect(address, token = readLines("service/admin.token"))
