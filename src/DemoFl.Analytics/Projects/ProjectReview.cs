@@ -13,6 +13,9 @@ internal sealed class ProjectReview(ProjectConsent project, OwnerTableSource? so
 {
     private readonly ProjectTerms _terms = project.Terms;
 
+    /// <summary>Whether the node can run any site functions.</summary>
+    public required bool RunsFunctions { get; init; }
+
     public OwnerRequest ToRequest()
     {
         var request = ProjectWords.RequestOf(_terms, Persons());
@@ -22,6 +25,11 @@ internal sealed class ProjectReview(ProjectConsent project, OwnerTableSource? so
         if (new EarlierSets(project.Place).FindingFor(_terms.Name, _terms.Sites, _terms.MinSites) is not null)
         {
             remarks.Add("Its sites differ from an earlier job's, so you will be asked about that.");
+        }
+
+        if (!RunsFunctions && _terms.Scope.Work.Contains(ProjectWork.Functions))
+        {
+            remarks.Add("Its site functions fail until you set --code-python or --code-rscript.");
         }
 
         if (source is not null && table is not null)

@@ -243,7 +243,11 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
         if (request is null)
         {
             var table = project.Terms.Schema is null ? null : TableAtJoin(offer, project);
-            request = new ProjectReview(project, table is null ? null : OpenTable(offer), table).ToRequest() with
+            var review = new ProjectReview(project, table is null ? null : OpenTable(offer), table)
+            {
+                RunsFunctions = host.Data.TakesCode || host.OwnFunctions is not null,
+            };
+            request = review.ToRequest() with
             {
                 Author = offer.Brief.Author,
                 Guarantee = new OwnerGuarantee(host, _name, offer).OfJob(project.Terms.Sites),

@@ -49,7 +49,8 @@ internal sealed class JobHolds
             _holds.Remove(offer.Brief.Number, out var before);
             _holds[offer.Brief.Number] = new Entry(offer.Brief.Number, offer.Run, holdup, message, connection)
             {
-                IsFinal = IsFinal(offer, holdup),
+                // A project's job has weeks to find its sites, so a refusal must end it.
+                IsFinal = offer.Project is not "" && holdup is { Kind: HoldKind.Refused, MayPass: false },
             };
             if (_holds.Count > NodeReports.MaxHolds)
             {
@@ -66,10 +67,6 @@ internal sealed class JobHolds
     public void RemoveLoading() => Remove(Snapshot().Where(e => e.Holdup.Kind == HoldKind.Loading));
 
     public void RemoveLifted() => Remove(Snapshot().Where(e => e.Holdup.IsLifted?.Invoke() == true));
-
-    /// <summary>A project's job has weeks to find its sites, so a refusal ends it. A proposal stays, because other owners still decide.</summary>
-    private static bool IsFinal(JobOffer offer, Holdup holdup) =>
-        offer.Project is not "" && offer.Declaration != Learning.ProjectDeclaration.Proposal && holdup is { Kind: HoldKind.Refused, MayPass: false };
 
     private void Remove(IEnumerable<Entry> entries)
     {

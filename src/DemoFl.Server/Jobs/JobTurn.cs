@@ -180,6 +180,12 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
             return state with { Wait = account };
         }
 
+        if (job.Description.Project is not "" && shortage.ExpectsAllSites && state.Stalled < JobSchedule.Grace)
+        {
+            // Each site rates a project's question before it joins. Reporting that every time would hide a wait for an owner.
+            return state;
+        }
+
         bool isGatheringAgain = job.Rules.GathersOnResume && !state.HasAdvanced;
         bool expectsNode = shortage.ExpectsSite || ExpectsSpare(wait) || isGatheringAgain;
         bool isInGrace = expectsNode && state.Stalled < JobSchedule.Grace;
@@ -199,6 +205,12 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         bool mayLoseSites = job.Definition.Task.HasModel && !run.WaitsForParties && run.Rounds.Committed > 0;
         int needed = mayLoseSites ? job.Rules.KMin : job.Rules.MinimumNodes;
         bool isHopeless = refusing is not [] && job.Description.Sites.Count - refusing.Length < needed;
+        if (job.Definition.Declaration == ProjectDeclaration.Proposal)
+        {
+            // It ends only once the other owners have decided, because its end withdraws their requests.
+            isHopeless &= refusing.Length == account.Sites.Length;
+        }
+
         var clauses = SiteClauses.Of(refusing.Select(site => KeyValuePair.Create(site.Site, site.Reason)));
         return isHopeless ? $"a site that the job needs does not take part{clauses}" : null;
     }

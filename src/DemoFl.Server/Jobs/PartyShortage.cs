@@ -36,6 +36,9 @@ internal sealed class PartyShortage
     /// <summary>Whether a site is online, and at most has to read its dataset or start the job's code.</summary>
     public bool ExpectsSite => _absent.Any(IsAboutToJoin);
 
+    /// <summary>Whether that holds for every absent site.</summary>
+    public bool ExpectsAllSites => _absent is not [] && _absent.All(IsAboutToJoin);
+
     /// <summary>Whether such a site was a party before the job was resumed.</summary>
     public bool ExpectsReturn => _run.Members.AwaitsReturn && _expected.Any(IsAboutToJoin);
 

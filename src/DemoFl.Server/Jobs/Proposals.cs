@@ -42,6 +42,7 @@ internal static class Proposals
         var online = presence.Online.Select(node => node.Name).ToHashSet();
         var refusals = presence.HoldsOf(job.Number).Where(site => site.Hold.Kind == HoldKind.Refused);
         var reasons = refusals.ToLookup(site => site.Name, site => site.Hold.Reason);
+        string failure = job.State == JobState.Failed ? job.Reason : "";
         foreach (string site in terms.Sites)
         {
             entry.Sites.Add(
@@ -50,7 +51,7 @@ internal static class Proposals
                     Name = site,
                     Online = online.Contains(site),
                     Standing = standings.GetValueOrDefault(site),
-                    Refusal = reasons[site].FirstOrDefault() ?? "",
+                    Refusal = reasons[site].FirstOrDefault() ?? (standings.ContainsKey(site) || !online.Contains(site) ? "" : failure),
                 }
             );
         }

@@ -201,6 +201,20 @@ public sealed class ProjectServiceTests
     }
 
     [Fact]
+    public async Task Proposal_OneOwnerDenies_EndsOnceTheOthersHaveDecided()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ProposeAsync();
+        await StandingFederation.PollAsync(() => service.Pending.Length == 3);
+
+        service.Pending[0].Deny("Ask our board first.");
+        await service.UntilWaitingAsync(1, "Ask our board first");
+        Array.ForEach(service.Pending, request => request.Approve());
+        await service.FailureAsync(1, "Ask our board first");
+        await service.UntilStandingAsync("south", standing => (string?)standing["state"] == "approved");
+    }
+
+    [Fact]
     public async Task Propose_TheSameAgainAndThenWider_KeepsOneAndThenAddsAVersion()
     {
         await using var service = await ProjectService.StartAsync(sites: 0);

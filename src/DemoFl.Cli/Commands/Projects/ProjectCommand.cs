@@ -41,7 +41,7 @@ internal sealed class ProjectCommand
             Description = "Set a key of the project, e.g. --set max-questions=500 (repeatable).",
             DefaultValueFactory = _ => [],
         };
-        var wait = new Option<bool>("--wait") { Description = "Wait until every owner has approved it." };
+        var wait = new Option<bool>("--wait") { Description = "Wait until every owner has decided, and exit with 1 unless all have approved it." };
         var command = new Command(
             "propose",
             $"""
