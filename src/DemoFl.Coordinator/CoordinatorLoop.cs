@@ -233,6 +233,7 @@ public sealed class CoordinatorLoop(
         {
             case CoordinatorEffect.Journal m:
                 await durable.KeepAsync(m.Entry);
+                work.Parties = (m.Entry as JournalEntry.PartiesRecorded)?.Record ?? work.Parties;
                 break;
             case CoordinatorEffect.Seat m:
                 await durable.KeepAsync(m.Leaders);

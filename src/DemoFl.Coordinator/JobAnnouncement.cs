@@ -104,9 +104,10 @@ internal static class JobAnnouncement
     {
         // Every owner reviews a plan, and its request states the job's guarantee. With by-site, a second request comes with it.
         string[] ofPlans = job.Description.Plan.Length > 0 ? PlanKeys : [];
+        string[] unasked = [.. ofPlans, JobKeyNames.SettleAfter];
         var settings = LaterKeys
             .WithoutUnused(job.Settings)
-            .Where(s => withSettings ? !ServerKeys.Contains(s.Key) : ofPlans.Contains(s.Key))
+            .Where(s => withSettings ? !ServerKeys.Contains(s.Key) : unasked.Contains(s.Key))
             .Select(s => $"{s.Key}={s.Value}");
         return new V1.JobBrief
         {

@@ -7,6 +7,7 @@ internal static class JobKeyNames
     public const string Model = "model";
     public const string Rounds = "rounds";
     public const string Parties = "parties";
+    public const string SettleAfter = "settle-after";
     public const string KMin = "k-min";
     public const string Tenure = "tenure";
     public const string Readers = "readers";

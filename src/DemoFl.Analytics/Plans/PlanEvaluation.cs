@@ -75,7 +75,8 @@ internal sealed class PlanEvaluation
     private static DisclosureFinding[] ChangedSites(PlanOffer offer, OwnerTableSource source)
     {
         var earlier = new EarlierSets(source, offer);
-        var findings = offer.Own.Select(question => earlier.FindingFor(question.Name, question.Sites, offer.Plan.MinSites));
+        var asked = offer.Own.Where(question => !offer.Plan.HasTooFewSites(question));
+        var findings = asked.Select(question => earlier.FindingFor(question.Name, question.Sites, offer.Plan.MinSites));
         return [.. findings.OfType<DisclosureFinding>()];
     }
 

@@ -15,7 +15,13 @@ internal sealed record PlanOffer(StudyPlan Plan, string Site)
     public Func<string, NodeId, bool> IsListed { get; init; } = (_, _) => true;
 
     /// <summary>The owner's request, without the version and details.</summary>
-    public OwnerRequest Request => new(RequestKind.Plan, Plan.Text, PlanWords.Title(Plan));
+    public OwnerRequest Request => new(RequestKind.Plan, (Announced ?? Plan).Text, PlanWords.Title(Announced ?? Plan));
+
+    /// <summary>The plan that the owner decides on, once <see cref="Plan"/> has only the sites that have settled; otherwise null.</summary>
+    public StudyPlan? Announced { get; init; }
+
+    /// <summary>Whether the sites of the sums are not known yet.</summary>
+    public bool IsSettling => Plan.MaySettle && Announced is null;
 
     /// <summary>The questions that cover this site's rows.</summary>
     public IEnumerable<PlannedQuestion> Own => Plan.Questions.Where(question => Plan.Asks(question, Site));

@@ -8,6 +8,7 @@ using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
+using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Plans;
 
@@ -36,15 +37,21 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
     /// <summary>The logged answers outside the plan when it was last found to reveal no more than its owner was told.</summary>
     private int? _otherAnswers;
 
-    private PlanOffer Offer => offer ?? throw new NoAnswerException("the job has announced no plan");
+    /// <summary>The offer for the sites that have settled, and their names by their ids; null until a round shows them.</summary>
+    private (PlanOffer Offer, Dictionary<string, string> Names)? _settled;
+
+    private PlanOffer Offer => _settled?.Offer ?? Announced;
+
+    private PlanOffer Announced => offer ?? throw new NoAnswerException("the job has announced no plan");
 
     public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"a query needs the 64-bit ring, not {order.RingBits} bits";
 
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
-        var plan = Offer.Plan;
         var self = ((INodeContent)content).Node.Id;
         var state = PlanState.In(await content.BytesAsync(cancellation));
+        FollowSettlement(state);
+        var plan = Offer.Plan;
         if (state.Plan.Text != plan.Text || state is { Current: null, BySite: null } || order.Length < AnswerHeader.LengthOf(plan))
         {
             throw new NoAnswerException("the round does not belong to the plan that the job announced");
@@ -59,6 +66,11 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         if (state.Current is not { } planned)
         {
             return await HeavyWork.OnThreadOfItsOwn(() => AnswerBySite((SubjectOrder)order, self, state, cancellation));
+        }
+
+        if (plan.HasTooFewSites(planned))
+        {
+            throw new NoAnswerException($"the question '{planned.Name}' has fewer sites than the plan's k-min");
         }
 
         _release.NotePooled(order);
@@ -86,6 +98,26 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
 
+    /// <summary>Takes the sites of the first round after the roll call. Every later state must have the plan for those.</summary>
+    private void FollowSettlement(PlanState state)
+    {
+        if (!Offer.IsSettling || state.Parties is [])
+        {
+            return;
+        }
+
+        var plan = Announced.Plan.Among(state.Plan.Sites);
+        var names = state.Parties.Zip(plan.Sites).DistinctBy(site => site.First).ToDictionary();
+        _settled = (Announced with { Plan = plan, Announced = Announced.Plan }, names);
+
+        // No count equals this, so the set is compared with earlier answers before the first question.
+        _otherAnswers = -1;
+    }
+
+    /// <summary>Without a roster, only the roll call's names tell two settled sets of one size apart.</summary>
+    private OwnerTableSource WithSettledNames(OwnerTableSource dataset) =>
+        _settled?.Names is { } names ? dataset with { NameOfSite = id => dataset.NameOfSite(id) ?? names.GetValueOrDefault(id) } : dataset;
+
     /// <summary>
     /// Each party checks that the state gives its name to its own id. All of them must answer, so no round has a sum unless every name is
     /// that of the party which claims it.
@@ -96,7 +128,9 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         var ids = order.Participants.ToDictionary(party => party.Value.ToString());
         var expected = state.Parties is [] ? QueryLevels.PartiesOf(order) : [.. state.Parties.Order(StringComparer.Ordinal)];
         ExactGroup.Require(order, expected, Offer.Plan.MinRows, minRows);
-        bool areTheSites = sites.Length == ids.Count && sites.Contains(Offer.Site) && sites.Zip(state.Parties).All(HasItsOwnId);
+        bool mayLackSites = Offer.IsSettling && ids.Count >= Offer.Plan.MinSites && ids.Count < sites.Length;
+        bool areTheSites =
+            (sites.Length == ids.Count || mayLackSites) && sites.Contains(Offer.Site) && sites.Zip(state.Parties).All(HasItsOwnId);
         if (sites is not [] && !areTheSites)
         {
             throw new NoAnswerException($"the round's parties are not the plan's sites, {string.Join(", ", sites)}");
@@ -114,6 +148,12 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         if (Offer.NeedsApproval && source().Consent.ApprovedVersionOf(Offer.Request) is null)
         {
             throw new NoAnswerException("its owner has not approved the plan");
+        }
+
+        if (Offer.IsSettling)
+        {
+            var schema = TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(Offer.Plan.Schema));
+            SmallTable.Decline(source(), schema, Offer.Plan.MinRows, cancellation);
         }
 
         if (ObjectionAfterOtherAnswers(isStart: true, cancellation) is { } objection)
@@ -139,7 +179,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             return null;
         }
 
-        var dataset = source();
+        var dataset = WithSettledNames(source());
         var own = Offer.Own.Select(Offer.Plan.QuestionOf);
         int questions = WeightLog.Read(dataset).Count(entry => !own.Any(entry.IsOf));
         int code = QuestionLog.Read(dataset.Book).Count(CodeEntries.Include);

@@ -62,6 +62,11 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             lines = [.. lines, PlanWords.Flows];
         }
 
+        if (_plan.MaySettle)
+        {
+            lines = [.. lines, SmallTable.Notice("table", _plan.MinRows, _plan.MinSites)];
+        }
+
         int failing = failures.Length + evaluation.Unreadable;
         string[] also =
         [
@@ -117,6 +122,12 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             relevant = Array.FindAll(relevant, found => found.Kind != FindingKind.CloseFlows);
         }
 
+        if (offer.IsSettling)
+        {
+            // The sites are compared again once they have settled, and may then be a known set.
+            relevant = Array.FindAll(relevant, found => found.Kind != FindingKind.ChangedSites);
+        }
+
         var added = Array.FindAll(relevant, found => found.Key is { } key && known.Disclosures?.Contains(key) != true);
         if (FindingWords.Worst(added) is not { } worst)
         {
@@ -132,14 +143,17 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             Summary = summary with
             {
                 Worst = isWorse ? worst : summary.Worst,
-                Also = ofOwnEstimates
-                    ? "Too few sites inform one of its estimates."
-                    : "After other answers, this plan reveals more than before.",
+                Also = ofOwnEstimates ? "Too few sites inform one of its estimates." : CauseOfNewFindings(),
             },
             Details = [.. lines.Select(TextTable.Printable)],
             Disclosures = [.. known.Disclosures ?? [], .. DisclosureFinding.KeysOf(added)],
         };
     }
+
+    private string CauseOfNewFindings() =>
+        offer.Announced?.Sites.Except(_plan.Sites).ToArray() is [_, ..] missing
+            ? $"Without {RequestWords.List(missing, words: 4)}, this plan reveals more than before."
+            : "After other answers, this plan reveals more than before.";
 
     /// <summary>A doubtful reading can make a value missing or rare, so neither then counts as chance.</summary>
     private static DisclosureFinding[] WithReadings(DisclosureFinding[] findings, string[] doubtful) =>

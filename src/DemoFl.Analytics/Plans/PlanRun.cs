@@ -45,12 +45,18 @@ internal sealed class PlanRun : IRoundSubject
         var after = before.Parties is []
             ? before with
             {
+                Plan = before.Plan.MaySettle ? Settled(before.Plan, words) : before.Plan,
                 Parties = InOrderOfSites(before.Plan, parties, words),
                 Revision = StudyState.CurrentRevision,
                 Where = Where,
                 BySite = IsBySite ? SiteRelease.Asked : null,
             }
             : Advance(before, words);
+        while (after.Current is { } planned && after.Plan.HasTooFewSites(planned))
+        {
+            after = after.Finish($"only {planned.Sites.Length} of its sites take part in the job, and k-min is {after.Plan.MinSites}");
+        }
+
         return new SubjectStep(after.ToState(), new RoundTotals(0, 0, 0, 0, 0));
     }
 
@@ -59,6 +65,10 @@ internal sealed class PlanRun : IRoundSubject
     public TaskProgress? ProgressOf(SubjectState state) =>
         PlanState.In(state.Content) is var now ? new(now.Finished.Length, now.Plan.Questions.Length, "question") : null;
 
+    /// <summary>A missing site's word in the roll call is zero.</summary>
+    private static StudyPlan Settled(StudyPlan plan, long[] positions) =>
+        plan.Among([.. plan.Sites.Where((_, site) => positions[site] != 0)]);
+
     private static string[] InOrderOfSites(StudyPlan plan, string[] parties, long[] positions)
     {
         if (plan.Sites is [])
@@ -66,6 +76,7 @@ internal sealed class PlanRun : IRoundSubject
             return parties;
         }
 
+        positions = plan.MaySettle ? Array.FindAll(positions, position => position != 0) : positions;
         bool hasEachOnce = positions.Order().SequenceEqual(parties.Select((_, index) => index + 1L));
         if (!hasEachOnce)
         {

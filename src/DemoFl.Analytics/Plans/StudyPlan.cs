@@ -27,6 +27,10 @@ internal sealed record StudyPlan(
     /// <summary>The same if the job sets it; otherwise null. See <see cref="StudyState.MinSites"/>.</summary>
     public int? NamedKMin { get; init; }
 
+    /// <summary>Whether the plan may run without its sites that are too small or away.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MaySettle { get; init; }
+
     /// <summary>The task's name, and the subject of its rounds.</summary>
     public const string Name = "study";
 
@@ -56,6 +60,17 @@ internal sealed record StudyPlan(
             return null;
         }
     }
+
+    /// <summary>The plan without its other sites.</summary>
+    public StudyPlan Among(string[] sites) =>
+        this with
+        {
+            Sites = [.. Sites.Intersect(sites)],
+            Questions = Array.ConvertAll(Questions, question => question with { Sites = [.. question.Sites.Intersect(sites)] }),
+        };
+
+    /// <summary>Whether a question has lost so many of its sites that it must not be asked.</summary>
+    public bool HasTooFewSites(PlannedQuestion planned) => MaySettle && Sites is not [] && planned.Sites.Length < MinSites;
 
     /// <summary>A question as it is answered.</summary>
     public StudyQuestion QuestionOf(PlannedQuestion planned) =>

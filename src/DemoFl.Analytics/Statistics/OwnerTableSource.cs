@@ -30,6 +30,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>Whether the job's sums may have only two sites, which its requests then say.</summary>
     internal bool HasTwoSites { get; init; }
 
+    /// <summary>Whether the job goes on without a site that is too small, which therefore declines its dry run.</summary>
+    internal bool MaySettle { get; init; }
+
     /// <summary>Throws if a plan now reveals more than was approved. An answer is logged only if no other was since this call.</summary>
     internal Action? RecheckPlan { get; init; }
 

@@ -43,6 +43,11 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
         state = isDryRun ? state with { Level = state.Level ?? ProtectionLevel.Strict } : state;
         var plan = new StatisticsPlan(state);
         QueryLevels.Require(order, state.Level.ToProtection(), isDryRun ? QueryLevels.DryRunLength : plan.Parts.Length);
+        if (isDryRun && first is null or { Change.Stage: SiteChangeStage.DryRun })
+        {
+            SmallTable.Decline(source(), plan.Schema, Math.Max(state.Least, least), cancellation);
+        }
+
         bool isExact = state.Stage >= StatisticsStage.Exact || (!state.IsNoised && (isDryRun || state.Stage == StatisticsStage.Fine));
         if (isExact)
         {

@@ -146,6 +146,11 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             throw Contradiction(order);
         }
 
+        if (isFirst && !IsForPlan && change is null or { Change.Stage: SiteChangeStage.DryRun })
+        {
+            SmallTable.Decline(source(), study.Analysis.Schema, Math.Max(question.MinRows, minRows), cancellation);
+        }
+
         var (log, selection) = SelectRows(order, study, cancellation);
         var rows = selection.Rows;
         if (change is not null)

@@ -263,6 +263,7 @@ internal sealed class InstitutionCommand
         });
         string? objection = !values.Delivery.ToLeaders ? $"layout is {values.Texts[AggregationKeys.Mode.Key]}, and without a server it is rotating. Leave it out."
             : values.TextOf(QueueKeys.Sites) is not null ? "sites is set, and without a server the peers file names the parties. Leave it out."
+            : values.SettleAfter() is not null ? "settle-after is set, and needs a server. Leave it out."
             : values.Parties != members ? $"parties is {values.Parties}, and the peers file has {members} institutions. Leave it out."
             : values is { Election: ElectionMode.Appointed, Sofl: false } ? "election is appointed, and without a server leaders are elected by votes. Leave it out."
             : null;

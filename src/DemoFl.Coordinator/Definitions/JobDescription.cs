@@ -67,6 +67,9 @@ internal sealed record Submission(uint Number = 0, string Name = "", string Auth
     /// <summary>The sites that a queued job had before this turn; empty if it had none, or they are unknown.</summary>
     public IReadOnlyList<string> PreviousSites { get; init; } = [];
 
+    /// <summary>The time since which the queue has waited for the job's sites; null outside a queue.</summary>
+    public DateTimeOffset? AwaitedSince { get; init; }
+
     /// <summary>Whether the job had ended and is about to continue, for which nodes ask their owners again.</summary>
     public bool AsksOwnersAgain { get; init; }
 

@@ -39,6 +39,13 @@ internal sealed record NodeRequirement(Capabilities Needs, string Cause, string 
             yield return new(Capabilities.ChecksArguments, "ARGUMENTS_UNKNOWN", "declares its arguments") { IsOnlyForParties = true };
         }
 
+        if (job.Rules.SettleAfter is not null)
+        {
+            // A single question needs only its dry run, in which an earlier node never declines as too small.
+            var needs = job.Description.Plan.Length > 0 ? Capabilities.SettlesSites : Capabilities.RoundDetails;
+            yield return new(needs, "SETTLING_UNKNOWN", "lets its sites settle") { IsOnlyForParties = true };
+        }
+
         if (definition.FeatureBeyondAveraging is { } feature)
         {
             yield return new(Capabilities.Subjects, "SUBJECT_UNKNOWN", feature);

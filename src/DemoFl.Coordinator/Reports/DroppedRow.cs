@@ -74,7 +74,7 @@ internal sealed record DroppedRow(
     private static string NameOf(DeclineCause cause) =>
         cause switch
         {
-            DeclineCause.Refused or DeclineCause.ChangedSites or DeclineCause.NoKeys => Refused,
+            DeclineCause.Refused or DeclineCause.ChangedSites or DeclineCause.NoKeys or DeclineCause.TooSmall => Refused,
             DeclineCause.NoExamples => "noExamples",
             DeclineCause.TooSlow => "tooSlow",
             DeclineCause.NotFinite => NotFinite,

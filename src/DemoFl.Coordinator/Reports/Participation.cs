@@ -15,7 +15,13 @@ internal sealed record AbsentMember(
     [property: JsonPropertyName("name")] string Name,
     [property: JsonPropertyName("reason")] string Reason,
     [property: JsonPropertyName("isIntended")] bool IsIntended
-);
+)
+{
+    /// <summary>Why the job's sites have settled without it, as <c>tooSmall</c> or <c>away</c>; null for any other absence.</summary>
+    [JsonPropertyName("cause")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cause { get; init; }
+}
 
 /// <summary>The sites that a query asked, and the members that it did not. It is stored and replicated with each commit.</summary>
 internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
@@ -53,6 +59,22 @@ internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
         return asked is null ? null : new Participation(asked, notAsked ?? []);
     }
 
+    /// <summary>Gives the sites without which the set has settled their causes, whatever has become of their nodes since.</summary>
+    public Participation SettledAs(PartyRecord? record)
+    {
+        if (record is null)
+        {
+            return this;
+        }
+
+        var tooSmall = record.TooSmall.Select(site => Missing(site, SiteSettlement.TooSmallReason, "tooSmall"));
+        var away = record.Away.Select(site => Missing(site, SiteSettlement.AwayReason, "away"));
+        var absent = tooSmall.Concat(away).UnionBy(NotAsked, member => member.Name);
+        return this with { NotAsked = [.. absent.OrderBy(member => member.Name, StringComparer.Ordinal)] };
+
+        static AbsentMember Missing(string site, string reason, string cause) => new(site, reason, IsIntended: true) { Cause = cause };
+    }
+
     public ByteString ToBytes()
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(this, ParticipationJson.Default.Participation);
@@ -67,7 +89,9 @@ internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
         string note = $"Sites asked: {Listed(Asked)}.{(NotAsked is [] ? "" : $" Not asked: {WithReasons(NotAsked)}.")}";
         var missing = Array.FindAll(NotAsked, member => !member.IsIntended);
         string warning = $"The result lacks {WithReasons(missing)}. To wait for every member, set sites to all; or name the sites to ask.";
-        return result.With(missing is [] ? [] : [TrainingCodes.MembersAbsent.Of(warning)], note);
+        var leftOut = NotAsked.Where(member => member.Cause is not null);
+        Diagnostic[] settled = [.. leftOut.Select(member => SiteSettlement.WarningOf(member.Name, member.Reason))];
+        return result.With(missing is [] ? settled : [.. settled, TrainingCodes.MembersAbsent.Of(warning)], note);
     }
 
     public static string WithReasons(AbsentMember[] members) =>

@@ -70,6 +70,9 @@ public sealed class RoundWork(
     /// <summary>Names the parties of a query, and the members that are missing; null for other jobs.</summary>
     internal Func<IEnumerable<NodeId>, Participation>? ParticipationOf { get; set; }
 
+    /// <summary>The run's stored parties, which the loop sets before any sum that depends on them.</summary>
+    internal PartyRecord? Parties { get; set; } = progress.Parties;
+
     /// <summary>Follows the sites of a model; null for other jobs.</summary>
     internal ModelAttendance? Attendance { get; set; }
 
@@ -196,7 +199,7 @@ public sealed class RoundWork(
             // A query keeps its parties, or loses some. The reasons are those at the time at which a member was left out.
             var known = _participation ?? Participation.In(progress.LastCommit);
             _participation = known?.Asked.Length == parties ? known : describe(effect.Intersection.Contributions.Select(c => c.Party));
-            commit.Record.Beside = _participation.ToBytes();
+            commit.Record.Beside = _participation.SettledAs(Parties).ToBytes();
         }
 
         var (best, received) = (Task.CompletedTask, Model);

@@ -12,6 +12,13 @@ internal static partial class TrainingCodes
         "Follow the reason in the text. The party's owner finds the details in the node's output."
     );
 
+    public static readonly DiagnosticCode SiteLeftOut = new(
+        "site-left-out",
+        Analyst,
+        "The job sets `settle-after`, and its result lacks a site that was too small or away.",
+        "Report the result as that of the other sites. Asking again with that site is a changed set, which owners may have to approve."
+    );
+
     public static readonly DiagnosticCode MembersAbsent = new(
         "members-absent",
         Analyst,

@@ -65,7 +65,9 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
     {
         string[] named = job.Sites;
         var strangers = QueryLevels.PartiesOf(order).Select(consent.NameOf).OfType<string>().Except(named);
-        if (named is not [] && (order.Participants.Length != named.Length || strangers.Any()))
+        int fewest = job.Request.MaySettle ? job.Offer.Terms.KMin : named.Length;
+        bool hasOtherSize = order.Participants.Length < fewest || order.Participants.Length > named.Length;
+        if (named is not [] && (hasOtherSize || strangers.Any()))
         {
             throw new NoAnswerException("the round's parties are not exactly the job's sites, which its owner has approved");
         }

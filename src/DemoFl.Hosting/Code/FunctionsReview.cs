@@ -76,6 +76,11 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             yield return $"Released functions: {string.Join(", ", Request.Released)}. You can read each of their tables afterwards.";
         }
 
+        if (Request.MaySettle)
+        {
+            yield return SmallTable.Notice("cohort", job.MinRows, offer.Terms.KMin);
+        }
+
         if (Request.TextColumns is not [])
         {
             yield return $"The functions also get these identifiers or free texts: {string.Join(", ", Request.TextColumns)}.";
@@ -122,7 +127,8 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             string persons = table.Share;
             if (table.Persons < job.MinRows)
             {
-                survey.Remarks.Add($"The cohort has fewer than {job.MinRows} persons. If you approve, the job fails with that reason.");
+                string outcome = Request.MaySettle ? "goes on without your site, and gives" : "fails with";
+                survey.Remarks.Add($"The cohort has fewer than {job.MinRows} persons. If you approve, the job {outcome} that reason.");
                 return survey with { Persons = $"{persons}, too few for this job" };
             }
 

@@ -176,7 +176,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     private static CodeSites? CodeSitesOf(ISupervisedJob? code, PartyDataset view) =>
         code switch
         {
-            FunctionsJob { HasTable: true } job => new(IsStrict: !view.IsAudited, job.Consent.IsToldOf),
+            FunctionsJob { HasTable: true } job => new(IsStrict: !view.IsAudited, job.Consent.IsToldOf) { Named = job.NamedSites },
             CodeRun { Terms.EnterTable: not null } => new(IsStrict: !view.IsAudited, IsTold: _ => false),
             _ => null,
         };
@@ -294,6 +294,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Author = offer.Brief.Author,
             Purpose = offer.Brief.Purpose,
             Filter = offer.Terms.Filter,
+            MaySettle = SettleKey.IsIn(offer.Brief.Settings),
             HasTwoSites = offer.HasTwoSites,
             HasPrivateJobs = HasPrivateJobs,
             NameOfSite = Consent.NameOf,

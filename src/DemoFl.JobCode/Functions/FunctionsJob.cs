@@ -64,6 +64,9 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     /// <summary>Whether the node hands over a table.</summary>
     public bool HasTable => _job.Data.Handover is not null;
 
+    /// <summary>The number of sites that the job names.</summary>
+    public int NamedSites => _job.Sites.Length;
+
     public bool IsRunning => _running.IsBusy || _process is { IsRunning: true };
 
     public Hash256 Terms => CallBroadcast.TermsOf(_job.Offer.Terms.CodeSha256, _job.Offer.Terms.Plan, _job.Offer.Brief.Dataset);
@@ -72,20 +75,13 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
     private FunctionsRequest Request => _job.Request;
 
-    public async Task<CallValue> ResultOfAsync(FunctionCall call, RoundOrder order, CancellationToken cancellation)
-    {
-        Permit.Require();
-        Consent.RequireSites(order);
-        try
-        {
-            return await _running.AwaitAsync(call.Hash, abandon => AnswerAsync(call, order, abandon), cancellation);
-        }
-        catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
-        {
-            Permit.Require();
-            throw new NoAnswerException("it has abandoned the call", e) { Cause = DeclineCause.Failed };
-        }
-    }
+    public Task<CallValue> ResultOfAsync(FunctionCall call, RoundOrder order, CancellationToken cancellation) =>
+        RunAsync(call.Hash, order, abandon => AnswerAsync(call, order, abandon), cancellation);
+
+    public Task RequireReadyAsync(RoundOrder order, CancellationToken cancellation) =>
+        Request.MaySettle
+            ? RunAsync(order.Content, order, abandon => HeavyWork.OnThreadOfItsOwn(() => RequireEnoughPersons(abandon)), cancellation)
+            : throw new NoAnswerException("the round has no call, and the job's sites may not settle");
 
     public void Halt()
     {
@@ -101,6 +97,38 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         {
             await _process.DisposeAsync();
         }
+    }
+
+    private async Task<CallValue> RunAsync(
+        Hash256 call,
+        RoundOrder order,
+        Func<CancellationToken, Task<CallValue>> work,
+        CancellationToken cancellation
+    )
+    {
+        Permit.Require();
+        Consent.RequireSites(order);
+        try
+        {
+            return await _running.AwaitAsync(call, work, cancellation);
+        }
+        catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
+        {
+            Permit.Require();
+            throw new NoAnswerException("it has abandoned the call", e) { Cause = DeclineCause.Failed };
+        }
+    }
+
+    /// <summary>Returns an empty result.</summary>
+    private CallValue RequireEnoughPersons(CancellationToken cancellation)
+    {
+        _job.Data.Digest(cancellation);
+        if (_job.Data.Table?.Persons < _job.MinRows)
+        {
+            throw new NoAnswerException(TableHandover.TooFew(_job.MinRows)) { Cause = DeclineCause.TooSmall };
+        }
+
+        return new MapValue();
     }
 
     private async Task<CallValue> AnswerAsync(FunctionCall call, RoundOrder order, CancellationToken abandon)

@@ -66,6 +66,9 @@ internal abstract class JobTask
     /// <summary>Whether later rounds build on sums over the same parties. If so, <c>k-min</c> defaults to <c>parties</c>.</summary>
     public virtual bool NeedsEveryParty => false;
 
+    /// <summary>Whether its first round has no data, and lets a small site decline, so that <c>settle-after</c> applies.</summary>
+    public virtual bool CanSettle => false;
+
     /// <summary>Whether the job refers to its sites by name, so that a local run keeps the names.</summary>
     public virtual bool AddressesSites => false;
 

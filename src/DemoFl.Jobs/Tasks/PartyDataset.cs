@@ -20,6 +20,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <inheritdoc cref="OwnerTableSource.HasTwoSites"/>
     public bool HasTwoSites { get; init; }
 
+    /// <inheritdoc cref="OwnerTableSource.MaySettle"/>
+    public bool MaySettle { get; init; }
+
     /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
     public Func<string, string?> NameOfSite { get; init; } = _ => null;
 
@@ -33,6 +36,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
             Author = Author,
             Purpose = Purpose,
             HasTwoSites = HasTwoSites,
+            MaySettle = MaySettle,
             KeepsBook = KeepsBook,
             IsOwnJob = IsOwnJob,
             NameOfSite = NameOfSite,
@@ -85,6 +89,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         this with
         {
             IsOwnJob = true,
+            MaySettle = job.SettleAfter() is not null,
             Owner = new SiteOwner(site)
             {
                 Book = Owner.Book,

@@ -66,6 +66,7 @@ internal static class RoundRules
             Candidates = new ValueList<string>(values.Candidates),
             HybridKeys = values.HybridKeys,
             DeadlineCap = values.DeadlineCap,
+            SettleAfter = values.SettleAfter(),
             EndsWithoutWillingParties = true,
             Care = new LeaderCare(values.Heartbeat, values.MissedBeats, values.OnLeaderLost, values.Tenure, values.LeadersIntersect),
         };

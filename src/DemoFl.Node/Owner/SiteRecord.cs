@@ -8,7 +8,11 @@ namespace DemoFl.Node.Owner;
 /// <summary>The part that code on a table has in a <see cref="SiteRecord"/>.</summary>
 /// <param name="IsStrict">See <see cref="ISiteRecord.IsStrict"/>.</param>
 /// <param name="IsTold">Whether the job's approved request has said that the site of this name is exposed.</param>
-internal sealed record CodeSites(bool IsStrict, Func<string, bool> IsTold);
+internal sealed record CodeSites(bool IsStrict, Func<string, bool> IsTold)
+{
+    /// <summary>The number of sites that the request has named. It has told the owner nothing about a set that settles smaller.</summary>
+    public int Named { get; init; }
+}
 
 /// <summary>
 /// A dataset's record of the sites with which it was summed, for one connection to one job. It lies beside the disclosure log, and outlives
@@ -83,7 +87,7 @@ internal sealed class SiteRecord : ISiteRecord
     {
         try
         {
-            if (exposed.Count > 0 && Guarded(() => IdsOf(exposed).All(IsTold)))
+            if (exposed.Count > 0 && sites.Count >= _code?.Named && Guarded(() => IdsOf(exposed).All(IsTold)))
             {
                 _told = sites;
             }

@@ -32,6 +32,7 @@ internal enum Capabilities : long
     Derivations = 1L << 21,
     CodeTerms = 1L << 22,
     ChecksArguments = 1L << 23,
+    SettlesSites = 1L << 25,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

@@ -10,6 +10,9 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
     /// <summary>Named sites that have not taken part since this coordinator started, so that their ids are unknown.</summary>
     private string[] _unseen = [];
 
+    /// <inheritdoc cref="RunParties.DoesWithout"/>
+    public Func<string, bool> IsLeftOut { get; init; } = _ => false;
+
     public void Open(RoundOrder spec)
     {
         _disconnected =
@@ -29,7 +32,7 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
         if (sites.Count > 0)
         {
             var connected = members.Everyone.Select(m => m.Name);
-            _unseen = [.. sites.Except(_names.Values).Except(connected)];
+            _unseen = [.. sites.Except(_names.Values).Except(connected).Where(site => !IsLeftOut(site))];
         }
     }
 
@@ -73,6 +76,11 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
         void Report(NodeId party, OutCause cause, string why)
         {
             string name = _names.GetValueOrDefault(party) ?? party.ToString();
+            if (ended.IsTooSmall(party) || (IsLeftOut(name) && !ended.Spec.Participants.Contains(party)))
+            {
+                return;
+            }
+
             var dropped = new CoordinatorEvent.Dropped(ended.Spec.Round, party, name, cause, why);
             if (cause == OutCause.Declined)
             {

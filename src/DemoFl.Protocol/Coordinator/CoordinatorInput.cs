@@ -123,6 +123,9 @@ public abstract partial record CoordinatorInput
     /// <param name="Patience">The longest wait, from the moment at which enough nodes are there; null for no limit.</param>
     public sealed record SitesExpected(ValueList<string> Names, TimeSpan? Patience) : CoordinatorInput;
 
+    /// <summary>The named sites that have not come within <see cref="CoordinatorRules.SettleAfter"/>. It replaces the last list.</summary>
+    internal sealed record SitesAway(ValueList<string> Names) : CoordinatorInput;
+
     /// <summary>The next step of a run that awaits it. Ignored unless <see cref="CoordinatorMachine.AwaitsQuestion"/> holds.</summary>
     internal sealed record QuestionPosed(NextStep Next) : CoordinatorInput;
 

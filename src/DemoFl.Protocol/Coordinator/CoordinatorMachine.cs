@@ -41,11 +41,12 @@ public sealed class CoordinatorMachine
         _leaderDraw = new SplitMix64(entropy);
         _candidacy = new Candidacy(rules, _members);
         _expected = new ExpectedSites(_members);
+        bool keepsRecord = rules.OnPartyLost is not null || rules.SettleAfter is not null;
+        _parties = new RunParties(rules, _members, keepsRecord ? progress.Parties : null);
         _gathering = new Gathering(
-            rules, _members, _candidacy, isOver: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
+            rules, _members, _candidacy, _parties, isOver: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
         _leaders = new LeaderTerm(rules, _candidacy, progress.LastTerm);
         _tenure = new Tenure(rules, _leaders, _candidacy);
-        _parties = new RunParties(rules, _members, rules.OnPartyLost is null ? null : progress.Parties);
         var refusals = new LastingRefusals(rules, _members, party => _candidacy.Objects(party, _leaders.Seated));
         _round = new RoundCourse(rules, _leaders, _members, _parties, refusals, _leaderDraw);
         _heartbeats = new Heartbeats(rules.Care);
@@ -160,6 +161,9 @@ public sealed class CoordinatorMachine
             case CoordinatorInput.StopRequested m:
                 _stop.Ask(m.Patience, now);
                 _stop.Reason = m.Reason;
+                break;
+            case CoordinatorInput.SitesAway m:
+                _parties.OnSitesAway(m.Names);
                 break;
             case CoordinatorInput.HoldRequested m:
                 _hold = m.Hold;

@@ -37,6 +37,7 @@ internal sealed class CoordinatorRound
         (_uploads, Complaints) = (new UploadWatch(spec.Participants), new Complaints(spec.Participants));
         (_parties, _rollCall) = (parties, new RoundRollCall(spec, parties));
         _deadline = now + spec.UploadDeadline;
+        IsSettling = parties.IsSettling;
         _patience = rules.DeadlineCap is null ? null : new UploadPatience(spec, _uploads, rules, usual, now);
     }
 
@@ -51,6 +52,12 @@ internal sealed class CoordinatorRound
     public RoundOrder Spec { get; }
 
     public Complaints Complaints { get; }
+
+    /// <summary>Whether the round is the roll call in which the run's sites may settle.</summary>
+    public bool IsSettling { get; }
+
+    /// <inheritdoc cref="RoundRollCall.HasFailed"/>
+    public bool HasFailedRollCall => _rollCall.HasFailed;
 
     public RoundStage Stage => _stage == RoundStage.Ended ? _stage : _closing?.Stage ?? _stage;
 
@@ -127,6 +134,9 @@ internal sealed class CoordinatorRound
 
     /// <summary>The statement of a party whose absence is <see cref="OutCause.Declined"/>.</summary>
     public Decline DeclineOf(NodeId party) => _declines[party];
+
+    /// <summary>Whether the party has declined such a roll call as too small.</summary>
+    public bool IsTooSmall(NodeId party) => IsSettling && _declines.GetValueOrDefault(party)?.Cause == DeclineCause.TooSmall;
 
     public bool Awaits(Seat leader) => _closing?.Awaits(leader.Slot) ?? false;
 
@@ -289,6 +299,13 @@ internal sealed class CoordinatorRound
     {
         _declines[party] = decline;
         var refused = decline.ToEvent(Spec.Round, party);
+        if (IsTooSmall(party))
+        {
+            _patience?.Excuse();
+            OnAbsent(party, now, effects);
+            return;
+        }
+
         if (!_uploads.HasUploaded(party) && Refusals is not null)
         {
             refused = refused with { IsFinal = Refusals.Add(refused, decline, hasLostLeader: _pausedAt is not null || Replacements > 0) };
@@ -323,7 +340,11 @@ internal sealed class CoordinatorRound
             ReportResumed(now, effects);
         }
 
-        if (Stage == RoundStage.Uploading && (_uploads.IsComplete || _rollCall.HasFailed))
+        if (IsSettling && Spec.IsOnlyRollCall && _rollCall.IsClosed)
+        {
+            Abort(RunState.Settled);
+        }
+        else if (Stage == RoundStage.Uploading && (_uploads.IsComplete || _rollCall.HasFailed))
         {
             CloseUploads(now, effects);
         }

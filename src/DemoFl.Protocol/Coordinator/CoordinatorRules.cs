@@ -146,6 +146,12 @@ public sealed record CoordinatorRules(
     /// <summary>The longest absence of a party under <see cref="PartyLossPolicy.Wait"/>. The run then ends, and can be resumed.</summary>
     public TimeSpan PartyDeadline { get; init; } = TimeSpan.FromMinutes(30);
 
+    /// <summary>
+    /// The time after which the host reports a named site that has not come as away. The first roll call then fixes the parties without
+    /// the sites that are away or too small. Null if the run needs all its sites.
+    /// </summary>
+    internal TimeSpan? SettleAfter { get; init; }
+
     /// <summary>Whether pair keys come from the hybrid suite alone, so that nodes of the first release cannot take part.</summary>
     public bool HybridKeys { get; init; }
 

@@ -4,7 +4,7 @@ namespace DemoFl.Protocol;
 /// The wait for nodes. The operator's minimum holds for the first election only, and as long as the rules have patience: who leaves for good later must not
 /// stop the run.
 /// </summary>
-internal sealed class Gathering(CoordinatorRules rules, Membership members, Candidacy candidacy, bool isOver)
+internal sealed class Gathering(CoordinatorRules rules, Membership members, Candidacy candidacy, RunParties parties, bool isOver)
 {
     private bool _isOver = isOver && !rules.GathersOnResume;
     private TimeSpan? _ends;
@@ -25,7 +25,7 @@ internal sealed class Gathering(CoordinatorRules rules, Membership members, Cand
     public CoordinatorEvent Lack =>
         members.PartyCount >= Needed && !IsEnough ? candidacy.Shortage() : new CoordinatorEvent.WaitingForNodes(members.PartyCount, Needed);
 
-    private int Needed => Math.Max(_isOver ? 0 : rules.AwaitedNodes, Fewest);
+    private int Needed => Math.Max(parties.NeededToSettle ?? (_isOver ? 0 : rules.AwaitedNodes), Fewest);
 
     private int Fewest => Math.Max(rules.KMin, LeadingParties);
 

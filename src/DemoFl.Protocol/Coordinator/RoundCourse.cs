@@ -7,7 +7,11 @@ namespace DemoFl.Protocol;
 internal sealed class RoundCourse(
     CoordinatorRules rules, LeaderTerm leaders, Membership members, RunParties parties, LastingRefusals refusals, SplitMix64 randomness)
 {
-    private readonly Attendance _attendance = new(members, needsKeys: rules.EffectiveLeaders > 0, rules.Sites);
+    private readonly Attendance _attendance = new(members, needsKeys: rules.EffectiveLeaders > 0, rules.Sites)
+    {
+        IsLeftOut = parties.DoesWithout,
+    };
+
     private CoordinatorRound? _round;
     private LeaderReplacement? _reorganisation;
 

@@ -5,6 +5,8 @@ namespace DemoFl.Protocol;
 /// <summary>How far a run has come, and what it asks next.</summary>
 internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progress, RunParties runParties)
 {
+    public const string Settled = "it was the roll call in which the sites have settled";
+
     /// <summary>Each such round takes hours, so far fewer of them end a run than of other aborts.</summary>
     private const int MaxCappedRounds = 3;
 
@@ -190,7 +192,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var draw = new PartyDraw(randomness, eligible, objects, _attemptsBeforeDraw);
         var selected = named.IsEmpty ? runParties.Select(Question, draw, effects).Select(m => m.Node) : named;
         ImmutableArray<NodeId> parties = [.. selected.OrderBy(n => n.Value)];
-        var asked = runParties.NeedsRollCall ? Question with { Exactly = parties } : Question;
+        var asked = runParties.NeedsRollCall ? runParties.RollCallOf(Question, parties) : Question;
         return asked is TrainingQuestion training && _earlier.AllowDetails
             ? (_fallsBack ? training.WithSgd(rules) : training).DetailedOrder(rules, LastRound, parties)
             : _earlier.Adapt(asked, eligible, effects).Order(rules, LastRound, parties);
@@ -206,6 +208,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     {
         Outages.Conclude(round);
         runParties.Conclude(round);
+        var tooFew = runParties.Settle(round, effects);
         _next = runParties.Bind(_next);
         _cappedRounds = round is { HasReachedCap: true, AbortReason: not null } ? _cappedRounds + 1 : 0;
         bool isOutage = Outcome is null && IfSkipped is null && Backoff.IsOutage(round, Question);
@@ -216,6 +219,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         else if (round.Rescaled is { } rescaled)
         {
             Rescaled(round, rescaled.Limits, now, effects);
+        }
+        else if (round.IsSettling && runParties.IsFixed && (round.HasFailedRollCall || round.Spec.IsOnlyRollCall))
+        {
+            Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, Settled) { EndsCall = true }, counts: false, quoted: [], effects);
         }
         else
         {
@@ -230,7 +237,11 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             bool endsCall = AwaitsQuestion || (idle is not null && round.FinalRefusals.Count > 0);
             Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!) { EndsCall = endsCall },
                 counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted && lost is [], round.QuotedRefusals, effects);
-            if (skip is not null && isLastAttempt)
+            if (tooFew is not null)
+            {
+                GoOnWith(tooFew);
+            }
+            else if (skip is not null && isLastAttempt)
             {
                 GoOnWith(skip);
             }

@@ -20,6 +20,7 @@ internal sealed class UploadPatience(RoundOrder spec, UploadWatch uploads, Coord
     /// <summary>Parties that have trained, and wait for a leader's acknowledgement.</summary>
     private readonly HashSet<NodeId> _stuck = [];
     private readonly HashSet<NodeId> _complained = [];
+    private int _excused;
     private TimeSpan? _lastProgress;
     private TimeSpan? _hopelessSince;
     private TimeSpan? _stragglersUntil;
@@ -43,7 +44,10 @@ internal sealed class UploadPatience(RoundOrder spec, UploadWatch uploads, Coord
     }
 
     /// <summary>With noise, every round spends budget. A party that keeps reconnecting must not use up several in one training.</summary>
-    private int Possible => rules.Noise is null && spec.Noise is null ? uploads.Possible : uploads.Willing;
+    private int Possible => rules.Noise is null && spec.Noise is null ? uploads.Possible + _excused : uploads.Willing;
+
+    /// <summary>Notes a party whose decline leaves the round of use, so that the others keep their time to reply.</summary>
+    public void Excuse() => _excused++;
 
     /// <summary>Restarts the time of silence, so that parties can reseal to a replacement leader.</summary>
     public void Resume(TimeSpan now) => _lastProgress = now;

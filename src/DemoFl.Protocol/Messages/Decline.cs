@@ -19,7 +19,7 @@ public sealed record Decline(DeclineCause Cause, string Reason)
         };
 
     /// <summary>Whether no retry changes it, because it is neither a fault nor a missed deadline.</summary>
-    public bool IsFinal => Cause is DeclineCause.Refused or DeclineCause.ChangedSites or DeclineCause.CallFailed;
+    public bool IsFinal => Cause is DeclineCause.Refused or DeclineCause.ChangedSites or DeclineCause.CallFailed or DeclineCause.TooSmall;
 
     /// <summary>The input for the node's state machine.</summary>
     public NodeInput.UpdateFailed ToInput(Round round) => new(round, Reason) { Cause = Cause };
@@ -65,4 +65,7 @@ public enum DeclineCause
 
     /// <summary>Its site function gave no usable result. That fails the driver's call, and leaves the run open.</summary>
     CallFailed = 21,
+
+    /// <summary>It has too few persons for a job whose sites may settle without it. Afterwards this is a refusal like any other.</summary>
+    TooSmall = 240,
 }

@@ -42,12 +42,24 @@ internal sealed class FixedParties
             return new Decline(DeclineCause.Refused, OtherParties);
         }
 
+        // The sites are compared once they have settled.
+        if (IsFixed(round) && round.IsOnlyRollCall)
+        {
+            return null;
+        }
+
         return _sites?.Refusal(round, IsFixed(round));
     }
 
     /// <summary>The input for the party's round, or null. A prepared answer is held back until the set is stored.</summary>
     public NodeInput? Pass(NodeInput input, RoundOrder round, List<NodeEffect> effects)
     {
+        if (IsFixed(round) && round.IsOnlyRollCall && input is NodeInput.UpdatePrepared ready && ready.Round == round.Round)
+        {
+            effects.Add(new NodeEffect.Tell(new NodeMessage.Ready(round.Round)));
+            return null;
+        }
+
         var passed = IsFixed(round) && _fixed is null ? AfterRollCall(input, round, effects) : input;
         if (passed is NodeInput.UpdatePrepared prepared && prepared.Round == round.Round)
         {

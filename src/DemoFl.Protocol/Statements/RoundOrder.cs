@@ -35,6 +35,9 @@ public abstract record RoundOrder
     /// <summary>Hash of the round's input state, which parties fetch from the coordinator.</summary>
     public abstract Hash256 Content { get; }
 
+    /// <summary>Whether a round of fixed parties has no content, and only finds out who is ready. No vector leaves in it.</summary>
+    internal bool IsOnlyRollCall => this is SubjectOrder { Length: 1 } && Content == default;
+
     /// <summary>The round as a warning names it: in the job's own count, which repeats and evaluations do not raise.</summary>
     public string InWords() =>
         this switch

@@ -44,6 +44,10 @@ internal sealed record FunctionsRequest
     /// <summary>The functions' declarations; null if they have none. Earlier releases refuse a request with them.</summary>
     public ArgumentRules? Rules { get; init; }
 
+    /// <summary>Whether the job may do without sites that are too small or away. Earlier releases refuse such a request.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MaySettle { get; init; }
+
     /// <summary>Whether the node checks every argument of every call, so that no free text reaches a function.</summary>
     [JsonIgnore]
     public bool HasOnlyCheckedArguments => Rules is not null && !Rules.Has(ParameterKind.Unchecked);
@@ -68,6 +72,11 @@ internal sealed record FunctionsRequest
     {
         bool hasValidCounts = MaxCalls is > 0 and <= MostCalls && MaxNumbers > 0 && ReleasedRows > 0;
         bool hasValidDeadline = CallDeadline.TotalDays is > 0 and <= 1;
+        if (MaySettle && Released is not [])
+        {
+            return false;
+        }
+
         if (!hasValidCounts || !hasValidDeadline || Rules?.Objection() is not null)
         {
             return false;

@@ -119,6 +119,7 @@ internal sealed class LiveRun : IDisposable
         }
 
         _ = Members.ReportAsync(Loop.PostAsync, clock, _disposal.Token);
+        _ = Members.ReportAwayAsync(Loop.PostAsync, clock, _disposal.Token);
         _meter.Watch(_run);
         listener.Current.Traffic.Follow(_run.Traffic);
     }

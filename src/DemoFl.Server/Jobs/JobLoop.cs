@@ -26,6 +26,7 @@ internal sealed class JobLoop(
     /// <summary>The same after a time slice.</summary>
     private static readonly TimeSpan Switching = TimeSpan.FromSeconds(25);
 
+    private readonly DateTimeOffset _began = clock.GetUtcNow();
     private readonly JobSchedule _schedule = new(clock, settings.TimeSlice) { IsIdle = job => store.Calls.IsIdle(job, clock) };
     private readonly KnownSites _sites = new(listener.Current.Presence, clock);
     private readonly JobResults _results = new(store, desk);
@@ -253,9 +254,17 @@ internal sealed class JobLoop(
                 Carried = record.Carried,
                 Calls = entry.IsDriven ? store.Calls.Of(entry, clock) : null,
                 PreviousSites = record.LastParties ?? [.. record.Sites],
+                AwaitedSince = AwaitedSince(entry),
                 AsksOwnersAgain = entry.ResumedUnixMs > 0 && record.LastParties is null,
             },
         };
+    }
+
+    /// <summary>Nodes need time to find a server that has restarted, so the wait then begins anew.</summary>
+    private DateTimeOffset AwaitedSince(JobEntry entry)
+    {
+        var began = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs));
+        return began > _began ? began : _began;
     }
 
     /// <summary>Stands in for a turn that the queue does not remember; null if the job is new, or was running until a restart.</summary>

@@ -191,8 +191,9 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
         return starts;
     }
 
-    /// <summary>Whether enough nodes are online for the job to begin. One that has begun may do with fewer.</summary>
-    private static bool Fits(JobEntry job, SiteCensus sites) => job.RoundsCommitted > 0 || job.Parties <= sites.Count;
+    /// <summary>Whether enough nodes are online for the job to begin. One that has begun, or may settle, can do with fewer.</summary>
+    private static bool Fits(JobEntry job, SiteCensus sites) =>
+        job.RoundsCommitted > 0 || job.Parties <= sites.Count || job.Settings.ContainsKey(Coordinator.JobKeyNames.SettleAfter);
 
     /// <summary>A driver may call for hours, so its job yields between two calls once it has had a burst to itself.</summary>
     private JobEntry? ChallengerOfDriven(TurnState turn, JobEntry[] waiting, JobEntry[] ready)

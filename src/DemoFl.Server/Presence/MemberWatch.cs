@@ -120,6 +120,25 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
         }
     }
 
+    /// <summary>Tells the coordinator of the named sites that are away, once <c>settle-after</c> has passed and at each change.</summary>
+    public async Task ReportAwayAsync(Func<CoordinatorInput, ValueTask> post, TimeProvider clock, CancellationToken cancellation)
+    {
+        var due = (job.Submission.AwaitedSince ?? clock.GetUtcNow()) + job.Rules.SettleAfter;
+        string[] reported = [];
+        while (due is not null && !HasCommitted && !cancellation.IsCancellationRequested)
+        {
+            var change = presence.Change;
+            string[] away = clock.GetUtcNow() >= due ? Away() : [];
+            if (!away.SequenceEqual(reported))
+            {
+                reported = away;
+                await post(new CoordinatorInput.SitesAway(new ValueList<string>(away)));
+            }
+
+            await Task.WhenAny(change, Task.Delay(RosterInterval, clock, cancellation));
+        }
+    }
+
     /// <summary>Describes a model's round. A job that samples its parties leaves out joined members on purpose.</summary>
     public Participation AttendanceOf(IEnumerable<NodeId> parties, SessionTable sessions)
     {
@@ -136,6 +155,13 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
 
     /// <summary>Names a round's parties, and explains the absence of every other member.</summary>
     public Participation ParticipationOf(IEnumerable<NodeId> parties) => Describe(parties, sampledFrom: []);
+
+    /// <summary>A site has come if it is online, has refused the job, or has asked to join it, whether or not it was admitted.</summary>
+    private string[] Away()
+    {
+        var known = presence.Online.Select(node => node.Name).Concat(Holds.Keys).Concat(contacts.Values);
+        return [.. job.Description.Sites.Except(known)];
+    }
 
     /// <summary>The job's previous sites that are online, and are likely to join.</summary>
     private string[] Returning()

@@ -16,6 +16,8 @@ internal static class PartyRecords
                 Parties = { record.Parties.Select(Stored) },
                 Fixed = record.IsFixed,
                 SampledIndividually = record.IsSampledIndividually,
+                TooSmall = { record.TooSmall },
+                Away = { record.Away },
             };
 
     /// <exception cref="WireFormatException">A field is out of its bounds, or a party is listed twice.</exception>
@@ -27,10 +29,22 @@ internal static class PartyRecords
         }
 
         var parties = new ValueList<RecordedParty>(Field.List(stored.Parties, "parties", MaxParties, Recorded));
-        return parties.DistinctBy(party => party.Node).Count() == parties.Count
-            ? new PartyRecord(parties) { IsFixed = stored.Fixed, IsSampledIndividually = stored.SampledIndividually }
-            : throw new WireFormatException("parties names a party twice.");
+        if (parties.DistinctBy(party => party.Node).Count() != parties.Count)
+        {
+            throw new WireFormatException("parties names a party twice.");
+        }
+
+        return new PartyRecord(parties)
+        {
+            IsFixed = stored.Fixed,
+            IsSampledIndividually = stored.SampledIndividually,
+            TooSmall = Names(stored.TooSmall, "too_small"),
+            Away = Names(stored.Away, "away"),
+        };
     }
+
+    private static ValueList<string> Names(Google.Protobuf.Collections.RepeatedField<string> names, string field) =>
+        new(Field.List(names, field, MaxParties, name => Field.Text(name, field)));
 
     private static V1.StoredParty Stored(RecordedParty party) =>
         new()

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using DemoFl.Cli.Tests.Code;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
@@ -56,6 +57,15 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
     /// <summary>The last job's reason for ending.</summary>
     public string Reason { get; private set; } = "";
 
+    /// <summary>The result of the last job that has one.</summary>
+    public JsonNode Result =>
+        JsonNode.Parse(
+            File.ReadAllText(Directory.GetFiles(_folder["server"], RunResults.Json, SearchOption.AllDirectories).Order().Last())
+        )!;
+
+    /// <summary>The total of the last call.</summary>
+    public double Total { get; private set; }
+
     /// <summary>The questions that north has answered exactly.</summary>
     public LoggedQuestion[] Answered => QuestionLog.Read(_folder["north.csv.book"]);
 
@@ -88,6 +98,13 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
 
         File.WriteAllLines(_folder["next"], lines);
         File.Move(_folder["next"], _folder["north.csv"], overwrite: true);
+    }
+
+    /// <summary>Cuts a site's table down to its first rows.</summary>
+    public void Keep(string site, int rows)
+    {
+        File.WriteAllLines(_folder["next"], File.ReadAllLines(_folder[$"{site}.csv"]).Take(1 + rows));
+        File.Move(_folder["next"], _folder[$"{site}.csv"], overwrite: true);
     }
 
     /// <summary>Runs a job while the owners decide. It is left as it is at the first request that north's owner does not approve.</summary>
@@ -232,7 +249,8 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
         await using var job = await DrivenJob.AttachAsync(Connect, number, _stop.Token);
         try
         {
-            await job.CallAsync(FunctionsFederation.Summed("ages"), _stop.Token);
+            var answer = await job.CallAsync(FunctionsFederation.Summed("ages"), _stop.Token);
+            Total = FunctionsFederation.NumberIn(answer.Value);
             await job.CloseAsync();
             return true;
         }

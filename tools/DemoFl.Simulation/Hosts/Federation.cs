@@ -67,6 +67,7 @@ internal sealed class Federation
     {
         Population.Arrive();
         Troubles.Schedule();
+        Promises.Settling?.ReportAway();
         Scenario.Exact?.ScheduleRestarts(this);
         Scenario.Outages?.Schedule(this);
     }

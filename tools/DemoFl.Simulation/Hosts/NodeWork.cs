@@ -76,7 +76,11 @@ internal sealed class NodeWork(
         bool lacksData = spec is RoundSpec { Purpose: RoundPurpose.Evaluation }
             && !federation.Scenario.Exact!.HasValidationData(host.Resident);
         lacksData |= federation.Scenario.Parties?.FailsToEvaluate(host.Resident, spec) == true;
-        if (habit == Habit.Failing || lacksData || !federation.Serves(spec.Content))
+        if (federation.Scenario.Settles?.DeclineOf(host.Resident) is { } decline)
+        {
+            host.After(prompt, () => host.Step(decline.ToInput(spec.Round)));
+        }
+        else if (habit == Habit.Failing || lacksData || !(spec.IsOnlyRollCall || federation.Serves(spec.Content)))
         {
             host.After(prompt, () => host.Step(new NodeInput.UpdateFailed(spec.Round, "the trainer failed")));
         }

@@ -37,10 +37,13 @@ internal sealed class Promises
         Training = new TrainingPromises(federation.Tally);
         _views = federation.Scenario.Evil is null ? null : new RoundViews(federation);
         _run = federation.Scenario.Parties is { } plan ? new RunPromises(federation, plan) : null;
+        Settling = federation.Scenario.Settles is { } settles ? new SettlePromises(federation, settles) : null;
         _code = federation.Scenario.Code is { } code ? new CodePromises(code, federation.Tally) : null;
     }
 
     public TrainingPromises Training { get; }
+
+    public SettlePromises? Settling { get; }
 
     private ServiceJob? Job => _federation.Scenario.Job;
 
@@ -50,6 +53,7 @@ internal sealed class Promises
     {
         _journal.OnStart(progress, model);
         _terms.OnStart(progress);
+        Settling?.OnStart(progress);
         _votes.OnStart();
         _sums.OnStart(progress, model);
         _times.OnStart();
@@ -60,6 +64,7 @@ internal sealed class Promises
     {
         _journal.OnDurable(record);
         _sums.OnDurable(record);
+        Settling?.OnDurable(record);
     }
 
     public void AfterStep(CoordinatorMachine machine, CoordinatorInput input, IReadOnlyList<CoordinatorEffect> effects)
@@ -70,6 +75,7 @@ internal sealed class Promises
             _votes.AfterStep(input, effects);
             _sums.AfterStep(input);
             _run?.AfterStep(input);
+            Settling?.AfterStep(input);
             _stale.AfterStep(machine, input, effects);
         }
     }
@@ -95,6 +101,7 @@ internal sealed class Promises
             _candidates.On(effect);
             _sums.On(effect);
             _run?.On(effect);
+            Settling?.On(effect);
         }
     }
 
@@ -108,6 +115,7 @@ internal sealed class Promises
         _votes.On(node, effect);
         _parties.On(node, effect);
         _leaders.On(node, effect);
+        Settling?.On(effect);
         Job?.Promises.On(Job, node, effect);
         if (effect is NodeEffect.Tell { Message: NodeMessage.HoldingsReported m })
         {
@@ -142,6 +150,11 @@ internal sealed class Promises
     {
         if (!party.Resident.IsCorrupt)
         {
+            if (Settling is not null)
+            {
+                SettlePromises.OnSubmitted(submit.Spec);
+            }
+
             _parties.OnSubmitted(party, submit, masks);
             Training.OnSubmitted(party, submit);
             _run?.OnSubmitted(party, submit.Spec);

@@ -75,6 +75,9 @@ internal sealed record Scenario(
     /// <summary>Null if the job has no training code.</summary>
     public CodePlan? Code { get; init; }
 
+    /// <summary>Null unless the sites may settle.</summary>
+    public SettlePlan? Settles { get; init; }
+
     public int Processes => (Nodes + NodesPerProcess - 1) / NodesPerProcess;
 
     public int Diligent => Habits.Count(h => h == Habit.Diligent);
@@ -86,7 +89,7 @@ internal sealed record Scenario(
         : new NextStep.Ask(new SubjectQuestion(new SubjectTerms("chain", state, Ring.Dimension, Rules.Encoding.RingBits))
         {
             // An evil server's rounds look like those of a fixed set, but take whichever parties are present.
-            TakesAll = Evil is not null && Parties is not null,
+            TakesAll = Settles is not null || (Evil is not null && Parties is not null),
         });
 
     /// <summary>Even if every unreliable party were selected, enough others are.</summary>
@@ -94,8 +97,8 @@ internal sealed record Scenario(
     {
         int fewest = Nodes - LateJoiners - leftForGood;
         int selected = Math.Max((int)Math.Ceiling(fewest * Rules.Fraction), Math.Min(Rules.KMin, fewest));
-        bool waitsInVain = Rules.OnPartyLost == PartyLossPolicy.Wait && leftForGood > 0;
-        return Evil is null && !waitsInVain && selected - (Nodes - Diligent) >= Rules.KMin;
+        bool waitsInVain = (Rules.OnPartyLost == PartyLossPolicy.Wait || Settles is not null) && leftForGood > 0;
+        return Evil is null && !waitsInVain && Settles?.Refusing is null && selected - (Nodes - Diligent) >= Rules.KMin;
     }
 
     /// <summary>k_min is out of reach.</summary>
@@ -115,7 +118,7 @@ internal sealed record Scenario(
     /// <summary>Once healed, a run that can succeed does so soon; one that cannot gives up.</summary>
     public TimeSpan LongestRun => Swarm.HealedAt + (Outages?.Outages.Max(o => o.Begins + o.Length) ?? TimeSpan.Zero) + (LongestRound
         * (Sums + (MustSucceed(0) ? LostRounds : Sums * Rules.MaxConsecutiveAborts)))
-        + (Rules.OnPartyLost == PartyLossPolicy.Wait ? Rules.PartyDeadline : TimeSpan.Zero);
+        + (Rules.OnPartyLost == PartyLossPolicy.Wait || Settles is not null ? Rules.PartyDeadline : TimeSpan.Zero);
 
     /// <summary>An exact round may follow a calibration or an overflow, and precede an evaluation.</summary>
     private int Sums => Rules.AllRounds * (Exact is null ? 1 : 3);
@@ -129,6 +132,7 @@ internal sealed record Scenario(
         + (Leadership == LeaderPlan.None ? "" : $"\n  candidates {Rules.Candidates}, {Leadership}")
         + (Parties is null ? "" : $"\n  {Parties}")
         + (Locks is null ? "" : $"\n  {Locks}")
+        + (Settles is null ? "" : $"\n  {Settles} of {Rules.Sites.Count} sites")
         + (Code is null ? "" : $"\n  {Code}")
         + (KeepsTraining ? "\n  training is kept" : "")
         + (Rules.DeadlineCap is { } cap ? $"\n  deadlines follow progress up to {cap}" : "")

@@ -9,6 +9,11 @@ internal static class ScenarioDraw
 {
     public static Scenario From(ulong seed)
     {
+        if (seed >= SettlePlan.FirstSeed && seed % 4 == 3 && WithoutExactAveraging(seed) is { Evil: null } honest)
+        {
+            return SettlePlan.AddTo(honest, Randomness.For(seed, "settling"));
+        }
+
         var scenario = WithAnyLeaders(seed);
         scenario = seed < LockPlan.FirstSeed ? scenario : LockPlan.AddTo(scenario, Randomness.For(seed, "locks"));
         bool limitsLeaders = seed % 6 == 1 && scenario.Rules.Delivery.HasLeaders;

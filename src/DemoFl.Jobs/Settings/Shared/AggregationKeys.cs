@@ -7,6 +7,8 @@ namespace DemoFl.Jobs;
 /// <summary>The job keys of secure aggregation.</summary>
 internal static class AggregationKeys
 {
+    private const int UsualKMin = 3;
+
     public static readonly JobSetting<Layout> Mode = Choice(
         "layout",
         "masked",
@@ -17,7 +19,7 @@ internal static class AggregationKeys
     );
     public static readonly JobSetting<int> KMin = Integer(
         "k-min",
-        3,
+        UsualKMin,
         1,
         65_536,
         "minimum number of parties in a sum before it may be revealed; all of them by default in queries other than histogram"
@@ -87,7 +89,8 @@ internal static class AggregationKeys
     {
         if (v is { Task.NeedsEveryParty: true, Parties: > 0 })
         {
-            yield return (KMin.Key, $"{v.Task.FewestParties(v)}");
+            int fewest = v.Task.FewestParties(v);
+            yield return (KMin.Key, $"{(v.SettleAfter() is null ? fewest : Math.Min(fewest, UsualKMin))}");
         }
 
         if (v.Get(AllowsTwo) && v.Parties == TwoSites.Count && v.Candidates.Length <= TwoSites.Count)

@@ -12,12 +12,12 @@ internal static class QueueKeys
     public const string Dataset = "dataset";
     public const string Purpose = "purpose";
     public const string Readers = JobKeyNames.Readers;
+    public const string AllSites = "all";
 
-    private const string AllSites = "all";
     private const int MaxPurposeLength = 300;
     private const int MaxReadersLength = 1000;
 
-    private static readonly JobSetting<TimeSpan> GatherDeadline = JobSetting.Duration(
+    public static readonly JobSetting<TimeSpan> GatherDeadline = JobSetting.Duration(
         "gather-deadline",
         "24h",
         TimeSpan.Zero,
@@ -77,12 +77,13 @@ internal static class QueueKeys
             Parse = text => ReadersIn(text) is { } list ? (list, list) : null,
         },
         GatherDeadline,
+        SettleKey.Setting,
     ];
 
     public static readonly KeyGroup Group = new("Sites and queue", "operate/server.md#the-job-queue", Settings)
     {
         Derive = v => v.Task.SitesOf(v).Length is > 0 and var count ? [("parties", $"{count}")] : [],
-        Rules = [new([Sites, "parties"], "parties is at most the number of sites", Objection)],
+        Rules = [new([Sites, "parties"], "parties is at most the number of sites", Objection), SettleKey.Rule],
     };
 
     /// <summary>The names in the key's value; empty unless it is a valid list.</summary>

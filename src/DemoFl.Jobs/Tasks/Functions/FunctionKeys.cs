@@ -95,6 +95,7 @@ internal static class FunctionKeys
             ReleasedRows = values.Get(ReleasedRows),
             CallDeadline = values.Get(CallDeadline),
             Rules = RulesOf(values),
+            MaySettle = values.SettleAfter() is not null,
         };
 
     /// <summary>Null if the key is unset or malformed.</summary>
@@ -159,7 +160,7 @@ internal static class FunctionKeys
             return $"parties is {values.Parties}, but site functions need all {named} named sites in every sum. Leave parties out.";
         }
 
-        if (values.KMin < values.Parties)
+        if (values.KMin < values.Parties && values.SettleAfter() is null)
         {
             return $"k-min is {values.KMin}, but site functions need all {values.Parties} parties in every sum. Leave k-min out.";
         }

@@ -22,6 +22,10 @@ internal interface ISiteCalls
     /// <exception cref="CallFaultException">The call has no result here. The owner has been told the details.</exception>
     /// <exception cref="NoAnswerException">The site cannot take part in the job.</exception>
     Task<CallValue> ResultOfAsync(FunctionCall call, RoundOrder order, CancellationToken cancellation);
+
+    /// <summary>Answers the roll call of a job whose sites may settle. It runs no function, and charges and logs no call.</summary>
+    /// <exception cref="NoAnswerException">The cohort is too small, or the site cannot take part in the job.</exception>
+    Task RequireReadyAsync(RoundOrder order, CancellationToken cancellation);
 }
 
 /// <summary>Answers the rounds of site functions. A fault uploads nothing, and the server learns only its kind.</summary>
@@ -52,6 +56,12 @@ internal sealed class FunctionsParty(ISiteCalls? calls) : IPartySubject
         if (calls is null || content is not INodeContent { Node: var node })
         {
             throw new NoAnswerException(NoFunctions);
+        }
+
+        if (order.IsOnlyRollCall)
+        {
+            await calls.RequireReadyAsync(order, cancellation);
+            return new BlankAnswer();
         }
 
         var call = CallBroadcast.CallIn(await content.BytesAsync(cancellation), calls.Terms);

@@ -29,6 +29,8 @@ internal sealed class FunctionsTask : QueryTask
 
     public override bool IsDriven => true;
 
+    public override bool CanSettle => true;
+
     public override bool NeedsTables => false;
 
     public override IEnumerable<PartyHandler> Handlers => [new(Name, Name, dataset => new FunctionsParty(dataset.Calls))];

@@ -28,6 +28,8 @@ internal sealed class StatisticsTask : QueryTask
 
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, PrivateJob.Key, "delta"];
 
+    public override bool CanSettle => true;
+
     public override IEnumerable<PartyHandler> Handlers =>
         HandlersByLevel(
             (level, dataset) =>

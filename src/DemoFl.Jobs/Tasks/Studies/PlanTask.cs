@@ -23,6 +23,8 @@ internal sealed class PlanTask : QueryTask
 
     public override IEnumerable<PartyHandler> Handlers => [new(Name, Name, PartyOf)];
 
+    public override bool CanSettle => true;
+
     public override bool AddressesSites => true;
 
     private static IEnumerable<StudyTask> QuestionTasks => TaskRegistry.All.OfType<StudyTask>();
@@ -91,6 +93,7 @@ internal sealed class PlanTask : QueryTask
         return new StudyPlan(purpose, schema.ToJson(), notes, minRows, values.KMin, sites, questions)
         {
             NamedKMin = StudyTask.NamedKMin(values),
+            MaySettle = values.SettleAfter() is not null,
         };
     }
 

@@ -12,6 +12,8 @@ internal abstract class StudyTask : QueryTask
     public override IReadOnlyList<string> SharedKeys =>
         [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), .. WeightingKeys];
 
+    public override bool CanSettle => true;
+
     public override IEnumerable<PartyHandler> Handlers => [HandlerFor(isStrict: false), HandlerFor(isStrict: true)];
 
     protected static string[] WeightingKeys => [StudyKeys.Propensity.Key, StudyKeys.MaxWeight.Key, StudyKeys.Estimand.Key];

@@ -27,6 +27,16 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
             TellOwner(party.Node, record, effects);
         }
 
+        foreach (string site in record.TooSmall)
+        {
+            Warn(SiteSettlement.WarningOf(site, SiteSettlement.TooSmallReason), effects);
+        }
+
+        foreach (string site in record.Away)
+        {
+            Warn(SiteSettlement.WarningOf(site, SiteSettlement.AwayReason), effects);
+        }
+
         if (record.IsSampledIndividually)
         {
             string text =
@@ -98,7 +108,8 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
             return;
         }
 
-        if (record.IsFixed && !_recorded.Contains(member.Node))
+        bool isReported = record.TooSmall.Contains(member.Name) || record.Away.Contains(member.Name);
+        if (record.IsFixed && !_recorded.Contains(member.Node) && !isReported)
         {
             string text =
                 member.Has(Capabilities.SgdOnly) && rules.Options is { IsLbfgs: true }

@@ -11,6 +11,12 @@ public sealed record PartyRecord(ValueList<RecordedParty> Parties)
     /// <summary>Whether parties have been sampled individually, so that all count as exposed.</summary>
     public bool IsSampledIndividually { get; init; }
 
+    /// <summary>The names of the sites without which the set has settled, because they have too few persons.</summary>
+    internal ValueList<string> TooSmall { get; init; }
+
+    /// <summary>The same for the named sites that had not come in time.</summary>
+    internal ValueList<string> Away { get; init; }
+
     /// <summary>Adds the parties that are not recorded yet.</summary>
     internal PartyRecord Including(IEnumerable<RecordedParty> parties) =>
         this with

@@ -14,6 +14,9 @@ internal sealed class RoundRollCall(RoundOrder spec, RunParties parties)
     /// <summary>Whether every party has replied or left, and not all are ready.</summary>
     public bool HasFailed => !_isClosed && _lacksParty && _awaited.Count == 0;
 
+    /// <summary>Whether the set is fixed.</summary>
+    public bool IsClosed => _isClosed;
+
     /// <summary>The parties that are ready, and hold their answers back.</summary>
     public IReadOnlySet<NodeId> Holding => _holding;
 

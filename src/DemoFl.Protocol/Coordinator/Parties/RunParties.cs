@@ -15,17 +15,25 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
 
     private readonly PartyNotices _notices = new(rules, members);
     private readonly SiteInvitations _invitations = new(rules, members, stored);
+    private readonly SiteSettlement _settlement = new(rules, members);
     private readonly Dictionary<NodeId, int> _missedRollCalls = [];
     private readonly Dictionary<NodeId, string> _names = [];
     private PartyRecord _record = stored ?? new PartyRecord(Parties: default);
 
-    public bool NeedsRollCall => rules.OnPartyLost == PartyLossPolicy.Wait && !IsFixed;
+    public bool NeedsRollCall => IsSettling || (rules.OnPartyLost == PartyLossPolicy.Wait && !IsFixed);
+
+    /// <summary>Whether the roll call is still to come, and may do without the sites that are too small or away.</summary>
+    public bool IsSettling => rules.SettleAfter is not null && !IsFixed;
+
+    /// <summary>The number of parties that such a roll call waits for; null if there is none to come.</summary>
+    public int? NeededToSettle => IsSettling ? _settlement.Needed : null;
 
     /// <summary>The end of the wait that <see cref="DelaysRollCall"/> has begun, or null.</summary>
     public TimeSpan? RollCallDeadline { get; private set; }
 
     /// <summary>The length of that wait if it began now, with the parties that are connected.</summary>
-    public TimeSpan ComingRollCallWait => NeedsRollCall && members.PartyCount < rules.MinimumNodes ? rules.RollCallPatience : TimeSpan.Zero;
+    public TimeSpan ComingRollCallWait =>
+        NeedsRollCall && !IsSettling && members.PartyCount < rules.MinimumNodes ? rules.RollCallPatience : TimeSpan.Zero;
 
     public bool IsFixed => _record.IsFixed;
 
@@ -34,6 +42,11 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
     /// <summary>Whether the roll call waits for the job's number of parties: a passing fault would leave one out for good.</summary>
     public bool DelaysRollCall(Func<NodeId, bool> isEligible, TimeSpan now)
     {
+        if (IsSettling)
+        {
+            return _names.Keys.Count(isEligible) < _settlement.Needed;
+        }
+
         if (!NeedsRollCall || RollCallDeadline <= now)
         {
             return false;
@@ -87,6 +100,11 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
     /// <summary>The parties of a question that names none.</summary>
     public IEnumerable<Member> Select(Question question, PartyDraw draw, List<CoordinatorEffect> effects)
     {
+        if (IsSettling)
+        {
+            return draw.Eligible;
+        }
+
         int eligible = draw.Eligible.Count;
         int wanted = question.PartiesOf(eligible, rules);
 
@@ -162,11 +180,50 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
     }
 
     /// <summary>Fixes the set, after a roll call that all of these parties have answered.</summary>
-    public void Fix(ImmutableArray<NodeId> parties, List<CoordinatorEffect> effects)
+    public void Fix(ImmutableArray<NodeId> parties, List<CoordinatorEffect> effects) => Fix(parties, tooSmall: [], effects);
+
+    /// <summary>
+    /// The question for a roll call. A query has its own dry run. Parties that hold their answers back would compute and log them for a
+    /// set that may not be the job's, so they get a round that asks nothing.
+    /// </summary>
+    public Question RollCallOf(Question question, ImmutableArray<NodeId> parties)
     {
-        RollCallDeadline = null;
-        Store(new PartyRecord(new ValueList<RecordedParty>(parties.Select(Named))) { IsFixed = true }, effects);
+        if (IsSettling && rules.OnPartyLost == PartyLossPolicy.Wait && question is SubjectQuestion asked)
+        {
+            question = asked with { Terms = asked.Terms with { Content = default, Length = 1 }, HasPlaceForEachParty = false };
+        }
+
+        return question with
+        {
+            Exactly = parties,
+        };
     }
+
+    /// <summary>Fixes the set without the parties that have failed a roll call by being too small.</summary>
+    /// <returns>The end of the run if fewer than k_min would remain; otherwise null.</returns>
+    public NextStep.End? Settle(CoordinatorRound round, List<CoordinatorEffect> effects)
+    {
+        if (!IsSettling || SiteSettlement.TooSmallIn(round) is not [_, ..] small)
+        {
+            return null;
+        }
+
+        ImmutableArray<NodeId> remaining = [.. round.Spec.Participants.Except(small)];
+        string[] names = Array.ConvertAll(small, party => _names[party]);
+        if (remaining.Length < rules.KMin)
+        {
+            return _settlement.TooFew(names, remaining.Length);
+        }
+
+        Fix(remaining, names, effects);
+        return null;
+    }
+
+    /// <summary>Whether the run does without this site, or is about to, so that its absence from a round is no news.</summary>
+    public bool DoesWithout(string site) =>
+        IsSettling ? _settlement.Away.Contains(site) : _record.TooSmall.Contains(site) || _record.Away.Contains(site);
+
+    public void OnSitesAway(ValueList<string> sites) => _settlement.Away = sites;
 
     /// <summary>Counts a sum as revealed before any leader is asked for it: even a broken release unmasks a prefix.</summary>
     public void BeforeRelease(RoundOrder round, PartySet intersection, List<CoordinatorEffect> effects)
@@ -219,6 +276,13 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
 
     /// <inheritdoc cref="PartyNotices.OfSeenRows"/>
     public void OnHeldOutSeen(List<CoordinatorEffect> effects) => _notices.OfSeenRows(effects);
+
+    private void Fix(ImmutableArray<NodeId> parties, string[] tooSmall, List<CoordinatorEffect> effects)
+    {
+        RollCallDeadline = null;
+        var record = new PartyRecord(new ValueList<RecordedParty>(parties.Select(Named))) { IsFixed = true };
+        Store(IsSettling ? _settlement.WithMissing(record, tooSmall) : record, effects);
+    }
 
     private PartyRecord RecordAfter(RoundOrder round, HashSet<NodeId> summed) =>
         _record.Including(summed.Select(Named)).AfterSum(summed, isEvaluation: round.EvaluatesModel);

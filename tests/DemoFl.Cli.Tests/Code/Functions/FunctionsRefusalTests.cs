@@ -165,6 +165,8 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
         public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
             throw new NotSupportedException();
 
+        public Task RequireReadyAsync(RoundOrder order, CancellationToken cancellation) => Task.CompletedTask;
+
         public Task<CallValue> ResultOfAsync(FunctionCall call, RoundOrder order, CancellationToken cancellation) =>
             throw new NotSupportedException();
     }
