@@ -312,6 +312,7 @@ CODES = {
     "site-figures-missing": ("warning", "analyst"),
     "site-figures-withheld": ("warning", "analyst"),
     "site-has-one-class": ("note", "analyst"),
+    "site-left-out": ("warning", "analyst"),
     "sites-without-rows": ("warning", "analyst"),
     "sites-without-values": ("warning", "analyst"),
     "solver-tensors-exported": ("warning", "analyst"),

@@ -233,7 +233,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
     private static bool TellsOfRows(OwnerRequest request) =>
         request.Summary!.Worst.Risk == Risk.High && Says(request, @"differs? (in|by) (fewer|as few)|changed in as few|expose a few");
 
-    private static bool TellsOfSites(OwnerRequest request) =>
+    internal static bool TellsOfSites(OwnerRequest request) =>
         request.Summary!.Worst.Risk >= Risk.Medium && Says(request, "sites differ from an earlier|site that has joined or left");
 
     private static bool Says(OwnerRequest request, string pattern)

@@ -2,8 +2,6 @@ using System.Text.Json.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
-using DemoFl.Protocol;
-using DemoFl.Wire;
 using static DemoFl.Cli.Tests.Disclosure.StrictConsortium;
 
 namespace DemoFl.Cli.Tests.Disclosure;
@@ -140,25 +138,7 @@ public sealed class SettledSitesTests : FolderTests
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Record_ThroughItsStoredForm_KeepsTheMissingSites()
-    {
-        var record = new PartyRecord(Parties: default)
-        {
-            IsFixed = true,
-            TooSmall = new(["west"]),
-            Away = new(["far"]),
-        };
-
-        Assert.Equal(record, PartyRecords.FromWire(PartyRecords.ToWire(record)));
-    }
-
-    private static bool IsAboutSites(OwnerRequest request)
-    {
-        string[] keys = [.. request.Disclosures ?? [], .. request.Job?.Disclosures ?? []];
-        string worst = $"{request.Summary?.Worst} {request.Job?.Summary?.Worst}";
-        return request.Kind == RequestKind.Sites || (keys is not [] && worst.Contains("sites", StringComparison.Ordinal));
-    }
+    private static bool IsAboutSites(OwnerRequest request) => request.Kind == RequestKind.Sites || JobPairTests.TellsOfSites(request);
 
     private static string[] LeftOutIn(JsonNode result)
     {

@@ -129,7 +129,7 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
     private static SubjectOrder OrderOf(Layout layout, int kMin, int ringBits)
     {
         var parties = Enumerable.Range(0, 3).Select(party => new NodeId(Hash256.Of([(byte)party]))).OrderBy(party => party.Value);
-        var terms = new SubjectTerms(FunctionsRun.Task, default, Length: 1, ringBits);
+        var terms = new SubjectTerms(FunctionsRun.Task, Hash256.Of("call"u8), Length: 1, ringBits);
         return new SubjectOrder(default, new Round(1), terms, layout, [.. parties], kMin, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2));
     }
 
