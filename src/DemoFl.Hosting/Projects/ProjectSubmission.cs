@@ -79,7 +79,7 @@ internal sealed class ProjectSubmission : IDisposable
         {
             [QueueKeys.Sites] = string.Join(',', terms.Sites),
             [QueueKeys.Purpose] = terms.Purpose,
-            [QueueKeys.Patience] = Patience,
+            [QueueKeys.GatherDeadline.Key] = Patience,
             [AggregationKeys.Leaders.Key] = $"{terms.Leaders}",
         };
         if (terms.Dataset is not "")
@@ -88,9 +88,10 @@ internal sealed class ProjectSubmission : IDisposable
         }
 
         // A query needs all its sites anyway, and a k-min of its own would also be the number of sites that must inform each estimate.
-        // A proposal has the project's, so that each policy judges the smallest sum.
+        // A proposal has the project's, so that each policy judges the smallest sum, and so has a job that may lose sites.
         var task = Release2Submission.TaskOf(given);
-        if (!task.NeedsEveryParty || task is ProposalTask)
+        bool maySettle = given.GetValueOrDefault(SettleKey.Key, QueryKey.None) != QueryKey.None;
+        if (!task.NeedsEveryParty || task is ProposalTask || maySettle)
         {
             defaults[AggregationKeys.KMin.Key] = $"{terms.MinSites}";
         }

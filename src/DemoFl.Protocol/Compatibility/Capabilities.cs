@@ -33,6 +33,7 @@ internal enum Capabilities : long
     CodeTerms = 1L << 22,
     ChecksArguments = 1L << 23,
     Projects = 1L << 24,
+    SettlesSites = 1L << 25,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

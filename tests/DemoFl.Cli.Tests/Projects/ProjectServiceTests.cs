@@ -103,6 +103,19 @@ public sealed class ProjectServiceTests
         await ApproveUntilAnsweredAsync(service, job);
     }
 
+    [Fact]
+    public async Task Sites_OneIsAway_JobsThatMaySettleGoOnWithoutAFurtherRequest()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("sites=east,north,south,west", "min-sites=3", "work=studies,functions");
+
+        Assert.Contains("settled without west", await service.AskAsync([.. Doses, "settle-after=1s"]), StringComparison.Ordinal);
+        await service.AskAsync("task=table-one", "columns=age", "settle-after=1s");
+        await using var session = await service.OpenAsync("settle-after=1s");
+        Assert.Equal(service.Sites.SelectMany(ProjectService.AgesAt).Sum(), await service.CallAsync(session, shift: 0));
+        Assert.All(service.Sites, site => Assert.Single(service.RequestsAt(site)));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

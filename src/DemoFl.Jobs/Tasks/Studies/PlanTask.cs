@@ -24,6 +24,8 @@ internal sealed class PlanTask : QueryTask
 
     public override IEnumerable<PartyHandler> Handlers => [new(Name, Name, PartyOf)];
 
+    public override bool CanSettle => true;
+
     public override bool AddressesSites => true;
 
     private static IEnumerable<StudyTask> QuestionTasks => TaskRegistry.All.OfType<StudyTask>();
@@ -99,6 +101,7 @@ internal sealed class PlanTask : QueryTask
         {
             NamedKMin = StudyTask.NamedKMin(values),
             Project = project?.Request.Id,
+            MaySettle = values.SettleAfter() is not null,
         };
 
         PlannedQuestion InCohort(PlannedQuestion question) =>
