@@ -74,6 +74,12 @@ internal sealed class PlanEvaluation
 
     private static DisclosureFinding[] ChangedSites(PlanOffer offer, OwnerTableSource source)
     {
+        // A project's owner is asked only about the set that has settled, which is compared before the first question.
+        if (offer is { IsSettling: true, Plan.Project: not null })
+        {
+            return [];
+        }
+
         var earlier = new EarlierSets(source, offer);
         var asked = offer.Own.Where(question => !offer.Plan.HasTooFewSites(question));
         var findings = asked.Select(question => earlier.FindingFor(question.Name, question.Sites, offer.Plan.MinSites));

@@ -68,7 +68,7 @@ public sealed class SettledSitesTests : FolderTests
 
     [Theory]
     [InlineData("Question")]
-    [InlineData("Question", "task=regression")]
+    [InlineData("Question", "task=table-one")]
     [InlineData("Functions")]
     public async Task Run_TooFewSitesWouldRemain_FailsWithoutASum(string name, params string[] keys)
     {

@@ -116,6 +116,20 @@ public sealed class ProjectServiceTests
         Assert.All(service.Sites, site => Assert.Single(service.RequestsAt(site)));
     }
 
+    [Fact]
+    public async Task Sites_SettleWithoutOneOfAnEarlierAnswer_TheOwnersAreAskedFirst()
+    {
+        await using var service = await ProjectService.StartAsync(sites: 4);
+        await service.ApproveAsync("min-sites=3");
+        await service.AskAsync([.. Doses, "settle-after=1s"]);
+        File.WriteAllLines(service.Folder["west.csv"], File.ReadAllLines(service.Folder["west.csv"])[..6]);
+
+        var job = await service.EndOfAsync(await service.SubmitAsync([.. Doses, "settle-after=1s"]));
+
+        Assert.Equal(JobState.Failed, job.State);
+        Assert.Contains(service.Pending, request => $"{request.Request.Summary?.Also}".StartsWith("Without west", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
