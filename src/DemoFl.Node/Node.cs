@@ -82,6 +82,14 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
             _absence = e.Message;
             throw;
         }
+        catch (Exception e) when (Learning.MemoryLimit.Caused(e) && options.Jobs?.Offer is { } offer)
+        {
+            // Under an epsilon the server gets the reason of any unreadable dataset, because the size depends on the rows.
+            var holdup = offer.Terms.Noise is null ? Holdup.TooLarge : Holdup.Unreadable;
+            var refusal = holdup.ToException(options.Name, Learning.MemoryLimit.DatasetTooLarge);
+            _absence = refusal.Message;
+            throw refusal;
+        }
     }
 
     private async Task<(bool Succeeded, string Reason)> JoinUntilOverAsync(RunMemories memories, CancellationToken cancellation)

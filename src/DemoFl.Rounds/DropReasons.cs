@@ -23,6 +23,9 @@ internal static class DropReasons
 
     public const string OutOfMemory = "it ran out of memory; its owner must raise the node's limit, or the job must be smaller";
 
+    public const string DatasetTooLarge =
+        "its dataset is too large for its memory; its owner must raise the node's limit, or the job must use fewer rows or columns";
+
     public const string LogLost = "its disclosure log has lost entries; its own output has the details";
 
     public const string TrainerFailed = "its trainer failed";

@@ -19,6 +19,11 @@ internal sealed record MemoryLimit(long Available)
     public static string Exhausted =>
         $"the process ran out of memory, of which it may use {Bytes.Show(OfProcess.Available)}. Raise its limit, or run a smaller job.";
 
+    /// <summary>The cause and the remedy for a node's owner, without a full stop.</summary>
+    public static string DatasetTooLarge =>
+        $"the job's dataset does not fit into the {Bytes.Show(OfProcess.Available)} of memory that the node may use. "
+        + "Raise its limit and restart it, or offer fewer rows or columns";
+
     public static bool Caused(Exception failure) => failure.GetBaseException() is OutOfMemoryException;
 
     /// <summary>A clause with the memory to provide, if a model cannot fit; otherwise null. It does not reveal the limit.</summary>

@@ -19,6 +19,23 @@ public sealed class DoctorTests : FolderTests
         Assert.Empty(Folder.Files);
     }
 
+    [Code.SandboxTheory]
+    [InlineData("name: north\nkeys: small/keys\ndata: generated", "small/keys, for the owner's logs")]
+    [InlineData("name: north\nkeys: keys\ndata: small/north.csv", "small, for the disclosure log")]
+    [InlineData("service: true\nfolder: small/runs", "small/runs, for the runs")]
+    public async Task Doctor_ConfigWritesToAFullDisk_Fails(string config, string finding)
+    {
+        string disk = Directory.CreateDirectory(Folder["small"]).FullName;
+        string[] mounts = ["--dev-bind", "/", "/", "--size", "65536", "--tmpfs", disk];
+        string[] table = ["--bind", Folder.Write("north.csv", "x,y\n1,0\n2,1\n"), Path.Combine(disk, "north.csv")];
+        string[] doctor = [Started.Host, TestedProgram.Path, "doctor", "--config", Folder.Write("config.yaml", config)];
+
+        var (exitCode, output, _) = await Started.RunAsync(Started.Command("bwrap", [.. mounts, .. table, .. doctor]));
+
+        Assert.Equal(ExitCode.Failed, exitCode);
+        Assert.Contains(finding, Assert.Single(output.Split('\n'), line => line.StartsWith("fail  disk", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task Doctor_ForPeople_IsALineAFinding()
     {

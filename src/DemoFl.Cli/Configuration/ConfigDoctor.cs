@@ -1,6 +1,7 @@
 using System.CommandLine;
 using DemoFl.Cli.Commands;
 using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
@@ -133,6 +134,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             return PathOf(Flags.Policy) ?? "none, so only the options restrict jobs";
         });
         using var opened = owner;
+        CheckPartyDisks(keys, data, isNode);
         foreach (var (name, spec) in owner is null ? [] : data!.Specs.ToArray())
         {
             await CheckAsync("data", "correct the key data, dataset or trainer; a trainer must be running.", async () =>
@@ -194,6 +196,46 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         }
     }
 
+    private void CheckPartyDisks(DirectoryInfo keys, DataSettings? data, bool isNode)
+    {
+        var state = Value<DirectoryInfo>(Flags.State) ?? keys;
+        CheckDisk(state.FullName, "the owner's logs and approvals");
+        if (!isNode)
+        {
+            CheckDisk(Value<DirectoryInfo>(Flags.Folder)?.FullName ?? Path.GetFullPath("runs"), "the run");
+        }
+
+        foreach (string folder in (data?.Specs.Values ?? []).Select(LogFolderOf).OfType<string>().Distinct())
+        {
+            CheckDisk(folder, "the disclosure log");
+        }
+    }
+
+    /// <summary>Null unless the log lies beside the data. That of a read-only folder is in the state folder.</summary>
+    private static string? LogFolderOf(string spec)
+    {
+        try
+        {
+            string? place = DataSettings.CodePathOf(spec) ?? Learning.Datasets.PlaceOf(spec);
+            string? folder = Path.Exists(place) ? Path.GetDirectoryName(Storage.Links.TargetOf(Path.GetFullPath(place))) : null;
+            return folder is not null && RunPlace.Unwritable(folder) is null ? folder : null;
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            // The check of the data reports it.
+            return null;
+        }
+    }
+
+    private void CheckDisk(string folder, string content)
+    {
+        // Some file systems tell no size.
+        if (Storage.DiskSpace.Of(RunPlace.Nearest(folder)) is { Total: > 0 } space)
+        {
+            _findings.Add(DiskChecks.Room(folder, space.Free, content));
+        }
+    }
+
     /// <summary>The node itself refuses an omitted server only once that server coordinates.</summary>
     private void CheckPolicyServers(DataOwner? owner, SignedRoster? roster)
     {
@@ -217,6 +259,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         string run = Value<DirectoryInfo>(Flags.Folder)!.FullName,
             keyPath = PathOf(Flags.Key) ?? Path.Combine(run, "server.key");
         var roster = CheckMembership(keyPath, run, name: null);
+        CheckDisk(run, "the runs");
 
         // A server has no option for its own CA, but a kit puts it beside the configuration.
         string? authority = Path.Combine(folder, "ca.crt") is var beside && File.Exists(beside) ? beside : null;

@@ -72,6 +72,10 @@ internal sealed class TrainingTable
         {
             throw new CodeException(Datasets.ReasonOf(e, hasNoise) ?? Unreadable, Refusals.Line(e).TrimEnd('.'));
         }
+        catch (Exception e) when (MemoryLimit.Caused(e))
+        {
+            throw new CodeException(hasNoise ? Unreadable : DropReasons.DatasetTooLarge, MemoryLimit.DatasetTooLarge);
+        }
 
         string few = TableHandover.TooFew(_host.MinRows);
         if (table.Persons < _host.MinRows)

@@ -77,7 +77,7 @@ internal static class RunPlace
     public static long FreeBytes(string folder) => new DriveInfo(Nearest(folder)).AvailableFreeSpace;
 
     /// <summary>The folder itself, or the nearest above it that is there.</summary>
-    private static string Nearest(string folder)
+    public static string Nearest(string folder)
     {
         string? place = Path.GetFullPath(folder);
         while (place is not null && !Path.Exists(place))

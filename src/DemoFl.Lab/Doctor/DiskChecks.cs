@@ -22,6 +22,13 @@ internal static class DiskChecks
         _ => Finding.Fail("disk", $"{Bytes.Show(free)} free in {folder}", "make room, or name another folder by --folder."),
     };
 
+    /// <summary>The disk of a folder to which a server or node writes this content, as in "the runs".</summary>
+    public static Finding Room(string folder, long free, string content)
+    {
+        string detail = $"{Bytes.Show(free)} free in {folder}, for {content}";
+        return free >= LeastSpace ? Finding.Ok("disk", detail) : Finding.Fail("disk", $"only {detail}.", "make room on that disk.");
+    }
+
     /// <summary>Writes through to the disk as a journal does.</summary>
     public static Finding Sync(string folder)
     {

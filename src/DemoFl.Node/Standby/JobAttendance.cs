@@ -256,6 +256,12 @@ internal sealed class JobAttendance : IAsyncDisposable
         var hasChanged = _jobs.DataOf(Offer.Run)?.HasChanged;
         var policy = Rules?.Policy ?? Owner.Policy;
         _jobs.Discard(Offer.Run);
+        if (holdup.NeedsMemory)
+        {
+            // The datasets of other jobs take memory until those jobs end.
+            holdup = holdup with { MayPass = !_jobs.IsEmpty, IsLifted = hasChanged };
+        }
+
         if (_jobs.DataOf(Offer.Run) is null)
         {
             // The next attempt reads the dataset and the policy afresh.

@@ -17,6 +17,8 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
     /// <summary>Whether a job of a service has begun here and not ended.</summary>
     public bool HasSuspended => _jobs.Values.Any(job => job.Offer.Brief.Number > 0 && HasBegun(job.Offer.Run));
 
+    public bool IsEmpty => _jobs.Count == 0;
+
     public JobData? DataOf(RunId run) => _jobs.TryGetValue(run, out var job) ? job.Data : null;
 
     /// <summary>Returns the node's options for a job, with its dataset.</summary>

@@ -18,6 +18,11 @@ internal sealed class LimitedRows(IRowSource source, TableRead read) : IRowSourc
         TableLimits.CheckRows(read.Path, read.Rows);
         TableLimits.CheckColumns(read.Path, row.Count);
         read.CountRow();
+        if (read.Rows % TableLimits.RowsPerMemoryCheck == 0)
+        {
+            TableLimits.CheckMemory(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        }
+
         return true;
     }
 

@@ -1,6 +1,6 @@
 namespace DemoFl.Tables;
 
-/// <summary>Size limits for every format. Each check throws an <see cref="InvalidDataException"/> that names its limit.</summary>
+/// <summary>Size limits for every format. A check of a file throws an <see cref="InvalidDataException"/> that names its limit.</summary>
 internal static class TableLimits
 {
     public const int MaxRows = 1_000_000_000;
@@ -11,11 +11,37 @@ internal static class TableLimits
     /// <summary>The maximum compression ratio of larger files.</summary>
     public const int MaxRatio = 100;
 
+    /// <summary>The rows between two calls of <see cref="CheckMemory"/>.</summary>
+    public const int RowsPerMemoryCheck = 1024;
+
+    private const long LeastReserve = 8 << 20;
+
     public static void CheckRows(string path, long rows)
     {
         if (rows > MaxRows)
         {
             throw new InvalidDataException($"{path}: the table exceeds the limit of {MaxRows} rows; use a sample of it.");
+        }
+    }
+
+    /// <summary>
+    /// Ends a read before its rows have taken the last of the process's memory. Otherwise the allocation that fails may be another
+    /// thread's, or the system may kill the process, and either ends a node.
+    /// </summary>
+    /// <param name="limit">The bytes that the heap may have.</param>
+    /// <exception cref="InsufficientMemoryException">Less than the reserve is left after a collection.</exception>
+    public static void CheckMemory(long limit)
+    {
+        long usable = limit - Math.Max(LeastReserve, limit / 16);
+        if (GC.GetTotalMemory(forceFullCollection: false) <= usable)
+        {
+            return;
+        }
+
+        GC.Collect();
+        if (GC.GetTotalMemory(forceFullCollection: false) > usable)
+        {
+            throw new InsufficientMemoryException();
         }
     }
 

@@ -76,6 +76,13 @@ public sealed class LimitTests : FolderTests
     }
 
     [Fact]
+    public void CheckMemory_OnlyTheReserveIsLeft_EndsTheRead()
+    {
+        TableLimits.CheckMemory(limit: 1L << 40);
+        Assert.Throws<InsufficientMemoryException>(() => TableLimits.CheckMemory(limit: 8 << 20));
+    }
+
+    [Fact]
     public void Read_Observed_CountsRowsAndStopsWhenCancelled()
     {
         string path = Folder.Write("table.csv", Rows.Of("a,b", 5_000, i => $"{i},1"));
