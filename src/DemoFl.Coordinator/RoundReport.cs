@@ -49,4 +49,7 @@ public sealed record RoundReport(
 
     /// <summary>A model's sites up to this round, or null.</summary>
     internal Coordinator.Reports.ModelSites? Sites { get; init; }
+
+    /// <summary>The names of the parties in the sum, in a job that samples its parties; otherwise null.</summary>
+    internal string[]? Sampled { get; init; }
 }

@@ -40,9 +40,8 @@ public static class Mask
         Apply(seed.LanesKey, lanes, subtract: true);
     }
 
-    /// <summary>Subtracts the masks of some seeds, adds those of others and hashes the result, in one pass over the vector.</summary>
-    internal static void ApplyAll(
-        ReadOnlySpan<MaskSeed> seeds, ReadOnlySpan<MaskSeed> added, RingVector vector, RingVector lanes, IncrementalHash? hash)
+    /// <summary>Subtracts the masks of some seeds and adds those of others, in one pass over the vector.</summary>
+    internal static void ApplyAll(ReadOnlySpan<MaskSeed> seeds, ReadOnlySpan<MaskSeed> added, RingVector vector, RingVector lanes)
     {
         Lanes.RequireShape(lanes);
         for (long offset = 0; offset < vector.LongByteLength;)
@@ -51,13 +50,11 @@ public static class Mask
             var part = chunk[..Math.Min(chunk.Length, CachedBytes)];
             foreach (var seed in seeds) ApplyAt(seed.VectorKey, vector.Ring, offset, part, subtract: true);
             foreach (var seed in added) ApplyAt(seed.VectorKey, vector.Ring, offset, part, subtract: false);
-            hash?.AppendData(part);
             offset += part.Length;
         }
 
         foreach (var seed in seeds) Apply(seed.LanesKey, lanes, subtract: true);
         foreach (var seed in added) Apply(seed.LanesKey, lanes, subtract: false);
-        hash?.AppendData(lanes.Bytes);
     }
 
     /// <summary>By the processor's AES: each block of keystream goes from the registers into the words.</summary>

@@ -18,7 +18,8 @@ internal sealed class DoctorCommand
     private readonly Option<string?> _config = new PathOption<string?>("--config")
     {
         HelpName = "FILE",
-        Description = "Check this configuration of a server, node or institution instead: roster, policy, disks, data, proxy, TLS and clock.",
+        Description =
+            "Check this configuration of a server, node or institution instead: roster, policy, disks, data, proxy, TLS and clock.",
     };
 
     private readonly Option<string?> _profile = new("--profile")

@@ -29,7 +29,7 @@ internal static class RecordText
             + $"to {Receiver(line)}, slot {line.Text(LogField.Slot)}",
         LogKind.Calibration or LogKind.Vector =>
             $"round {line.Text(LogField.Round)}: {Vector(line)}, {Bytes.Show(line.Count(LogField.Length))}, to {Receiver(line)}, "
-                + $"SHA-256 {line.Text(LogField.Sha256)}",
+                + HashOf(line),
         LogKind.Sum when line.Count(LogField.Attempt) == 0 => $"round {line.Text(LogField.Round)}: as a leader, the locked sum of "
             + $"{line.Text(LogField.Parties)} parties' masks, {Bytes.Show(line.Count(LogField.Length))}, to {Receiver(line)}",
         LogKind.Sum => $"round {line.Text(LogField.Round)}, attempt {line.Text(LogField.Attempt)}: as a leader, the sum of "
@@ -50,6 +50,10 @@ internal static class RecordText
         ("evaluation", var plain) => $"{(plain ? "unmasked" : "masked")} validation metrics",
         (_, var plain) => plain ? "unmasked update" : "masked vector",
     };
+
+    /// <summary>A ledger's gradient and an earlier release's vector have their own hash.</summary>
+    private static string HashOf(RecordLine vector) =>
+        vector.Text(LogField.Sha256) is not "" and var own ? $"SHA-256 {own}" : $"for the input {Short(vector, LogField.Input)}";
 
     private static string JobOf(RecordLine joined)
     {

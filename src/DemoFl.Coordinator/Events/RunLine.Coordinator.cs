@@ -134,7 +134,7 @@ internal abstract partial record RunLine
     {
         internal override string Kind => RoundKind;
 
-        public override JsonObject ToFields() => FieldsOf(Row);
+        public override JsonObject ToFields() => FieldsOf(Row with { Sampled = null });
     }
 
     public sealed record Evaluated(EvaluationRow Row) : RunLine

@@ -9,6 +9,9 @@ internal sealed class ModelAttendance(RunReport earlier, Func<IEnumerable<NodeId
     /// <summary>Null until this process has committed a round.</summary>
     public ModelSites? Sites { get; private set; }
 
+    /// <summary>The names of the last committed round's parties; null if a restart has lost one of them.</summary>
+    public string[]? LastParties { get; private set; }
+
     /// <summary>The journal's record when this process took over, or null.</summary>
     public PartyRecord? Recorded { get; init; }
 
@@ -44,6 +47,7 @@ internal sealed class ModelAttendance(RunReport earlier, Func<IEnumerable<NodeId
     {
         var round = describe(parties);
         round = round with { Asked = [.. round.Asked.Union(SummedSites.NamesOf(parties, Recorded))] };
+        LastParties = round.Asked.Length == parties.Count() ? round.Asked : null;
         Sites = (Sites ?? earlier.Sites ?? new ModelSites([], [])).With(round);
     }
 

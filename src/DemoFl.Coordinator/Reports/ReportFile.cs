@@ -128,7 +128,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         bool hasNewSites;
         lock (_gate)
         {
-            var row = ReportedRound.Of(report);
+            var row = ReportedRound.Of(report) with { Sampled = report.Sampled };
             var known = Known();
             news = new RunReport
             {

@@ -94,6 +94,12 @@ public sealed record ReportedRound
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Learning.TaskProgress? Progress { get; init; }
 
+    /// <summary>As <see cref="RoundReport.Sampled"/>. Only the report has them, and events do not.</summary>
+    [JsonInclude]
+    [JsonPropertyName("sampled")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string[]? Sampled { get; init; }
+
     public static ReportedRound Of(RoundReport report) => new()
     {
         Round = report.Round.Value, Parties = report.Parties, Intersection = report.Intersection, Leaders = report.Leaders,

@@ -111,10 +111,11 @@ public sealed class RoundWork(
             var (count, calibration, repeats) = _costs.Reading;
             var whole = committed with { Took = committed.Took + calibration };
             var (guarantee, sites) = (Guarantee, Attendance?.Sites);
+            string[]? sampled = job.Rules.Fraction < 1 ? Attendance?.LastParties : null;
             EvaluateNext(() =>
                 Publish(Report(whole, order, state, model, count) with
                 {
-                    Clipping = clipping, Repeats = repeats, Guarantee = guarantee, Sites = sites,
+                    Clipping = clipping, Repeats = repeats, Guarantee = guarantee, Sites = sites, Sampled = sampled,
                 }));
         }
     }

@@ -10,6 +10,7 @@ internal static class LogField
     public const string Bytes = "bytes";
     public const string Decided = "decided";
     public const string Id = "id";
+    public const string Input = "input";
     public const string Job = "job";
     public const string JobName = "jobName";
     public const string Key = "key";

@@ -82,13 +82,16 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
         [(LogField.Round, Number(round.Value)), (LogField.Term, Number(term.Value)), (LogField.Slot, seat.Slot.Index),
             (LogField.To, Whole(seat.Holder))]);
 
-    /// <summary>The party's vector, masked, or as it is in the plain layout.</summary>
-    public static RecordNote Vector(RoundOrder spec, string to, long byteLength, Hash256 hash) => new(
+    /// <summary>
+    /// The party's vector, masked, or as it is in the plain layout, with the hash of the model or request that it answers. The vector
+    /// itself is not hashed. That field stays, empty, for programs that read the log of an earlier release.
+    /// </summary>
+    public static RecordNote Vector(RoundOrder spec, string to, long byteLength) => new(
         spec.Round == default ? LogKind.Calibration : LogKind.Vector,
     [
         (LogField.Run, spec.Run.ToString()), (LogField.Round, Number(spec.Round.Value)), (LogField.Layout, spec.Delivery.Name),
         (LogField.To, to),
-        (LogField.Length, byteLength), (LogField.Sha256, hash.ToString()),
+        (LogField.Length, byteLength), (LogField.Sha256, ""), (LogField.Input, spec.Content.ToString()),
         (LogField.Purpose, spec.Measurement() is { } purpose ? $"{purpose}".ToLowerInvariant() : null),
         (LogField.Task, spec.Handler()),
     ]);

@@ -31,11 +31,10 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
 
     /// <summary>Encodes the answer and subtracts its masks. Allowed once: reusing the nonce would make a two-time pad.</summary>
     /// <param name="shares">One seed per leader that gets a share; none in plain mode.</param>
-    /// <param name="isHashed">Whether the hash will be needed. It is cheaper in the same pass.</param>
     /// <param name="folded">This node's locked sum as a leader, or null.</param>
     /// <exception cref="NonFiniteUpdateException">Training diverged.</exception>
     /// <exception cref="InvalidOperationException">It is written already.</exception>
-    public PreparedUpdate Mask(IEnumerable<MaskSeed> shares, bool isHashed = false, SumSeeds? folded = null)
+    public PreparedUpdate Mask(IEnumerable<MaskSeed> shares, SumSeeds? folded = null)
     {
         if (_isWritten)
         {
@@ -45,10 +44,9 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
         _isWritten = true;
         var vector = answer.TakeVector(spares, order.IsInRing ? (RingWidth)order.RingBits : RingWidth.Bits32, order.Length);
         var lanes = Encode(vector);
-        using var hash = isHashed ? IncrementalHash.CreateHash(HashAlgorithmName.SHA256) : null;
         folded?.Noise?.AddTo(vector, lanes);
-        Sharing.Mask.ApplyAll([.. shares], folded?.Added, vector, lanes, hash);
-        return new PreparedUpdate(vector, lanes, spares, hash is null ? null : new Hash256(hash.GetHashAndReset()));
+        Sharing.Mask.ApplyAll([.. shares], folded?.Added, vector, lanes);
+        return new PreparedUpdate(vector, lanes, spares);
     }
 
     /// <summary>Writes the vector, and returns the lanes. The checksum comes last, so that it covers any random filler.</summary>

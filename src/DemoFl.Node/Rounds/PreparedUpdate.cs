@@ -1,20 +1,14 @@
-using DemoFl.Learning;
 using DemoFl.Sharing;
 
 namespace DemoFl.Node.Rounds;
 
 /// <summary>A party's update of one round as it leaves: encoded and masked, and kept as those bytes until the round closes.</summary>
-internal sealed class PreparedUpdate(RingVector vector, RingVector lanes, SpareVectors spares, Hash256? hash = null)
+internal sealed class PreparedUpdate(RingVector vector, RingVector lanes, SpareVectors spares)
 {
-    private readonly Lazy<Hash256> _hash = new(() => hash ?? Blob.HashOf([.. vector.Chunks, lanes.Memory]));
-
     /// <summary>What travels: ring words, or float32 in the plain layout.</summary>
     public RingVector Words => vector;
 
     public ReadOnlyMemory<byte> Lanes => lanes.Memory;
-
-    /// <summary>SHA-256 of both, for the owner's record; taken when first asked for.</summary>
-    public Hash256 Hash => _hash.Value;
 
     /// <summary>Clears the bytes; the vector may serve another round then.</summary>
     public void Clear()

@@ -117,8 +117,8 @@ internal sealed class RoundTasks(
                 await (spec.AsksForTraining ? round.Submitted.Task.WaitAsync(cancellation) : Task.CompletedTask);
                 cancellation.ThrowIfCancellationRequested();
                 round.Update = await times.OfAsync("mask", spec, () => HeavyWork.IsLight(spec, passes)
-                    ? Task.FromResult(Masked(round.Answer!, shares, folded))
-                    : HeavyWork.RunAsync(() => Masked(round.Answer!, shares, folded), cancellation));
+                    ? Task.FromResult(round.Answer!.Mask(shares, folded))
+                    : HeavyWork.RunAsync(() => round.Answer!.Mask(shares, folded), cancellation));
                 return null;
             }
             finally
@@ -398,9 +398,6 @@ internal sealed class RoundTasks(
         return ([.. shares.Where((_, slot) => !cancels || slot != own.Slot.Index)], round.SeedsOf(SumTerms.Of(others)));
     }
 
-    private PreparedUpdate Masked(OwnAnswer answer, MaskSeed[] seeds, SumSeeds? folded) =>
-        answer.Mask(seeds, isHashed: options.Record is not null, folded);
-
     /// <summary>
     /// The masked update, which may leave now: the round counts, and the vector is written down, before its first byte does. Null where it could not be masked; the
     /// machine knows.
@@ -418,7 +415,7 @@ internal sealed class RoundTasks(
     }
 
     private static RecordNote NoteOf(OpenRound round, PreparedUpdate update, string to) =>
-        RecordNote.Vector(round.Spec, to, update.Words.LongByteLength + update.Lanes.Length, update.Hash);
+        RecordNote.Vector(round.Spec, to, update.Words.LongByteLength + update.Lanes.Length);
 
     private void Fail(OpenRound round, string reason)
     {

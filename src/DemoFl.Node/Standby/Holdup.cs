@@ -28,7 +28,7 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
     /// <summary>Whether the cause lies in the data or the trainer, so that the node tries again from time to time.</summary>
     public bool MayPass { get; init; }
 
-    /// <summary>Whether only less data or more memory helps. Each attempt fills the memory, so the node does not simply try again.</summary>
+    /// <summary>Whether only less data or more memory helps. Each attempt fills the memory, so the node does not repeat it.</summary>
     public bool NeedsMemory { get; init; }
 
     /// <summary>Polled until it is true; the node then looks at the job again.</summary>

@@ -26,8 +26,10 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
     /// <summary>Spares cost nothing to start, so they never hold every slot.</summary>
     public int MaxSpares => Math.Max(0, rules.EffectiveLeaders - 1);
 
-    /// <summary>The slots that connected nodes could fill, whatever the owners' lists say.</summary>
-    public int Capacity => CapacityOf(members.Unsorted.Where(IsAllowed));
+    /// <summary>Whether connected nodes could fill all slots, whatever the owners' lists say. Asked after every input.</summary>
+    public bool HasEnough => CanFill(members.Willing.Where(IsAllowed));
+
+    private int Capacity => CapacityOf(members.Willing.Where(IsAllowed));
 
     public bool Admits(Member member) => IsAllowed(member) && _shortlist?.Contains(member.Node) != false;
 
@@ -214,12 +216,28 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
 
     private IEnumerable<Member> CandidatesWithout(IEnumerable<NodeId> nodes) => members.Unsorted.Where(Admits).ExceptBy(nodes, m => m.Node);
 
-    private bool CanFill(IEnumerable<Member> candidates) => CapacityOf(candidates) >= rules.EffectiveLeaders;
+    private bool CanFill(IEnumerable<Member> candidates) => CapacityOf(candidates, rules.EffectiveLeaders) >= rules.EffectiveLeaders;
 
-    private int CapacityOf(IEnumerable<Member> candidates)
+    /// <summary>The slots that these nodes could fill. Counting ends at <paramref name="atMost"/>, which keeps joining linear.</summary>
+    private int CapacityOf(IEnumerable<Member> candidates, int atMost = int.MaxValue)
     {
-        var bySpare = candidates.DistinctBy(m => m.Incarnation).ToLookup(IsSpare);
-        return bySpare[false].Count() + Math.Min(MaxSpares, bySpare[true].Count());
+        int slots = 0;
+        int spares = 0;
+        foreach (var member in candidates.DistinctBy(m => m.Incarnation))
+        {
+            if (slots == atMost)
+            {
+                break;
+            }
+
+            spares += IsSpare(member) ? 1 : 0;
+            if (!IsSpare(member) || spares <= MaxSpares)
+            {
+                slots++;
+            }
+        }
+
+        return slots;
     }
 
     /// <summary>One process holds one slot (promise P3).</summary>

@@ -13,7 +13,7 @@ internal sealed class Gathering(CoordinatorRules rules, Membership members, Cand
     public TimeSpan? Deadline => _isOver || rules.GatheringPatience is null ? null : _ends ?? TimeSpan.Zero;
 
     /// <summary>Enough nodes, in enough processes: one process holds one slot (promise P3).</summary>
-    public bool IsEnough => members.PartyCount >= Needed && candidacy.Capacity >= rules.EffectiveLeaders;
+    public bool IsEnough => members.PartyCount >= Needed && candidacy.HasEnough;
 
     /// <summary>Whether there are enough parties for a run whose patience has ended.</summary>
     public bool HasFewest => members.PartyCount >= Fewest;

@@ -31,6 +31,7 @@ internal sealed record Member(NodeId Node, string Name, Incarnation Incarnation,
 internal sealed class Membership
 {
     private readonly Dictionary<NodeId, Member> _members = [];
+    private readonly Dictionary<NodeId, Member> _willing = [];
     private readonly HashSet<NodeId> _keyed = [];
     private readonly HashSet<NodeId> _withoutData = [];
 
@@ -44,6 +45,9 @@ internal sealed class Membership
     public int KeyedPartyCount => KeyedCount - _withoutData.Count(_keyed.Contains);
 
     public IEnumerable<Member> Unsorted => _members.Values;
+
+    /// <summary>The nodes that are willing to lead, unsorted. Of the parties that share a process, only one is.</summary>
+    public IEnumerable<Member> Willing => _willing.Values;
 
     /// <summary>Sorted by name, so that a seeded draw depends on who is there and not on who came first.</summary>
     public IReadOnlyList<Member> Everyone => Sorted(_members.Values);
@@ -67,7 +71,13 @@ internal sealed class Membership
     {
         _keyed.Remove(member.Node);
         _withoutData.Remove(member.Node);
+        _willing.Remove(member.Node);
         _members[member.Node] = member;
+        if (member.CanLead)
+        {
+            _willing[member.Node] = member;
+        }
+
         if (!member.HasData)
         {
             _withoutData.Add(member.Node);
@@ -84,6 +94,7 @@ internal sealed class Membership
 
         _keyed.Remove(node);
         _withoutData.Remove(node);
+        _willing.Remove(node);
         return _members.Remove(node);
     }
 

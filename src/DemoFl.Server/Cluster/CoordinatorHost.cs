@@ -160,8 +160,8 @@ internal sealed class CoordinatorHost(
         byte[] report = news.ToJson();
         if (report.Length > MaxNewsBytes)
         {
-            var withoutPlots = news.Rounds.Select(round => round with { Plot = null });
-            var shortened = news with { Rounds = [.. withoutPlots], Sites = null };
+            var shortRows = news.Rounds.Select(round => round with { Plot = null, Sampled = null });
+            var shortened = news with { Rounds = [.. shortRows], Sites = null };
             report = shortened.ToJson();
         }
 

@@ -8,7 +8,7 @@
 
 A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.lightning`, :mod:`demofl.scikit`,
 :mod:`demofl.arrays`. :func:`serve` offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a
-:class:`Strategy` replaces the server's step. :func:`partition` splits a dataset for an experiment.
+:class:`Strategy` replaces the server's step. :func:`partition` splits a dataset for an experiment, and :func:`run_alone` is its baseline.
 
 For a method of your own, mark *site functions* with :func:`summed` or :func:`released`, and call them through
 :func:`open` or :meth:`Service.open`.
@@ -18,6 +18,7 @@ import importlib as _importlib
 
 from . import arrays, client, scaling, trees
 from .local import describe, run
+from .baseline import run_alone
 from .partitions import partition
 from .results import Result
 from .remote import RemoteJob, Service, connect
@@ -38,7 +39,7 @@ __all__ = [
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob",
     "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy", "Trainer",
     "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "numbers", "one_of", "partition",
-    "plain_name", "released", "rng", "run", "scaling", "serve", "start", "summed", "table", "trees", "unchecked",
+    "plain_name", "released", "rng", "run", "run_alone", "scaling", "serve", "start", "summed", "table", "trees", "unchecked",
 ]
 
 

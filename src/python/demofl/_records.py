@@ -17,6 +17,11 @@ FIT_INTERRUPTED = "fit-interrupted"
 """It no longer holds once the job has been resumed and has succeeded."""
 
 
+def concerns_only_best(diagnostic: Diagnostic) -> bool:
+    """Whether it is a note that matters only to a user of the best model."""
+    return diagnostic.code in ("ranked-by-sample", "ranked-by-other-parties") and diagnostic.subject == "best"
+
+
 def diagnostic_of(code: str, subject: str, text: str) -> Diagnostic:
     severity, audience = CODES[code]
     return Diagnostic(code, severity, audience, subject, text)

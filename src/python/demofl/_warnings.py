@@ -12,7 +12,7 @@ import traceback
 import warnings
 from typing import Any, Callable, Collection, Dict, Iterable, Iterator, List, NamedTuple, Optional, Set, Tuple, Type, Union
 
-from ._records import Key, diagnostic_of, is_warning, key_of, known_codes
+from ._records import Key, concerns_only_best, diagnostic_of, is_warning, key_of, known_codes
 from .diagnostics import Diagnostic
 from .errors import FailedOnWarning, RunWarning
 from .trainer import Job, Plan
@@ -167,7 +167,8 @@ class JobWarnings:
             self._recorded[key] = notice.diagnostic
             if len(self._recorded) > _CAPACITY:
                 self._remove(next(iter(self._recorded)))
-        if self.prints_notes and notice.diagnostic.severity == "note" and not notice.diagnostic.ignored:
+        is_shown_note = notice.diagnostic.severity == "note" and not concerns_only_best(notice.diagnostic)
+        if self.prints_notes and is_shown_note and not notice.diagnostic.ignored:
             print(notice.diagnostic, file=sys.stderr, flush=True)
         # With a registry, Python would stay silent when the same line starts a second job with the same fault.
         _issue(notice, self._file, self._line, self._module, registry=None)

@@ -16,6 +16,7 @@ from ._calls import CallKind
 from ._flower.buffers import buffers_of, unrecognised
 from ._flower.clients import AppCaller, Reply, caller_of, is_a, warn_of_missing_api
 from ._flower.layers import OwnLayers
+from ._flower.proximal import PROXIMAL_KEYS, watching_proximal
 from ._flower.values import for_client, from_client, named_arrays, shapes_of, translate_metrics
 from ._hooks import Lifetime
 from ._serving.figures import count_of, figures_of, update_of
@@ -45,7 +46,8 @@ class FlowerTrainer:
     train_config, evaluate_config
         A message's config has the job's ``config:`` and ``server-round``, then these entries, which take precedence.
 
-    The job's ``proximal`` is sent as ``proximal-mu`` and ``proximal_mu``. Messages use the keys ``arrays``, ``config`` and
+    The job's ``proximal`` is sent as ``proximal-mu`` and ``proximal_mu``, and a client that reads neither gives a warning.
+    Messages use the keys ``arrays``, ``config`` and
     ``num-examples``. The metrics ``loss``, and beside it ``accuracy`` or ``acc``, may have the prefix ``train_`` in training, and
     ``eval_``, ``val_`` or ``test_`` in evaluation. An accuracy keeps its unit, a fraction or percent. A client that evaluates no examples
     does not count towards that round's ``k-min``. A ``client_fn`` is also called when the trainer is made, to find its methods.
@@ -178,12 +180,13 @@ def load(
 
 def _call(method: Callable[[Parameters, Dict[str, Any], int], Reply], arrays: Parameters, plan: Plan, own: Config) -> Reply:
     config: Dict[str, Any] = {**dict(_flat(plan.config)), "server-round": plan.index}
-    if plan.proximal:  # as Flower's two FedProx strategies spell it
-        config.update({"proximal-mu": plan.proximal, "proximal_mu": plan.proximal})
+    if plan.proximal:
+        config.update(dict.fromkeys(PROXIMAL_KEYS, plan.proximal))
     config.update(own(plan.index) if callable(own) else own or {})
     plan.check()
     try:
-        return method(arrays, config, plan.index)
+        with watching_proximal(config, plan) as watched:
+            return method(arrays, watched, plan.index)
     except KeyError as error:
         raise LookupError(
             f"the Flower client looked up the missing key {error}; if your ServerApp sent it, add it to the job's config, "

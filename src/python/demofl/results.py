@@ -9,13 +9,13 @@ import html
 import importlib.util
 import json
 from pathlib import Path, PureWindowsPath
-from typing import Any, Dict, Iterable, List, Optional, Sequence
+from typing import Any, Collection, Dict, Iterable, List, Optional, Sequence
 
 from . import safetensors
 from ._command.history import TESTED, History, checkpoint_of, step_of
 from ._command.program import ask
 from ._command.settings import PathLike, path_of
-from ._records import FIT_INTERRUPTED, is_warning, key_of, listed_in, to_json
+from ._records import FIT_INTERRUPTED, concerns_only_best, is_warning, key_of, listed_in, to_json
 from ._serving.held_models import TRAINED
 from ._serving.hosting import Host
 from ._vectors import sha256_of, uncompiled
@@ -26,8 +26,6 @@ from .trainer import Parameters
 
 Table = Any
 """A pandas DataFrame, or a list with a dict per row where pandas is not installed."""
-
-_DOUBTS_OF_BEST = [("ranked-by-sample", "best"), ("ranked-by-other-parties", "best")]
 
 # A translucent background suits light and dark notebooks.
 _WARNING = '<p style="padding: .6em 1em; border-left: 4px solid #d97706; background: #d9770626"><strong>Warning:</strong> {}</p>'
@@ -57,7 +55,7 @@ class Result:
         self.report, self.json = (json.loads(self._read(name) or "{}") for name in ("report.json", "result.json"))
         if not self.report and not self.json:
             raise Error(f"{self.folder} has no report.json. Name the folder of a run, or of a downloaded job that has run.", 2)
-        self.diagnostics = list({key_of(stored): stored for stored in [*listed_in(self.report), *listed_in(self.json)]}.values())
+        self._list({key_of(stored): stored for stored in [*listed_in(self.report), *listed_in(self.json)]}.values())
 
     @property
     def model_path(self) -> Optional[Path]:
@@ -106,13 +104,14 @@ class Result:
     def best(self) -> Optional[Parameters]:
         """The tensors of the best model by the job's ``best-by``; None if no model was evaluated.
 
-        It warns if the choice rests on figures that different parties have measured, and the run has only noted that.
+        It warns if the choice rests on figures that different parties have measured, and :attr:`diagnostics` has that note from then on.
         """
         path = self.folder / "best.safetensors"
         if not path.is_file():
             return None
-        for found in self.diagnostics:
-            if (found.code, found.subject) in _DOUBTS_OF_BEST and not found.ignored:
+        self.diagnostics += [found for found in self._doubts_of_best if found not in self.diagnostics]
+        for found in self._doubts_of_best:
+            if not found.ignored:
                 deliver(Notice(dataclasses.replace(found, severity="warning"), may_raise=False))
         return _load(path, is_trained=bool(self.report.get("bestRound")))
 
@@ -131,6 +130,15 @@ class Result:
             history.add(event)
         names = list(dict.fromkeys(name for metrics in history.steps.values() for name in metrics))
         return _table(["round", *names], ([step, *map(metrics.get, names)] for step, metrics in sorted(history.steps.items())))
+
+    @property
+    def sampled(self) -> Dict[int, List[str]]:
+        """The names of the parties whose updates each training round averaged, by the rounds of :attr:`history`.
+
+        It is empty unless the job has a ``fraction``. The parties of ``trainer=`` are ``node-001`` for the index 0, and so on.
+        """
+        training = [row for row in self.report.get("rounds") or [] if not row.get("stage") and not row.get("subject")]
+        return {step_of(row): row["sampled"] for row in training if "sampled" in row}
 
     @property
     def tables(self) -> Dict[str, Table]:
@@ -223,16 +231,21 @@ class Result:
 
     def _take(self, issued: JobWarnings, is_local: bool = False) -> None:
         """Merges the job's diagnostics with the stored ones. A stored text is the later one, but a local run's names the user's files."""
-        merged = {key_of(stored): stored for stored in self.diagnostics}
+        listed = [*self.diagnostics, *self._doubts_of_best]
+        merged = {key_of(stored): stored for stored in listed}
         if not any(stored.code == FIT_INTERRUPTED for stored in self.diagnostics):
             issued.withdraw(FIT_INTERRUPTED)
         self._store([found for found in issued.found_here("analyst") if key_of(found) not in merged])
-        for stored in self.diagnostics:
+        for stored in listed:
             issued.add(Notice(stored, is_from_program=True))
         for found in issued.diagnostics:
             worded = found if is_local else merged.get(key_of(found), found)
             merged[key_of(found)] = dataclasses.replace(worded, ignored=found.ignored)
-        self.diagnostics = list(merged.values())
+        self._list(merged.values())
+
+    def _list(self, diagnostics: Collection[Diagnostic]) -> None:
+        self.diagnostics = [found for found in diagnostics if not concerns_only_best(found)]
+        self._doubts_of_best = list(filter(concerns_only_best, diagnostics))
 
     def _store(self, added: List[Diagnostic]) -> None:
         if not added:

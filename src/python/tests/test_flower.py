@@ -1,5 +1,6 @@
 """Flower's clients as trainers. Without Flower, a NumPyClient is tested through a stand-in for its base class, and the rest is skipped."""
 
+import copy
 import importlib.util
 import os
 import sys
@@ -15,6 +16,7 @@ from demofl import safetensors
 from demofl._flower.clients import _COMPAT_MODULES, Names
 from demofl._local.host import LocalHost
 from demofl._serving.hosting import as_trainer
+from demofl._warnings import JobWarnings, sent_to
 from demofl.flower import FlowerTrainer, load
 
 os.environ["FLWR_TELEMETRY_ENABLED"] = "0"
@@ -158,6 +160,30 @@ def test_job_keys_that_do_not_reach_the_client_warn():
         trainer.describe(demofl.Job("ada", "external", {}, keys=keys))
     with pytest.warns(demofl.RunWarning, match="sets lr, batch, which a Flower client ignores"):
         trainer.describe(demofl.Job("ada", "external", {}, keys=("batch", "lr", "rounds")))
+
+
+READINGS = {
+    "index": lambda config: config["proximal_mu"], "get": lambda config: config.get("proximal-mu", 0),
+    "copy": lambda config: dict(config)["proximal_mu"], "deep copy": lambda config: copy.deepcopy(dict(config))["proximal_mu"],
+    "keywords": lambda config: (lambda proximal_mu, **_: proximal_mu)(**config),
+    "renamed": lambda config: {key.replace("-", " "): value for key, value in config.items()}["proximal mu"],
+    "nothing": lambda config: config["server-round"] / 10}
+
+
+@pytest.mark.parametrize("form", FORMS)
+@pytest.mark.parametrize("reading", READINGS)
+def test_a_client_that_ignores_proximal_warns(form, reading, recwarn):
+    class Client(NumPyClient):
+        def fit(self, parameters, config):
+            assert READINGS[reading](config) == 0.1
+            return parameters, 1, {"train_loss": 0.5}
+
+    issued = JobWarnings()
+    issued.begin(demofl.Job("ada", "external", {}, keys=("proximal",)))
+    with sent_to(issued.add):
+        FlowerTrainer(form(Client()), initial=MODEL).train(MODEL, plan(1, proximal=0.1))
+
+    assert [found.subject for found in issued.diagnostics] == (["proximal"] if reading == "nothing" else [])
 
 
 def app_of(train):

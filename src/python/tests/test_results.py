@@ -115,7 +115,10 @@ def test_the_best_model_warns_if_it_was_chosen_among_unlike_figures(tmp_path, wa
     (tmp_path / "report.json").write_text(json.dumps({"diagnostics": [note]}))
     demofl.safetensors.save(tmp_path / "best.safetensors", {"w": [1.0]})
 
-    assert demofl.Result(tmp_path).best["w"] == 1
+    result = demofl.Result(tmp_path)
+
+    assert len(result.diagnostics) == (subject != "best")
+    assert result.best["w"] == 1 and len(result.diagnostics) == 1
     assert warned() == ("Unlike figures." if subject == "best" else "")
 
 

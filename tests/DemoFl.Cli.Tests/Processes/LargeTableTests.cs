@@ -26,7 +26,9 @@ public sealed class LargeTableTests : FolderTests
         using var east = Demofl.Start($"{node} east --keys", Folder["east"], "--data", WriteTable("east.csv", rows: 200));
         using var south = Demofl.StartProcess(LittleMemory, $"{node} south --keys", Folder["south"], "--data", large);
 
-        await Demofl.RunAsync($"job submit {Calm} --set model=linear --set rounds=1", [$"--set=schema={schema}", .. access]).SucceededAsync();
+        await Demofl
+            .RunAsync($"job submit {Calm} --set model=linear --set rounds=1", [$"--set=schema={schema}", .. access])
+            .SucceededAsync();
         using var log = Demofl.Start("job logs 1", access);
         await log.LineAsync(line => line.Contains("its dataset is too large for its memory", StringComparison.Ordinal));
         await south.ErrorLineAsync(line => line.Contains("does not fit into the 67.1 MB of memory", StringComparison.Ordinal));

@@ -78,6 +78,14 @@ public sealed class LikeWithLikeTests
         Assert.Equal(codes, report.Diagnostics.Where(found => found is { Subject: "best", IsWarning: false }).Select(found => found.Code));
     }
 
+    [Fact]
+    public async Task Run_SamplesSitesAndAllEvaluateTheFinalModel_SaysNothingOfRanking()
+    {
+        var report = await RunAsync(6, site => new Site(site), "fraction=0.5");
+
+        Assert.DoesNotContain(report.Diagnostics, found => found.Code == "ranked-by-sample");
+    }
+
     [Theory]
     [InlineData(1, "figures-mixed")]
     [InlineData(3)]

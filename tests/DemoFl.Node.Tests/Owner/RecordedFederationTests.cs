@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using DemoFl.Node.Owner;
 
 namespace DemoFl.Node.Tests.Owner;
@@ -71,11 +70,11 @@ public sealed class RecordedFederationTests : IDisposable
         var replaced = await federation.Events.WhenAsync<CoordinatorEvent.Replaced>();
         Assert.Equal(replaced.Holder.Value.ToString(), Assert.Single(lines, l => l.Event == "reseal").Text("to"));
         Assert.Equal([0L, 1, 2], lines.Where(l => l.Event == "affirmation").Select(l => l.Count("slot")));
-        Assert.Single(lines.Where(l => l.Event == "vector").Select(l => l.Text("sha256")).Distinct());
+        Assert.Single(lines.Where(l => l.Event == "vector").Select(l => l.Text("input")).Distinct());
     }
 
     [Fact]
-    public async Task Record_VectorLine_HasTheHashOfWhatWasSent()
+    public async Task Record_VectorLine_HasTheLengthAndTheHashOfTheModelThatItAnswers()
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1));
         await using var wire = new RecordingWire(federation.Address);
@@ -92,7 +91,9 @@ public sealed class RecordedFederationTests : IDisposable
         int header = Array.FindIndex(frames, f => f.Header?.Key?.Kind == V1.VectorKind.Masked);
         byte[] sent = [.. frames[header + 1].Piece, .. frames[header].Header.Lanes];
         var line = _place.LinesOf(Alice).Single(l => l.Event == "vector");
-        Assert.Equal((sent.Length, Convert.ToHexStringLower(SHA256.HashData(sent))), (line.Count("length"), line.Text("sha256")));
+        var request = (await federation.Events.WhenAsync<CoordinatorEvent.RoundStarted>()).Spec;
+        Assert.Equal((sent.Length, $"{request.Content}"), (line.Count("length"), line.Text("input")));
+        Assert.Equal("", line.Fields["sha256"]!.GetValue<string>());
         Assert.Equal(("masked", "coordinator"), (line.Text("layout"), line.Text("to")));
 
         // The record is no second copy of it.

@@ -72,15 +72,14 @@ public sealed class OwnAnswerTests
     }
 
     [Fact]
-    public async Task Mask_OfSeveralParts_IsUndoneByEachMaskAndHashesWhatLeaves()
+    public async Task Mask_OfSeveralParts_IsUndoneByEachMask()
     {
         var spec = Some.Spec(dimension: 150_001);
         spec = spec with { Encoding = spec.Encoding with { RingBits = 64 } };
         using MaskSeed first = new(new byte[MaskSeed.Size]), second = new([.. Enumerable.Repeat<byte>(7, MaskSeed.Size)]);
 
-        var update = new OwnAnswer(spec, new ExactAnswer(new long[spec.Length]), new SpareVectors()).Mask([first, second], isHashed: true);
+        var update = new OwnAnswer(spec, new ExactAnswer(new long[spec.Length]), new SpareVectors()).Mask([first, second]);
 
-        Assert.Equal(Hash256.Of([.. update.Words.Bytes, .. update.Lanes.Span]), update.Hash);
         var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
         lanes.AddAt(0, update.Lanes.Span);
         Mask.Add(first, update.Words, lanes);

@@ -38,6 +38,30 @@ public class CandidacyTests
     }
 
     [Fact]
+    public void Joining_FourTimesTheNodes_AllocatesAboutFourTimesAsMuch()
+    {
+        Assert.InRange((double)BytesToJoin(2_000) / BytesToJoin(500), 2, 6);
+
+        static long BytesToJoin(int nodes)
+        {
+            var server = new CoordinatorUnderTest(Rules with { MinimumNodes = nodes });
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            server.ArriveAll(nodes);
+            server.Recommend(0);
+            server.Recommend(1);
+            server.Offer(0);
+            server.Offer(1);
+            for (int node = 1; node < nodes; node++)
+            {
+                server.Keyed(node);
+            }
+
+            Assert.Equal((nodes, nodes - 1), server.Machine.Nodes);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Fact]
     public void Election_JobAndRosterNameCandidates_SeatsThoseOnBothLists()
     {
         _server = new(Rules with { Candidates = Names(0, 3, 4), RosterCandidates = Names(1, 3, 4) });

@@ -72,18 +72,6 @@ internal static class RankingFindings
                 );
             }
         }
-        else if (spec.Training.Model == TrainingPlan.ExternalModel)
-        {
-            var found = TrainingCodes.RankedBySample.Of(
-                "final",
-                "with a fraction, all parties evaluate only the final model, which is therefore the best one. Set evaluate-every to "
-                    + "compare more models"
-            );
-            yield return found with
-            {
-                Severity = DiagnosticSeverity.Note,
-            };
-        }
     }
 
     private static Diagnostic NoteOnBest(DiagnosticCode code, string text) =>

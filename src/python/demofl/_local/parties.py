@@ -70,7 +70,7 @@ def by_name(given: Any) -> Dict[str, Any]:
     if isinstance(given, Mapping):
         named = {str(name): value for name, value in given.items()}
     else:
-        named = {_default_name(index): value for index, value in enumerate(given)}
+        named = {default_name(index): value for index, value in enumerate(given)}
     if not named:
         raise ValueError("there are no parties; give a trainer or table for each")
     for name in named:
@@ -79,14 +79,14 @@ def by_name(given: Any) -> Dict[str, Any]:
     return named
 
 
-def _default_name(index: int) -> str:
+def default_name(index: int) -> str:
     return f"node-{index + 1:03}"
 
 
 def _party_of(name: str, value: Any, index: int, count: int) -> Party:
     if not is_table(value):
         return TrainerParty(name, as_trainer(value, index, count))
-    is_unnamed_file = name == _default_name(index) and is_path(value) and os.path.isfile(value)
+    is_unnamed_file = name == default_name(index) and is_path(value) and os.path.isfile(value)
     return TableParty(name, value, label=str(value) if is_unnamed_file else name)
 
 
@@ -176,11 +176,11 @@ class MadeParties(Parties):
     def offer(self, host: LocalHost, folder: Path) -> List[str]:
         make = functools.partial(_make_trainer, self._function, self._count, self._keys)  # an executor's workers get it pickled
         self._maker = host.maker(make, folder, self._function, self._count)
-        address = host.offer_all({_default_name(index): self._maker.party(index) for index in range(self._count)})
+        address = host.offer_all({default_name(index): self._maker.party(index) for index in range(self._count)})
         return [f"--trainer={address.removeprefix('trainer:')}"]
 
     def finish(self, result: Result) -> None:
-        self._maker.finish(_default_name(0))
+        self._maker.finish(default_name(0))
         self._maker.states.note_result(lambda: result.model)
 
 

@@ -32,6 +32,7 @@ def test_sampled_trainers_are_made_and_a_strategy_gives_the_curve(tmp_path, real
         assert len(samples[index]) == 3 and all(name == f"node-{size:03}" for name, size in samples[index])
         curve.append(curve[-1] + sum(size * size for _, size in samples[index]) / sum(size for _, size in samples[index]) / 2)
     assert [row[:3] for row in seen] == [pytest.approx((index, curve[index], curve[index]), abs=1e-4) for index in range(1, 5)]
+    assert result.sampled == {index: sorted(name for name, _ in sample) for index, sample in samples.items()}
     assert max(row[3] for row in seen) <= 5
     assert list(result.history.set_index("round")["first"][1:]) == pytest.approx(curve[1:], abs=1e-4)
     assert result.checkpoint(3)["w"][0] == pytest.approx(curve[3], abs=1e-4) and len(os.listdir("run/checkpoints")) == 3

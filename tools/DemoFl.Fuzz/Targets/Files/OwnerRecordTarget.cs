@@ -26,7 +26,7 @@ internal sealed class OwnerRecordTarget : FileTarget
                 RecordNote.Joined(Samples.Run, "hub", Hash256.Of("k"u8)),
                 RecordNote.Offer(Samples.LeaderSet(), new Slot(1)), RecordNote.Answer(Samples.Offer(0, 0).Offer),
                 RecordNote.Announcement(Samples.Round, Samples.LeaderSet().Seats[0]),
-                RecordNote.Vector(Samples.Spec(), RecordNote.Coordinator, 32, Hash256.Of("v"u8)), RecordNote.Sum(Samples.Spec(), Samples.Attempt, 5, 32),
+                RecordNote.Vector(Samples.Spec(), RecordNote.Coordinator, 32), RecordNote.Sum(Samples.Spec(), Samples.Attempt, 5, 32),
                 RecordNote.Ended(Samples.Round, 5, null), RecordNote.Finished(true, "done"),
             ], durable: false);
         }
