@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
-using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
@@ -292,7 +291,7 @@ internal sealed class NodeLoop : IDisposable
     }
 
     private bool VerifyServer(string domain, byte[] statement, ReadOnlyMemory<byte> signature) =>
-        Signature.Verify(_session.ServerKey.Span, domain, statement, signature.Span);
+        ServerSignatures.Verify(_session.ServerKey.Span, domain, statement, signature.Span);
 
     /// <summary>Once on every connection, because the last one or its coordinator may have lost the message.</summary>
     private async Task TellOfSeenRowsAsync()

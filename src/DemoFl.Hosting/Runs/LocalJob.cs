@@ -5,7 +5,7 @@ namespace DemoFl.Hosting.Runs;
 
 /// <summary>
 /// Reads a job whose nodes all run on this machine. Nodes that share a core respond slowly without having failed, so the default heartbeat
-/// and deadlines scale with the nodes per core. Values set by the job are kept.
+/// is longer, and the deadlines scale with the nodes per core. Values set by the job are kept.
 /// </summary>
 internal static class LocalJob
 {
@@ -14,6 +14,12 @@ internal static class LocalJob
 
     /// <summary>Maximum scale factor, so that a hung leader is still detected.</summary>
     private const double Longest = 10;
+
+    /// <summary>
+    /// A busy machine can keep a process waiting for seconds. One that dies is noticed at once, by its connection, so a long heartbeat
+    /// only delays the replacement of one that hangs. Three such beats are within the default <c>close-deadline</c>.
+    /// </summary>
+    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(8);
 
     /// <inheritdoc cref="JobFile.Read"/>
     public static JobValues Read(string? path, IReadOnlyList<string> overrides) => Read(path, overrides, Environment.ProcessorCount);
@@ -37,23 +43,28 @@ internal static class LocalJob
             return Read(path, [.. overrides, $"{QueueKeys.Dataset}={QueryKey.None}"], cores, names);
         }
 
+        return job.Task.HasServer ? JobFile.Read(path, overrides, TimeoutsOf(job, cores)) : job;
+    }
+
+    private static Dictionary<string, string> TimeoutsOf(JobValues job, int cores)
+    {
+        var usual = JobFile.Read(null, []);
+        var timeouts = new Dictionary<string, string>();
         double share = Math.Clamp((double)job.Parties / (NodesOfACore * cores), 1, Longest);
-        if (share == 1 || !job.Task.HasServer)
+        if (share > 1)
         {
-            return job;
+            timeouts["heartbeat"] = Text(usual.Heartbeat * share);
+            timeouts["key-deadline"] = Text(usual.KeyDeadline * share);
+            timeouts["close-deadline"] = Text(usual.CloseDeadline * share);
         }
 
-        var usual = JobFile.Read(null, []);
-        return JobFile.Read(
-            path,
-            overrides,
-            new Dictionary<string, string>
-            {
-                ["heartbeat"] = Text(usual.Heartbeat * share),
-                ["key-deadline"] = Text(usual.KeyDeadline * share),
-                ["close-deadline"] = Text(usual.CloseDeadline * share),
-            }
-        );
+        // With another number of beats or another deadline, the longer heartbeat might notice a hung leader too late.
+        if (job.MissedBeats == usual.MissedBeats && job.CloseDeadline >= usual.CloseDeadline)
+        {
+            timeouts["heartbeat"] = Text(Heartbeat);
+        }
+
+        return timeouts;
     }
 
     /// <summary>Whether the job's task addresses its sites by name, and all of them are among these parties.</summary>

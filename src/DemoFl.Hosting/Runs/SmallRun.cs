@@ -9,6 +9,9 @@ internal static class SmallRun
 {
     internal const int MaxParties = 10;
 
+    /// <summary>The limit if every party has a running trainer. Their nodes hold no data, and mostly wait.</summary>
+    internal const int MaxTrainers = 1_000;
+
     /// <summary>The limit for the parties' tables and the start model together.</summary>
     internal const long MaxBytes = 4 << 20;
 
@@ -26,8 +29,11 @@ internal static class SmallRun
             return true;
         }
 
+        bool areTrainers = options.Parties.All(party => party is { Trainer: not null, IsScript: false });
+        int most = areTrainers ? MaxTrainers : MaxParties;
+
         // Spares exist to replace a process that dies.
-        if (options.Parties.Count is 0 or > MaxParties || options.Spares > 0)
+        if (options.Parties.Count == 0 || options.Parties.Count > most || options.Spares > 0)
         {
             return false;
         }

@@ -56,6 +56,18 @@ public sealed class SmallRunTests : FolderTests
         Assert.False(SmallRun.FitsOneProcess(job, options));
     }
 
+    [Theory]
+    [InlineData(100, true)]
+    [InlineData(SmallRun.MaxTrainers + 1, false)]
+    public void FitsOneProcess_ManyTrainers_IsTrueUpToTheirLimit(int count, bool fits)
+    {
+        var (job, parties) = LocalParties.Read(null, [$"parties={count}", "model=softmax"], [], ["unix:trainer.sock"], Folder["run"]);
+        var options = new RunOptions(Folder["run"], false, false, 2, 3, null, LogLevel.Warning) { Parties = parties };
+
+        CommandContext.Current = new CommandContext { OwnsProcess = true };
+        Assert.Equal(fits, SmallRun.FitsOneProcess(job, options));
+    }
+
     [Fact]
     public async Task InProcessCommand_WarningOnAReusedThread_ReachesItsOwnCommand()
     {

@@ -17,7 +17,7 @@ public sealed class LocalJobTests
         var usual = JobFile.Read(null, []);
         var job = Read(cores, $"parties={parties}");
         Assert.Equal(
-            (share * usual.Heartbeat, share * usual.KeyDeadline, share * usual.CloseDeadline, usual.MissedBeats),
+            (TimeSpan.FromSeconds(8), share * usual.KeyDeadline, share * usual.CloseDeadline, usual.MissedBeats),
             (job.Heartbeat, job.KeyDeadline, job.CloseDeadline, job.MissedBeats)
         );
     }
@@ -27,6 +27,16 @@ public sealed class LocalJobTests
     {
         var job = Read(cores: 2, "parties=1000", "heartbeat=500ms");
         Assert.Equal((TimeSpan.FromMilliseconds(500), TimeSpan.FromMinutes(5)), (job.Heartbeat, job.KeyDeadline));
+    }
+
+    [Theory]
+    [InlineData("rounds=1")]
+    [InlineData("missed-beats=10")]
+    [InlineData("close-deadline=5s")]
+    public void Read_WithoutAHeartbeat_NoticesAHungLeaderBeforeTheRoundIsAborted(string key)
+    {
+        var job = Read(cores: 2, key);
+        Assert.True(job.Heartbeat * job.MissedBeats < job.CloseDeadline);
     }
 
     private static JobValues Read(int cores, params string[] overrides) => LocalJob.Read(null, ["fraction=0.3", .. overrides], cores);

@@ -49,7 +49,7 @@ internal static class LeaderKeys
         "500ms",
         TimeSpan.FromMilliseconds(50),
         TimeSpan.FromMinutes(1),
-        "interval between heartbeats to each leader"
+        "interval between heartbeats to each leader; a local run takes 8s"
     );
     public static readonly JobSetting<int> MissedBeats = Integer(
         "missed-beats",
