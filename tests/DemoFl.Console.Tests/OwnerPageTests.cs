@@ -334,7 +334,7 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         Assert.Equal(0, await page.Locator("i, [onerror]").CountAsync());
     }
 
-    private static async Task LookAsync(IPage page, string name)
+    internal static async Task LookAsync(IPage page, string name)
     {
         foreach (int width in new[] { 360, 1000 })
         {

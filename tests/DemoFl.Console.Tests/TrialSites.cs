@@ -23,7 +23,12 @@ internal sealed class TrialSites : IDisposable
     /// <summary>The sign-in key of north's steward maria.</summary>
     public string Key { get; private set; } = "";
 
-    public async Task StartAsync(Uri pageOrigin)
+    /// <summary>The options with which a command reaches the service.</summary>
+    public string Connection => $"--server {_server} --token-file token";
+
+    /// <param name="pageOrigin">The origin of a proxy in front of north's page.</param>
+    /// <param name="forProjects">Whether the other sites keep a disclosure log, each with its name as its state folder.</param>
+    public async Task StartAsync(Uri pageOrigin, bool forProjects = false)
     {
         var server = Start("server --service --port 0 --http-port 0 --admin-token-file token");
         await RunAsync("data example trial");
@@ -43,8 +48,12 @@ internal sealed class TrialSites : IDisposable
             $"server: {_server}\nname: north\ndata: north.csv\nstate: state\npolicy: policy.yaml\nstay: true\nrequire-approval: true\npage: 0"
         );
         var north = Start($"node --config node.yaml --page-origin {pageOrigin}");
-        Start($"node --server {_server} --name east --data east.csv --stay --no-book --allow study");
-        Start($"node --server {_server} --name south --data south.csv --stay --no-book --allow study");
+        foreach (string site in new[] { "east", "south" })
+        {
+            string options = forProjects ? $"--state {site}" : "--no-book --allow study";
+            Start($"node --server {_server} --name {site} --data {site}.csv --stay {options}");
+        }
+
         Key = $"{JsonNode.Parse(await RunAsync("node steward maria --config node.yaml"))!["key"]}";
         Page = new Uri($"{(await EventAsync(north, "page"))["address"]}");
     }
@@ -52,10 +61,10 @@ internal sealed class TrialSites : IDisposable
     public Task SubmitAsync(string name, string job)
     {
         Folder.Write("job.yaml", $"schema: schema.json\nelection-window: 50ms\nheartbeat: 10s\n{job}");
-        return RunAsync($"job submit job.yaml --name {name} --server {_server} --token-file token");
+        return RunAsync($"job submit job.yaml --name {name} {Connection}");
     }
 
-    public Task StopAsync(int job) => RunAsync($"job stop {job} --server {_server} --token-file token");
+    public Task StopAsync(int job) => RunAsync($"job stop {job} {Connection}");
 
     public Task<string> RunAsync(string line) => Start(line).EndAsync().SucceededAsync();
 

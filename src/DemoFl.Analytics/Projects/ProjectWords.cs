@@ -37,14 +37,14 @@ internal static class ProjectWords
     /// <summary>A line for each term but the limits.</summary>
     public static IEnumerable<string> Terms(ProjectTerms terms, ProjectScope scope)
     {
-        yield return $"analysts: {string.Join(", ", scope.Analysts)}";
+        yield return $"analysts: {NamesOf(scope.Analysts)}";
         yield return $"sites: {string.Join(", ", terms.Sites)}; at least {terms.MinSites} are in every sum";
         if (terms.Dataset is not "")
         {
             yield return $"dataset: {terms.Dataset}";
         }
 
-        yield return terms.Schema is null ? "columns: all of the dataset" : $"columns: {string.Join(", ", scope.Columns)}";
+        yield return terms.Schema is null ? "columns: all of the dataset" : $"columns: {NamesOf(scope.Columns)}";
         yield return $"cohort: {terms.Where ?? "all rows"}";
         yield return $"work: {WorkOf(scope)}";
         yield return $"last day: {scope.Ends:O} (UTC)";
@@ -57,14 +57,28 @@ internal static class ProjectWords
 
     public static string Limits(ProjectScope scope) => $"limits over all its jobs: {Counts(scope.Limits, scope)}";
 
+    /// <summary>The lines of <see cref="Terms"/> in which a scope differs from an earlier one.</summary>
+    public static IEnumerable<string> ChangedTerms(ProjectTerms terms, ProjectScope before, ProjectScope after) =>
+        Terms(terms, after).Except(Terms(terms, before));
+
+    /// <summary>The changed terms and limits in one line; empty if there are none.</summary>
+    public static string Changes(ProjectTerms terms, ProjectScope before, ProjectScope after)
+    {
+        var limits = after.Limits.Named().Except(before.Limits.Named()).Select(limit => $"limit on {limit.Noun}: {limit.Count:N0}");
+        return string.Join("; ", ChangedTerms(terms, before, after).Concat(limits));
+    }
+
+    /// <inheritdoc cref="UsableCounts"/>
+    public static string Counts(ProjectCounts counts, ProjectScope scope) =>
+        string.Join(", ", UsableCounts(counts, scope).Select(count => $"{count.Count:N0} {count.Noun}"));
+
     /// <summary>The counts that a project's kinds of work can use.</summary>
-    public static string Counts(ProjectCounts counts, ProjectScope scope)
+    public static (string Noun, long Count)[] UsableCounts(ProjectCounts counts, ProjectScope scope)
     {
         bool trains = scope.Work.Contains(ProjectWork.Training);
         bool calls = scope.Work.Contains(ProjectWork.Functions);
         bool[] applies = [true, calls, calls, calls, trains];
-        var used = counts.Named().Where((_, index) => applies[index]);
-        return string.Join(", ", used.Select(count => $"{count.Count:N0} {count.Noun}"));
+        return [.. counts.Named().Where((_, index) => applies[index])];
     }
 
     public static string[] Section(string heading, IEnumerable<string> lines)
@@ -81,6 +95,8 @@ internal static class ProjectWords
             "Your policy still applies. Restoring a backup of the table's folder also restores the counts and your decisions; other "
                 + "nodes notice the older counts, but not an older decision.",
         ];
+
+    private static string NamesOf(string[] names) => names is [] ? "none" : string.Join(", ", names);
 
     private static string WorkOf(ProjectScope scope) =>
         scope.Work is [] ? "nothing" : Prose.List(scope.Work.Select(work => ProjectScope.NameOf(work)));

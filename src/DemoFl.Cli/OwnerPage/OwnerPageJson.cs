@@ -20,6 +20,9 @@ namespace DemoFl.Cli.OwnerPage;
 [JsonSerializable(typeof(SignInCall))]
 [JsonSerializable(typeof(DecisionCall))]
 [JsonSerializable(typeof(LeaveCall))]
+[JsonSerializable(typeof(ProjectView[]))]
+[JsonSerializable(typeof(NarrowCall))]
+[JsonSerializable(typeof(EndCall))]
 [JsonSerializable(typeof(Marketplace.Complaint))]
 internal sealed partial class OwnerPageJson : JsonSerializerContext;
 
@@ -29,8 +32,14 @@ internal sealed class SignInCall
     public required string Key { get; init; }
 }
 
-/// <summary>A decision, with the digest and the state of the request that the steward saw.</summary>
-internal sealed record DecisionCall(string Digest, string State, string Action, string Note = "");
+/// <summary>A decision, with the digest, the state and the <see cref="RequestView.Narrowing"/> that the steward saw.</summary>
+internal sealed record DecisionCall(string Digest, string State, string Action, string Note = "", string Narrowing = "");
+
+/// <summary>A project's new scope, with the digest and the <see cref="RequestView.Narrowing"/> that the steward saw.</summary>
+internal sealed record NarrowCall(string Digest, string Narrowing, ProjectScope Scope);
+
+/// <summary>Names a project by the digest of its request.</summary>
+internal sealed record EndCall(string Digest);
 
 /// <summary>Names a job by its run id, because a server can reuse a number.</summary>
 internal sealed record LeaveCall(string Run);
@@ -71,6 +80,11 @@ internal sealed record RequestView(
     string[] Questions
 )
 {
+    /// <summary>Identifies the owner's scope of a project, which the digest does not cover; empty if there is none.</summary>
+    public string Narrowing { get; init; } = "";
+
+    public static string NarrowingOf(OwnerRequest request) => request.Narrowed is { } scope ? OwnerRequest.IdOf(scope.ToJson()) : "";
+
     public static RequestView Of(ShownRequest shown, bool withDetails)
     {
         var request = shown.Request;
@@ -94,7 +108,10 @@ internal sealed record RequestView(
             shown.TakesNote,
             text,
             questions
-        );
+        )
+        {
+            Narrowing = NarrowingOf(request),
+        };
     }
 
     private static string TitleOf(OwnerRequest request) =>

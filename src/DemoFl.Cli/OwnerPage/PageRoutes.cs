@@ -1,5 +1,6 @@
 using System.Text.Json;
 using DemoFl.Cli.Commands;
+using DemoFl.Cli.Commands.Projects;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Marketplace;
 using DemoFl.Node.Standby;
@@ -83,6 +84,9 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
             ("POST", "/api/pause") => ActAsync(steward, actions => actions.Pause()),
             ("POST", "/api/resume") => ActAsync(steward, actions => actions.Resume()),
             ("POST", "/api/leave") => LeaveAsync(http, steward),
+            ("POST", "/api/narrow") => ProjectsFor(steward).NarrowAsync(http),
+            ("POST", "/api/end") => ProjectsFor(steward).EndAsync(http),
+            ("GET", "/api/projects") => ProjectsFor(steward).ListAsync(http),
             ("GET", "/api/decisions") => WriteAsync([_log.Decisions()]),
             ("GET", "/api/sent") => WriteAsync([
                 .. datasets.Select(dataset => dataset.Questions()).OfType<Panel>(),
@@ -127,7 +131,7 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
             return;
         }
 
-        var shown = Requests(problems: []).Find(request => request.Digest == call.Digest && request.StateName == call.State);
+        var shown = Requests(problems: []).Find(IsAsSeen);
         shown = shown is null ? null : shown with { Decider = steward };
         var decided = call.Action switch
         {
@@ -141,6 +145,15 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
         {
             await RefuseAsync(http, StatusCodes.Status409Conflict, "Nothing was decided, because the request has changed. Read it again.");
         }
+
+        bool IsAsSeen(ShownRequest seen) =>
+            seen.Digest == call.Digest && seen.StateName == call.State && RequestView.NarrowingOf(seen.Request) == call.Narrowing;
+    }
+
+    private ProjectRoutes ProjectsFor(string steward)
+    {
+        var requests = Requests(problems: []).Select(shown => shown with { Decider = steward });
+        return new ProjectRoutes(StewardedProject.In(requests), node.Decisions);
     }
 
     private async Task LeaveAsync(HttpContext http, string steward)

@@ -18,6 +18,7 @@ internal static class PolicyPanels
         PanelEntry[] entries =
         [
             new("Your approval", [.. Consent(host, policy)]),
+            new("Projects", [.. Projects(host, policy)]),
             new("Protection of answers", [.. Protection(host, policy)]),
             new("Secure aggregation", [.. Aggregation(host.FloorsNow, policy with { Leads = policy.Leads && host.Data.MayLead })]),
             new("Limits", [.. Limits(policy).OfType<string>()]),
@@ -28,7 +29,7 @@ internal static class PolicyPanels
     private static IEnumerable<string> Consent(NodeHost host, OwnerPolicy policy)
     {
         yield return host.RequiresApproval
-            ? "Every job waits for your approval."
+            ? "Every job waits for your approval, unless it belongs to a project that you have approved."
             : $"{(policy.Trains ? "Training" : "Evaluation")} and the allowed tasks start without asking you.";
         foreach (string path in host.Data.CodePaths)
         {
@@ -58,6 +59,23 @@ internal static class PolicyPanels
                 "A study plan needs your approval, unless it asks only allowed tasks of a dataset at level audited.",
             _ => "A study plan needs your approval. Its answers are then exact, also where they single out rows.",
         };
+    }
+
+    private static IEnumerable<string> Projects(NodeHost host, OwnerPolicy policy)
+    {
+        if (!policy.Projects)
+        {
+            yield return "Projects are refused, also those that you have approved.";
+            yield break;
+        }
+
+        yield return host.KeepsBook
+            ? "A project needs your approval once. Its jobs then start without asking you, within its terms and the other rules here."
+            : "Projects are refused, because the node keeps no disclosure log in which to count their use.";
+        if (policy.MaxProjectDays is { } days)
+        {
+            yield return $"A project is refused if its proposed last day is more than {days:N0} {(days == 1 ? "day" : "days")} away.";
+        }
     }
 
     private static ProtectionLevel? LevelOf(OwnerPolicy policy, string dataset) =>

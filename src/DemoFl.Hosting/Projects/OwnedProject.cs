@@ -29,6 +29,9 @@ internal sealed record OwnedProject(Approvals Approvals, OwnerRequest Request, P
             _ => ProjectState.Pending,
         };
 
+    /// <summary>Whether it is neither denied nor past its proposed end. An owner can move her own earlier end back.</summary>
+    public bool IsOpenAt(DateTimeOffset now) => Request.State != RequestState.Denied && !Terms.Scope.HasEndedAt(now);
+
     /// <exception cref="InvalidDataException">The disclosure log is damaged.</exception>
     public ProjectCounts ReadUse() => File.Exists(Book) ? DisclosureLogFile.Read(Book).UseOf(Request.Id).Used : new ProjectCounts();
 

@@ -92,7 +92,7 @@ internal sealed class ProjectFile
         var file = new ProjectFile(path: null, changes, OwnerKeys);
         var scope = file.ScopeFrom(present);
         file.RequireNoErrors();
-        return scope.Within(terms.Scope).ToJson() == scope.ToJson()
+        return scope.IsWithin(terms.Scope)
             ? scope
             : throw new SettingsException("That would allow more than the analyst has proposed. Choose values within the project's terms.");
     }

@@ -65,6 +65,8 @@ internal sealed record ProjectScope(
             ProjectCounts.Combine(Limits, other.Limits, Math.Min)
         );
 
+    public bool IsWithin(ProjectScope other) => Within(other).ToJson() == ToJson();
+
     public bool IsValid()
     {
         bool hasNames = Analysts.Concat(Columns).All(name => !string.IsNullOrEmpty(name));

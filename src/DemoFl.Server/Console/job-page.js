@@ -102,6 +102,7 @@ function summary(jobs) {
   const rows = [
     ['state', d => [stateOf(d.job, d.summary), d.summary.waiting || d.job.reason].filter(Boolean).join(': ')],
     ['task or model', d => kindOf(d.job)],
+    ['project', d => d.summary.project],
     ['progress', d => progressText(d.job)],
     ['sites', d => d.sites?.tookPart.join(', ')],
     ['not included', d => d.sites?.absent.map(({ name, reason }) => `${name} (${reason})`).join(', ')],

@@ -4,7 +4,7 @@ import { html, keyed, set } from './draw.js'
 import { actionButton } from './job-actions.js'
 import { awaitedOwners, stateOf } from './plans.js'
 import { lacksCoordinator } from './servers.js'
-import { count, figure, isPlan, percent, progressOf, sentence } from './words.js'
+import { count, figure, isPlan, isProposal, percent, progressOf, sentence } from './words.js'
 
 const ORDER = { runs: 0, waits: 1 }
 const FINISHED = 2
@@ -22,7 +22,10 @@ export const isShare = metric => /(^| )accuracy$/.test(metric)
 export const metricText = (metric, value) => (isShare(metric) ? percent(value) : figure(value))
 
 /** The model of a training job, and the task of any other. */
-export const kindOf = job => (job.task && job.task !== 'training' ? job.task : job.model ?? '')
+export function kindOf(job) {
+  if (isProposal(job)) return 'proposal of a project'
+  return job.task && job.task !== 'training' ? job.task : job.model ?? ''
+}
 
 /** A job that succeeded has no rounds left, even if it converged or stopped early. The number of calls has only a limit. */
 export function progressText(job) {
@@ -40,6 +43,7 @@ export function waitHeadline(state, results) {
   const current = jobs.find(job => job.state === 'runs') ?? jobs.find(job => job.state === 'waits')
   const summary = results?.jobs.find(job => job.number === current?.number)
   if (!summary?.waiting) return null
+  if (isProposal(current)) return [`The proposed project ${summary.project} waits for its owners`, sentence(summary.waiting)]
   const owners = awaitedOwners(summary.plan).length
   return [`Job ${summary.number} waits${owners > 0 ? ` for ${count(owners, 'owner')}` : ''}`, sentence(summary.waiting)]
 }
@@ -87,7 +91,7 @@ function drawRow(row, job, summary, hasActions) {
   set(row, { 'data-state': shown, 'aria-current': job.state === 'runs' ? 'true' : null })
   name.firstChild.checked = selected.includes(job.number)
   set(name.lastChild, { text: `${job.number} ${job.name}` })
-  set(kind, { text: kindOf(job) })
+  set(kind, { text: kindOf(job) + (summary?.project && !isProposal(job) ? ` in the project ${summary.project}` : '') })
   set(state.firstChild, { text: shown })
   set(state.lastChild, { text: reason ? `: ${reason}` : '' })
   set(progress, { text: progressText(job) })

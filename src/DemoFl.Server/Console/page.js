@@ -19,7 +19,7 @@ import { drawServers } from './servers.js'
 import { drawSession, listenToSession, session } from './session.js'
 import { taskOf } from './tasks.js'
 import { drawLoad } from './traffic.js'
-import { count, headline, isPlan, openRound, REPAIR, stageOf, stepsOf, progressOf } from './words.js'
+import { count, headline, isPlan, isProposal, openRound, REPAIR, stageOf, stepsOf, progressOf } from './words.js'
 
 const LINKS = { live: 'live', asking: 'every 5 seconds', waiting: 'connecting', lost: 'no connection' }
 
@@ -56,7 +56,7 @@ function draw() {
   speak(title)
   drawServers(state)
   drawPlans(state.jobs, session.results)
-  set($('main'), { 'data-plan': isPlan(run) && (awaited && run.committed === 0 ? 'waits' : 'runs') })
+  set($('main'), { 'data-plan': (isPlan(run) || isProposal(run)) && (awaited && run.committed === 0 ? 'waits' : 'runs') })
   drawJobs(state.jobs, session.results, schedule)
   drawOnline(state, session.results)
   set($('run'), { hidden: !run })

@@ -30,6 +30,11 @@ const TASKS = {
     ...OWN, work: 'running the function', part: 'result', steps: ['Sites run the function', 'The call is answered'], isOpenEnded: true,
     nodes: 'Nodes run the job’s functions on their own data',
   },
+  project: {
+    ...QUERY, activity: 'Confirming the owners’ approvals', work: 'confirming', part: 'confirmation',
+    steps: ['Sites confirm their approval', 'The project is approved'], nodes: 'A node joins once its owner has approved the project',
+    ended: 'Done: the project is approved',
+  },
   study: { ...OWN, ended: 'The plan has ended' },
 }
 

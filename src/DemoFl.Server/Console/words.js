@@ -35,6 +35,9 @@ export function stepOf(run) {
 /** Whether a run or job is a study plan. */
 export const isPlan = run => run?.progress?.unit === 'question'
 
+/** Whether a run or job brings a project before its owners. */
+export const isProposal = run => run?.task === 'project'
+
 export function time(seconds) {
   if (seconds >= 90) return `${Math.floor(seconds / 60)} min ${Math.round(seconds % 60)} s`
   return `${seconds.toFixed(seconds < 10 ? 2 : 0)} s`

@@ -122,6 +122,7 @@ internal sealed class JobDetails
         return new JobSummary(job.Number, job.Author, job.Purpose, job.Waiting, lastValues)
         {
             Plan = plan?.WithResult(ResultOf(jobs, job).Content),
+            Project = JobInput.NamedBy(job.Settings).FirstOrDefault(named => named.Input == JobInput.Project).Path,
         };
     }
 

@@ -43,6 +43,9 @@ internal sealed record JobSummary(uint Number, string Author, string Purpose, st
     /// <summary>Null unless the job is a study plan.</summary>
     public PlanRow? Plan { get; init; }
 
+    /// <summary>The name of the project that the job belongs to or proposes, or null.</summary>
+    public string? Project { get; init; }
+
     /// <inheritdoc cref="JobOperations.OfferedTo"/>
     public IReadOnlyList<string> Actions { get; init; } = [];
 }

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Projects;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;
@@ -11,7 +12,7 @@ internal sealed record RequestSection(string Heading, string[] Lines);
 
 /// <summary>A request in words, for the command line and the owner's page. All of it is plain text.</summary>
 /// <param name="Risk">The rank of the worst finding.</param>
-/// <param name="Summary">The first screen, of at most 150 words whatever the analyst has written.</param>
+/// <param name="Summary">The first screen, of at most 150 words whatever the analyst has written, and the owner's narrowing.</param>
 /// <param name="Details">The rest, with nothing shortened.</param>
 internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSection[] Details)
 {
@@ -34,6 +35,7 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
         RequestLine[] lines =
         [
             new("Risk", summary.Worst.Risk == Risk.Unrated ? "not rated" : $"{summary.Worst.Risk}".ToUpperInvariant()),
+            new("Narrowed", NarrowingOf(request)),
             new("From", request.Author is "" ? Unstated : RequestWords.Clipped(request.Author, words: 3)),
             new("Purpose", request.Purpose is null or "" ? noPurpose : $"\"{RequestWords.Clipped(request.Purpose, words: 14)}\""),
             new("Data", summary.Persons + columns),
@@ -51,6 +53,18 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
         var filledLines = lines.Where(line => line.Text is not "").Select(Plain);
         var filledSections = sections.Select(Plain).Where(section => section.Lines is not []);
         return new RequestText(summary.Worst.Risk, [.. filledLines], [.. filledSections]);
+    }
+
+    /// <summary>The terms of a project that its owner has changed; empty if there are none.</summary>
+    private static string NarrowingOf(OwnerRequest request)
+    {
+        if (request.Narrowed is not { } narrowed || ProjectTerms.Find(request.Terms) is not { } terms)
+        {
+            return "";
+        }
+
+        string changes = ProjectWords.Changes(terms, terms.Scope, terms.Scope.Within(narrowed));
+        return changes is "" ? "" : $"The rest describes the proposal. At your site, these terms hold instead: {changes}.";
     }
 
     private static RequestLine Plain(RequestLine line) => line with { Text = RequestWords.Plain(line.Text) };

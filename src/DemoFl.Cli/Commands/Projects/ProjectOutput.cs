@@ -126,5 +126,5 @@ internal static class ProjectOutput
 
     /// <summary>The lines of the terms that a site has narrowed, apart from the limits.</summary>
     private static string[] NarrowingOf(ProjectTerms terms, ProjectScope scope) =>
-        [.. ProjectWords.Terms(terms, scope).Except(ProjectWords.Terms(terms, terms.Scope))];
+        [.. ProjectWords.ChangedTerms(terms, terms.Scope, scope)];
 }

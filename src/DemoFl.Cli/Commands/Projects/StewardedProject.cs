@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Projects;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Projects;
 using DemoFl.Jobs;
@@ -13,6 +14,9 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
 {
     private const string EndNote = "The project is ended.";
 
+    /// <summary>Whether its denial came from <see cref="End"/>.</summary>
+    public bool IsEnded => Shown.Note == EndNote;
+
     /// <summary>The projects among some requests.</summary>
     public static StewardedProject[] In(IEnumerable<ShownRequest> requests) =>
         [
@@ -25,15 +29,23 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
     /// <summary>Changes the scope within the proposed terms. That holds for running jobs too, from their next answer.</summary>
     /// <param name="changes">Each <c>key=value</c>, with one of <see cref="ProjectFile.OwnerKeys"/>.</param>
     /// <exception cref="SettingsException">A change is invalid.</exception>
-    public void Narrow(string[] changes)
+    public void Narrow(string[] changes) => Narrow(ProjectFile.Narrow(Project.Terms, Project.Scope, changes));
+
+    /// <summary>Replaces the scope by a valid one within the proposed terms, and logs what differs.</summary>
+    public void Narrow(ProjectScope scope)
     {
-        var scope = ProjectFile.Narrow(Project.Terms, Project.Scope, changes);
+        if (scope.ToJson() == Project.Scope.ToJson())
+        {
+            return;
+        }
+
         if (!Project.Approvals.Narrow(Project.Request, scope))
         {
             throw Gone();
         }
 
-        string title = RequestWords.Plain($"{Project.Request.Title} for {Path.GetFileName(Shown.Place.Name)}: {string.Join(", ", changes)}");
+        string changes = ProjectWords.Changes(Project.Terms, Project.Scope, scope);
+        string title = RequestWords.Plain($"{Project.Request.Title} for {Path.GetFileName(Shown.Place.Name)}: {changes}");
         var now = TimeProvider.System.GetUtcNow();
         DecisionLog.Post(Shown.StateFolder, new(Shown.Place.Name, Project.Request.Id, title, "narrowed", Shown.Decider, Note: "", now));
     }

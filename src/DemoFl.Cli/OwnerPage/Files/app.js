@@ -3,7 +3,9 @@
 import { set } from '../console/draw.js'
 import { call, client, onSubmit, Refusal } from '../pages/api.js'
 import { listenToConfirmations } from './confirm.js'
+import { drawForm } from './narrow.js'
 import { panelOf, timeText } from './panels.js'
+import { drawProjects } from './projects.js'
 import { closeRequest, drawList, drawRequest } from './requests.js'
 import { drawStatus, listenToPauses } from './status.js'
 
@@ -11,11 +13,16 @@ const POLL = 2000
 const OVERDUE = 8000
 const SESSION = 'DemoFl-Session'
 
-/** The titles of the sections with panels, which are read when the section is opened. */
+/** The titles of the sections that are read when the section is opened. */
 const TITLES = new Map([
   ['decisions', 'Past decisions'], ['sent', 'What has left your site'], ['data', 'Your data'], ['policy', 'Your policy'],
-  ['diagnostics', 'Warnings and notes'],
+  ['diagnostics', 'Warnings and notes'], ['projects', 'Projects'],
 ])
+
+const ABOUT_PROJECTS = ['projects', 'narrow']
+
+/** Sections whose address has the digest of a request. */
+const OF_ONE = ['request', 'narrow']
 
 const $ = id => document.getElementById(id)
 
@@ -24,7 +31,7 @@ let timer = null
 let drawnHash = null
 let heard = null
 
-/** Whether a shown entry is still being worked on, so that the panels are read again. */
+/** Whether the section is read again, because an entry is still being worked on or may have changed. */
 let isPending = false
 
 function waitingText(count) {
@@ -52,7 +59,20 @@ function draw(node, section, digest) {
   closeRequest()
   const decided = node.requests.filter(request => request.state !== 'pending').sort((a, b) => b.number - a.number)
   drawList({ requests: waiting, decisions: decided }[section] ?? [])
-  set($('title'), { text: TITLES.get(section) ?? waitingText(waiting.length) })
+  if (section !== 'narrow') set($('title'), { text: TITLES.get(section) ?? waitingText(waiting.length) })
+}
+
+/** Draws what was read for a section, and removes that of the others. */
+function drawSection(node, section, digest, content) {
+  const panels = ABOUT_PROJECTS.includes(section) ? [] : content
+  const narrowed = section === 'narrow' ? content.find(project => project.digest === digest && project.isOpen) : null
+  isPending = panels.some(panel => panel.entries.some(entry => entry.isPending))
+  $('panels').replaceChildren(...panels.map(panelOf))
+  drawProjects(section === 'projects' ? content : [], node.requests, section === 'projects')
+  drawForm(narrowed)
+  if (section === 'narrow') set($('title'), { text: narrowed ? `Narrow the project ${narrowed.name}` : 'This project is no longer open' })
+  const isDated = content.length > 0 && section !== 'narrow'
+  set($('read'), { hidden: !isDated, text: `As of ${timeText(heard)}. Reload the page for later entries.` })
 }
 
 /** Takes back all that the page says about the present. */
@@ -61,28 +81,25 @@ function drawStale(reason, section) {
   set($('problem'), { text: heard ? `${reason} Last update: ${timeText(heard)}.` : reason })
   for (const id of ['status', 'waiting', 'paused']) set($(id), { hidden: true })
   if (section === 'requests') set($('title'), { text: 'This page is out of date' })
-  if (TITLES.has(section)) drawnHash = null
+  isPending = true
 }
 
 async function refresh() {
   if (!client.headers[SESSION]) return
   const [turn, hash] = [++latest, location.hash]
   const [, named, digest = ''] = hash.split('/')
-  const section = named === 'request' || TITLES.has(named) ? named : 'requests'
+  const section = OF_ONE.includes(named) || TITLES.has(named) ? named : 'requests'
   const isOpened = hash !== drawnHash
   clearTimeout(timer)
   const overdue = setTimeout(() => turn === latest && drawStale(client.away, section), OVERDUE)
   try {
     const node = await call('GET', `api/state?open=${encodeURIComponent(digest)}`)
-    const panels = (isOpened || isPending) && TITLES.has(section) ? await call('GET', `api/${section}`) : []
+    const source = ABOUT_PROJECTS.includes(section) ? 'projects' : section
+    const content = (isOpened || isPending) && TITLES.has(source) ? await call('GET', `api/${source}`) : []
     if (turn !== latest) return
     heard = Date.now()
     draw(node, section, digest)
-    if (isOpened || isPending) {
-      isPending = panels.some(panel => panel.entries.some(entry => entry.isPending))
-      $('panels').replaceChildren(...panels.map(panelOf))
-      set($('read'), { hidden: panels.length === 0, text: `As of ${timeText(heard)}. Reload the page for later entries.` })
-    }
+    if (isOpened || isPending) drawSection(node, section, digest, content)
     if (isOpened) {
       drawnHash = hash
       $('confirm').close()
@@ -119,7 +136,10 @@ onSubmit($('sign-in'), async form => {
   begin()
 })
 $('sign-out').addEventListener('click', () => call('DELETE', 'api/session').then(forget, forget))
-listenToConfirmations(refresh)
+listenToConfirmations(() => {
+  isPending = true
+  return refresh()
+})
 listenToPauses()
 addEventListener('hashchange', refresh)
 begin()

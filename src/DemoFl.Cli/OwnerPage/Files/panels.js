@@ -9,7 +9,7 @@ export const timeText = time => clock.format(new Date(time))
 
 const cell = (text, _, scope) => html(scope ? 'th' : 'td', { scope, text })
 
-function entryOf({ title, time, lines, warnings, share, table }) {
+export function entryOf({ title, time, lines, warnings, share, table }) {
   return html('div', { class: 'entry' },
     html('div', { class: 'head' }, html('h3', { text: title }), time ? html('time', { text: timeText(time) }) : ''),
     share === null ? '' : html('progress', { value: share, 'aria-label': title }),

@@ -8,7 +8,7 @@ import { codeOf } from './code.js'
 import { ask } from './confirm.js'
 import { timeText } from './panels.js'
 
-const CHIPS = {
+export const CHIPS = {
   Low: ['good', 'Low risk'],
   Medium: ['go', 'Medium risk'],
   High: ['bad', 'High risk'],
@@ -47,9 +47,10 @@ export const nameOf = ({ number, kind }) => `Request${number ? ` ${number}` : ''
 
 const addressOf = request => `#/request/${request.digest}`
 
-const keyOf = request => request.digest + request.state
+const keyOf = request => request.digest + request.state + request.narrowing
 
-const originOf = ({ place, time }) => `For ${place.split(/[\\/]/).at(-1)}${new Date(time) > 0 ? `, asked on ${timeText(time)}` : ''}`
+export const originOf = ({ place, time }) =>
+  `For ${place.split(/[\\/]/).at(-1)}${new Date(time) > 0 ? `, asked on ${timeText(time)}` : ''}`
 
 function chipsOf({ text, state }) {
   const chips = [CHIPS[text.risk], CHIPS[state]].filter(Boolean)
@@ -75,7 +76,8 @@ function buttonFor(request, action) {
     verb: action,
     takesNote: action === 'deny' && request.takesNote,
   }
-  const decide = note => call('POST', 'api/decisions', { digest: request.digest, state: request.state, action, note })
+  const { digest, state, narrowing } = request
+  const decide = note => call('POST', 'api/decisions', { digest, state, narrowing, action, note })
   button.addEventListener('click', () => ask(dialog, decide))
   return button
 }
@@ -85,11 +87,17 @@ function questionsOf({ questions }) {
   return [html('h2', { text: 'What is asked' }), html('ol', { id: 'questions' }, ...questions.map(text => html('li', { text })))]
 }
 
+function projectLinks({ kind, state, digest }) {
+  if (kind !== 'project') return []
+  const [href, text] = state === 'pending' ? [`#/narrow/${digest}`, 'Narrow it first'] : ['#/projects', 'See its terms and use']
+  return [html('a', { class: 'button', href, text })]
+}
+
 function inFull(request) {
   const { risk, summary, details } = request.text
   const facts = html('dl', { class: 'terms' })
   drawFacts(facts, [...summary.map(line => [line.label, line.text]), ['Your note', request.note]])
-  const { actions } = CHOICES[request.state]
+  const buttons = [...CHOICES[request.state].actions.map(action => buttonFor(request, action)), ...projectLinks(request)]
   return html('article', {},
     html('section', { class: 'card', 'data-risk': risk },
       html('div', { class: 'head' }, chipsOf(request), html('span', { class: 'about', text: originOf(request) })),
@@ -97,7 +105,7 @@ function inFull(request) {
       facts,
       ...questionsOf(request),
       ...codeOf(request),
-      actions.length > 0 ? html('p', { class: 'buttons' }, ...actions.map(action => buttonFor(request, action))) : ''),
+      buttons.length > 0 ? html('p', { class: 'buttons' }, ...buttons) : ''),
     card('Details', ...details.map(({ heading, lines }) => html('details', { class: 'entry' },
       html('summary', { text: heading }),
       html('ul', {}, ...lines.map(text => html('li', { text })))))))
