@@ -46,7 +46,9 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
             Terms = [.. TermsOf(project)],
             Limits = [.. LimitsOf(project, used)],
             Problem = problem,
-            Findings = Panel.Read("Findings that have passed unasked", AboutFindings, () => project.ReadFindings().Select(EntryOf).Reverse()),
+            Findings = Panel.Read("Findings that have passed unasked", AboutFindings, () =>
+                project.ReadFindings().Select(EntryOf).Reverse()
+            ),
         };
     }
 

@@ -32,8 +32,8 @@ export function stepOf(run) {
   return Math.min(done + 1, total)
 }
 
-/** Whether a run or job is a study plan. */
-export const isPlan = run => run?.progress?.unit === 'question'
+/** Whether a run or job is a study plan. A project's single question also counts questions, but keeps its own task. */
+export const isPlan = run => run?.progress?.unit === 'question' && (run.task ?? 'study') === 'study'
 
 /** Whether a run or job brings a project before its owners. */
 export const isProposal = run => run?.task === 'project'
