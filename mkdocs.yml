@@ -73,6 +73,7 @@ nav:
       - operate/market.md
   - Operate:
       - operate/data-owners.md
+      - operate/running-code.md
       - operate/server.md
       - operate/configuration.md
       - operate/membership.md

@@ -44,6 +44,7 @@ internal static class JobAnnouncement
             Table = job.Table?.Text ?? "",
             Plan = job.Description.Plan,
             CodeSha256 = job.Description.Code?.Hash ?? "",
+            Runtime = job.Description.Runtime,
             Noise = SubjectOrders.ToWire(job.Rules.Noise),
             HybridOnly = job.Rules.HybridKeys,
             FixedParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait,

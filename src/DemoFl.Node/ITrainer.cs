@@ -63,6 +63,9 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>The hash of the job's own code in hex, or empty.</summary>
     internal string CodeSha256 { get; init; } = "";
 
+    /// <summary>The name of the runtime for that code; empty for the default one.</summary>
+    internal string Runtime { get; init; } = "";
+
     /// <summary>The digest of the code, the dataset and the selection from it; null if the job has no code.</summary>
     internal Hash256? CodeTerms { get; init; }
 

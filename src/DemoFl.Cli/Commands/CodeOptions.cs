@@ -51,6 +51,9 @@ internal sealed class CodeOptions
 
     public bool NamesInterpreter(ParseResult parsed) => (parsed.GetValue(_python) ?? parsed.GetValue(_rscript)) is not null;
 
+    /// <summary>The name of one of these options that is given, or null.</summary>
+    public string? FirstGiven(ParseResult parsed) => Array.Find(Options, option => parsed.GetResult(option) is { Implicit: false })?.Name;
+
     /// <param name="parsed">The command line.</param>
     /// <param name="runsCode">Whether the command can run a job's code.</param>
     /// <param name="condition">The setting by which it would.</param>
@@ -64,7 +67,7 @@ internal sealed class CodeOptions
             Python = parsed.GetValue(_python),
             Rscript = parsed.GetValue(_rscript),
             Launcher = parsed.GetValue(_launcher) ?? "",
-            Variables = VariablesOf(parsed.GetValue(_variables)!),
+            Variables = VariablesOf(parsed.GetValue(_variables)!, _variables.Name),
             Sandbox = parsed.GetValue(_sandbox),
             NamesSandbox = parsed.GetResult(_sandbox) is { Implicit: false },
             Folders = [.. parsed.GetValue(_folders)!.Select(path => Path.GetFullPath(path))],
@@ -81,7 +84,7 @@ internal sealed class CodeOptions
     }
 
     /// <summary>A message never quotes an entry, whose value may be a secret.</summary>
-    private static Dictionary<string, string> VariablesOf(string[] entries)
+    public static Dictionary<string, string> VariablesOf(IEnumerable<string> entries, string setting)
     {
         var variables = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (string[] parts in entries.Select(entry => entry.Split('=', 2)))
@@ -89,12 +92,12 @@ internal sealed class CodeOptions
             string name = parts[0];
             if (name is "" || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))
             {
-                throw new CliException("--code-env is not NAME or NAME=VALUE. A name has letters, digits and underscores.");
+                throw new CliException($"{setting} is not NAME or NAME=VALUE. A name has letters, digits and underscores.");
             }
 
             if (name == "PYTHONPATH" || name.StartsWith("DEMOFL_", StringComparison.Ordinal))
             {
-                throw new CliException($"--code-env names {name}, which DemoFl reserves for itself. Leave it out.");
+                throw new CliException($"{setting} names {name}, which DemoFl reserves for itself. Leave it out.");
             }
 
             if ((parts is [_, var given] ? given : CommandContext.Current.Variable(name)) is { } value)

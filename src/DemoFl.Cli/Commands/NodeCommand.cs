@@ -73,6 +73,7 @@ internal sealed class NodeCommand
     private readonly TrustOptions _trust = new();
     private readonly OwnData _data = new();
     private readonly CodeOptions _code = new();
+    private readonly RuntimeOptions _runtimes = new();
     private readonly PageOptions _page = new();
 
     private readonly Option<string[]> _dataset = new MapOption("--dataset", ValuePaths.NamedData)
@@ -137,6 +138,7 @@ internal sealed class NodeCommand
         command.Options.Insert(0, new ConfigOption());
         _data.AddTo(command);
         _code.AddTo(command);
+        command.Options.Add(_runtimes.Option);
         _trust.AddTo(command);
         Owner.AddTo(command);
         _page.AddTo(command);
@@ -157,11 +159,12 @@ internal sealed class NodeCommand
             var data = _data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(_listDataset)!);
             bool offersTable = _code.NamesInterpreter(parsed) && data.Specs.Values.Any(Learning.Datasets.IsTable);
             var code = _code.Read(parsed, data.TakesCode || offersTable, "data given as code:PATH, or a table and an interpreter");
-            return data with { Code = code with { Hidden = [.. Owner.FilesOf(parsed)] } };
+            data = _runtimes.AddTo(data with { Code = code }, parsed, _code.FirstGiven(parsed));
+            return data with { Code = data.Code with { Hidden = [.. Owner.FilesOf(parsed)] } };
         }
 
         Option[] ofParties = [.. _data.Options, _dataset, _listDataset, _count, _beside, _allow, _allowPlain, _minRows, _requireApproval, _keepModel];
-        return Array.Find([.. ofParties, .. _code.Options], option => parsed.GetResult(option) is { Implicit: false }) is { } given
+        return Array.Find([.. ofParties, .. _code.Options, _runtimes.Option], option => parsed.GetResult(option) is { Implicit: false }) is { } given
             ? throw new CliException($"{given.Name} is for a node with data, and this one has --no-data. Leave one of them out.")
             : DataSettings.Empty;
     }

@@ -20,6 +20,8 @@ internal sealed class ConfigKey(Symbol symbol)
 
     private bool IsMap => symbol is MapOption;
 
+    private bool IsNested => symbol is MapOption { IsNested: true };
+
     public static ConfigKey[] Of(IEnumerable<Symbol> symbols)
     {
         var visible = symbols.Where(s => !s.Hidden);
@@ -32,7 +34,7 @@ internal sealed class ConfigKey(Symbol symbol)
         string?[] texts;
         if (IsMap && entry.Map is { } map)
         {
-            texts = [.. map.Children.Select(PairOf)];
+            texts = [.. IsNested ? PairsIn(map, path: "") : map.Children.Select(PairOf)];
         }
         else if (entry.Texts is { } given && (Declared.IsArray || !entry.IsList))
         {
@@ -88,6 +90,15 @@ internal sealed class ConfigKey(Symbol symbol)
     private static string? PairOf(KeyValuePair<YamlNode, YamlNode> pair) =>
         pair is { Key: YamlScalarNode name, Value: YamlScalarNode value } ? $"{name.Value}={value.Value}" : null;
 
+    private static IEnumerable<string?> PairsIn(YamlNode node, string path) =>
+        node switch
+        {
+            YamlScalarNode value => [$"{path.TrimStart('.')}={value.Value}"],
+            YamlSequenceNode list => list.Children.SelectMany(item => item is YamlScalarNode ? PairsIn(item, path) : [null]),
+            YamlMappingNode { Children.Count: > 0 } map => map.Children.SelectMany(pair => PairsIn(pair.Value, $"{path}.{pair.Key}")),
+            _ => [null],
+        };
+
     private bool IsWellFormed(string? text) => ItemType == typeof(bool) ? bool.TryParse(text, out _) : !string.IsNullOrEmpty(text);
 
     private JsonNode JsonType() =>
@@ -106,6 +117,7 @@ internal sealed class ConfigKey(Symbol symbol)
         Declared switch
         {
             _ when ItemType == typeof(bool) => "true or false",
+            _ when IsNested => "a map of names to their settings, none of which is empty",
             _ when IsMap => "a map of names to single values",
             { IsArray: true } => "a value or a list of values",
             _ => "one value",

@@ -29,6 +29,9 @@ internal sealed class PathArgument<T>(string name, Func<string, string, string>?
 /// <remarks>Without a function, the values have no paths.</remarks>
 internal sealed class MapOption(string name, Func<string, string, string>? resolve = null) : Option<string[]>(name), IPathOption
 {
+    /// <summary>Whether the file's map may hold maps and lists. Dots then join the names, and a list repeats its name.</summary>
+    public bool IsNested { get; init; }
+
     public string Resolve(string value, string folder) => resolve?.Invoke(value, folder) ?? value;
 }
 

@@ -25,7 +25,7 @@ internal static class ShortHelp
         ["demofl server"] = $"{Server} --cluster --cluster-port --begin-with-majority --keep-jobs",
         ["demofl node"] =
             $"approve {Party} --count --roster --tls-ca --federation-key --token --insecure --approve-roster --allow-plain --no-book "
-            + $"{Sandbox} --no-data --keep-trying --list-dataset --page-tls-cert --page-tls-key",
+            + $"{Sandbox} --runtimes --no-data --keep-trying --list-dataset --page-tls-cert --page-tls-key",
         ["demofl institution"] = $"{Party} --begin-with-majority --http-trusted --keep-checkpoints",
         ["demofl data describe"] = "--reset-other",
         ["demofl privacy"] = "cohort",

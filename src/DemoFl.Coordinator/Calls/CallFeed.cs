@@ -11,7 +11,7 @@ namespace DemoFl.Coordinator.Calls;
 /// </summary>
 internal sealed class CallFeed(CallDesk desk, JobDescription job, SessionTable sessions)
 {
-    private readonly Hash256 _terms = CallBroadcast.TermsOf(job.Code?.Hash ?? "", job.Plan, job.Dataset);
+    private readonly Hash256 _terms = CallBroadcast.TermsOf(job.Code?.Hash ?? "", job.Plan, job.Dataset, job.Runtime);
 
     /// <summary>The faults in the posed call's rounds, by the sites' names.</summary>
     private readonly Dictionary<string, string> _faults = [];

@@ -25,6 +25,7 @@ internal static class LaterKeys
         ["readers"] = "auto",
         ["released"] = "none",
         ["released-rows"] = "100",
+        ["runtime"] = "default",
         ["text-columns"] = "none",
         ["two-sites"] = "false",
     };

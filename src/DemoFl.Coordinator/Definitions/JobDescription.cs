@@ -39,6 +39,9 @@ internal sealed record JobDescription
     /// <summary>The code that nodes must train with, or null. A server only passes it on.</summary>
     public DemoFl.Storage.CodeArchive? Code { get; init; }
 
+    /// <summary>The name of the runtime in which each node runs that code; empty for its default one.</summary>
+    public string Runtime { get; init; } = "";
+
     /// <summary>The hash of the start model, if it came from a file.</summary>
     public Hash256? StartHash { get; init; }
 

@@ -28,6 +28,11 @@ internal sealed record NodeRequirement(Capabilities Needs, string Cause, string 
             yield return new(Capabilities.KnowsCode, "CODE_UNKNOWN", "brings its own code") { IsOnlyForParties = true };
         }
 
+        if (job.Description.Runtime.Length > 0)
+        {
+            yield return new(Capabilities.Runtimes, "RUNTIMES_UNKNOWN", "names a runtime for its code") { IsOnlyForParties = true };
+        }
+
         // An earlier node would ignore the schema and the filter, and give the code its whole file.
         if (job.Description is { Code: not null, Plan: not "" } && definition.Declaration.TrainsWeights)
         {

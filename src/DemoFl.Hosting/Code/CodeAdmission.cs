@@ -15,6 +15,27 @@ internal static class CodeAdmission
 {
     public const string NoTable = "the job has a schema, and its owner does not offer this dataset as a table; leave schema out";
 
+    /// <summary>The node's datasets in the job's runtime. A rehearsal has only its user's interpreters, whichever the job names.</summary>
+    /// <exception cref="NodeRefusedException">The owner has not defined that runtime.</exception>
+    public static DataSettings InRuntime(NodeHost host, JobOffer offer)
+    {
+        string name = offer.Terms.Runtime;
+        if (name is not "" && host.Rehearsal is null)
+        {
+            string shown = TextTable.Printable(name);
+            string reason = $"the job's code is for the runtime '{shown}'; to review and run it, define that under runtimes";
+            return host.Data.In(name) ?? throw new Holdup($"it has no runtime '{shown}'").ToException(host.Name, reason);
+        }
+
+        if (!host.Data.Code.HasInterpreter && host.Data.HasInterpreter)
+        {
+            var holdup = new Holdup("it has only named runtimes; set runtime in the job");
+            throw holdup.ToException(host.Name, "the job names no runtime; to review and run its code, define the runtime 'default'");
+        }
+
+        return host.Data;
+    }
+
     /// <summary>Refuses a job whose code could evade a limit of the policy.</summary>
     /// <param name="host">The node.</param>
     /// <param name="offer">The job.</param>
@@ -24,8 +45,8 @@ internal static class CodeAdmission
     public static void RequireEnforceable(NodeHost host, JobOffer offer, string? data, bool handsOverTable)
     {
         const string Told = "its policy has a limit that cannot be enforced on a job's code";
-        bool couldOpenFile = !handsOverTable || (data is not null && host.Data.Code.Sandbox == SandboxKind.None);
-        var exposed = data is null ? [] : host.Data.ExposedBy(data);
+        bool couldOpenFile = !handsOverTable || (data is not null && InRuntime(host, offer).Code.Sandbox == SandboxKind.None);
+        var exposed = data is null ? [] : InRuntime(host, offer).ExposedBy(data);
         string? key = host.Owner.Policy switch
         {
             { Columns: not null } when couldOpenFile => "columns",
@@ -71,7 +92,7 @@ internal static class CodeAdmission
     /// <summary>Writes the start of a job's code to the node log.</summary>
     public static void LogStart(NodeHost host, JobOffer offer, CodeArchive code, string data)
     {
-        string sandbox = $"{host.Data.Code.Sandbox}".ToLowerInvariant();
+        string sandbox = InRuntime(host, offer).Code.Isolation.ToLowerInvariant();
         var note = RecordNote.Code(offer.Run, code.Hash, data, sandbox);
         Array.ForEach(host.Owner.OpenRecords(), record => record.Require(note));
     }

@@ -5,17 +5,17 @@ using DemoFl.V1;
 
 namespace DemoFl.Hosting.Code;
 
-/// <summary>Words the request for one version of code. Its terms are the hash.</summary>
+/// <summary>Words the request for one version of code. Its terms begin with the hash.</summary>
 internal static class CodeRequest
 {
-    public static OwnerRequest Of(CodeArchive code, JobBrief job, SandboxKind sandbox)
+    public static OwnerRequest Of(CodeArchive code, JobBrief job, CodeSettings runtime)
     {
         string sent = code.HasFunctions ? "results" : "update";
         var finding = new RequestFinding(
             Risk.High,
             $"Approved code is trusted with your data. It can write records into its {sent} while the other sites send zeros. "
                 + (
-                    sandbox == SandboxKind.None
+                    runtime.Sandbox == SandboxKind.None
                         ? "Without a sandbox, it can also use the network, read your keys and other datasets, and change approvals."
                         : "The sandbox does not prevent that."
                 ),
@@ -34,16 +34,30 @@ internal static class CodeRequest
             };
         return new OwnerRequest(
             RequestKind.Code,
-            code.Hash,
+            TermsOf(code, runtime),
             $"{(code.HasFunctions ? "Site functions" : "Training code")} {code.Hash[..12]}"
         )
         {
-            // An approval that was given for a sandbox does not hold without one.
-            Version = $"{sandbox}",
+            // An approval that was given for one kind of isolation does not hold for another.
+            Version = runtime.Isolation,
             Author = job.Author,
             Purpose = job.Purpose,
             Summary = summary,
-            Details = [$"SHA-256: {code.Hash}", $"The node starts {code.Entry}.", "Files:", .. code.Files.Keys.Select(name => $" {name}")],
+            Details = [$"SHA-256: {code.Hash}", StartOf(code, runtime), "Files:", .. code.Files.Keys.Select(name => $" {name}")],
         };
     }
+
+    /// <summary>
+    /// Each kind of isolation has a request of its own, so that a job in one runtime does not undo the approval of a job in another. The two
+    /// of release 7 keep their terms.
+    /// </summary>
+    private static string TermsOf(CodeArchive code, CodeSettings runtime) =>
+        runtime is { Isolation: nameof(SandboxKind.Bubblewrap) } or { Isolation: nameof(SandboxKind.None), Name: "" }
+            ? code.Hash
+            : $"{code.Hash}-{runtime.Isolation}";
+
+    private static string StartOf(CodeArchive code, CodeSettings runtime) =>
+        runtime.IsListed
+            ? $"The node starts {code.Entry}, in any of your runtimes whose isolation is {runtime.Isolation.ToLowerInvariant()}."
+            : $"The node starts {code.Entry}.";
 }

@@ -84,7 +84,7 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
     {
         var code = CodeOf(offer);
         string? path = code is null ? null : host.Data.PathForCode(SpecOf(offer));
-        var settings = path is null ? host.Data.Code : host.Data.CodeFor(host.Owner, path, showsData: request.Schema is null);
+        var settings = path is null ? host.Data.Code : RuntimeOf(offer).CodeFor(host.Owner, path, showsData: request.Schema is null);
         var data = new SiteData
         {
             Handover = HandoverOf(request),
@@ -129,14 +129,18 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
 
         var code = CodeAdmission.ArchiveOf(_name, offer);
         bool isR = code.Entry == CodeArchive.RFunctions;
-        if ((isR ? host.Data.Code.Rscript : host.Data.Code.Python) is null)
+        var runtime = RuntimeOf(offer).Code;
+        if ((isR ? runtime.Rscript : runtime.Python) is null)
         {
+            string setting = isR ? runtime.Setting("rscript", "--code-rscript") : runtime.Setting("python", "--code-python");
             string told = $"its owner has not opted in to code in {(isR ? "R" : "Python")}";
-            throw new Holdup(told).ToException(_name, $"{told}; to review and run it, set {(isR ? "--code-rscript" : "--code-python")}");
+            throw new Holdup(told).ToException(_name, $"{told}; to review and run it, set {setting}");
         }
 
         return code;
     }
+
+    private DataSettings RuntimeOf(JobOffer offer) => CodeAdmission.InRuntime(host, offer);
 
     private string SpecOf(JobOffer offer) => host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed];
 

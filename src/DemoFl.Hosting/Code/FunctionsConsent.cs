@@ -26,7 +26,7 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
 
     private CodeStore Store => new(host.Owner.State, job.DataPath!);
 
-    private OwnerRequest CodeApproval => CodeRequest.Of(job.Code!, job.Offer.Brief, job.Settings.Sandbox);
+    private OwnerRequest CodeApproval => CodeRequest.Of(job.Code!, job.Offer.Brief, job.Settings);
 
     public bool IsToldOf(string exposed) => Disclosures.Contains(DisclosureKeys.ChangedSites(job.Sites, [exposed]));
 

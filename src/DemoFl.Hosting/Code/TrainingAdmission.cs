@@ -27,10 +27,12 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
 
         bool asksForTable = TrainingTable.IsIn(offer);
         string? data = asksForTable ? host.Data.PathForCode(spec) : DataSettings.CodePathOf(spec);
-        if (data is null || host.Data.Code.Python is null || host.Count > 1)
+        var runtime = CodeAdmission.InRuntime(host, offer).Code;
+        if (data is null || runtime.Python is null || host.Count > 1)
         {
+            string python = runtime.Setting("python", "--code-python");
             string offered = asksForTable ? "a table, without --count" : "the data as code:PATH";
-            string remedy = $"the job brings its own code; to review and run it, set --code-python and offer {offered}";
+            string remedy = $"the job brings its own code; to review and run it, set {python} and offer {offered}";
             throw Holdup.NoCode.ToException(host.Name, remedy);
         }
 
@@ -49,8 +51,8 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         try
         {
             var table = TrainingTable.IsIn(offer) ? new TrainingTable(host, offer, sitePlace) : null;
-            var terms = TermsOf(offer, code, data, table);
-            var settings = host.Data.CodeFor(host.Owner, data, showsData: table is null);
+            var settings = CodeAdmission.InRuntime(host, offer).CodeFor(host.Owner, data, showsData: table is null);
+            var terms = TermsOf(offer, code, data, table, settings);
             var site = new CodeSite(settings, data, terms.Folder.FullName)
             {
                 Threads = host.Data.Threads,
@@ -65,9 +67,9 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         }
     }
 
-    private TrainingTerms TermsOf(JobOffer offer, CodeArchive code, string data, TrainingTable? table)
+    private TrainingTerms TermsOf(JobOffer offer, CodeArchive code, string data, TrainingTable? table, CodeSettings runtime)
     {
-        var request = CodeRequest.Of(code, offer.Brief, host.Data.Code.Sandbox);
+        var request = CodeRequest.Of(code, offer.Brief, runtime);
         request = table?.AddTo(request) ?? request;
         if (offer.HasTwoSites)
         {

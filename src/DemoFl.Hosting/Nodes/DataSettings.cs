@@ -39,7 +39,22 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
 
     public static bool IsTrainer(string spec) => spec.StartsWith(TrainerPrefix, StringComparison.Ordinal);
 
+    /// <summary>The default runtime, or after <see cref="In"/> that of one job.</summary>
     public CodeSettings Code { get; init; } = new();
+
+    /// <summary>The runtimes that a job can choose by name.</summary>
+    public IReadOnlyList<CodeSettings> Runtimes { get; init; } = [];
+
+    /// <summary>Whether the owner has opted in to code in any runtime.</summary>
+    public bool HasInterpreter => Code.HasInterpreter || Runtimes.Count > 0;
+
+    /// <summary>These datasets with a named runtime as their <see cref="Code"/>; null if there is none of that name.</summary>
+    public DataSettings? In(string runtime) =>
+        Runtimes.FirstOrDefault(named => named.Name == runtime) is { } found ? this with { Code = found with { Hidden = Code.Hidden } } : null;
+
+    /// <summary>These datasets in each runtime that has an interpreter.</summary>
+    public IEnumerable<DataSettings> InEachRuntime() =>
+        Runtimes.Select(named => In(named.Name)!).Prepend(this).Where(data => data.Code.HasInterpreter);
 
     /// <summary>The full paths of the datasets that are offered to jobs' code.</summary>
     public IEnumerable<string> CodePaths => Specs.Values.Select(PathForCode).OfType<string>().Distinct();
@@ -47,7 +62,7 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     public bool TakesCode => CodePaths.Any();
 
     /// <summary>False if a job's code could read the node's keys.</summary>
-    public bool MayLead => Code.Sandbox != SandboxKind.None;
+    public bool MayLead => Runtimes.Append(Code).All(runtime => runtime.Sandbox != SandboxKind.None);
 
     /// <summary>The full path of a dataset for jobs' code; null for any other.</summary>
     public static string? CodePathOf(string spec) =>
@@ -57,7 +72,7 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
 
     /// <summary>The same, or the full path of a table if the owner has named an interpreter. The node itself reads such a table.</summary>
     public string? PathForCode(string spec) =>
-        Code.HasInterpreter && Datasets.IsTable(spec) ? Path.GetFullPath(Datasets.PlaceOf(spec)!) : CodePathOf(spec);
+        HasInterpreter && Datasets.IsTable(spec) ? Path.GetFullPath(Datasets.PlaceOf(spec)!) : CodePathOf(spec);
 
     /// <exception cref="CliException">There is no such path.</exception>
     public static string RequireCodeData(string path) =>

@@ -104,7 +104,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
 
     private TrainerDataset OpenForCode(string name, string path)
     {
-        if (!settings.Code.HasInterpreter || parties.Count > 1 || settings.Partition.Parts > 1)
+        if (!settings.HasInterpreter || parties.Count > 1 || settings.Partition.Parts > 1)
         {
             throw new CliException(
                 "Data for a job's code needs `demofl node` with --code-python or --code-rscript, and without --count or --parts."

@@ -66,7 +66,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
     public bool IsRunning => _running.IsBusy || _process is { IsRunning: true };
 
-    public Hash256 Terms => CallBroadcast.TermsOf(_job.Offer.Terms.CodeSha256, _job.Offer.Terms.Plan, _job.Offer.Brief.Dataset);
+    public Hash256 Terms => CallBroadcast.TermsOf(Offer.Terms.CodeSha256, Offer.Terms.Plan, Offer.Brief.Dataset, Offer.Terms.Runtime);
 
     public SiteVersions Versions => _process?.Versions ?? InProcessFunctions.Versions;
 

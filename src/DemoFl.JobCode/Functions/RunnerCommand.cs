@@ -51,7 +51,7 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
     private async Task<(ICodeRuntime, CodeCommand)> ForPythonAsync(CodeArchive code, CancellationToken cancellation)
     {
         var python = await PythonInstallation.ForFunctionsAsync(
-            settings.Python!,
+            settings,
             code.Requirements,
             UsedPackages.In(code, HasTable),
             cancellation

@@ -6,9 +6,12 @@ internal enum SandboxKind
     None,
 }
 
-/// <summary>The owner's settings for running a job's code.</summary>
+/// <summary>The owner's settings for running a job's code in one runtime.</summary>
 internal sealed record CodeSettings
 {
+    /// <summary>The name by which a job chooses the runtime; empty for the default one.</summary>
+    public string Name { get; init; } = "";
+
     /// <summary>The interpreter; null if none is named.</summary>
     public string? Python { get; init; }
 
@@ -22,6 +25,9 @@ internal sealed record CodeSettings
     public string Launcher { get; init; } = "";
 
     public SandboxKind Sandbox { get; init; }
+
+    /// <summary>The kind of isolation, which an approval of code covers. It is stored, so a released word never changes.</summary>
+    public string Isolation => $"{Sandbox}";
 
     /// <summary>Whether the user has named the sandbox. Otherwise a rehearsal may do without it.</summary>
     public bool NamesSandbox { get; init; }
@@ -39,6 +45,12 @@ internal sealed record CodeSettings
 
     /// <summary>The node's state folder, which holds the <see cref="CodeScratch"/>; null outside a node.</summary>
     public string? State { get; init; }
+
+    /// <summary>How a message names a setting: by its key if the owner has written the runtime under runtimes, or else by its flag.</summary>
+    public string Setting(string key, string flag) => IsListed ? $"runtimes.{(Name is "" ? Jobs.RuntimeKey.Default : Name)}.{key}" : flag;
+
+    /// <summary>Whether the runtime is written under the key runtimes.</summary>
+    public bool IsListed { get; init; }
 }
 
 /// <summary>A job's code cannot run here.</summary>

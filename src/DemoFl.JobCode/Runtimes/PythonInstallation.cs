@@ -15,17 +15,17 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
 
     /// <summary>For training code, which the node reaches through a Unix socket.</summary>
     /// <exception cref="CodeException">The interpreter does not start, or lacks a package.</exception>
-    public static Task<PythonInstallation> RequireAsync(string python, IReadOnlyList<string> packages, CancellationToken cancellation) =>
-        DescribeAsync(python, options: [], packages, used: [], cancellation);
+    public static Task<PythonInstallation> RequireAsync(CodeSettings settings, IReadOnlyList<string> packages, CancellationToken cancellation) =>
+        DescribeAsync(settings, options: [], packages, used: [], cancellation);
 
     /// <summary>For site functions, which need no socket.</summary>
     /// <inheritdoc cref="RequireAsync" path="/exception"/>
     public static Task<PythonInstallation> ForFunctionsAsync(
-        string python,
+        CodeSettings settings,
         IReadOnlyList<string> packages,
         string[] used,
         CancellationToken cancellation
-    ) => DescribeAsync(python, ["--functions"], packages, used, cancellation);
+    ) => DescribeAsync(settings, ["--functions"], packages, used, cancellation);
 
     /// <summary>The environment in which it runs a job's code.</summary>
     public Dictionary<string, string> Variables() =>
@@ -37,13 +37,14 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
         };
 
     private static async Task<PythonInstallation> DescribeAsync(
-        string python,
+        CodeSettings settings,
         string[] options,
         IReadOnlyList<string> packages,
         string[] used,
         CancellationToken cancellation
     )
     {
+        string python = settings.Python!;
         var start = StartInfo.Of(CodeProcess.Find(python), ["-m", "demofl._installation", .. options, .. packages]);
         start.WorkingDirectory = "/";
         start.Environment[UsedPackages.Variable] = string.Join(' ', used);
@@ -53,9 +54,10 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
             || Array.FindLast(process.Lines, line => line is ['{', .., '}']) is not { } json
         )
         {
+            string setting = settings.Setting("python", "--code-python");
             throw new CodeException(
                 "its Python cannot run a job's code",
-                $"{python} cannot run a job's code ({process.LastLine}); install this release's package demofl there, or set --code-python"
+                $"{python} cannot run a job's code ({process.LastLine}); install this release's package demofl there, or set {setting}"
             );
         }
 

@@ -62,9 +62,10 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
         await using var process = new CodeProcess(start, onLine: Keep);
         if (await process.Exit.WaitAsync(cancellation) != 0 || ValuesOf("home") is not [var home])
         {
+            string setting = settings.Setting("rscript", "--code-rscript");
             throw new CodeException(
                 CannotRun,
-                $"{settings.Rscript} cannot run a job's code ({process.LastLine}); install R, or set --code-rscript to its Rscript"
+                $"{settings.Rscript} cannot run a job's code ({process.LastLine}); install R, or set {setting} to its Rscript"
             );
         }
 

@@ -46,7 +46,7 @@ internal sealed record CodeStore(string State, string Data)
     {
         PrivateFolder.Create(Folder);
         Directory.CreateDirectory(Versions);
-        var requested = Approvals.All.Select(request => request.Terms).Append(code.Hash).Select(hash => Path.Combine(Versions, hash));
+        var requested = Approvals.All.Select(HashOf).Append(code.Hash).Select(hash => Path.Combine(Versions, hash));
         foreach (string lapsed in Directory.GetFiles(Versions).Except(requested).Where(file => !Path.HasExtension(file)))
         {
             File.Delete(lapsed);
@@ -61,8 +61,8 @@ internal sealed record CodeStore(string State, string Data)
     {
         try
         {
-            var code = CodeArchive.Load(Path.Combine(Versions, request.Terms));
-            return code.Hash == request.Terms ? code : null;
+            var code = CodeArchive.Load(Path.Combine(Versions, HashOf(request)));
+            return code.Hash == HashOf(request) ? code : null;
         }
         catch (InvalidDataException)
         {
@@ -91,6 +91,9 @@ internal sealed record CodeStore(string State, string Data)
         Approvals.All.LastOrDefault(other => other.State == RequestState.Approved && other.Time < request.Time) is { } approved
             ? Find(approved)
             : null;
+
+    /// <summary>The kind of isolation may follow the hash.</summary>
+    private static string HashOf(OwnerRequest request) => request.Terms.Split('-')[0];
 
     private string MarkOf(OwnerRequest request) => Path.Combine(Versions, $"{request.Terms}.shown");
 

@@ -107,7 +107,8 @@ internal sealed class CodeSupervisor(TimeProvider clock) : IAsyncDisposable
         bool isSameRun = one.Run == other.Run && one.Brief.Number == other.Brief.Number;
         bool isSameCode = IsSameKind(one, other) && one.Terms.CodeSha256 == other.Terms.CodeSha256;
         bool isSameData = one.Dataset == other.Dataset && one.Terms.Plan == other.Terms.Plan;
-        return isSameRun && isSameCode && isSameData && one.Terms.StartSha256 == other.Terms.StartSha256;
+        bool isSameStart = one.Terms.StartSha256 == other.Terms.StartSha256 && one.Terms.Runtime == other.Terms.Runtime;
+        return isSameRun && isSameCode && isSameData && isSameStart;
     }
 
     private static bool IsSameKind(JobOffer one, JobOffer other) => one.Declaration.CallsFunctions() == other.Declaration.CallsFunctions();

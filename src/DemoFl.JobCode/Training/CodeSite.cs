@@ -62,7 +62,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <exception cref="CodeException">The interpreter or the sandbox fails.</exception>
     public async Task<SandboxDevices?> CheckAsync(CancellationToken cancellation)
     {
-        var python = await PythonInstallation.RequireAsync(settings.Python!, [], cancellation);
+        var python = await PythonInstallation.RequireAsync(settings, [], cancellation);
         var runtime = await OpenRuntimeAsync(python, cancellation);
         return await ProbeDevicesAsync(runtime, python, cancellation);
     }
@@ -80,7 +80,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
             throw new CodeException(Reason, Reason);
         }
 
-        var python = await PythonInstallation.RequireAsync(settings.Python!, code.Requirements, cancellation);
+        var python = await PythonInstallation.RequireAsync(settings, code.Requirements, cancellation);
         var runtime = await OpenRuntimeAsync(python, cancellation);
         ReportDevices(await ProbeDevicesAsync(runtime, python, cancellation));
         string files = Renew(Path.Combine(folder, "code"));

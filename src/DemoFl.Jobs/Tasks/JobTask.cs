@@ -150,8 +150,8 @@ internal abstract class JobTask
         var cohortKeys = CohortKeys.Settings.Select(setting => setting.Key);
         var foreignKeys = Strangers.SelectMany(task => task.Keys).Concat(cohortKeys).Except(Keys).Except(SharedKeys);
 
-        // The key code has a rule of its own, which asks for trainers.
-        string? key = values.FirstChanged(foreignKeys.Where(foreign => foreign != CodeKey.Key));
+        // The keys code and runtime have rules of their own, which ask for trainers.
+        string? key = values.FirstChanged(foreignKeys.Where(foreign => foreign is not (CodeKey.Key or RuntimeKey.Key)));
         return key is null ? null : $"{key} is set, but does not apply to task {Name}. Leave it out, or set another task.";
     }
 

@@ -95,6 +95,7 @@ internal static class AnnouncedJob
                     Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
                 GivenKeys = job.KnowsGivenKeys ? new ValueList<string>(givenKeys) : null,
                 CodeSha256 = Field.Text(job.CodeSha256, "job.code_sha256"),
+                Runtime = Field.Text(job.Runtime, "job.runtime"),
                 CodeTerms = CodeTerms.Of(job),
                 StartSha256 = Field.Text(job.StartSha256, "job.start_sha256"),
                 FrozenFingerprint = job.FrozenFingerprint,

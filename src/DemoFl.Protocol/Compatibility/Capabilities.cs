@@ -32,6 +32,7 @@ internal enum Capabilities : long
     Derivations = 1L << 21,
     CodeTerms = 1L << 22,
     ChecksArguments = 1L << 23,
+    Runtimes = 1L << 27,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

@@ -14,8 +14,12 @@ internal static class CallBroadcast
     /// <param name="code">The hash of the job's code; empty for none.</param>
     /// <param name="request">The announced <see cref="FunctionsRequest"/>.</param>
     /// <param name="dataset">The dataset's name; empty for the unnamed one.</param>
-    public static Hash256 TermsOf(string code, string request, string dataset) =>
-        Hash256.Of(ValueFormat.ToBytes([MapValue.ListOf([code, request, dataset])]));
+    /// <param name="runtime">The runtime's name; empty for the default one, which leaves the digest as in release 7.</param>
+    public static Hash256 TermsOf(string code, string request, string dataset, string runtime = "")
+    {
+        string[] terms = runtime is "" ? [code, request, dataset] : [code, request, dataset, runtime];
+        return Hash256.Of(ValueFormat.ToBytes([MapValue.ListOf(terms)]));
+    }
 
     public static Blob Of(Hash256 terms, FunctionCall call)
     {

@@ -22,7 +22,8 @@ internal static class HostedJob
         };
 
         // The launcher of a local run has started every party, with the job's code as its trainer.
-        var description = settings.IsLocalRun ? job.Description with { HasFixedMembers = true, Code = null } : job.Description;
+        var launched = job.Description with { HasFixedMembers = true, Code = null, Runtime = "" };
+        var description = settings.IsLocalRun ? launched : job.Description;
         return job with { Rules = rules, Description = description };
     }
 

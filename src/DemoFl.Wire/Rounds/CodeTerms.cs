@@ -36,6 +36,11 @@ internal static class CodeTerms
             writer.Text(tensor.Name).Text(string.Join(',', tensor.Dimensions));
         }
 
+        if (job.Runtime is not "")
+        {
+            writer.Text("runtime").Text(job.Runtime);
+        }
+
         return writer.ToHash();
 
         void Write(IList<string> texts)

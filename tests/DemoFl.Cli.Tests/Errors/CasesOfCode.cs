@@ -35,10 +35,16 @@ internal static class CasesOfCode
             [.. Submit(f, CodeWith(f, "train.py")), "--sandbox=none", "--code-python", f["absent"]],
         ["--sample-data lets a job's code write the start model. Set code in the job, and leave start out."] = f => Submit(f, "none"),
         ["{option} applies to a job's code, and needs {setting}. Leave it out."] = f => [.. NodeLine(f), "--sandbox=none"],
-        ["--code-env is not NAME or NAME=VALUE. A name has letters, digits and underscores."] = f =>
+        ["{setting} is not NAME or NAME=VALUE. A name has letters, digits and underscores."] = f =>
             [.. Submit(f, CodeWith(f, "train.py")), "--code-env", "TOKEN secret"],
-        ["--code-env names {name}, which DemoFl reserves for itself. Leave it out."] = f =>
+        ["{setting} names {name}, which DemoFl reserves for itself. Leave it out."] = f =>
             [.. Submit(f, CodeWith(f, "train.py")), "--code-env", "DEMOFL_DATA=other"],
+        ["{option} and runtimes.default both describe the default runtime. Leave one of them out."] = f =>
+            [.. NodeLine(f), $"--dataset=a=code:{f.Path}", "--code-python=python3", "--runtimes=default.python=python3"],
+        ["--runtimes applies to a job's code, and needs a table or data given as code:PATH. Leave it out."] = f =>
+            [.. NodeLine(f), "--runtimes=a.python=python3"],
+        ["--runtimes is not NAME.KEY=VALUE. A runtime's name has {rule}."] = f => [.. NodeLine(f), "--runtimes=python3"],
+        ["runtimes.{name}.{key} {flaw}."] = f => [.. NodeLine(f), "--runtimes=a.colour=red"],
         ["Data for a job's code needs `demofl node` with --code-python or --code-rscript, and without --count or --parts."] = f =>
             [.. NodeLine(f), $"--dataset=a=code:{f.Path}"],
         ["There is no {path}. Name the file or folder that the job's code reads."] = f =>

@@ -56,7 +56,9 @@ internal static class CodeKey
             return job;
         }
 
-        job = job with { Text = $"{job.Text} code-sha256={code.Hash}", Description = job.Description with { Code = code } };
+        string runtime = RuntimeKey.Of(values);
+        string text = $"{job.Text} code-sha256={code.Hash}" + (runtime is "" ? "" : $" runtime={runtime}");
+        job = job with { Text = text, Description = job.Description with { Code = code, Runtime = runtime } };
         if (CodeTable.Of(values) is not { } table)
         {
             return job;

@@ -54,12 +54,13 @@ internal static class ModelKeys
     public static readonly KeyGroup Group = new(
         "Training",
         "guides/jobs.md",
-        [Model, CodeKey.Setting, Start, Rounds, Seed, Fraction, Partition]
+        [Model, CodeKey.Setting, RuntimeKey.Setting, Start, Rounds, Seed, Fraction, Partition]
     )
     {
         Rules =
         [
             CodeKey.Rule,
+            RuntimeKey.Rule,
             new(["model", "start"], "model external starts from a file", WithoutStart),
             new(["model", "evaluate"], "model external requires evaluate false: the server cannot evaluate it", Evaluated),
         ],

@@ -20,7 +20,7 @@ internal static class PrivateTrainerJob
     public static bool Uses(string key, JobValues values) =>
         values.Model == TrainingPlan.ExternalModel
         && (
-            key is "server-optimizer" or "server-lr" or "config" or CodeKey.Key
+            key is "server-optimizer" or "server-lr" or "config" or CodeKey.Key or RuntimeKey.Key
             || (values.Unit == PrivacyUnit.Owner && key is "epochs" or "batch" or "momentum" or "weight-decay" or "proximal")
         );
 

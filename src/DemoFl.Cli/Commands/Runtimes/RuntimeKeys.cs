@@ -1,0 +1,100 @@
+using DemoFl.JobCode;
+using DemoFl.Jobs;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary>Reads and checks the keys of one runtime.</summary>
+internal sealed class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries)
+{
+    private const string VariablePrefix = "env.";
+
+    private static readonly string[] Known = ["python", "rscript", "launcher", "env", "sandbox", "folders", "devices"];
+
+    private readonly ILookup<string, string> _values = entries.ToLookup(entry => entry.Key, entry => entry.Value);
+
+    /// <exception cref="CliException">A key is unknown or malformed, or contradicts another.</exception>
+    public CodeSettings Read()
+    {
+        if (_values.FirstOrDefault(key => !Known.Contains(key.Key) && !IsVariable(key.Key)) is { } unknown)
+        {
+            throw Error(unknown.Key, $"is no key of a runtime. Use one of {string.Join(", ", Known)}");
+        }
+
+        var settings = new CodeSettings
+        {
+            Name = name == RuntimeKey.Default ? "" : name,
+            IsListed = true,
+            Python = Text("python"),
+            Rscript = Text("rscript"),
+            Launcher = Text("launcher") ?? "",
+            Variables = CodeOptions.VariablesOf(Variables(), $"runtimes.{name}.env"),
+            Sandbox = Choice<SandboxKind>("sandbox") ?? SandboxKind.Bubblewrap,
+            Folders = Paths("folders"),
+            Devices = Paths("devices"),
+        };
+        RequireConsistent(settings);
+        return settings;
+    }
+
+    private static bool IsVariable(string key) => key.StartsWith(VariablePrefix, StringComparison.Ordinal);
+
+    private void RequireConsistent(CodeSettings settings)
+    {
+        if (!settings.HasInterpreter)
+        {
+            throw Error("python", "is missing. Set it, or set rscript");
+        }
+
+        if (settings.Python is null)
+        {
+            RefuseAny(["launcher"], "python");
+        }
+
+        if (settings.Sandbox == SandboxKind.None)
+        {
+            RefuseAny(["folders", "devices"], "a sandbox");
+        }
+    }
+
+    private void RefuseAny(string[] keys, string missing)
+    {
+        if (Array.Find(keys, _values.Contains) is { } given)
+        {
+            throw Error(given, $"needs {missing}. Leave it out");
+        }
+    }
+
+    /// <summary>A list has NAME or NAME=VALUE, and a map's names follow the key.</summary>
+    private IEnumerable<string> Variables()
+    {
+        var ofMap = _values.Where(key => IsVariable(key.Key));
+        return _values["env"].Concat(ofMap.Select(key => $"{key.Key[VariablePrefix.Length..]}={key.Last()}"));
+    }
+
+    private string? Text(string key) =>
+        _values[key].ToArray() switch
+        {
+            [] => null,
+            [not "" and var value] => value,
+            _ => throw Error(key, "needs one value. Correct it"),
+        };
+
+    private string[] Paths(string key) =>
+        _values[key].Contains("") ? throw Error(key, "needs paths. Correct it") : [.. _values[key].Select(path => Path.GetFullPath(path))];
+
+    private T? Choice<T>(string key)
+        where T : struct, Enum
+    {
+        if (Text(key) is not { } text)
+        {
+            return null;
+        }
+
+        string[] choices = Array.ConvertAll(Enum.GetNames<T>(), choice => choice.ToLowerInvariant());
+        return choices.Contains(text)
+            ? Enum.Parse<T>(text, ignoreCase: true)
+            : throw Error(key, $"is '{text}'. Use one of {string.Join(", ", choices)}");
+    }
+
+    private CliException Error(string key, string flaw) => new($"runtimes.{name}.{key} {flaw}.");
+}

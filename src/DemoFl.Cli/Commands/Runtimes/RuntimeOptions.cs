@@ -1,0 +1,73 @@
+using System.CommandLine;
+using DemoFl.Cli.Configuration;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Jobs;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary>A node's key <c>runtimes</c>, whose nested maps arrive as NAME.KEY=VALUE.</summary>
+internal sealed class RuntimeOptions
+{
+    public Option<string[]> Option { get; } =
+        new MapOption("--runtimes", Resolve)
+        {
+            IsNested = true,
+            HelpName = "NAME.KEY=VALUE",
+            Description = "A setting of a runtime that a job can choose for its code, such as statistics.rscript=Rscript (repeatable).",
+            DefaultValueFactory = _ => [],
+        };
+
+    /// <param name="data">The datasets, with the default runtime of the other options.</param>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="shorthand">One of those options that is given, or null.</param>
+    /// <exception cref="CliException">A runtime is malformed, or would have no effect.</exception>
+    public DataSettings AddTo(DataSettings data, ParseResult parsed, string? shorthand)
+    {
+        var entries = parsed.GetValue(Option)!.Select(EntryOf);
+        var runtimes = entries.GroupBy(entry => entry.Runtime).Select(keys => new RuntimeKeys(keys.Key, keys).Read()).ToList();
+        if (runtimes is [])
+        {
+            return data;
+        }
+
+        var listedDefault = runtimes.Find(runtime => runtime.Name is "");
+        if (listedDefault is not null && shorthand is not null)
+        {
+            throw new CliException($"{shorthand} and runtimes.default both describe the default runtime. Leave one of them out.");
+        }
+
+        data = data with { Code = listedDefault ?? data.Code, Runtimes = runtimes.FindAll(runtime => runtime.Name is not "") };
+        return data.TakesCode
+            ? data
+            : throw new CliException("--runtimes applies to a job's code, and needs a table or data given as code:PATH. Leave it out.");
+    }
+
+    /// <summary>The message never quotes a value, which may be a secret.</summary>
+    private static RuntimeEntry EntryOf(string text)
+    {
+        if (text.Split('=', 2) is [var path, var value] && path.Split('.', 2) is [var name, var key] && RuntimeKey.IsName(name))
+        {
+            return new RuntimeEntry(name, key, value);
+        }
+
+        throw new CliException($"--runtimes is not NAME.KEY=VALUE. A runtime's name has {RuntimeKey.NameRule}.");
+    }
+
+    private static string Resolve(string text, string folder)
+    {
+        if (text.Split('=', 2) is not [var path, not "" and var value] || path.Split('.', 2) is not [_, var key])
+        {
+            return text;
+        }
+
+        return key switch
+        {
+            "python" or "rscript" => $"{path}={ValuePaths.Program(value, folder)}",
+            "folders" or "devices" => $"{path}={ValuePaths.File(value, folder)}",
+            _ => text,
+        };
+    }
+}
+
+/// <summary>One value of one runtime's key.</summary>
+internal sealed record RuntimeEntry(string Runtime, string Key, string Value);
