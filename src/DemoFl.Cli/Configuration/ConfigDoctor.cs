@@ -152,32 +152,9 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             });
         }
 
-        foreach (string path in owner is not null && data?.Code.Python is not null ? data.CodePaths : [])
+        if (owner is not null)
         {
-            await CheckAsync("code", "until then, the node refuses jobs with code.", async () =>
-            {
-                using var site = new CodeSite(data!.CodeFor(owner!, path), path, owner!.State);
-                var devices = await site.CheckAsync(cancellation);
-                string starts = $"{data.Code.Python} starts {(data.MayLead ? "in" : "without")} a sandbox, for {path}";
-                if (devices?.Fault() is { } fault)
-                {
-                    return Finding.Warn("code", $"{starts}, but {fault.Cause}.", $"{fault.Remedy}.");
-                }
-
-                // This command runs outside the node's unit, whose limits it therefore cannot try.
-                string usable = devices is null ? "" : $"; {devices.Summary}; {SandboxDevices.UnitRemedy}";
-                string hidden = site.HidesGpus ? "; the code gets no GPU unless sandbox-device names one, such as /dev/nvidia0" : "";
-                return Finding.Ok("code", starts + usable + hidden);
-            });
-        }
-
-        if (data?.Code.Rscript is { } rscript)
-        {
-            await CheckAsync("code", "until then, jobs with site functions in R fail here.", async () =>
-            {
-                await RInstallation.TryRunnerAsync(data.Code, cancellation);
-                return Finding.Ok("code", $"{rscript} starts {(data.MayLead ? "in" : "without")} a sandbox");
-            });
+            await CheckRuntimesAsync(data!, owner);
         }
 
         if (isNode)
@@ -191,6 +168,20 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             }
 
             await CheckRoutesAsync(servers, PathOf(Flags.TlsCa), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key", roster);
+        }
+    }
+
+    private async Task CheckRuntimesAsync(DataSettings data, DataOwner owner)
+    {
+        foreach (var check in data.InEachRuntime().SelectMany(runtime => new RuntimeDoctor(runtime, owner, cancellation).Checks()))
+        {
+            await CheckAsync(RuntimeDoctor.Name, "until then, jobs with code fail in that runtime.", check);
+        }
+
+        bool needsNamespaces = data.InEachRuntime().Any(runtime => runtime.Code.NeedsNamespaces);
+        if (needsNamespaces && UnitCheck.Of(Value<string>(Flags.Name)!) is { } unit)
+        {
+            _findings.Add(unit);
         }
     }
 

@@ -30,9 +30,10 @@ internal static class PolicyPanels
         yield return host.RequiresApproval
             ? "Every job waits for your approval."
             : $"{(policy.Trains ? "Training" : "Evaluation")} and the allowed tasks start without asking you.";
+        string places = string.Join(" or ", host.Data.InEachRuntime().Select(runtime => runtime.Code.Place).Distinct());
         foreach (string path in host.Data.CodePaths)
         {
-            yield return $"A job's own code may read {path} once you have approved it, {(host.Data.MayLead ? "in" : "without")} a sandbox.";
+            yield return $"A job's own code may read {path} once you have approved it, {places}.";
         }
 
         string[] tasks = [.. (policy.Subjects ?? host.Allowed).Except(["training"])];

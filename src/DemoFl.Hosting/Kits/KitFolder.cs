@@ -35,6 +35,9 @@ internal sealed class KitFolder
             : throw new CliException($"'{TextTable.Printable(name)}' cannot name a participant. Use {NodeName.Rule}.");
     }
 
+    /// <summary>Whether a site's unit is to let it run a job's code. A later installation keeps that.</summary>
+    public bool AllowsCode { get; init; }
+
     public string RequestPath => KitRequest.PathIn(_folder, _name);
 
     private string KeyPath => InKeys(".key");
@@ -82,6 +85,11 @@ internal sealed class KitFolder
                 $"This kit was not made for the keys of '{_name}' in {_folder}. "
                     + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request."
             );
+        if (AllowsCode && kind != ParticipantKind.Site)
+        {
+            throw new CliException($"--allow-code is for a site, and this kit is for a {kind.Word()}. Leave it out.");
+        }
+
         kit = kit with { Authority = LatestRenewalOf(kit.Authority) };
         string rosterPath = Path.Combine(_folder, "roster.txt");
         if (File.Exists(rosterPath) && RefusalOf(kit, roster, SignedRoster.Load(rosterPath)) is { } why)
@@ -100,7 +108,7 @@ internal sealed class KitFolder
             case ParticipantKind.Site:
                 files["node.yaml"] = KitTemplates.Node(_name);
                 files["policy.yaml"] = KitTemplates.Policy;
-                files[$"demofl-{_name}.service"] = KitTemplates.Unit("node", _name, _folder);
+                files[$"demofl-{_name}.service"] = SiteUnit();
                 break;
             case ParticipantKind.Spare:
                 files["node.yaml"] = KitTemplates.Spare(_name);
@@ -134,6 +142,14 @@ internal sealed class KitFolder
     {
         using var key = File.Exists(path) ? IdentityKey.Load(path) : null;
         return key is not null && key.PublicKey.Span.SequenceEqual(publicKey);
+    }
+
+    private string SiteUnit()
+    {
+        string present = Path.Combine(_folder, $"demofl-{_name}.service");
+        bool hasAllowedCode = File.Exists(present) && File.ReadAllText(present).Contains(KitTemplates.CodePart, StringComparison.Ordinal);
+        string unit = KitTemplates.Unit("node", _name, _folder);
+        return AllowsCode || hasAllowedCode ? unit + KitTemplates.AllowingCode() : unit;
     }
 
     private string InKeys(string ending) => Path.Combine(_folder, "keys", _name + ending);

@@ -19,6 +19,9 @@ internal static class KitTemplates
 
         """;
 
+    /// <summary>The line of deploy/systemd/job-code.conf from which on a unit can end with it.</summary>
+    public const string CodePart = "# Lets a node start bubblewrap";
+
     /// <summary>The line of the units in deploy/systemd from which on they apply to any installation.</summary>
     private const string CommonPart = "# 130 is a stop on request.";
 
@@ -91,8 +94,7 @@ internal static class KitTemplates
     /// <summary>A systemd unit that runs this program as this user, with the restarts and sandbox of the shipped units.</summary>
     public static string Unit(string command, string name, string folder)
     {
-        using var shipped = new StreamReader(typeof(KitTemplates).Assembly.GetManifestResourceStream($"{command}.service")!);
-        string common = shipped.ReadToEnd().ReplaceLineEndings("\n");
+        string common = Shipped($"{command}.service");
         string[] line = [.. ChildProcess.Program, command, Flags.Config, Path.Combine(folder, $"{command}.yaml")];
 
         // SELinux lets systemd start env, but no program in a home folder. env would take a path with '=' for a variable.
@@ -122,6 +124,19 @@ internal static class KitTemplates
 
             {common}
             """;
+    }
+
+    /// <summary>The end of a node's unit that lets it run a job's code. Its settings override the earlier ones.</summary>
+    public static string AllowingCode()
+    {
+        string dropIn = Shipped("job-code.conf");
+        return $"\n{dropIn[dropIn.IndexOf(CodePart, StringComparison.Ordinal)..]}";
+    }
+
+    private static string Shipped(string name)
+    {
+        using var shipped = new StreamReader(typeof(KitTemplates).Assembly.GetManifestResourceStream(name)!);
+        return shipped.ReadToEnd().ReplaceLineEndings("\n");
     }
 
     /// <summary>One word, as systemd.syntax(7) and systemd.unit(5) escape it.</summary>

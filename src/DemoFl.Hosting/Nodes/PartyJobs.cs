@@ -105,6 +105,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public void RequireApproval(JobOffer offer)
     {
         var code = OpenCode(offer);
+        if (code is { Packages: { } packages } && !code.Permit.Holds())
+        {
+            packages.Require(_name, offer);
+        }
+
         if (code is FunctionsJob functions)
         {
             functions.Consent.RequireToJoin();

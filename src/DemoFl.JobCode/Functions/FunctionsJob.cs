@@ -39,6 +39,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         _check = job.Request.Rules is { } rules ? new ArgumentCheck(rules, job.Data.Handover) : null;
         if (job.Code is { } code)
         {
+            Packages = new PackageCheck(job.Settings, code, HasTable);
             _process = new FunctionsProcess(code, job.Settings)
             {
                 Site = job.Site,
@@ -53,6 +54,8 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     public IFunctionsConsent Consent { get; }
 
     public CodePermit Permit => Consent.Permit;
+
+    public PackageCheck? Packages { get; }
 
     /// <inheritdoc cref="FunctionsOffer.Offer"/>
     public JobOffer Offer

@@ -57,7 +57,7 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
             cancellation
         );
         Versions = new SiteVersions(python.Versions ?? []);
-        var runtime = await OpenRuntimeAsync(python.Folders, cancellation);
+        var runtime = await OpenRuntimeAsync(python.Folders, python.Links(), cancellation);
         var command = new CodeCommand(python.Executable, ["-m", "demofl._site_functions"]) { Variables = python.Variables() };
 
         // All sites must iterate over a set of texts in the same order, or their sums would add unlike cells.
@@ -67,9 +67,9 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
 
     private async Task<(ICodeRuntime, CodeCommand)> ForRAsync(CodeArchive code, CancellationToken cancellation)
     {
-        var r = await RInstallation.RequireAsync(settings, code.Requirements, UsedPackages.In(code, HasTable), folder, cancellation);
+        var r = await RInstallation.RequireAsync(settings, code.Requirements, UsedPackages.In(code, HasTable), cancellation);
         Versions = r.Versions;
-        var runtime = await OpenRuntimeAsync(r.Folders, cancellation);
+        var runtime = await OpenRuntimeAsync(r.Folders, r.Links(), cancellation);
         string runner = Path.Combine(folder, "runner.R");
         await using (var file = File.Create(runner))
         {
@@ -86,6 +86,6 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
     }
 
     /// <summary>The interpreter has just run outside, so only the runtime itself is tried.</summary>
-    private Task<ICodeRuntime> OpenRuntimeAsync(string[] interpreter, CancellationToken cancellation) =>
-        CodeRuntimes.OpenAsync(settings, new RuntimeNeeds(interpreter, Data, folder, TrialProgram: "/bin/true"), cancellation);
+    private Task<ICodeRuntime> OpenRuntimeAsync(string[] interpreter, string[] links, CancellationToken cancellation) =>
+        CodeRuntimes.OpenAsync(settings, new RuntimeNeeds(interpreter, Data, folder, TrialProgram: "/bin/true") { Links = links }, cancellation);
 }

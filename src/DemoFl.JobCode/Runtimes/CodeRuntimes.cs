@@ -22,6 +22,7 @@ internal static class CodeRuntimes
         string[] shown = [.. needs.InterpreterFolders, .. settings.Folders];
         string[] hidden = needs.HidesData ? [.. settings.Hidden, needs.Data!] : [.. settings.Hidden];
         var sandbox = new Sandbox(hidden, searched, shown) { Variables = settings.Variables };
+        Array.ForEach(needs.Links, sandbox.Follow);
         sandbox.AddNames(needs.Scratch);
         sandbox.AddDevices(NvidiaGpu.WithDriver(settings.Devices));
         if (shownData is not null)
@@ -74,4 +75,7 @@ internal sealed record RuntimeNeeds(string[] InterpreterFolders, string? Data, s
 {
     /// <summary>Whether the code gets a table in place of the dataset, which it must then not see.</summary>
     public bool HidesData { get; init; }
+
+    /// <summary>Paths among the interpreter's that may be links to other folders.</summary>
+    public string[] Links { get; init; } = [];
 }

@@ -29,6 +29,12 @@ internal sealed record CodeSettings
     /// <summary>The kind of isolation, which an approval of code covers. It is stored, so a released word never changes.</summary>
     public string Isolation => $"{Sandbox}";
 
+    /// <summary>Whether the node's own children make namespaces, which a systemd unit may forbid.</summary>
+    public bool NeedsNamespaces => Sandbox != SandboxKind.None;
+
+    /// <summary>Completes "the code runs ...".</summary>
+    public string Place => Sandbox == SandboxKind.None ? "without a sandbox" : "in a sandbox";
+
     /// <summary>Whether the user has named the sandbox. Otherwise a rehearsal may do without it.</summary>
     public bool NamesSandbox { get; init; }
 

@@ -27,6 +27,13 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
         CancellationToken cancellation
     ) => DescribeAsync(settings, ["--functions"], packages, used, cancellation);
 
+    /// <summary>The interpreter and the packages that may be links, as uv makes them into its own folders.</summary>
+    public string[] Links()
+    {
+        var libraries = Folders.Where(folder => Path.GetFileName(folder) is "site-packages" or "dist-packages");
+        return [Executable, .. libraries.SelectMany(LinkedPackages.In)];
+    }
+
     /// <summary>The environment in which it runs a job's code.</summary>
     public Dictionary<string, string> Variables() =>
         new()

@@ -1,5 +1,4 @@
 using DemoFl.Functions;
-using DemoFl.Storage;
 
 namespace DemoFl.JobCode;
 
@@ -32,26 +31,28 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
         }
         """;
 
+    /// <summary>The packages that are links, as renv makes them into its cache.</summary>
+    public string[] Links() => [.. Libraries.SelectMany(LinkedPackages.In)];
+
     /// <param name="settings">Settings that name an Rscript.</param>
     /// <param name="packages">The declared packages, such as <c>lme4>=1.1</c>.</param>
     /// <param name="used">The packages whose versions are wanted.</param>
-    /// <param name="scratch">A private folder.</param>
     /// <param name="cancellation">Interrupts the check.</param>
     /// <exception cref="CodeException">R does not start, or lacks a package.</exception>
     public static async Task<RInstallation> RequireAsync(
         CodeSettings settings,
         IReadOnlyList<string> packages,
         string[] used,
-        string scratch,
         CancellationToken cancellation
     )
     {
         string executable = CodeProcess.Find(settings.Rscript!);
-        string script = Path.Combine(scratch, "installation.R");
+        using var scratch = new CodeScratch(settings.State);
+        string script = Path.Combine(scratch.FullName, "installation.R");
         await File.WriteAllTextAsync(script, Script + "\n", cancellation);
         var wanted = packages.SelectMany(package => $"{package}>=0".Split(">=", StringSplitOptions.TrimEntries).Take(2));
         var start = StartInfo.Of(executable, ["--vanilla", script, .. wanted]);
-        start.WorkingDirectory = scratch;
+        start.WorkingDirectory = scratch.FullName;
         foreach (var (name, value) in settings.Variables)
         {
             start.Environment[name] = value;
@@ -75,7 +76,7 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
             throw new CodeException($"its R lacks {missing}", $"the job's code needs {missing}; install that for {settings.Rscript}");
         }
 
-        string real = Links.RealPath(executable);
+        string real = Storage.Links.RealPath(executable);
         string[] folders = [real, home, Configuration, .. PrefixOf(home), .. ValuesOf("part"), .. ValuesOf("library")];
         var versions = SiteVersions.Parse(string.Join(',', ValuesOf("version")));
         return new RInstallation(real, Array.FindAll(folders, Path.Exists), ValuesOf("library"), versions);
@@ -93,21 +94,6 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
             string prefix = $"{key} ";
             var matching = lines.Where(line => line.StartsWith(prefix, StringComparison.Ordinal));
             return [.. matching.Select(line => line[prefix.Length..])];
-        }
-    }
-
-    /// <summary>Starts the runner with empty code and no data, as a job would.</summary>
-    /// <exception cref="CodeException">R or the sandbox fails.</exception>
-    public static async Task TryRunnerAsync(CodeSettings settings, CancellationToken cancellation)
-    {
-        await using var process = new FunctionsProcess(new CodeArchive("demofl code 1\n0 sites.R\n\n"u8), settings);
-        try
-        {
-            await process.StartAsync(cancellation);
-        }
-        catch (CallFaultException failure)
-        {
-            throw new CodeException(CannotRun, $"{settings.Rscript} cannot run a job's code ({failure.Detail}); try --sandbox-folder");
         }
     }
 

@@ -6,15 +6,18 @@ namespace DemoFl.JobCode;
 /// <summary>Builds a command line of bubblewrap. The sandbox has the system's programs, and otherwise only the paths added here.</summary>
 internal sealed class Sandbox : ICodeRuntime
 {
+    public const string UnitRemedy = "under systemd with the unit of `demofl kit install --allow-code`, or the drop-in job-code.conf";
+
     private const string AppArmorProfile = "bwrap-userns-restrict";
 
     private const string GeneralRemedy =
-        "install bubblewrap and allow it user namespaces, under systemd with the drop-in job-code.conf; "
+        $"install bubblewrap and allow it user namespaces, {UnitRemedy}; "
         + "in a restricted pod, install the code as a trainer, or set sandbox to none";
 
     private const string Told = "its sandbox for a job's code cannot start";
     private const string Home = "/run/home";
     private const int NamesShown = 10;
+    private const int MaxLinks = 40;
 
     /// <summary>Bubblewrap takes 9,000 arguments, and each entry needs three.</summary>
     private const int MaxArguments = 6000;
@@ -71,7 +74,7 @@ internal sealed class Sandbox : ICodeRuntime
 
         return "AppArmor restricts user namespaces here, as on Ubuntu 24.04: install bubblewrap and apparmor-profiles, "
             + $"copy /usr/share/apparmor/extra-profiles/{AppArmorProfile} to /etc/apparmor.d, and run `systemctl reload apparmor`; "
-            + "under systemd, also add the drop-in job-code.conf";
+            + $"also allow it namespaces {UnitRemedy}";
     }
 
     /// <summary>The reason why bubblewrap cannot start on this machine, or null.</summary>
@@ -91,11 +94,37 @@ internal sealed class Sandbox : ICodeRuntime
     {
         foreach (string path in paths.Select(Path.TrimEndingDirectorySeparator).Order(StringComparer.Ordinal))
         {
-            if (!_shown.Exists(outer => path == outer || IsInside(path, outer)))
+            if (!IsShown(path))
             {
                 Show(path, path);
                 _shown.Add(path);
             }
+        }
+    }
+
+    /// <summary>Makes a path lead where it does outside, through any chain of links. Python finds its library by that chain.</summary>
+    public void Follow(string path)
+    {
+        for (int hop = 0; hop < MaxLinks && new FileInfo(path).LinkTarget is { } link; hop++)
+        {
+            string target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(link, Path.GetDirectoryName(path)!));
+            if (!Path.Exists(target) || _hidden.Any(hidden => IsInside($"{Links.RealPath(target)}/", hidden)))
+            {
+                return;
+            }
+
+            if (!IsShown(path) && !_shown.Exists(inner => IsInside(inner, path)))
+            {
+                _arguments.AddRange("--symlink", target, path);
+                _shown.Add(path);
+            }
+
+            path = target;
+        }
+
+        if (!IsShown(path) && Path.Exists(path))
+        {
+            Show([AliasOfShownFolder(path) ?? path]);
         }
     }
 
@@ -209,6 +238,22 @@ internal sealed class Sandbox : ICodeRuntime
             string remedy = isGeneral ? Remedy() : "correct --sandbox-folder, --sandbox-device or --code-env";
             throw new CodeException(Told, $"the sandbox cannot start ({process.LastLine}); {remedy}");
         }
+    }
+
+    private bool IsShown(string path) => _shown.Exists(outer => path == outer || IsInside(path, outer));
+
+    /// <summary>The folder above a path that is a link to a shown folder, such as uv's link for a minor version of Python; or null.</summary>
+    private string? AliasOfShownFolder(string path)
+    {
+        for (var folder = Directory.GetParent(path); folder is not null; folder = folder.Parent)
+        {
+            if (folder.LinkTarget is not null && _shown.Contains(Links.RealPath(folder.FullName)))
+            {
+                return folder.FullName;
+            }
+        }
+
+        return null;
     }
 
     private static bool IsInside(string path, string folder) => path.StartsWith($"{folder}/", StringComparison.Ordinal);

@@ -12,6 +12,9 @@ internal interface ISupervisedJob : IAsyncDisposable
 
     CodePermit Permit { get; }
 
+    /// <summary>Null if the job has no code.</summary>
+    PackageCheck? Packages { get; }
+
     /// <summary>Whether a process or a computation is starting or running.</summary>
     bool IsRunning { get; }
 

@@ -55,6 +55,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         Offer = offer;
         Terms = terms;
         Permit = permitOf(this);
+        Packages = site.PackagesOf(terms.Code);
         Trainer = new ExternalTrainer(terms.Node, TrainerAddress.Parse(site.Address), logger, clock) { Process = this };
     }
 
@@ -62,6 +63,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
     public JobOffer Offer { get; private set; }
     public TrainingTerms Terms { get; }
     public CodePermit Permit { get; }
+    public PackageCheck? Packages { get; }
     public ExternalTrainer Trainer { get; }
 
     public string? WindowFolder => _site.WindowFolder;

@@ -58,6 +58,8 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <summary>Whether the sandbox keeps this machine's GPUs from the code.</summary>
     public bool HidesGpus => settings.Sandbox != SandboxKind.None && !settings.Devices.Any(NvidiaGpu.Is) && NvidiaGpu.IsInstalled();
 
+    public PackageCheck PackagesOf(CodeArchive code) => new(settings, code, hasTable: Table is not null);
+
     /// <summary>Tries the interpreter, the sandbox and its devices, without any code. Returns null if there are no devices.</summary>
     /// <exception cref="CodeException">The interpreter or the sandbox fails.</exception>
     public async Task<SandboxDevices?> CheckAsync(CancellationToken cancellation)
@@ -208,7 +210,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
 
     private async Task<ICodeRuntime> OpenRuntimeAsync(PythonInstallation python, CancellationToken cancellation)
     {
-        var needs = new RuntimeNeeds(python.Folders, data, _private, TrialProgram: python.Executable) { HidesData = Table is not null };
+        var needs = new RuntimeNeeds(python.Folders, data, _private, TrialProgram: python.Executable) { HidesData = Table is not null, Links = python.Links() };
         var runtime = await CodeRuntimes.OpenAsync(settings, needs, cancellation);
         bool needsWindows = runtime.IsConfined && Rehearsal is null && !Directory.Exists(WindowFolder);
         if (OperatingSystem.IsLinux() && needsWindows && Directory.Exists(SharedMemory))

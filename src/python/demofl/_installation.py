@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib.machinery
 import importlib.metadata
+import importlib.util
 import json
 import operator
 import os
@@ -36,6 +37,9 @@ def _release(version: str) -> List[int]:
 def _is_met(requirement: str, folders: List[str]) -> bool:
     name = re.split(r"[ <>=!~]", requirement)[0]
     found = next(iter(importlib.metadata.distributions(name=name, path=folders)), None)
+    # A node asks for pandas on its own behalf, and must not refuse one that a .pth file provides. The search imports nothing.
+    if requirement == "pandas" and found is None:
+        return importlib.util.find_spec(name) is not None
     return requirement == "demofl" or (found is not None and satisfies(found.version, requirement[len(name):]))
 
 

@@ -18,6 +18,9 @@ public abstract class CodeFolderTests : FolderTests
     /// <summary>An interpreter that counts its starts in the file <c>starts</c>.</summary>
     private protected CodeSettings Settings => field ??= new() { Python = WritePython() };
 
+    /// <summary>The interpreter starts once to check a job's packages, and once more before each start of its code.</summary>
+    private protected int InterpreterStarts => File.Exists(Folder["starts"]) ? File.ReadAllLines(Folder["starts"]).Length : 0;
+
     private protected static PartyCode CodeAt(NodeHost host) =>
         new(host, new JobConsent(host, host.Name), datasets: null!, party: 0, NullLoggerFactory.Instance);
 

@@ -87,6 +87,8 @@ public sealed class CodeSupervisorTests
 
     private sealed class Job(JobOffer offer, Task idle) : ISupervisedJob
     {
+        public PackageCheck? Packages => null;
+
         public JobOffer Offer => offer;
 
         public CodePermit Permit { get; } = new(isApproved: () => true, logStart: () => { });

@@ -44,8 +44,8 @@ public sealed class JobCodeTests : CodeFolderTests
         await using var federation = await StandingFederation.StartAsync(Folder);
         Array.ForEach(StandingFederation.Names, name => Start(federation, name));
         var job = RunAsync(federation, 1);
-        await federation.UntilAsync(presence => presence.HoldsOf(1).Count == 3);
-        Assert.False(File.Exists(Folder["starts"]));
+        await federation.UntilAsync(presence => presence.HoldsOf(1).Count(hold => hold.Hold.Kind == HoldKind.Approval) == 3);
+        Assert.Equal(3, InterpreterStarts);
 
         // The stored copies serve only the review.
         Array.ForEach(Requests, request => CodeReview.Of(request));
@@ -69,7 +69,7 @@ public sealed class JobCodeTests : CodeFolderTests
         Array.ForEach(StandingFederation.Names, name => Start(federation, name, policy, WriteTable(name)));
         string keys = $"schema={Write("table.json", TableSchema)} where=x>10";
         var job = RunAsync(federation, 1, keys);
-        await federation.UntilAsync(presence => presence.HoldsOf(1).Count == 3);
+        await federation.UntilAsync(presence => presence.HoldsOf(1).Count(hold => hold.Hold.Kind == HoldKind.Approval) == 3);
         Assert.Equal("The rows where x>10; columns x", Requests[0].Text.Summary.Single(line => line.Label == "Data").Text);
         Array.ForEach(Requests, request => Approve(request));
 
@@ -98,7 +98,7 @@ public sealed class JobCodeTests : CodeFolderTests
 
         // The roll call of a job that waits is a request of the other type.
         var job = RunAsync(federation, 1, "schema=none on-party-lost=wait");
-        await federation.UntilAsync(presence => presence.HoldsOf(1).Count == 3);
+        await federation.UntilAsync(presence => presence.HoldsOf(1).Count(hold => hold.Hold.Kind == HoldKind.Approval) == 3);
         Array.ForEach(Requests, request => Approve(request));
         Assert.NotNull(await job);
 
@@ -153,7 +153,7 @@ public sealed class JobCodeTests : CodeFolderTests
 
         Pack($"{Daemon}{Trainer}#2");
         await HoldAsync(federation, 2, HoldKind.Approval);
-        Assert.Single(await File.ReadAllLinesAsync(Folder["starts"]));
+        Assert.Equal(3, InterpreterStarts);
         var (shown, _) = await ApproveCommand.Create().RunAsync($"{Requests[1].Number}", "--show", "--state", Folder["state"]);
         Assert.Matches(@"(?m)^  - .*#1\n(.*\n)?  \+ .*#2$", shown);
 
@@ -209,18 +209,14 @@ public sealed class JobCodeTests : CodeFolderTests
         await using var federation = await StandingFederation.StartAsync(Folder);
         Start(federation, "alice");
         Pack("raise KeyError('patient 7')");
-        Assert.Equal("the job's code failed there; its owner has the details", await RefusalAsync(1));
+        await HoldAsync(federation, 1, HoldKind.Approval);
+        Approve(Requests[0]);
+        Assert.Equal("the job's code failed there; its owner has the details", await HoldAsync(federation, 1, HoldKind.Refused));
         Assert.Contains("KeyError: 'patient 7'", CodePanel.Of(_alice)[0].Entries[0].Lines);
 
         Write("code/requirements.txt", "numpy>=1.2,<99\nnumpy<1  # too old\nabsent-package\n");
-        Assert.Equal("its Python lacks numpy<1; absent-package", await RefusalAsync(2));
-
-        async Task<string> RefusalAsync(uint number)
-        {
-            await HoldAsync(federation, number, HoldKind.Approval);
-            Approve(Requests[^1]);
-            return await HoldAsync(federation, number, HoldKind.Refused);
-        }
+        Assert.Equal("its Python lacks numpy<1; absent-package", await HoldAsync(federation, 2, HoldKind.Refused));
+        Assert.Single(Requests);
     }
 
     [Theory]

@@ -91,8 +91,8 @@ public sealed class SupervisionTests : CodeFolderTests
     {
         var opened = party.Open(offer);
 
-        // The party reads its data, asks for the code's approval, asks for the job's, and waits for its trainer.
-        for (int step = 0; step < 4; step++)
+        // The party checks the packages, reads its data, asks for the two approvals, and waits for its trainer.
+        for (int step = 0; step < 5; step++)
         {
             var hold = Record.Exception(() => party.RequireApproval(offer));
             Assert.True(hold is null or NodeRefusedException or UnreadTableException, $"{hold}");

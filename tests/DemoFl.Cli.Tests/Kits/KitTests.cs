@@ -426,6 +426,23 @@ public sealed partial class KitTests : ConfiguredTests
         await RefusesAsync("'{name}' cannot name a participant. Use {rule}.", "kit", "request", "site", "../x", "--folder", Folder.Path);
     }
 
+    [Fact]
+    public async Task Install_AllowCode_EndsASitesUnitWithTheDropInForGood()
+    {
+        await FoundAsync();
+        string[] install = ["kit", "install", Folder["kits", "north.kit"], "--folder", Folder["north"]];
+        await RunAsync(install);
+        Assert.Equal(Lab.Doctor.Verdict.Fail, Configuration.UnitCheck.Of("north", Folder["north"])!.Verdict);
+
+        await RunAsync([.. install, "--allow-code"]);
+        await RunAsync(install);
+
+        Assert.Equal(Lab.Doctor.Verdict.Ok, Configuration.UnitCheck.Of("north", Folder["north"])!.Verdict);
+        Assert.Contains("SystemCallFilter=@mount sethostname", File.ReadAllLines(Folder["north", "demofl-north.service"]));
+        string[] ofServer = ["kit", "install", Folder["kits", "s1.kit"], "--folder", Folder["s1"], "--allow-code"];
+        await RefusesAsync("--allow-code is for a site, and this kit is for a {kind}. Leave it out.", ofServer);
+    }
+
     [UnixFact]
     public async Task Install_FolderWithSpecialCharacters_IsQuotedInTheUnit()
     {

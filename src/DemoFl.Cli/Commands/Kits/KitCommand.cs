@@ -28,6 +28,11 @@ internal sealed class KitCommand
         Description = "The organiser's fingerprint, as you got it by phone, with or without spaces. Anyone else's kit is refused.",
     };
 
+    private readonly Option<bool> _allowCode = new("--allow-code")
+    {
+        Description = "Write a site's systemd unit so that the node can start the sandbox for a job's code. Later kits keep that.",
+    };
+
     public static Command Create() => new KitCommand().Build();
 
     private Command Build()
@@ -49,6 +54,7 @@ internal sealed class KitCommand
         {
             _kitFile,
             _fingerprint,
+            _allowCode,
             _folder,
             _json,
         };
@@ -101,7 +107,8 @@ internal sealed class KitCommand
         }
 
         string folder = parsed.GetValue(_folder)!.FullName;
-        var done = new KitFolder(folder, kit.Name).Install(kit, federation => Profiles.PathOf($"{kit.Name}@{federation}"));
+        var target = new KitFolder(folder, kit.Name) { AllowsCode = parsed.GetValue(_allowCode) };
+        var done = target.Install(kit, federation => Profiles.PathOf($"{kit.Name}@{federation}"));
         string? profile = done.Kind == ParticipantKind.Person ? $"{kit.Name}@{done.Roster.Content.Federation}" : null;
         if (profile is not null && Profiles.Default is null)
         {

@@ -72,7 +72,7 @@ public sealed class FunctionsProcessTests : CodeFolderTests
     private CodeArchive CodeOf(string name, string text) => CodeArchive.Load(Path.GetDirectoryName(Write($"code/{name}", text))!);
 
     [AttributeUsage(AttributeTargets.Method)]
-    private sealed class RSandboxFactAttribute : FactAttribute
+    internal sealed class RSandboxFactAttribute : FactAttribute
     {
         public RSandboxFactAttribute() => Skip = File.Exists(CodeProcess.Find("Rscript")) ? new SandboxFactAttribute().Skip : "Needs R.";
     }

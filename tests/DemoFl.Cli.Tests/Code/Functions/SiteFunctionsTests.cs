@@ -164,7 +164,7 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         var job = await federation.OpenAsync($"code={Folder["code"]}");
         var call = job.CallAsync(Summed("total"), default);
         await federation.PendingAsync(6);
-        Assert.False(File.Exists(Folder["starts"]));
+        Assert.Equal(3, InterpreterStarts);
         await federation.ApproveAsync(6);
         Assert.Equal(TotalAge, NumberIn((await call).Value));
 

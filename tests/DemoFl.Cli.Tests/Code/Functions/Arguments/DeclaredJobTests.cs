@@ -34,7 +34,7 @@ public sealed class DeclaredJobTests : CodeFolderTests
         await federation.ApproveAsync(6);
         var faults = (await Assert.ThrowsAsync<CallFailedException>(() => refused)).Faults;
         Assert.Equal([CallFault.BadArguments], faults.Values.Distinct());
-        Assert.False(File.Exists(Folder["starts"]));
+        Assert.Equal(3, InterpreterStarts);
         Assert.Equal(3 * "~ age + secret".Length, NumberIn((await job.CallAsync(Length("~age+secret"), default)).Value));
     }
 
